@@ -1,9 +1,10 @@
 /*
- * deadline_queue.c - a binary min-heap on due_ms; every entry knows its place, so that a call that
- * ends takes its deadline out without a search. Deadlines mostly come in rising order, which makes
- * adding a constant step.
+ * deadline_queue.c - a binary min-heap ordered by due_ms. Each entry stores its position, so it can
+ * be removed without a search. Deadlines usually arrive in increasing order, so adding one usually
+ * takes constant time.
  *
- * Invariant: heap[i] is due no later than heap[2i + 1] and heap[2i + 2]; heap[i]->place == i + 1.
+ * Invariants: heap[i] is due no later than heap[2i + 1] and heap[2i + 2], and heap[i]->place == i +
+ * 1.
  */
 #include "deadline_queue.h"
 

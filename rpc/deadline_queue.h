@@ -1,6 +1,6 @@
 /*
- * deadline_queue.h - what is due when: a binary heap whose entries live inside the calls they
- * belong to. One timer serves all of them.
+ * deadline_queue.h - a min-heap of deadlines, which lets one timer serve all calls. Each entry is
+ * embedded in its call.
  */
 #ifndef RPC_DEADLINE_QUEUE_H
 #define RPC_DEADLINE_QUEUE_H
@@ -11,7 +11,7 @@
 
 struct deadline_entry {
     uint64_t due_ms;
-    size_t place; /* in the heap, counted from 1; 0: not queued */
+    size_t place; /* 1-based position in the heap; 0 if not queued */
 };
 
 struct deadline_queue {
@@ -23,8 +23,8 @@ struct deadline_queue {
 void deadline_queue_add(struct deadline_queue *queue, struct deadline_entry *entry,
                         uint64_t due_ms);
 void deadline_queue_remove(struct deadline_queue *queue,
-                           struct deadline_entry *entry); /* or not queued */
-/* The entry due first, or NULL. It stays queued. */
+                           struct deadline_entry *entry); /* no-op if not queued */
+/* Returns the earliest entry without removing it, or NULL if the queue is empty. */
 struct deadline_entry *deadline_queue_first(const struct deadline_queue *queue);
 void deadline_queue_free(struct deadline_queue *queue); /* must be empty */
 

@@ -1,9 +1,9 @@
 /*
- * loop_turn.c - a list of items and three libuv handles that run them; the handles are active only
- * while something waits.
+ * loop_turn.c - a list of deferred items, and the three libuv handles that run them. The handles
+ * are active only while the list is not empty.
  *
- * Nothing here can fail: starting and stopping these handles can't, and items are part of what they
- * belong to.
+ * Nothing here can fail: these handles always start and stop, and items are embedded in their
+ * owners.
  */
 #include "loop_turn.h"
 
@@ -11,8 +11,8 @@
 
 static void run_items(struct loop_turn *turn)
 {
-    /* Only what waits now: what is added meanwhile belongs to the next pass, so that two items
-     * can't keep the loop here by adding each other. */
+    /* Run only the items that are already queued. Otherwise two items that add each other would
+     * block the loop forever. */
     turn->pass++;
     while (turn->first != NULL && turn->first->pass < turn->pass) {
         struct turn_item *item = turn->first;
@@ -33,7 +33,7 @@ static void on_check(uv_check_t *handle)
 
 static void on_idle(uv_idle_t *handle)
 {
-    /* Its being active is what it is for: the loop does not wait. */
+    /* An active idle handle keeps the loop from blocking; there is nothing else to do. */
     (void)handle;
 }
 

@@ -1,10 +1,10 @@
 /*
- * loop_turn.h - work put off to the end of the loop's turn, so that all that one turn brings about
- * for a connection leaves in one write.
+ * loop_turn.h - defers work to the end of the event-loop iteration, so that all output that an
+ * iteration produces for a connection is sent with one write.
  *
- * An item added in any phase of the loop runs before the loop waits again: after the events of this
- * turn (uv_check), before the wait (uv_prepare), or in a turn without waiting (uv_idle keeps the
- * loop awake while items wait). An item added while items run, runs in the next pass.
+ * An item added in any phase of the loop runs before the loop blocks again: after this iteration's
+ * I/O events (uv_check), or before polling (uv_prepare). A uv_idle handle keeps the loop from
+ * blocking while items are queued. An item added by a running item runs in the next pass.
  */
 #ifndef RPC_LOOP_TURN_H
 #define RPC_LOOP_TURN_H
@@ -17,7 +17,7 @@ struct turn_item {
     void (*run)(struct turn_item *item);
     struct turn_item *next;
     struct turn_item *previous;
-    uint64_t pass; /* the one it was added in */
+    uint64_t pass; /* the pass in which the item was added */
     bool queued;
 };
 
@@ -35,9 +35,9 @@ struct loop_turn {
 };
 
 void loop_turn_open(struct loop_turn *turn, uv_loop_t *loop);
-void loop_turn_add(struct loop_turn *turn, struct turn_item *item);    /* once is enough */
-void loop_turn_remove(struct loop_turn *turn, struct turn_item *item); /* or not queued */
-/* Items that still wait are forgotten. */
+void loop_turn_add(struct loop_turn *turn, struct turn_item *item);    /* no-op if already queued */
+void loop_turn_remove(struct loop_turn *turn, struct turn_item *item); /* no-op if not queued */
+/* Closes the handles, then calls `closed`. Queued items are dropped without running. */
 void loop_turn_close(struct loop_turn *turn, void (*closed)(void *context), void *context);
 
 #endif

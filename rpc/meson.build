@@ -1,12 +1,12 @@
-# gRPC over HTTP/2, server and client, and the web beside it, server only, on a libuv loop. Knows no stock.
+# The RPC layer, on libuv: a gRPC client, and a server for gRPC, Connect and JSON. It has no inventory logic.
 subdir('json')
 
 rpc_args = []
-# Debian 12 has it by a security update, newer ones from the start; nghttp2 without it has no such limiter to raise.
+# Debian 12 got this function in a security update. An nghttp2 without it has no reset rate limit to raise.
 if cc.has_function('nghttp2_option_set_stream_reset_rate_limit', dependencies: nghttp2)
   rpc_args += '-DRPC_HAVE_STREAM_RESET_RATE_LIMIT'
 endif
-# The client, and what both ends share: all that goes into libholdfast.
+# The client and the code that it shares with the server. Only these files go into libholdfast.
 rpc_sources = files(
   'deadline_queue.c',
   'loop_turn.c',
@@ -61,5 +61,5 @@ rpc_server_lib = static_library('rpc_server', rpc_server_sources,
   c_args: rpc_args,
   dependencies: [rpc_dep, rpc_json_dep, proto_dep, tls_dep, llhttp])
 rpc_server_dep = declare_dependency(link_with: rpc_server_lib, dependencies: [rpc_dep, proto_dep])
-# Tests look at the parts behind the headers, too.
+# Gives tests access to the private headers.
 rpc_private = include_directories('.')

@@ -1,6 +1,4 @@
-/*
- * status.c - the table of status.h as look-ups.
- */
+/* status.c - lookups in the status table of status.h. */
 #include "rpc/status.h"
 
 static const struct {

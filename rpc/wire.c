@@ -1,9 +1,9 @@
 /*
- * wire.c - writes to a socket: at once as far as it takes them (uv_try_write, no allocation), the
- * rest by uv_write from a buffer of its own.
+ * wire.c - writes to a socket. uv_try_write sends as much as possible without allocating, and
+ * uv_write sends the rest from a second buffer.
  *
- * Invariant: `leaving` is not empty exactly while busy. The happy path: gather, wire_write, done at
- * once. What can fail: the socket; its owner cuts the connection.
+ * Invariant: `leaving` is non-empty exactly while the writer is busy. After a socket error, the
+ * owner must close the connection.
  */
 #include "wire.h"
 

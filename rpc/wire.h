@@ -1,6 +1,7 @@
 /*
- * wire.h - the sending half of a socket: gathered bytes leave in one write; what the socket does
- * not take at once is kept and nothing more is taken until it is gone.
+ * wire.h - buffered output to a socket. Gathered bytes are sent with one write. If the socket does
+ * not accept them all at once, the rest is written asynchronously, and the writer is busy until
+ * then.
  */
 #ifndef RPC_WIRE_H
 #define RPC_WIRE_H
@@ -13,23 +14,24 @@
 
 struct wire {
     uv_stream_t *stream;
-    struct buffer gathered; /* the user appends here, then calls wire_write */
+    struct buffer gathered; /* the owner appends here, then calls wire_write */
     struct buffer leaving;
     uv_write_t request;
     bool busy;
-    uint64_t handed_bytes; /* to the socket, in all */
-    /* A write that had to wait is done (0) or failed; not called for a closed handle. */
+    uint64_t handed_bytes; /* total bytes passed to libuv */
+    /* Called when an asynchronous write succeeds (status 0) or fails. Not called if closing the
+     * handle cancelled the write. */
     void (*done)(struct wire *wire, int status);
 };
 
 void wire_open(struct wire *wire, uv_stream_t *stream, void (*done)(struct wire *wire, int status));
-/* Writes what is gathered. 0, or libuv's error. Not while busy. */
+/* Writes the gathered bytes. Returns 0 or a libuv error code. Must not be called while busy. */
 int wire_write(struct wire *wire);
-/* Keeps no memory for the next write. Not while busy. */
+/* Frees the buffers of an idle connection. Must not be called while busy. */
 void wire_rest(struct wire *wire);
-/* Grows as the socket takes bytes: what has not changed is stuck. */
+/* Returns the total number of bytes that the socket has accepted, for detecting stalls. */
 uint64_t wire_progress(const struct wire *wire);
-/* After the handle has been closed. */
+/* Frees the buffers. Call it after the handle has been closed. */
 void wire_free(struct wire *wire);
 
 #endif

@@ -1,15 +1,16 @@
 /*
- * client.c - the client as a whole: requests that wait, the connection they go to, deadlines, the
- * bounds of it all.
+ * client.c - the RPC client: its queued requests, its current connection, deadlines and limits.
  *
- * Invariants: `current` is the connection new requests go to or wait for, NULL when disconnected;
- * requests wait only while `current` is connecting, in `refused` until the turn is over, or in
- * `answered` for their receiver; each is in exactly one list until it ends; held_bytes is the sum
- * over all of them.
+ * rpc_client_call queues a request until the connection is ready, and then submits it with
+ * client_connection_submit. Every request finishes in request_end, whether it gets a response,
+ * loses its connection, passes its deadline or exceeds a limit.
  *
- * The happy path: rpc_client_call -> (waits for on_ready) -> client_connection_submit ->
- * request_end. What can fail: the connection, which ends what waits for it or is on it; the
- * deadline; the bounds.
+ * Invariants:
+ * - `current` is the connection that new requests use or wait for. It is NULL when disconnected.
+ * - Until it ends, a request is in exactly one list: its session's, `waiting`, `refused` or
+ *   `answered`.
+ * - Requests are in `waiting` only while `current` is connecting.
+ * - held_bytes is the sum over all requests.
  */
 #include "rpc/client.h"
 
@@ -26,10 +27,11 @@
 #define READ_BUFFER_BYTES          (64u << 10)
 #define DEFAULT_CONNECT_TIMEOUT_MS 3000
 #define DEFAULT_KEEPALIVE_MS       5000
-/* Requests kept for the next ones, and what each may keep of its memory. */
+/* The maximum length of the free list, and the capacity that each buffer of a free request may
+ * keep. */
 #define FREE_REQUESTS_KEPT 1024
 #define FREE_BYTES_KEPT    4096
-/* A request's own weight in the total, so that many empty ones count too. */
+/* The fixed memory charge of a request, so that empty requests count too. */
 #define REQUEST_OVERHEAD_BYTES 1024
 
 struct rpc_client {
@@ -39,17 +41,17 @@ struct rpc_client {
     bool current_ready;
     enum rpc_client_state state;
     struct request_list waiting;
-    struct request_list refused;  /* over a bound: ended at the end of the turn */
-    struct request_list answered; /* streams whose last messages are still to be taken */
+    struct request_list refused;  /* over a limit; failed at the end of the loop iteration */
+    struct request_list answered; /* finished streams with undelivered messages */
     struct turn_item refuse_item;
     struct deadline_queue deadlines;
     uv_timer_t timer;
-    uint64_t timer_armed_ms; /* UINT64_MAX: it is off */
+    uint64_t timer_armed_ms; /* UINT64_MAX if the timer is stopped */
     size_t call_count;
     size_t held_bytes;
     struct rpc_request *free_requests;
     size_t free_count;
-    size_t open_parts; /* the timer and the turn, until they are closed */
+    size_t open_parts; /* the timer and the deferred-work queue, while open */
     bool closing;
     void (*closed)(void *context);
     void *closed_context;
@@ -106,7 +108,7 @@ void request_list_remove(struct rpc_request *request)
     request->previous = NULL;
 }
 
-/* The first one, taken out; NULL when there is none. */
+/* Removes and returns the first request, or returns NULL if the list is empty. */
 static struct rpc_request *request_list_take(struct request_list *list)
 {
     struct rpc_request *request = list->first;
@@ -242,7 +244,7 @@ uint32_t rpc_outcome_pause_ms(const struct rpc_outcome *outcome)
     return pause_ms < UINT32_MAX ? (uint32_t)pause_ms : UINT32_MAX;
 }
 
-/* Ends a request from our side, wherever it is. */
+/* Ends a request from the client's side, whether it is queued or submitted. */
 static void end_here(struct rpc_request *request, enum rpc_status status, const char *message)
 {
     enum request_fate fate = request_fate_without_answer(request);
@@ -254,7 +256,7 @@ static void end_here(struct rpc_request *request, enum rpc_status status, const 
     request_end(request, status, fate, message);
 }
 
-/* ---- time ---- */
+/* ---- timers ---- */
 
 static void arm(struct rpc_client *client);
 
@@ -267,7 +269,7 @@ static void on_timer(uv_timer_t *timer)
 {
     struct rpc_client *client = timer->data;
     client->timer_armed_ms = UINT64_MAX;
-    /* As many as there are now: callbacks may call again with a deadline in the past. */
+    /* Bound the loop, because a callback may start a new call whose deadline has already passed. */
     for (size_t left = client->deadlines.count; left > 0; left--) {
         struct deadline_entry *entry = deadline_queue_first(&client->deadlines);
         if (entry == NULL || entry->due_ms > uv_now(client->host.loop)) {
@@ -284,13 +286,14 @@ static void on_timer(uv_timer_t *timer)
     struct client_connection *at = client->host.connections;
     while (at != NULL) {
         struct client_connection *next = client_connection_next(at);
-        client_connection_sweep(at); /* closing frees later, so `next` stays */
+        client_connection_sweep(at); /* freeing is deferred, so `next` stays valid */
         at = next;
     }
     arm(client);
 }
 
-/* The timer is due no later than the first thing that is; it may be earlier, then it finds none. */
+/* Ensures that the timer fires no later than the earliest deadline or connection timeout. Firing
+ * early is harmless. */
 static void arm(struct rpc_client *client)
 {
     if (client->closing) {
@@ -313,14 +316,16 @@ static void arm(struct rpc_client *client)
 
 /* ---- the connection ---- */
 
-/* Unless it is connected, or about to be. */
+/* Opens a connection, unless one is already open or being opened. */
 static void connect_anew(struct rpc_client *client)
 {
     if (client->current != NULL || client->closing) {
         return;
     }
     if (client->config.tls != NULL) {
-        struct error ignored; /* the old files hold; when they do no more, the connection says so */
+        /* If reloading fails, the old certificates stay in use. Once they stop working, the
+         * connection reports the error. */
+        struct error ignored;
         (void)tls_context_look(client->config.tls, uv_now(client->host.loop), &ignored);
     }
     client->current = client_connection_open(&client->host);
@@ -334,7 +339,7 @@ static void submit(struct rpc_client *client, struct rpc_request *request)
     uint64_t due = request->deadline_ms;
     uint64_t timeout = due == UINT64_MAX ? UINT64_MAX : due > now ? due - now : 1;
     if (!client_connection_submit(client->current, request, timeout)) {
-        /* Two thousand million calls later: this connection's stream ids are used up. */
+        /* After about 2^30 calls, the connection has run out of stream ids. */
         client_connection_retire(client->current);
         client->current = NULL;
         client->current_ready = false;
@@ -375,7 +380,8 @@ static void on_lost(struct client_connection_host *host, struct client_connectio
     }
     client->current = NULL;
     client->current_ready = false;
-    /* Only those that wait now: callbacks may call again, which waits for another connection. */
+    /* Fail only the requests that are waiting now. Callbacks may start new ones, which wait for the
+     * next connection. */
     struct request_list ending = {0};
     struct rpc_request *request;
     while ((request = request_list_take(&client->waiting)) != NULL) {
@@ -398,7 +404,8 @@ static void end_refused(struct turn_item *item)
 {
     struct rpc_client *client =
         (struct rpc_client *)(void *)((char *)item - offsetof(struct rpc_client, refuse_item));
-    /* Only those of this turn: callbacks may call again and be refused again. */
+    /* Fail only the requests refused so far, because callbacks may start calls that are refused
+     * again. */
     for (size_t left = client->refused.count; left > 0 && client->refused.first != NULL; left--) {
         struct rpc_request *request = request_list_take(&client->refused);
         request_end(request, RPC_RESOURCE_EXHAUSTED, REQUEST_NEVER_SENT,
@@ -484,7 +491,7 @@ size_t rpc_client_call_count(const struct rpc_client *client)
     return client->call_count;
 }
 
-/* ---- beginning and end ---- */
+/* ---- opening and closing ---- */
 
 static void finish_if_over(struct rpc_client *client)
 {
@@ -537,7 +544,7 @@ struct rpc_client *rpc_client_open(uv_loop_t *loop, const struct rpc_client_conf
     }
     struct rpc_client *client = memory_zalloc(sizeof *client);
     client->config = *config;
-    client->config.address = NULL; /* the caller's: parsed above */
+    client->config.address = NULL; /* owned by the caller, and already parsed */
     client->host.loop = loop;
     client->host.address = address;
     address_format(&address, client->host.authority);

@@ -1,17 +1,17 @@
 /*
- * client_connection.c - libuv's side of a client's connection.
+ * client_connection.c - name resolution and socket I/O for a client connection.
  *
- *    LOOKING_UP -> CONNECTING -> GREETING -> READY ---> CLOSING -> freed
- *         |             | ^         |          | GOAWAY    ^
- *         |             +-+ next    |          +-> RETIRED-+ last request ended
- *         +-------------+-----------+---- failed, too late, silent ---> CLOSING
+ *      LOOKING_UP -> CONNECTING -> GREETING -> READY ---> CLOSING -> freed
+ *           |             | ^         |          | GOAWAY    ^
+ *           |             +-+ next    |          +-> RETIRED-+ last request ended
+ *           +-------------+-----------+---- error or timeout ---> CLOSING
  *
- * The addresses a name stands for are tried one after the other, within the one timeout. GREETING
- * ends with the server's SETTINGS: requests only go to something that speaks HTTP/2, and, where TLS
- * is asked for, that is who it should be and takes us for who we are.
+ * A name's addresses are tried in order, all within one connect timeout. GREETING ends when the
+ * server's SETTINGS frame arrives. Requests are therefore sent only to a peer that speaks HTTP/2
+ * and, with TLS, only after the server is verified and has accepted this client.
  *
- * What can fail: every step; each has its words, and all end in lose(): the client is told, then
- * the requests end, then the handle closes.
+ * Every failure goes through `lose`, which notifies the client, ends the requests and closes the
+ * handle, in that order.
  */
 #include "client_connection.h"
 
@@ -24,10 +24,10 @@
 #include "tls/session.h"
 #include "wire.h"
 
-/* Rounds of gather and write in one turn, so that one connection can't keep the loop. */
+/* The maximum number of writes per flush, so that one connection cannot monopolize the loop. */
 #define WRITES_PER_TURN 4
 
-/* How TLS records begin (RFC 8446, section 5.1). */
+/* The first byte of a TLS record (RFC 8446, section 5.1). */
 #define TLS_ALERT     0x15
 #define TLS_HANDSHAKE 0x16
 
@@ -48,19 +48,19 @@ struct client_connection {
     uv_getaddrinfo_t lookup;
     bool looking_up;
     struct addrinfo *addresses;
-    struct addrinfo *address; /* tried now */
+    struct addrinfo *address; /* the address being tried */
     uv_connect_t connect;
-    int connect_error; /* of the last attempt */
+    int connect_error; /* libuv error of the last attempt */
     uv_tcp_t tcp;
     bool tcp_open;    /* the handle is initialized and not yet closed */
     bool tcp_closing; /* uv_close was called */
     struct http2_client_session *session;
-    struct tls_session *tls; /* NULL: plain, or not connected yet */
+    struct tls_session *tls; /* NULL without TLS, or until connected */
     struct wire wire;
     struct turn_item item;
     uint64_t started_ms;
-    uint64_t heard_ms; /* last time bytes came, or there was something to wait for again */
-    uint64_t asked_ms; /* 0: no PING is on its way */
+    uint64_t heard_ms; /* when input last arrived, or the connection stopped being idle */
+    uint64_t asked_ms; /* when the unanswered PING was sent; 0 if there is none */
 };
 
 static uint64_t now_ms(const struct client_connection *connection)
@@ -68,7 +68,7 @@ static uint64_t now_ms(const struct client_connection *connection)
     return uv_now(connection->host->loop);
 }
 
-/* ---- the end ---- */
+/* ---- closing ---- */
 
 static void free_if_over(struct client_connection *connection)
 {
@@ -108,7 +108,8 @@ static void close_tcp(struct client_connection *connection, uv_close_cb closed)
     }
 }
 
-/* Where neither a look-up nor a handle is open, the caller frees. */
+/* The lookup callback or the close callback frees the connection. If neither is pending, the caller
+ * must call free_if_over. */
 void client_connection_cut(struct client_connection *connection, const char *reason)
 {
     if (connection->state == CONNECTION_CLOSING) {
@@ -117,7 +118,7 @@ void client_connection_cut(struct client_connection *connection, const char *rea
     connection->state = CONNECTION_CLOSING;
     loop_turn_remove(&connection->host->turn, &connection->item);
     if (connection->looking_up) {
-        (void)uv_cancel((uv_req_t *)&connection->lookup); /* too late for that: it ends by itself */
+        (void)uv_cancel((uv_req_t *)&connection->lookup); /* if this fails, the lookup completes */
     }
     close_tcp(connection, on_tcp_closed);
     http2_client_session_disconnect(connection->session, reason);
@@ -129,7 +130,7 @@ static struct client_connection *connection_of_item(struct turn_item *item)
                                                 offsetof(struct client_connection, item));
 }
 
-/* `detail` may be NULL. */
+/* Fails the connection with the message "address: what: detail". `detail` may be NULL. */
 static void lose(struct client_connection *connection, const char *what, const char *detail)
 {
     if (connection->state == CONNECTION_CLOSING) {
@@ -144,7 +145,8 @@ static void lose(struct client_connection *connection, const char *what, const c
 
 /* ---- sending ---- */
 
-/* Appends to what is written next. In TLS there is nothing to say before the handshake is done. */
+/* Appends the session's output to the write buffer. With TLS, it appends nothing until the
+ * handshake is complete. */
 static bool gather(struct client_connection *connection, struct error *error)
 {
     struct buffer *out = &connection->wire.gathered;
@@ -223,7 +225,7 @@ static void wake(void *owner)
         loop_turn_add(&connection->host->turn, &connection->item);
         return;
     case CONNECTION_LOOKING_UP:
-    case CONNECTION_CONNECTING: /* the first flush comes with the connection */
+    case CONNECTION_CONNECTING: /* on_connect triggers the first flush */
     case CONNECTION_CLOSING:
         return;
     }
@@ -251,8 +253,8 @@ static void on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *out)
         uv_buf_init(connection->host->read_buffer, (unsigned)connection->host->read_buffer_bytes);
 }
 
-/* What listens there in place of a gRPC server, told from its first bytes; NULL: one that may be.
- */
+/* Returns an error message if the first bytes show an HTTP/1.1 server or unexpected TLS. Returns
+ * NULL if the peer may be a gRPC server. */
 static const char *describe_stranger(struct bytes input)
 {
     static const char http1[] = "HTTP/1.";
@@ -265,7 +267,8 @@ static const char *describe_stranger(struct bytes input)
     return NULL;
 }
 
-/* From what came to what it says; valid until another connection reads. False: it is over. */
+/* Replaces `input` with its plaintext, which is valid until any connection next reads. Returns
+ * false after a TLS error, which closes the connection. */
 static bool read_tls(struct client_connection *connection, struct bytes *input)
 {
     struct error error;
@@ -276,7 +279,7 @@ static bool read_tls(struct client_connection *connection, struct bytes *input)
         return true;
     }
     if (!connection->wire.busy) {
-        (void)wire_write(&connection->wire); /* tells the server why, if it is still there */
+        (void)wire_write(&connection->wire); /* try to send the TLS alert */
     }
     lose(connection, "TLS connection failed", error.text);
     return false;
@@ -364,8 +367,8 @@ static void on_attempt_closed(uv_handle_t *handle)
     free_if_over(connection);
 }
 
-/* The next address is tried, or the client is told, when the handle is closed: never from within a
- * call of the client's. */
+/* Closes the socket of a failed attempt. The close callback tries the next address or reports the
+ * failure, so the client is never called back from within one of its own calls. */
 static void fail_attempt(struct client_connection *connection, int why)
 {
     connection->connect_error = why;
@@ -376,15 +379,15 @@ static void on_connect(uv_connect_t *request, int status)
 {
     struct client_connection *connection = request->data;
     if (connection->state != CONNECTION_CONNECTING) {
-        return; /* closing */
+        return; /* the connection is closing */
     }
     if (status != 0) {
         fail_attempt(connection, status);
         return;
     }
-    (void)uv_tcp_nodelay(&connection->tcp, 1); /* only tunes */
+    (void)uv_tcp_nodelay(&connection->tcp, 1); /* only tuning, so errors are ignored */
     int result = uv_read_start((uv_stream_t *)&connection->tcp, on_alloc, on_read);
-    assert(result == 0); /* it is connected, and not being read */
+    assert(result == 0); /* the socket is connected and not being read */
     connection->state = CONNECTION_GREETING;
     if (connection->host->tls != NULL) {
         connection->tls = tls_session_connect(connection->host->tls, &connection->wire.gathered);
@@ -396,7 +399,7 @@ static void start_attempt(struct client_connection *connection)
 {
     connection->state = CONNECTION_CONNECTING;
     int result = uv_tcp_init(connection->host->loop, &connection->tcp);
-    assert(result == 0); /* no socket is made yet: nothing to fail */
+    assert(result == 0); /* cannot fail, because no socket is created yet */
     connection->tcp.data = connection;
     connection->tcp_open = true;
     wire_open(&connection->wire, (uv_stream_t *)&connection->tcp, on_wire_done);
@@ -440,9 +443,10 @@ static void begin(struct client_connection *connection)
     connection->lookup.data = connection;
     int result = uv_getaddrinfo(host->loop, &connection->lookup, numeric ? NULL : on_lookup,
                                 host->address.host, port, &hints);
-    assert(result == 0); /* the address has been parsed: what else fails is told to on_lookup */
+    assert(result == 0); /* the address is valid, and other errors go to on_lookup */
     if (numeric) {
-        /* Nothing to wait for; and the thread pool may be busy with disks. */
+        /* A numeric address is resolved synchronously. That cannot block, whereas the thread pool
+         * may be busy with disk I/O. */
         connection->addresses = connection->lookup.addrinfo;
         connection->address = connection->addresses;
         start_attempt(connection);
@@ -470,14 +474,14 @@ struct client_connection *client_connection_open(struct client_connection_host *
     return connection;
 }
 
-/* ---- from the client ---- */
+/* ---- for client.c ---- */
 
 bool client_connection_submit(struct client_connection *connection, struct rpc_request *request,
                               uint64_t timeout_ms)
 {
     assert(connection->state == CONNECTION_READY);
     if (http2_client_session_request_count(connection->session) == 0) {
-        connection->heard_ms = now_ms(connection); /* silence before was no sign of anything */
+        connection->heard_ms = now_ms(connection); /* silence while idle does not count */
     }
     return http2_client_session_submit(connection->session, request, timeout_ms);
 }

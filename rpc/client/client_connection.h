@@ -1,5 +1,5 @@
 /*
- * client_connection.h - one connection of a client: from looking up the name to its last byte.
+ * client_connection.h - one connection of an RPC client, from name resolution until it is closed.
  */
 #ifndef RPC_CLIENT_CONNECTION_H
 #define RPC_CLIENT_CONNECTION_H
@@ -13,8 +13,8 @@
 
 struct client_connection;
 
-/* What a client's connections share, and what they tell it. None is called from within
- * client_connection_open. */
+/* State shared by a client's connections, and their callbacks into the client. No callback runs
+ * from within client_connection_open. */
 struct client_connection_host {
     uv_loop_t *loop;
     struct loop_turn turn;
@@ -24,31 +24,33 @@ struct client_connection_host {
     uint64_t keepalive_ms;
     char *read_buffer;
     size_t read_buffer_bytes;
-    struct tls_target *tls; /* NULL: plain */
-    struct buffer heard;    /* in TLS: what one connection reads, in plain, */
-    struct buffer said;     /* and what it is to write */
+    struct tls_target *tls; /* NULL without TLS */
+    struct buffer heard;    /* decrypted input; used by one connection at a time */
+    struct buffer said;     /* output before encryption; likewise shared */
     struct client_connection *connections;
-    /* The server speaks HTTP/2: requests may be submitted. */
+    /* Called when the HTTP/2 handshake is complete and requests may be submitted. */
     void (*on_ready)(struct client_connection_host *host, struct client_connection *connection);
-    /* No more requests here; those submitted may still end well. */
+    /* Called on GOAWAY. The connection accepts no new requests, but submitted ones may still
+     * succeed. */
     void (*on_goodbye)(struct client_connection_host *host, struct client_connection *connection);
-    /* It did not come about, or is gone; its requests end right after this. */
+    /* Called when connecting fails or the connection is lost. Its requests end right afterwards. */
     void (*on_lost)(struct client_connection_host *host, struct client_connection *connection,
                     const char *reason);
-    /* Its memory is gone. */
+    /* Called after a connection has been freed. */
     void (*on_closed)(struct client_connection_host *host);
 };
 
 struct client_connection *client_connection_open(struct client_connection_host *host);
-/* Cuts it. Requests end with UNAVAILABLE and the reason, or CANCELLED without; on_lost is not
- * called. */
+/* Closes the connection without calling on_lost. Its requests end with UNAVAILABLE and `reason`, or
+ * with CANCELLED if `reason` is NULL. */
 void client_connection_cut(struct client_connection *connection, const char *reason);
-/* Once on_ready was called. False when it can take no more, ever. */
+/* Submits a request; allowed only after on_ready. Returns false if the connection has run out of
+ * stream ids. */
 bool client_connection_submit(struct client_connection *connection, struct rpc_request *request,
                               uint64_t timeout_ms);
-/* No new requests: closes as soon as the last one has ended. */
+/* Stops accepting requests, and closes the connection when the last one has ended. */
 void client_connection_retire(struct client_connection *connection);
-/* When it wants client_connection_sweep to be called; UINT64_MAX: never. */
+/* Returns when client_connection_sweep should next be called, or UINT64_MAX if it is not needed. */
 uint64_t client_connection_due_ms(const struct client_connection *connection);
 void client_connection_sweep(struct client_connection *connection);
 struct client_connection *client_connection_next(struct client_connection *connection);

@@ -1,11 +1,11 @@
 /*
- * request.h - a call on the client's side.
+ * request.h - the client-side state of a call.
  *
- *    WAITING ---- a connection is there ----> SUBMITTED ---- outcome ----> ENDED
- *       +---- deadline, cancelled, no connection came about ----------------^
+ *      WAITING ---- connection ready ----> SUBMITTED ---- outcome ----> ENDED
+ *         +---- deadline, cancellation, connection failure ---------------^
  *
- * A request's message counts as sent when nghttp2 has framed its last byte: no server executes a
- * unary call before it has the whole message. Everything that ends a request before that leaves it
+ * A request counts as sent once nghttp2 has framed the last byte of its message, because no server
+ * executes a unary call before it has the whole message. A request that ends earlier is reported as
  * `never_sent`.
  */
 #ifndef RPC_REQUEST_H
@@ -25,40 +25,40 @@ enum request_state {
     REQUEST_ENDED,
 };
 
-/* What is known of it when it ends. */
+/* What is known about a request's execution when it ends. */
 enum request_fate {
-    REQUEST_NEVER_SENT, /* surely not executed */
-    REQUEST_LOST,       /* executed or not */
-    REQUEST_ANSWERED,   /* the status is the server's own word */
+    REQUEST_NEVER_SENT, /* certainly not executed */
+    REQUEST_LOST,       /* may or may not have been executed */
+    REQUEST_ANSWERED,   /* the status came from the server itself */
 };
 
 struct rpc_request {
     struct rpc_client *client;
     struct http2_client_session *session; /* while SUBMITTED */
-    struct rpc_request *next;             /* in one of the lists below */
+    struct rpc_request *next;             /* link in `list` */
     struct rpc_request *previous;
     struct request_list *list;
     enum request_state state;
     int32_t stream_id;
     struct deadline_entry deadline;
-    uint64_t deadline_ms; /* UINT64_MAX: none */
+    uint64_t deadline_ms; /* UINT64_MAX if there is no deadline */
     rpc_callback callback;
     void *context;
-    size_t held_bytes; /* its part of the client's total */
+    size_t held_bytes; /* this request's share of the client's memory total */
 
     struct buffer path;
     struct header_list headers;
-    struct buffer message; /* its prefix included */
+    struct buffer message; /* including the length prefix */
     size_t message_sent;
 
-    struct request_stream *stream; /* NULL: the answer is one message */
+    struct request_stream *stream; /* NULL for a unary call */
     struct grpc_message_reader reply;
     bool reply_complete;
     struct header_list reply_headers;
     size_t reply_header_bytes;
-    int http_status;  /* 0: none has come */
-    long grpc_status; /* -1: none has come */
-    bool is_marked;   /* the server's mark stands in the last block of headers */
+    int http_status;  /* 0 until received */
+    long grpc_status; /* -1 until received */
+    bool is_marked;   /* the latest header block contained RPC_SERVER_MARK */
 };
 
 struct request_list {
@@ -75,19 +75,20 @@ static inline bool request_is_sent(const struct rpc_request *request)
     return request->message.len != 0 && request->message_sent == request->message.len;
 }
 
-/* For an end that is not the server's. */
+/* Returns the fate of a request that ends without a status from the server. */
 static inline enum request_fate request_fate_without_answer(const struct rpc_request *request)
 {
     return request_is_sent(request) ? REQUEST_LOST : REQUEST_NEVER_SENT;
 }
 
-/* Counts bytes of a reply; false when the client holds too much. */
+/* Charges `bytes` to the request. Returns false if that would exceed the client's memory limit. */
 bool request_hold(struct rpc_request *request, size_t bytes);
 void request_unhold(struct rpc_request *request, size_t bytes);
-/* The server has said all it will say, and the request is out of its session: ends it. */
+/* Ends the request with the outcome of its response. The response must be complete, and the request
+ * already removed from its session. */
 void request_conclude(struct rpc_request *request);
-/* Runs the callback; the request is gone afterwards. `message` may be NULL. A request that is still
- * part of a session is taken out of it by the caller, see http2_client_session_drop. */
+/* Runs the callback and frees the request. `message` may be NULL. The caller must first remove the
+ * request from its session (http2_client_session_drop). */
 void request_end(struct rpc_request *request, enum rpc_status status, enum request_fate fate,
                  const char *message);
 

@@ -1,12 +1,13 @@
 /*
- * request_outcome.c - what became of a call of which the server has said all that it will say: by
- * its status, by HTTP's if that is all there is, and by who has said it.
+ * request_outcome.c - derives a call's outcome from its complete response. The status comes from
+ * grpc-status, or else from the HTTP status. The outcome also says whether that status came from
+ * the server or possibly from a proxy.
  */
 #include <stdio.h>
 
 #include "request_stream.h"
 
-/* The gRPC project's http-grpc-status-mapping.md. */
+/* Maps an HTTP status as in the gRPC project's http-grpc-status-mapping.md. */
 static enum rpc_status status_of_http(int http_status)
 {
     switch (http_status) {
@@ -28,10 +29,12 @@ static enum rpc_status status_of_http(int http_status)
     }
 }
 
-/* What nodes said of themselves before they had a mark (releases up to 0.1): no proxy says so. */
+/* Releases up to 0.1 do not send RPC_SERVER_MARK. Their errors contain this phrase, which no proxy
+ * uses. */
 #define UNMARKED_PROMISE "nothing was executed"
 
-/* Is it the server that says so? Of a status that promises nothing it does not matter. */
+/* Returns whether the status can be attributed to the server. Only UNAVAILABLE and
+ * RESOURCE_EXHAUSTED need proof, because only they guarantee that nothing was executed. */
 static bool is_servers_own(const struct rpc_request *request, enum rpc_status status,
                            const char *message)
 {
@@ -39,7 +42,7 @@ static bool is_servers_own(const struct rpc_request *request, enum rpc_status st
     return !is_promise || request->is_marked || strstr(message, UNMARKED_PROMISE) != NULL;
 }
 
-/* One reply, or messages of which none is half there. */
+/* Returns whether a unary reply is complete, or a stream ended at a message boundary. */
 static bool is_whole(const struct rpc_request *request)
 {
     return request->stream != NULL ? request_stream_is_whole(request) : request->reply_complete;

@@ -1,12 +1,14 @@
 /*
- * request_stream.c - takes a stream of bytes apart into messages, at the receiver's pace.
+ * request_stream.c - splits a response stream into messages, at the pace that the receiver
+ * requests.
  *
- * Invariants: something waits only while no message is wanted, or until the turn's end after one
- * was; the reader is in the midst of a message only while one is wanted; the stream's HTTP/2 window
- * is given back for exactly those bytes that the reader has been fed.
+ * Invariants:
+ * - Input is buffered only while no message is requested, or until the end of the loop iteration in
+ *   which one was requested.
+ * - The reader holds a partial message only while a message is requested.
+ * - The server gets flow-control credit for exactly the bytes that were fed to the reader.
  *
- * What can fail: the server's framing, and the bound on all bytes that the client holds. Both end
- * the call.
+ * A framing error, or exceeding the client's memory limit, ends the call.
  */
 #include "request_stream.h"
 
@@ -16,10 +18,10 @@
 #include "base/limits.h"
 #include "http/http2_client_session.h"
 
-/* What a stream keeps of a message's memory for the next one. */
+/* The maximum capacity that the message buffer keeps between messages. */
 #define KEPT_BYTES (64u << 10)
 
-/* ---- giving ---- */
+/* ---- delivering messages ---- */
 
 static void end_broken(struct rpc_request *request, enum rpc_status status, const char *words)
 {
@@ -31,7 +33,7 @@ static void end_broken(struct rpc_request *request, enum rpc_status status, cons
     request_end(request, status, REQUEST_LOST, words);
 }
 
-/* False: the request has ended. */
+/* Passes the complete message to on_message. Returns false if the request has ended. */
 static bool give_message(struct rpc_request *request)
 {
     struct request_stream *stream = request->stream;
@@ -51,8 +53,8 @@ static bool give_message(struct rpc_request *request)
     return true;
 }
 
-/* Gives messages while they are wanted, and says how many bytes that took. False: the request has
- * ended. */
+/* Delivers messages from `data` while the receiver wants more, and stores the number of bytes
+ * consumed in `used`. Returns false if the request has ended. */
 static bool give(struct rpc_request *request, struct bytes data, size_t *used)
 {
     *used = 0;
@@ -77,7 +79,7 @@ static bool give(struct rpc_request *request, struct bytes data, size_t *used)
                        "received a compressed message, but compression was not requested");
             return false;
         case GRPC_MESSAGE_BAD_FLAG:
-        case GRPC_MESSAGE_SECOND: /* never fed beyond one */
+        case GRPC_MESSAGE_SECOND: /* impossible: at most one message is fed */
             end_broken(request, RPC_INTERNAL, "a message has an invalid compression flag");
             return false;
         }
@@ -93,7 +95,7 @@ static void consume(struct rpc_request *request, size_t bytes)
     }
 }
 
-/* ---- what waits ---- */
+/* ---- buffered input ---- */
 
 bool request_stream_is_whole(const struct rpc_request *request)
 {
@@ -115,7 +117,8 @@ static void give_waiting(struct turn_item *item)
         (struct request_stream *)(void *)((char *)item - offsetof(struct request_stream, item));
     struct rpc_request *request = stream->request;
     size_t used;
-    /* Nothing is added meanwhile: what comes, comes on another turn. */
+    /* The buffer cannot change during delivery, because new input arrives in another loop
+     * callback. */
     if (!give(request, buffer_bytes(&stream->waiting), &used)) {
         return;
     }
@@ -161,7 +164,7 @@ void rpc_client_want(struct rpc_request *request, size_t messages)
     }
 }
 
-/* ---- beginning and end ---- */
+/* ---- creation and destruction ---- */
 
 struct request_stream *request_stream_new(struct rpc_request *request,
                                           rpc_message_callback on_message, struct loop_turn *turn,

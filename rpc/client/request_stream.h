@@ -1,11 +1,11 @@
 /*
- * request_stream.h - the receiving end of a call that is answered with many messages: gives as many
- * as the receiver wants, keeps the rest.
+ * request_stream.h - the receiving side of a server-streaming call. It delivers as many messages as
+ * the receiver has requested, and buffers the rest.
  *
- *    bytes come -> request_stream_take -> on_message, ... -> request_stream_finish -> the outcome
- *                          |                  ^
- *              none wanted v                  | rpc_client_want
- *                       `waiting`, at most one HTTP/2 window
+ *      bytes -> request_stream_take -> on_message, ... -> request_stream_finish -> outcome
+ *                       |                  ^
+ *        none requested v                  | rpc_client_want
+ *                    `waiting`, at most one HTTP/2 window
  */
 #ifndef RPC_REQUEST_STREAM_H
 #define RPC_REQUEST_STREAM_H
@@ -16,13 +16,13 @@
 struct request_stream {
     struct rpc_request *request;
     rpc_message_callback on_message;
-    size_t wanted;         /* messages that the receiver still takes */
-    struct buffer waiting; /* begins with a message that is not wanted yet */
+    size_t wanted;         /* messages that the receiver has requested but not received */
+    struct buffer waiting; /* buffered input, starting at a message boundary */
     struct loop_turn *turn;
-    struct turn_item item;         /* gives what waits */
-    struct request_list *answered; /* where a request waits that only its receiver holds up */
-    bool finished;                 /* the server has said all */
-    bool *gone;                    /* set when the request ends while on_message runs */
+    struct turn_item item;         /* deferred task that delivers buffered messages */
+    struct request_list *answered; /* the client's list of finished, undelivered streams */
+    bool finished;                 /* the server has ended the stream */
+    bool *gone;                    /* set to true if the request ends during on_message */
 };
 
 struct request_stream *request_stream_new(struct rpc_request *request,
@@ -30,11 +30,12 @@ struct request_stream *request_stream_new(struct rpc_request *request,
                                           struct request_list *answered);
 void request_stream_free(struct request_stream *stream); /* may be NULL */
 
-/* From the session. The request may be gone when either returns. */
+/* Consumes response data from the session. This function and the next may free the request. */
 void request_stream_take(struct rpc_request *request, struct bytes data);
-/* The request is out of its session: it ends when the last whole message has been taken. */
+/* Marks the stream as finished, after the request has left its session. The request ends once the
+ * last complete message has been delivered. */
 void request_stream_finish(struct rpc_request *request);
-/* Is no message half there? */
+/* Returns whether no buffered input or partial message remains. */
 bool request_stream_is_whole(const struct rpc_request *request);
 
 #endif

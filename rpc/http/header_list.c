@@ -1,6 +1,7 @@
 /*
- * header_list.c - headers as a row of NUL-terminated names and values. Look-ups walk it: a call has
- * a handful, and most are never asked for. Whoever adds bounds them.
+ * header_list.c - stores headers as consecutive NUL-terminated names and values. Lookups are
+ * linear, because a call has few headers and most are never looked up. The caller must limit the
+ * list's size.
  */
 #include "header_list.h"
 

@@ -1,7 +1,7 @@
 /*
- * header_list.h - names and values of HTTP headers in one piece of memory that is kept from call to
- * call: no allocation per header. Values that are looked up are NUL-terminated; HTTP/2 forbids NUL
- * inside.
+ * header_list.h - a list of HTTP headers in a single buffer. The buffer is reused between calls, so
+ * no header needs its own allocation. Names and values are NUL-terminated, which is safe because
+ * HTTP forbids NUL in them.
  */
 #ifndef RPC_HEADER_LIST_H
 #define RPC_HEADER_LIST_H
@@ -11,17 +11,18 @@
 #include "base/bytes.h"
 
 struct header_list {
-    struct buffer text; /* name NUL value NUL, one after the other */
+    struct buffer text; /* a sequence of: name, NUL, value, NUL */
     size_t count;
 };
 
 void header_list_add(struct header_list *list, struct bytes name, struct bytes value);
-/* The first value under the name, or NULL. Valid until the list changes. */
+/* Returns the first value with this name, or NULL. The value is valid until the list changes. */
 const char *header_list_find(const struct header_list *list, const char *name);
-void header_list_clear(struct header_list *list); /* memory kept */
+void header_list_clear(struct header_list *list); /* keeps the memory */
 void header_list_free(struct header_list *list);
 
-/* for (struct header_cursor at = {0}; header_list_next(list, &at);) ... at.name, at.value */
+/* An iterator over the headers. Usage:
+ *   for (struct header_cursor at = {0}; header_list_next(list, &at);) { use at.name, at.value } */
 struct header_cursor {
     struct bytes name;
     struct bytes value;

@@ -1,12 +1,11 @@
 /*
- * http1_server_answers.c - writes heads and bodies, the latter as they are read from the call. How
- * long a body is, its head says; what has no such field is a stream, and goes in chunks, or in
- * HTTP/1.0 until the connection ends (RFC 9112, sections 6 and 7). A stream is the last answer of
- * its connection: what is sent ahead of its end would be in the way of hearing that the client has
- * gone.
+ * http1_server_answers.c - writes HTTP/1.1 responses. A unary response has a Content-Length. A
+ * stream uses chunked encoding, or in HTTP/1.0 ends when the connection closes (RFC 9112, sections
+ * 6 and 7). A stream is always the last response on its connection, because unread pipelined
+ * requests would keep the server from noticing a disconnect.
  *
- * What can fail: the reader takes nothing, which its stream or the connection finds out; then the
- * connection is cut, and nobody takes the part for the whole.
+ * If the client stops reading, the stall timeout closes the connection. The response is left
+ * unterminated, so that the client does not mistake it for a complete one.
  */
 #include <assert.h>
 
@@ -15,14 +14,14 @@
 #include "protocols/web_face.h"
 #include "server/server_stream.h"
 
-/* A chunk's length in four digits, and its line ends. */
+/* A chunk is framed by four hexadecimal length digits and two CRLFs. */
 #define CHUNK_HEAD_BYTES  6
 #define CHUNK_FRAME_BYTES (CHUNK_HEAD_BYTES + 2)
 #define LARGEST_CHUNK     0xffff
 
-/* ---- heads ---- */
+/* ---- headers ---- */
 
-/* For people who look on: programs go by the number, and one without words is as good. */
+/* Returns the reason phrase. Programs use only the status code, so "" is fine for other codes. */
 static const char *reason_of(int http_status)
 {
     switch (http_status) {
@@ -71,7 +70,7 @@ static const char *reason_of(int http_status)
     }
 }
 
-/* Returns where it ends. */
+/* Copies `text` to `at`, and returns the end of the copy. */
 static uint8_t *put(uint8_t *at, struct bytes text)
 {
     if (text.len != 0) {
@@ -124,7 +123,7 @@ void http1_server_answer(struct server_session *base, int32_t stream_id,
     }
     buffer_append(&session->said, "\r\n", 2);
     if (session->ends && session->pending.len != 0) {
-        base->has_input = true; /* to be thrown away */
+        base->has_input = true; /* so that the pipelined input is discarded */
     }
     base->wake(base->owner);
 }
@@ -162,7 +161,8 @@ void http1_server_break_off(struct server_session *session, int32_t stream_id)
 
 /* ---- bodies ---- */
 
-/* Appends what the call has ready, up to `room` bytes, as a chunk if there is something. */
+/* Appends up to `room` bytes of the response body, framed as a chunk if needed. Returns the number
+ * of body bytes. */
 static size_t read_part(struct http1_server_session *session, struct buffer *out, size_t room)
 {
     size_t ready = call_answer_ready(session->call);
@@ -188,9 +188,10 @@ static size_t read_part(struct http1_server_session *session, struct buffer *out
     return len;
 }
 
-/* A stream lasts as long as somebody listens, of which a client that has shut its end gives no
- * sign. It gets what there is: also what waits for room, and what answers the rest of a request
- * that is whole. */
+/* Returns whether to keep the response open while it has no data. After a half-close, the server
+ * cannot tell whether the client still reads, so an idle stream ends. It stays open only if more
+ * output is imminent: its handler is about to resume, or is still working through a fully received
+ * client stream. */
 static bool is_listened_to(const struct http1_server_session *session)
 {
     const struct rpc_call *call = session->call;
@@ -198,7 +199,8 @@ static bool is_listened_to(const struct http1_server_session *session)
            (call->intake != NULL && session->is_paused);
 }
 
-/* False: there is nothing more to say for now. */
+/* Appends the next part of the response, and finishes the request after the last part. Returns
+ * false if there is nothing more to send for now. */
 static bool go_on(struct http1_server_session *session, struct buffer *out, size_t enough_bytes)
 {
     if (session->answer == HTTP1_NO_ANSWER) {

@@ -1,19 +1,21 @@
 /*
- * http1_server_session.c - one HTTP/1.1 connection, server's side, on llhttp in its strict mode; no
- * I/O.
+ * http1_server_session.c - parses the requests of an HTTP/1.1 connection with llhttp in strict
+ * mode. It does no I/O.
  *
- * The happy path of a call: on_message_begin (call_begin) -> on_url_complete,
- * on_header_value_complete, ... (call_take_header) -> on_headers_complete (call_end_headers) ->
- * on_body (call_take_body) -> on_message_complete (call_end_request: the handler runs), which
- * pauses the parser -> rpc_call_reply -> http1_server_answer -> http1_server_gather ->
- * http1_server_next.
+ * A successful call goes through these steps:
+ * - on_message_begin calls call_begin.
+ * - on_url_complete and on_header_value_complete call call_take_header.
+ * - on_headers_complete calls call_end_headers, and on_body calls call_take_body.
+ * - on_message_complete calls call_end_request, which runs the handler, and pauses the parser.
+ * - http1_server_answer and http1_server_gather send the reply, and http1_server_next resumes the
+ *   parser.
  *
- * What can fail: the request, in ways that each have a status (call_request.c); or it is no
- * HTTP/1.1, which is said and ends the connection, as does every answer before the request's end:
- * where the next one begins could be a matter of opinion then (request smuggling, RFC 9112,
- * section 11.2). With Content-Length beside Transfer-Encoding, or two of the former, llhttp fails.
+ * call_request.c answers invalid requests. Malformed HTTP gets an error and closes the connection.
+ * Any response sent before the end of its request also closes the connection, because the start of
+ * the next request could be ambiguous (request smuggling, RFC 9112, section 11.2). llhttp rejects a
+ * request with two Content-Length headers, or with both Content-Length and Transfer-Encoding.
  *
- * A request that stops half-way is found by its call's entry in the queue of deadlines.
+ * A stalled request times out through its call's entry in the deadline queue.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -27,7 +29,7 @@
 #include "server/call_intake.h"
 #include "server/call_request.h"
 
-/* What callbacks return to stop the parser for good. */
+/* The callback result that stops the parser permanently. */
 #define STOP (-1)
 
 static struct http1_server_session *session_of(llhttp_t *parser)
@@ -35,7 +37,7 @@ static struct http1_server_session *session_of(llhttp_t *parser)
     return parser->data;
 }
 
-/* Nothing more of this connection is read after it. Returns STOP. */
+/* Answers the request with an error, and discards all further input. Returns STOP. */
 static int refuse(struct http1_server_session *session, enum rpc_status status, int http_status,
                   const char *words, const char *detail)
 {
@@ -70,10 +72,10 @@ static int on_message_begin(llhttp_t *parser)
         call->form = &web_plain;
         call_await_headers(call);
     }
-    return 0; /* without a call it is refused when its headers are whole */
+    return 0; /* if there is no call, on_headers_complete refuses the request */
 }
 
-/* A piece of the head, or of what comes between pieces of the body. */
+/* Counts bytes of the URL, a header or a chunk extension against the header size limit. */
 static int on_head_bytes(llhttp_t *parser, const char *at, size_t len)
 {
     struct http1_server_session *session = session_of(parser);
@@ -102,8 +104,9 @@ static void take_header(struct http1_server_session *session, struct bytes name,
     }
 }
 
-/* What is asked of a proxy has the whole URL, and any server must understand it (RFC 9112, section
- * 3.2.2). What it names there counts, and not the Host field. */
+/* Passes the request target on as pseudo-headers. Clients send an absolute URL to a proxy, and
+ * every server must accept that form (RFC 9112, section 3.2.2). Its host overrides the Host
+ * header. */
 static void take_url(struct http1_server_session *session, struct bytes url)
 {
     static const char scheme[] = "http://";
@@ -173,7 +176,7 @@ static int on_header_value_complete(llhttp_t *parser)
                         "");
 }
 
-/* Does the client wait for a word before it sends the body? */
+/* Returns whether the client waits for "100 Continue" before sending the body. */
 static bool awaits_continue(const struct http1_server_session *session)
 {
     const char *expect = header_list_find(&session->call->headers.list, "expect");
@@ -181,7 +184,8 @@ static bool awaits_continue(const struct http1_server_session *session)
            strcasecmp(expect, "100-continue") == 0;
 }
 
-/* Its body may have any length, and its handler runs before it comes. */
+/* Returns whether the method is client-streaming. Such a request has no size limit, and its handler
+ * runs before the body arrives. */
 static bool takes_many(const struct http1_server_session *session)
 {
     return session->call->target != NULL && session->call->target->method.takes_many;
@@ -190,8 +194,8 @@ static bool takes_many(const struct http1_server_session *session)
 static int on_headers_complete(llhttp_t *parser)
 {
     struct http1_server_session *session = session_of(parser);
-    buffer_free(&session->text); /* a connection that is idle or waits costs little */
-    parser->upgrade = 0;         /* nothing else is spoken here, whatever is offered */
+    buffer_free(&session->text); /* keep idle connections cheap */
+    parser->upgrade = 0;         /* ignore any offer to upgrade the protocol */
     session->is_old = parser->http_minor == 0;
     session->keeps_alive = llhttp_should_keep_alive(parser) != 0;
     session->is_whole = (parser->flags & F_CHUNKED) == 0 && parser->content_length == 0;
@@ -215,7 +219,7 @@ static int on_headers_complete(llhttp_t *parser)
     bool has_many = takes_many(session);
     bool is_awaited = awaits_continue(session);
     if (is_awaited && has_many) {
-        http1_server_say_continue(session); /* before an answer that may begin now */
+        http1_server_say_continue(session); /* before the handler can start its response */
     }
     call_end_headers(session->call);
     if (session->is_deaf || session->base.disconnected) {
@@ -278,7 +282,8 @@ static const llhttp_settings_t callbacks = {
 
 /* ---- the session ---- */
 
-/* How much of it is taken: up to the end of the request that it ends, if it does. */
+/* Parses `data`, stopping after the first complete request. Returns the number of bytes
+ * consumed. */
 static size_t parse(struct http1_server_session *session, struct bytes data)
 {
     llhttp_t *parser = &session->parser;
@@ -316,7 +321,7 @@ static bool receive(struct server_session *base, struct bytes data, struct error
     }
     buffer_free(&earlier);
     if (session->is_heard_out && !session->is_paused) {
-        session->is_deaf = true; /* half a request, and the rest will not come */
+        session->is_deaf = true; /* a partial request can never be completed */
     }
     base->is_full = session->pending.len >= LIMIT_PIPELINED_BYTES ||
                     (session->call != NULL && call_intake_is_full(session->call));
@@ -337,15 +342,16 @@ void http1_server_next(struct http1_server_session *session)
     session->is_paused = false;
     llhttp_resume(&session->parser);
     if (session->pending.len != 0 || session->base.is_full) {
-        session->base.has_input = true; /* also if there is none: then it is read on */
+        session->base.has_input = true; /* even without buffered input, this resumes reading */
         session->base.wake(session->base.owner);
     } else if (session->is_heard_out) {
         session->is_deaf = true;
     }
 }
 
-/* Whoever waits hears "100 Continue", which is said to everybody who can do without it (RFC 9110,
- * section 15.2); and whoever has gone is found out by TCP, which can send it to nobody. */
+/* Handles a half-close. Each later call probes a waiting client with "100 Continue", which a client
+ * must tolerate even if it did not ask for it (RFC 9110, section 15.2). If the client has closed
+ * completely, the probe causes a TCP error. */
 static void hear_out(struct server_session *base)
 {
     struct http1_server_session *session = http1_server_of(base);
@@ -372,8 +378,8 @@ static size_t queued_bytes(const struct server_session *base)
     return session->said.len;
 }
 
-/* The present request is answered, and then the connection ends. One that is idle ends now: there
- * are no words that a client would hear. */
+/* Closes the connection after the current request. An idle connection closes at once, because
+ * HTTP/1.1 has no shutdown notice. */
 static void say_goodbye(struct server_session *base)
 {
     struct http1_server_session *session = http1_server_of(base);
@@ -384,7 +390,7 @@ static void say_goodbye(struct server_session *base)
     base->wake(base->owner);
 }
 
-/* What has begun goes on, and there is nothing else to be said. */
+/* Does nothing, because an HTTP/1.1 shutdown has no second step. */
 static void say_last(struct server_session *base)
 {
     (void)base;
@@ -405,7 +411,7 @@ static void free_session(struct server_session *base)
     free(session);
 }
 
-/* There are no windows: the connection is read from again. */
+/* HTTP/1.1 has no flow-control windows, so this only resumes reading if it was paused. */
 static void taken(struct server_session *base, int32_t stream_id, size_t bytes)
 {
     (void)stream_id;
@@ -416,8 +422,8 @@ static void taken(struct server_session *base, int32_t stream_id, size_t bytes)
     }
 }
 
-/* Nobody can be asked for a sign of life: TCP is (server_connection.c). And there are no trailers,
- * which hardly any client would read. */
+/* HTTP/1.1 has no ping, so TCP keepalive is used instead (server_opening.c). Trailers are not
+ * supported, because few clients would read them. */
 static const struct server_session_type http1 = {
     .receive = receive,
     .hear_out = hear_out,

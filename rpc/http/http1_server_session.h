@@ -1,6 +1,6 @@
 /*
- * http1_server_session.h - a server's session that speaks HTTP/1.1, and HTTP/1.0: llhttp reads it.
- * Requests are answered one after the other; what a client sends ahead waits. See server_session.h.
+ * http1_server_session.h - a server session (server_session.h) for HTTP/1.1 and HTTP/1.0, built on
+ * llhttp. Requests are answered one at a time, and pipelined requests are buffered.
  */
 #ifndef RPC_HTTP1_SERVER_SESSION_H
 #define RPC_HTTP1_SERVER_SESSION_H

@@ -1,14 +1,20 @@
 /*
- * http2_client_session.c - gRPC over one HTTP/2 connection, client's side, on nghttp2; no I/O.
+ * http2_client_session.c - the client side of gRPC over one HTTP/2 connection, built on nghttp2. It
+ * does no I/O.
  *
- * The happy path of a request: submit (HEADERS) -> read_message (DATA) -> on_header, ... ->
- * on_data_chunk_recv (the reply) -> on_header of the trailers (grpc-status) -> on_frame_recv with
- * END_STREAM -> request_conclude -> request_end.
+ * http2_client_session_submit sends a request's headers, and read_message supplies its body. The
+ * response arrives through on_header and on_data_chunk_recv. At END_STREAM, on_frame_recv ends the
+ * request through request_conclude.
  *
- * What can fail: the call (grpc-status; its words are the server's); what the server makes of
- * HTTP/2 (a status of its own for each, below); the stream (RST_STREAM, GOAWAY: on_stream_close);
- * the connection (receive and gather say why, the owner disconnects). Whichever comes first ends
- * the request, takes it out of its stream, and what comes later finds none.
+ * A request can fail in four ways:
+ * - The server returns an error in grpc-status.
+ * - The response is malformed.
+ * - RST_STREAM or GOAWAY closes the stream (on_stream_close).
+ * - The connection fails. Receiving or gathering returns the error, and the owner disconnects the
+ *   session.
+ *
+ * The first failure ends the request and detaches it from its stream, so later events for that
+ * stream are ignored.
  */
 #include "http2_client_session.h"
 
@@ -26,12 +32,12 @@ struct http2_client_session {
     const char *authority;
     struct request_list requests;
     bool ready;
-    bool said_goodbye;  /* the server did */
-    char farewell[256]; /* why, in its words; "" if it gave none */
+    bool said_goodbye;  /* the server sent GOAWAY */
+    char farewell[256]; /* the GOAWAY's debug text, prefixed with ": "; or "" */
     bool disconnected;
 };
 
-/* ---- ends of a request ---- */
+/* ---- ending a request ---- */
 
 static void take_out(struct rpc_request *request)
 {
@@ -57,14 +63,14 @@ void http2_client_session_drop(struct rpc_request *request)
     }
 }
 
-/* The server's answer can't be used. */
+/* Ends a request whose response is unusable. */
 static void end_broken(struct rpc_request *request, enum rpc_status status, const char *message)
 {
     http2_client_session_drop(request);
     request_end(request, status, REQUEST_LOST, message);
 }
 
-/* PROTOCOL-HTTP2.md, Errors. */
+/* Maps an RST_STREAM error code as in the gRPC project's PROTOCOL-HTTP2.md, "Errors". */
 static enum rpc_status status_of_reset(uint32_t code)
 {
     switch (code) {
@@ -88,7 +94,7 @@ static ssize_t read_message(nghttp2_session *h2, int32_t stream_id, uint8_t *out
 {
     (void)source;
     (void)user_data;
-    /* Through the stream, not through the source: the request may be gone before nghttp2 knows. */
+    /* Look the request up by stream id. A pointer in `source` could refer to a freed request. */
     struct rpc_request *request = nghttp2_session_get_stream_user_data(h2, stream_id);
     if (request == NULL) {
         return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
@@ -122,8 +128,9 @@ bool http2_client_session_submit(struct http2_client_session *session, struct rp
     if (timeout_ms != UINT64_MAX) {
         grpc_timeout_format(timeout_ms, timeout);
         fields[count] = http2_header_named("grpc-timeout", bytes_of_string(timeout));
-        /* What somebody has chosen is round, and comes again with the next call. What is left of it
-         * differs from call to call: it would only push useful headers out of the table. */
+        /* A round timeout was probably configured, and will repeat. Any other value is a remaining
+         * time that differs for each call. Indexing it would only evict useful headers from the
+         * HPACK table. */
         if (timeout_ms % 100 != 0) {
             fields[count].flags |= NGHTTP2_NV_FLAG_NO_INDEX;
         }
@@ -165,7 +172,7 @@ static struct rpc_request *request_of_stream(nghttp2_session *h2, int32_t stream
 
 #define IS(bytes, wanted) bytes_equal(bytes, BYTES_LITERAL(wanted))
 
-/* A status number of up to `digits` digits, or -1. */
+/* Parses a decimal number of up to `digits` digits. Returns -1 if the text is invalid. */
 static long parse_number(struct bytes text, size_t digits)
 {
     if (text.len == 0 || text.len > digits) {
@@ -181,8 +188,8 @@ static long parse_number(struct bytes text, size_t digits)
     return value;
 }
 
-/* The mark vouches for the status of its own block: a proxy may have passed on the beginning of an
- * answer, and make up its end. */
+/* RPC_SERVER_MARK vouches only for the status in the same header block, because a proxy may forward
+ * the server's headers and then generate its own trailers. */
 static int on_begin_headers(nghttp2_session *h2, const nghttp2_frame *frame, void *user_data)
 {
     (void)user_data;
@@ -205,7 +212,7 @@ static void take_header(struct rpc_request *request, struct bytes name, struct b
         return;
     }
     request->is_marked |= IS(name, RPC_SERVER_MARK);
-    /* What exceeds the limits is left out; nothing of gRPC's own is that far behind. */
+    /* Headers beyond the limits are dropped. gRPC's own headers come early enough to fit. */
     request->reply_header_bytes += name.len + value.len;
     if (request->reply_headers.count < LIMIT_HEADERS &&
         request->reply_header_bytes <= LIMIT_HEADER_BYTES) {
@@ -229,7 +236,7 @@ static int on_header(nghttp2_session *h2, const nghttp2_frame *frame, const uint
 static void take_reply_bytes(struct rpc_request *request, struct bytes data)
 {
     if (request->http_status != 200) {
-        return; /* a page of words from something that is no gRPC server */
+        return; /* ignore the error page of a non-gRPC server */
     }
     if (!request_hold(request, data.len)) {
         end_broken(request, RPC_UNKNOWN, "the reply does not fit in the client's buffer");
@@ -257,8 +264,9 @@ static void take_reply_bytes(struct rpc_request *request, struct bytes data)
     }
 }
 
-/* The connection's window is given back at once: nobody else waits for a slow receiver. The
- * stream's own is, as messages are taken. */
+/* Consumes data of a response stream. The connection's window is replenished at once, so that a
+ * slow receiver does not block other calls. The stream's window is replenished as messages are
+ * delivered. */
 static int take_stream_bytes(struct http2_client_session *session, struct rpc_request *request,
                              struct bytes data)
 {
@@ -304,7 +312,7 @@ static void on_end_stream(struct http2_client_session *session, struct rpc_reque
     int32_t stream_id = request->stream_id;
     take_out(request);
     if (!request_is_sent(request)) {
-        reset_stream(session, stream_id, NGHTTP2_NO_ERROR); /* nobody reads the rest */
+        reset_stream(session, stream_id, NGHTTP2_NO_ERROR); /* stop sending the request */
     }
     if (request->stream != NULL) {
         request_stream_finish(request);
@@ -313,7 +321,7 @@ static void on_end_stream(struct http2_client_session *session, struct rpc_reque
     }
 }
 
-/* ": " and the words, or nothing. */
+/* Saves the GOAWAY's debug text for error messages, with unprintable bytes replaced. */
 static void keep_farewell(struct http2_client_session *session, struct bytes words)
 {
     if (words.len == 0) {
@@ -395,7 +403,8 @@ static int on_frame_not_send(nghttp2_session *h2, const nghttp2_frame *frame, in
     if (frame->hd.type != NGHTTP2_HEADERS) {
         return 0;
     }
-    /* A request that still waited inside nghttp2 when the server said goodbye: it has no stream. */
+    /* The request was still queued in nghttp2 when GOAWAY arrived. It has no stream, so search the
+     * list. */
     for (struct rpc_request *at = session->requests.first; at != NULL; at = at->next) {
         if (at->stream_id == frame->hd.stream_id) {
             char text[sizeof session->farewell + 40];

@@ -1,9 +1,9 @@
 /*
- * http2_client_session.h - one HTTP/2 connection of a client, without the connection: requests and
- * bytes in, bytes and outcomes out.
+ * http2_client_session.h - the HTTP/2 layer of one client connection, without the socket. It turns
+ * requests into output bytes, and input bytes into outcomes.
  *
- * Never freed inside its own callbacks: http2_client_session_disconnect may be called from
- * anywhere, free only from the loop.
+ * http2_client_session_disconnect is safe to call from anywhere. The session must not be freed
+ * inside its own callbacks.
  */
 #ifndef RPC_HTTP2_CLIENT_SESSION_H
 #define RPC_HTTP2_CLIENT_SESSION_H
@@ -16,35 +16,35 @@ struct http2_client_session;
 
 struct http2_client_session_events {
     void *owner;
-    void (*wake)(void *owner);    /* there may be something to send, or the end is near */
-    void (*ready)(void *owner);   /* the server's SETTINGS have come */
-    void (*goodbye)(void *owner); /* the server takes no new calls: GOAWAY */
+    void (*wake)(void *owner);    /* the session may have output, or may have finished */
+    void (*ready)(void *owner);   /* the server's SETTINGS frame has arrived */
+    void (*goodbye)(void *owner); /* the server sent GOAWAY and accepts no new calls */
 };
 
 /* `authority` must outlive the session. */
 struct http2_client_session *
 http2_client_session_new(const char *authority, const struct http2_client_session_events *events);
-/* Ends its requests with UNAVAILABLE and the reason, or CANCELLED without one. Their callbacks run
- * inside. */
+/* Ends all requests with UNAVAILABLE and `reason`, or with CANCELLED if `reason` is NULL. Their
+ * callbacks run before this function returns. */
 void http2_client_session_disconnect(struct http2_client_session *session, const char *reason);
-/* Must be disconnected. */
+/* Frees a session, which must be disconnected. */
 void http2_client_session_free(struct http2_client_session *session);
 
-/* Sends the request; false when the connection can take no more streams, ever. */
+/* Queues the request for sending. Returns false if the connection has run out of stream ids. */
 bool http2_client_session_submit(struct http2_client_session *session, struct rpc_request *request,
                                  uint64_t timeout_ms);
-/* Takes a request out, telling the server that nobody waits for it any more. */
+/* Removes a request from its session, and cancels its stream with RST_STREAM. */
 void http2_client_session_drop(struct rpc_request *request);
-/* So many bytes of a stream have been taken: the server may send as many more. */
+/* Returns flow-control credit for `bytes` consumed bytes of a response stream. */
 void http2_client_session_consume(struct rpc_request *request, size_t bytes);
-/* Asks the server for a sign of life. */
+/* Pings the server. */
 void http2_client_session_ask(struct http2_client_session *session);
 
 bool http2_client_session_receive(struct http2_client_session *session, struct bytes data,
                                   struct error *error);
 bool http2_client_session_gather(struct http2_client_session *session, struct buffer *out,
                                  size_t enough_bytes, struct error *error);
-/* Nothing to read and nothing to send any more. */
+/* Returns whether the session has nothing left to read or send. */
 bool http2_client_session_is_finished(const struct http2_client_session *session);
 size_t http2_client_session_request_count(const struct http2_client_session *session);
 

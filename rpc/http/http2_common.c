@@ -60,7 +60,7 @@ nghttp2_option *http2_options_new(void)
     nghttp2_option *options = NULL;
     int status = nghttp2_option_new(&options);
     if (status != 0) {
-        abort(); /* out of memory, the only way it fails */
+        abort(); /* it fails only when out of memory */
     }
     nghttp2_option_set_no_auto_window_update(options, 1);
     nghttp2_option_set_no_closed_streams(options, 1);

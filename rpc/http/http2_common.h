@@ -1,5 +1,5 @@
 /*
- * http2_common.h - what both ends need of nghttp2: its memory, header fields, options.
+ * http2_common.h - nghttp2 helpers for both client and server: the allocator, headers and options.
  */
 #ifndef RPC_HTTP2_COMMON_H
 #define RPC_HTTP2_COMMON_H
@@ -8,11 +8,11 @@
 
 #include "base/bytes.h"
 
-/* nghttp2 with our own rule for memory: there, or the process ends. So its NOMEM never happens, and
- * submitting can only fail by our own mistake. */
+/* Returns an allocator that aborts the process when memory runs out. nghttp2 therefore never
+ * returns NOMEM, and a failed submit indicates a bug in this program. */
 nghttp2_mem *http2_memory(void);
 
-/* A header whose name and value outlive the frame (literals): nghttp2 keeps pointers only. */
+/* A header whose name and value are string literals, so nghttp2 need not copy them. */
 #define HTTP2_STATIC_HEADER(header_name, header_value)                                             \
     {.name = (uint8_t *)(header_name),                                                             \
      .value = (uint8_t *)(header_value),                                                           \
@@ -20,12 +20,13 @@ nghttp2_mem *http2_memory(void);
      .valuelen = sizeof(header_value) - 1,                                                         \
      .flags = NGHTTP2_NV_FLAG_NO_COPY_NAME | NGHTTP2_NV_FLAG_NO_COPY_VALUE}
 
-/* A header that nghttp2 copies. */
+/* Returns a header whose name and value nghttp2 will copy. */
 nghttp2_nv http2_header(struct bytes name, struct bytes value);
-/* The same with a name that is a literal. */
+/* Like http2_header, but `name` must be a string literal and is not copied. */
 nghttp2_nv http2_header_named(const char *name, struct bytes value);
 
-/* Options both ends use: flow control by hand, no memory for streams that are over. */
+/* Returns the options that client and server share: flow control is manual, and closed streams are
+ * not retained. */
 nghttp2_option *http2_options_new(void);
 
 #endif

@@ -1,8 +1,8 @@
 /*
- * http2_server_answers.c - what a server's session says on a stream: a head, a body, trailers.
+ * http2_server_answers.c - sends HTTP/2 responses: headers, body and trailers.
  *
- * nghttp2 asks for the bytes of an answer when the socket and the client's windows have room for
- * them. A call that is gone by then is found missing through its stream.
+ * nghttp2 pulls the body when the socket and the client's flow-control windows have space. The call
+ * may have ended by then, so it is always looked up through its stream.
  */
 #include <assert.h>
 #include <stdio.h>
@@ -57,14 +57,14 @@ static void fill(struct field_list *out, const struct answer_fields *from)
     }
 }
 
-/* ---- answers ---- */
+/* ---- responses ---- */
 
 static ssize_t read_answer(nghttp2_session *h2, int32_t stream_id, uint8_t *out, size_t length,
                            uint32_t *flags, nghttp2_data_source *source, void *user_data)
 {
     (void)source;
     (void)user_data;
-    /* Through the stream, not through the source: the call may be gone before nghttp2 knows. */
+    /* Look the call up by stream id. A pointer in `source` could refer to a freed call. */
     struct rpc_call *call = nghttp2_session_get_stream_user_data(h2, stream_id);
     if (call == NULL) {
         return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
@@ -83,7 +83,7 @@ static ssize_t read_answer(nghttp2_session *h2, int32_t stream_id, uint8_t *out,
     return (ssize_t)used;
 }
 
-/* `body` may be NULL. */
+/* Queues a response in nghttp2. `body` may be NULL. */
 static void submit(struct http2_server_session *session, int32_t stream_id,
                    const struct answer_fields *head, const nghttp2_data_provider *body)
 {
@@ -112,7 +112,7 @@ void http2_server_resume(struct server_session *session, struct rpc_call *call)
     session->wake(session->owner);
 }
 
-/* They go past the DATA that waits for a window, and close the stream. */
+/* Trailers overtake any DATA that is blocked by flow control, and close the stream. */
 void http2_server_trail(struct server_session *session, int32_t stream_id,
                         const struct answer_fields *trailers)
 {
@@ -131,9 +131,9 @@ void http2_server_break_off(struct server_session *session, int32_t stream_id)
     session->wake(session->owner);
 }
 
-/* ---- without a call ---- */
+/* ---- responses without a call ---- */
 
-/* A literal: source->ptr is what is left of it. */
+/* Supplies a static string as the body. source->ptr points to its unsent part. */
 static ssize_t read_literal(nghttp2_session *h2, int32_t stream_id, uint8_t *out, size_t length,
                             uint32_t *flags, nghttp2_data_source *source, void *user_data)
 {

@@ -1,20 +1,21 @@
 /*
- * http2_server_session.c - one HTTP/2 connection, server's side, on nghttp2; no I/O.
+ * http2_server_session.c - the server side of one HTTP/2 connection, built on nghttp2. It does no
+ * I/O.
  *
- * The happy path of a call: on_begin_headers (call_begin) -> on_header, ... (call_take_header) ->
- * on_frame_recv HEADERS (call_end_headers) -> on_data_chunk_recv (call_take_body) -> on_frame_recv
- * with END_STREAM (call_end_request: the handler runs) -> rpc_call_reply -> http2_server_answer ->
- * read_answer (DATA), trailers -> on_stream_close.
+ * A successful call goes through these steps:
+ * - on_begin_headers calls call_begin, and on_header calls call_take_header.
+ * - on_frame_recv calls call_end_headers, and on_data_chunk_recv calls call_take_body.
+ * - At END_STREAM, on_frame_recv calls call_end_request, which runs the handler.
+ * - http2_server_answer and read_answer send the reply and the trailers.
+ * - on_stream_close calls call_abandon. It also does so if the client resets the stream.
  *
- * What can fail: the request, in ways that each have a status (call_request.c); the stream (the
- * client resets it: on_stream_close, call_abandon); the connection (nghttp2 sends GOAWAY and the
- * session is finished; or it says an error, and the owner cuts). A stream without a call is one
- * that has been answered: what still comes for it is thrown away, and its window is given back to
- * the connection only.
+ * call_request.c answers invalid requests. On a connection error, nghttp2 either sends GOAWAY,
+ * which finishes the session, or returns an error, and the owner closes the connection.
  *
- * Flow control: a stream's window is opened again as its message is taken in, up to the limit of
- * one message; a message that would go beyond the total of bytes held is refused. With many
- * messages it is opened as the handler takes them.
+ * Flow control: a unary call's window is replenished as its message arrives, up to the message size
+ * limit. A message that would exceed the server's memory limit is refused. A client stream's window
+ * is replenished as the handler consumes messages. A stream without a call has already been
+ * answered, so its data is discarded and only the connection's window is replenished.
  */
 #include "http2_server_session.h"
 
@@ -27,11 +28,12 @@
 #include "server/call_intake.h"
 #include "server/call_request.h"
 
-/* About what nghttp2 keeps for a frame that waits. */
+/* An estimate of nghttp2's memory for one queued frame. */
 #define QUEUED_FRAME_BYTES 256
 static const uint8_t goodbye_ping[8] = {'g', 'o', 'o', 'd', 'b', 'y', 'e', 0};
 
-/* Mostly something has just come for the same one. */
+/* Returns the stream's call, or NULL. Checks `latest` first, because consecutive frames usually
+ * belong to the same stream. */
 static struct rpc_call *call_of_stream(const struct http2_server_session *session,
                                        int32_t stream_id)
 {
@@ -86,7 +88,7 @@ static int on_data_chunk_recv(nghttp2_session *h2, uint8_t flags, int32_t stream
         !call_take_body(call, bytes_of(data, len))) {
         call = NULL;
     } else if (call != NULL && call->intake != NULL) {
-        call_intake_take(call, bytes_of(data, len)); /* it opens the stream's window itself */
+        call_intake_take(call, bytes_of(data, len)); /* replenishes the stream's window itself */
         call = NULL;
     }
     int result = call != NULL ? nghttp2_session_consume(h2, stream_id, len)
@@ -144,14 +146,15 @@ static int on_frame_recv(nghttp2_session *h2, const nghttp2_frame *frame, void *
 static int on_frame_send(nghttp2_session *h2, const nghttp2_frame *frame, void *user_data)
 {
     struct http2_server_session *session = user_data;
-    /* nghttp2 sends a PING before anything else; this one must come after the notice, so that its
-     * answer proves that the notice was read. */
+    /* The shutdown PING must follow the GOAWAY notice, so that its acknowledgement proves that the
+     * client has read the notice. nghttp2 sends PINGs before other frames, so submit it only
+     * now. */
     if (frame->hd.type == NGHTTP2_GOAWAY && session->saying_goodbye && !session->asked) {
         session->asked = true;
         int result = nghttp2_submit_ping(h2, NGHTTP2_FLAG_NONE, goodbye_ping);
         assert(result == 0);
     }
-    /* Answered before the request's end: the client need not send the rest. */
+    /* If the response ended before the request did, tell the client to stop sending. */
     bool may_end = frame->hd.type == NGHTTP2_HEADERS || frame->hd.type == NGHTTP2_DATA;
     if (may_end && (frame->hd.flags & NGHTTP2_FLAG_END_STREAM) != 0 &&
         nghttp2_session_get_stream_remote_close(h2, frame->hd.stream_id) == 0) {
@@ -281,7 +284,8 @@ static void ask(struct server_session *base)
     base->wake(base->owner);
 }
 
-/* A notice, and a PING whose answer brings the second part. */
+/* Sends a GOAWAY notice. on_frame_send follows it with a PING, whose acknowledgement triggers the
+ * final GOAWAY. */
 static void say_goodbye(struct server_session *base)
 {
     struct http2_server_session *session = http2_server_of(base);
@@ -294,7 +298,7 @@ static void say_goodbye(struct server_session *base)
     base->wake(base->owner);
 }
 
-/* The real GOAWAY. */
+/* Sends the final GOAWAY. */
 static void say_last(struct server_session *base)
 {
     struct http2_server_session *session = http2_server_of(base);

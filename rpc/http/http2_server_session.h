@@ -1,7 +1,4 @@
-/*
- * http2_server_session.h - a server's session that speaks HTTP/2: nghttp2 does, and here is our use
- * of it. See server_session.h.
- */
+/* http2_server_session.h - a server session (server_session.h) for HTTP/2, built on nghttp2. */
 #ifndef RPC_HTTP2_SERVER_SESSION_H
 #define RPC_HTTP2_SERVER_SESSION_H
 

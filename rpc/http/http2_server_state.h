@@ -1,6 +1,6 @@
 /*
- * http2_server_state.h - what a server's HTTP/2 session keeps, for the two files that it is made
- * of: http2_server_session.c takes in what comes, http2_server_answers.c says what is answered.
+ * http2_server_state.h - the private state of an HTTP/2 server session. http2_server_session.c
+ * handles input, and http2_server_answers.c sends responses.
  */
 #ifndef RPC_HTTP2_SERVER_STATE_H
 #define RPC_HTTP2_SERVER_STATE_H
@@ -11,21 +11,23 @@
 struct http2_server_session {
     struct server_session base;
     nghttp2_session *h2;
-    struct rpc_call *latest; /* for which something came last, its headers as a whole */
+    struct rpc_call *latest; /* the call that received the latest headers or data */
     bool saying_goodbye;
-    bool asked; /* the goodbye's PING is on its way */
+    bool asked; /* the shutdown PING has been submitted */
     bool said_last;
-    bool refused_is_grpc; /* these two of the stream whose headers come and find no call */
+    /* These two describe the incoming request if it has no call, so that its refusal has the right
+     * format. */
+    bool refused_is_grpc;
     bool refused_is_head;
 };
 
-/* Of a session that speaks HTTP/2. */
+/* Downcasts a session, which must be an HTTP/2 session. */
 static inline struct http2_server_session *http2_server_of(struct server_session *session)
 {
     return (struct http2_server_session *)(void *)session;
 }
 
-/* server_session_type's functions for calls. */
+/* Implementations of the server_session_type operations for calls. */
 void http2_server_answer(struct server_session *session, int32_t stream_id,
                          const struct answer_fields *head, bool has_body);
 void http2_server_resume(struct server_session *session, struct rpc_call *call);
@@ -33,7 +35,7 @@ void http2_server_trail(struct server_session *session, int32_t stream_id,
                         const struct answer_fields *trailers);
 void http2_server_break_off(struct server_session *session, int32_t stream_id);
 
-/* Answers a stream that got no call, for there are too many. */
+/* Answers a stream that has no call because the call limit is reached. */
 void http2_server_refuse_call(struct http2_server_session *session, int32_t stream_id);
 
 #endif

@@ -1,6 +1,4 @@
-/*
- * base64.c - three bytes are four characters of 6 bits each; the last ones may be fewer.
- */
+/* base64.c - base64, which encodes each group of three bytes as four 6-bit characters. */
 #include "base64.h"
 
 void base64_append(struct buffer *out, struct bytes data)
@@ -21,7 +19,7 @@ void base64_append(struct buffer *out, struct bytes data)
     }
 }
 
-/* The 6 bits of a character; more: it has none. */
+/* Returns the 6-bit value of a character, or 64 if the character is invalid. */
 static uint32_t bits_of(uint8_t c)
 {
     if (c >= 'A' && c <= 'Z') {

@@ -1,9 +1,9 @@
 /*
- * field_name.c - names are compared as they are derived, letter by letter: nothing is kept.
+ * field_name.c - derives JSON field names one character at a time, so no names need to be stored.
  */
 #include "field_name.h"
 
-/* One letter of the derived name, and where the next one begins; 0 at the end. */
+/* Returns the next character of the JSON name, or 0 at the end, and advances `name`. */
 static inline char next_letter(const char **name)
 {
     bool begins_word = false;
@@ -56,7 +56,7 @@ const ProtobufCFieldDescriptor *field_by_name(const ProtobufCMessageDescriptor *
     return NULL;
 }
 
-/* protoc makes the entries' message: FooBarEntry, nested, for foo_bar. */
+/* For a map field foo_bar, protoc generates a nested entry message named FooBarEntry. */
 bool field_is_map(const ProtobufCFieldDescriptor *field)
 {
     if (field->label != PROTOBUF_C_LABEL_REPEATED || field->type != PROTOBUF_C_TYPE_MESSAGE) {

@@ -1,6 +1,6 @@
 /*
- * field_name.h - the fields of a message by their names in JSON: lowerCamelCase, as protoc derives
- * it from the name in the .proto file.
+ * field_name.h - the JSON names of protobuf fields. As in protoc, a JSON name is the lowerCamelCase
+ * form of the name in the .proto file.
  */
 #ifndef RPC_JSON_FIELD_NAME_H
 #define RPC_JSON_FIELD_NAME_H
@@ -9,20 +9,22 @@
 
 #include "base/bytes.h"
 
-/* on_hand -> onHand; never longer than the name, and without a NUL. Returns where it ends. */
+/* Writes the JSON name (on_hand becomes onHand) without a terminating NUL, and returns its end. The
+ * result is never longer than `name`. */
 char *field_name_write(char *out, const char *name);
 void field_name_append(struct buffer *out, const char *name);
 
-/* The field of this name, in either form; NULL: there is none. `next` is where it is looked for
- * first, and then stands after it: who asks for all in order finds each at once. Begins with 0. */
+/* Returns the field with this JSON name or .proto name, or NULL. The search starts at index
+ * `*next`, which is then set to follow the match. Initialize it to 0; fields looked up in order are
+ * then found on the first try. */
 const ProtobufCFieldDescriptor *field_by_name(const ProtobufCMessageDescriptor *type,
                                               struct bytes name, unsigned *next);
 
-/* Is it a map? protobuf-c shows it as what it is on the wire, a list of entries with key and value.
- */
+/* Returns whether the field is a map. protobuf-c describes a map only by its wire form, which is a
+ * repeated message with a key and a value. */
 bool field_is_map(const ProtobufCFieldDescriptor *field);
 
-/* May it be absent, and is that something else than 0? */
+/* Returns whether the field distinguishes being absent from having its default value. */
 static inline bool field_has_presence(const ProtobufCFieldDescriptor *field)
 {
     return field->label != PROTOBUF_C_LABEL_REPEATED &&

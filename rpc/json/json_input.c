@@ -1,6 +1,6 @@
 /*
- * json_input.c - the grammar of RFC 8259, sections 2 to 7, and nothing beyond it: no comments, no
- * byte order mark, no halves of surrogate pairs.
+ * json_input.c - parses exactly the grammar of RFC 8259, sections 2 to 7. Comments, byte order
+ * marks and unpaired surrogates are rejected.
  */
 #include "json_input.h"
 
@@ -22,7 +22,7 @@ static void skip_blanks(struct json_input *input)
     skip(input, len);
 }
 
-/* False, always. */
+/* Records a syntax error, unless one is already recorded. Always returns false. */
 static bool want(struct json_input *input, const char *what)
 {
     if (input->wanted == NULL) {
@@ -31,7 +31,8 @@ static bool want(struct json_input *input, const char *what)
     return false;
 }
 
-/* The next character after blanks; 0: none is left, or something has failed. */
+/* Skips whitespace and returns the next character. Returns 0 at the end of the input or after an
+ * error. */
 static uint8_t peek(struct json_input *input)
 {
     skip_blanks(input);
@@ -52,7 +53,7 @@ void json_input_close(struct json_input *input)
     buffer_free(&input->decoded);
 }
 
-/* ---- texts ---- */
+/* ---- strings ---- */
 
 static int hex_digit(uint8_t c)
 {
@@ -60,7 +61,7 @@ static int hex_digit(uint8_t c)
     return c >= '0' && c <= '9' ? c - '0' : letter >= 'a' && letter <= 'f' ? letter - 'a' + 10 : -1;
 }
 
-/* "\u00e9" at the front: its 16 bits; -1: it is none. */
+/* Consumes an escape such as "\u00e9", and returns its UTF-16 code unit, or -1 if it is invalid. */
 static int32_t take_unit(struct json_input *input)
 {
     int32_t unit = 0;
@@ -99,10 +100,11 @@ static void append_character(struct buffer *out, uint32_t code)
     out->len = (size_t)(at - out->data);
 }
 
-/* Characters beyond 16 bits are two units, a surrogate pair. */
+/* Consumes one escape and appends its character to `decoded`. A character above U+FFFF is written
+ * as two escapes, which form a surrogate pair. */
 static bool take_escape(struct json_input *input)
 {
-    static const char letters[] = "\"\"\\\\//b\bf\fn\nr\rt\t"; /* each before what it stands for */
+    static const char letters[] = "\"\"\\\\//b\bf\fn\nr\rt\t"; /* pairs: escape letter, character */
     const struct bytes left = input->left;
     for (int i = 0; left.len > 1 && letters[i] != '\0'; i += 2) {
         if (left.data[1] == (uint8_t)letters[i]) {
@@ -126,7 +128,8 @@ static bool take_escape(struct json_input *input)
     return true;
 }
 
-/* How many characters stand for themselves. `bits`: all that are set in any of them. */
+/* Returns the number of bytes before the next quote, backslash or control character. ORs those
+ * bytes into `bits`, so that the caller can detect non-ASCII text. */
 static size_t plain_len(struct bytes text, uint8_t *bits)
 {
     const uint8_t *at = text.data;
@@ -139,8 +142,8 @@ static size_t plain_len(struct bytes text, uint8_t *bits)
     return (size_t)(at - text.data);
 }
 
-/* The rest of a text that has escapes. No escape is shorter than what it stands for, so `decoded`
- * stays where it is once it has room for the whole input. */
+/* Decodes the rest of a string that contains escapes. Decoding never makes text longer, so
+ * reserving the size of the whole input guarantees that `decoded` is never reallocated. */
 static bool take_escaped(struct json_input *input, struct bytes *text, uint8_t *bits)
 {
     struct buffer *decoded = &input->decoded;
@@ -161,7 +164,7 @@ static bool take_escaped(struct json_input *input, struct bytes *text, uint8_t *
     return true;
 }
 
-/* After its first quote. */
+/* Reads a string whose opening quote has been consumed. */
 static bool take_text(struct json_input *input, struct bytes *text)
 {
     const struct bytes begin = input->left;
@@ -182,7 +185,7 @@ static bool take_text(struct json_input *input, struct bytes *text)
     return true;
 }
 
-/* ---- numbers and words ---- */
+/* ---- numbers and literals ---- */
 
 static size_t digits_len(struct bytes text, size_t at)
 {
@@ -193,7 +196,7 @@ static size_t digits_len(struct bytes text, size_t at)
     return at - begin;
 }
 
-/* The number that the text begins with; 0: none. */
+/* Returns the length of the JSON number at the start of the text, or 0 if there is none. */
 static size_t number_len(struct bytes text)
 {
     size_t at = text.len > 0 && text.data[0] == '-';
@@ -288,7 +291,7 @@ bool json_take_element(struct json_input *input, size_t count)
     if (count > 0 && !take(input, ',')) {
         return want(input, "a comma or ]");
     }
-    /* After a comma a value follows, and no bracket: json_take_value sees to that. */
+    /* json_take_value rejects a bracket that follows a trailing comma. */
     return input->wanted == NULL;
 }
 
@@ -298,7 +301,7 @@ bool json_pass_over(struct json_input *input, const struct json_value *value)
     size_t depth = 0;
     struct json_value inner = *value;
     for (;;) {
-        size_t count = 1; /* in the innermost that is open */
+        size_t count = 1; /* 0 if the innermost container has just been opened */
         if (inner.kind == VALUE_OBJECT || inner.kind == VALUE_LIST) {
             if (depth == LIMIT_JSON_DEPTH) {
                 return want(input, "fewer levels of nesting");

@@ -1,13 +1,15 @@
 /*
- * json_input.h - a JSON text (RFC 8259), taken value by value from its front to its end.
+ * json_input.h - a pull parser for JSON (RFC 8259).
  *
- * Who reads it knows what should come, and takes that: an object by its members, a list by its
- * elements, in loops that may stand in each other. So there is no tree and hardly any memory,
- * however large a text is, and nothing recurses but its reader.
+ * The caller knows which value to expect, and iterates over the members of objects and the elements
+ * of arrays. The parser builds no tree and does not recurse, so it needs little memory even for a
+ * large input.
  *
- * Errors: what is no JSON sets `wanted`, and is left where it is: from then on nothing is taken.
- * Ownership: texts are views into the input, or into `decoded` if they had escapes; they are valid
- * until json_input_close.
+ * Errors: a syntax error sets `wanted`, and leaves the input positioned at the error. All later
+ * reads fail.
+ *
+ * Ownership: strings point into the input, or into `decoded` if they contained escapes. They are
+ * valid until json_input_close.
  */
 #ifndef RPC_JSON_JSON_INPUT_H
 #define RPC_JSON_JSON_INPUT_H
@@ -26,43 +28,45 @@ enum json_kind {
 
 struct json_value {
     enum json_kind kind;
-    struct bytes text; /* a text without its quotes and escapes; a number as it is written */
+    struct bytes text; /* an unquoted, unescaped string, or a number as written */
 };
 
 struct json_input {
     struct bytes left;
     struct bytes all;
     struct buffer decoded;
-    const char *wanted; /* instead of what `left` begins with; NULL: all is well */
+    const char *wanted; /* after a syntax error, what was expected at `left`; else NULL */
 };
 
 static inline struct json_input json_input_of(struct bytes json)
 {
     if (json.data == NULL) {
-        json = bytes_of("", 0); /* an empty request: its place is still one to count from */
+        json = bytes_of("", 0); /* error positions need a non-NULL base pointer */
     }
     return (struct json_input){.left = json, .all = json};
 }
 
 void json_input_close(struct json_input *input);
 
-/* The next value: of a list or an object its beginning, and its inside is to be taken next. */
+/* Reads the next value. For an array or object, reads only the opening bracket, and the caller must
+ * read the contents next. */
 bool json_take_value(struct json_input *input, struct json_value *value);
 
-/* To be called in turns with what takes the member's or element's value, until it is false: then
- * the object or list is at its end, or `wanted` is set. `count`: how many there were, from 0 on. */
+/* Advance to the next member of an object or the next element of an array. The caller must then
+ * read its value. `count` is the number of members or elements read so far. Both return false at
+ * the closing bracket, or after an error, which sets `wanted`. */
 bool json_take_key(struct json_input *input, size_t count, struct bytes *key);
 bool json_take_element(struct json_input *input, size_t count);
 
-/* Takes what is inside of a value that nobody wants. */
+/* Skips the contents of `value` if it is an array or object. */
 bool json_pass_over(struct json_input *input, const struct json_value *value);
 
-/* Is nothing left but blanks? */
+/* Returns whether only whitespace remains. */
 bool json_is_at_end(struct json_input *input);
-/* The same, where something else is no JSON. */
+/* Like json_is_at_end, but records a syntax error if anything else remains. */
 bool json_take_end(struct json_input *input);
 
-/* Is it a number as JSON writes them, all of it? */
+/* Returns whether the entire text is a valid JSON number. */
 bool json_text_is_number(struct bytes text);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * json_number.c - a whole number is read from its digits, and so exactly, in whichever form it is
- * written: 1500, 1500.0 and 1.5e3.
+ * json_number.c - parses JSON numbers. Integers are parsed from their digits, without floating
+ * point, so 1500, 1500.0 and 1.5e3 are all exact.
  */
 #include "json_number.h"
 
@@ -11,7 +11,7 @@
 struct whole {
     uint64_t magnitude;
     bool is_negative;
-    bool is_beyond; /* it has more than 64 bits */
+    bool is_beyond; /* the magnitude overflowed 64 bits */
 };
 
 static void add_digit(struct whole *whole, uint64_t digit)
@@ -21,7 +21,8 @@ static void add_digit(struct whole *whole, uint64_t digit)
                        __builtin_add_overflow(whole->magnitude, digit, &whole->magnitude);
 }
 
-/* By so many places, to the left or to the right. False: a fraction is left. */
+/* Multiplies by 10 to the power `places`, which may be negative. Returns false if the result is not
+ * an integer. */
 static bool shift(struct whole *whole, long places)
 {
     for (; places > 0 && whole->magnitude != 0 && !whole->is_beyond; places--) {
@@ -36,11 +37,11 @@ static bool shift(struct whole *whole, long places)
     return true;
 }
 
-/* Of a number as JSON writes them. False: it has a fraction. */
+/* Parses a valid JSON number. Returns false if it is not an integer. */
 static bool parse_whole(struct bytes text, struct whole *whole)
 {
     *whole = (struct whole){.is_negative = text.data[0] == '-'};
-    long places = 0; /* after the point */
+    long places = 0; /* digits after the decimal point */
     bool is_fraction = false;
     size_t i = whole->is_negative;
     for (; i < text.len && (text.data[i] | 0x20) != 'e'; i++) {
@@ -61,7 +62,7 @@ static bool parse_whole(struct bytes text, struct whole *whole)
     return shift(whole, (is_small ? -exponent : exponent) - places);
 }
 
-/* NULL, or where it would fit. */
+/* Returns NULL if the value fits the type, or else a description of the type's range. */
 static const char *check_range(ProtobufCType type, struct whole whole)
 {
     bool is_negative = whole.is_negative && whole.magnitude > 0;
@@ -105,9 +106,9 @@ const char *json_whole_number(const struct json_value *value, ProtobufCType type
     return check_range(type, whole);
 }
 
-/* ---- with a fraction ---- */
+/* ---- floating point ---- */
 
-/* The three that JSON has no number for. */
+/* Parses the three special values that JSON cannot write as numbers. */
 static bool parse_name(struct bytes text, double *real)
 {
     static const struct {
@@ -123,7 +124,7 @@ static bool parse_name(struct bytes text, double *real)
     return false;
 }
 
-/* In the locale C, for nobody sets LC_NUMERIC. */
+/* strtod uses the C locale here, because the program never sets LC_NUMERIC. */
 static double parse_real(struct bytes text)
 {
     char *copy = memory_alloc(text.len + 1);

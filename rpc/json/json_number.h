@@ -1,6 +1,6 @@
 /*
- * json_number.h - numbers of all of protobuf's types, from a JSON value: a number, or a text that
- * holds one.
+ * json_number.h - converts a JSON number, or a string that contains one, to any numeric protobuf
+ * type.
  */
 #ifndef RPC_JSON_JSON_NUMBER_H
 #define RPC_JSON_JSON_NUMBER_H
@@ -9,15 +9,14 @@
 
 #include "json_input.h"
 
-/* Up to here every reader of JSON has whole numbers exactly, those that keep them as doubles, too.
- */
+/* The largest integer that every JSON parser reads exactly, including those that use doubles. */
 #define JSON_EXACT ((INT64_C(1) << 53) - 1)
 
-/* Whole numbers, with those of enums. `bits` are those that stand on the wire. NULL, or what would
- * have been right, in words. */
+/* Converts an integer or an enum number, and stores its wire representation in `bits`. Returns NULL
+ * on success, or a description of the expected value. */
 const char *json_whole_number(const struct json_value *value, ProtobufCType type, uint64_t *bits);
 
-/* PROTOBUF_C_TYPE_DOUBLE and _FLOAT; the same. */
+/* Like json_whole_number, for PROTOBUF_C_TYPE_DOUBLE and PROTOBUF_C_TYPE_FLOAT. */
 const char *json_real_number(const struct json_value *value, ProtobufCType type, uint64_t *bits);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * json_place.c - a path is written from its end to its beginning, for the end tells most.
+ * json_place.c - formats JSON paths for error messages. A path is written backwards, so that
+ * truncation keeps its end, which is the most useful part.
  */
 #include "json_place.h"
 
@@ -10,21 +11,21 @@
 
 #define PATH_BYTES 200
 #define KEY_BYTES  64
-#define LIST_BYTES 240 /* with a path it fits a struct error */
+#define LIST_BYTES 240 /* a list and a path together fit in a struct error */
 
-/* ".key" or "[2]" */
+/* Writes one step, such as ".key" or "[2]", and returns its length. */
 static size_t write_step(const struct json_place *place, char out[KEY_BYTES])
 {
     if (place->key.data == NULL) {
         return (size_t)snprintf(out, KEY_BYTES, "[%zu]", place->index);
     }
     struct bytes left = place->key;
-    size_t len = json_write_text(out, KEY_BYTES, &left) - 1; /* the dot is where a quote was */
+    size_t len = json_write_text(out, KEY_BYTES, &left) - 1; /* drop the closing quote */
     out[0] = '.';
     return len;
 }
 
-/* Returns where the path begins. */
+/* Writes the path at the end of `path`, and returns a pointer to its start. */
 static const char *write_path(const struct json_place *place, char path[PATH_BYTES])
 {
     if (place->up == NULL) {

@@ -1,26 +1,24 @@
-/*
- * json_place.h - where in a JSON text something stands, for people: `lines[2].quantity`.
- */
+/* json_place.h - the path to a JSON value, such as `lines[2].quantity`, for error messages. */
 #ifndef RPC_JSON_JSON_PLACE_H
 #define RPC_JSON_JSON_PLACE_H
 
 #include "base/bytes.h"
 #include "base/error.h"
 
-/* A value: the member `key` of the object, or the element `index` of the list, that is `up`. The
- * outermost one has none. Each stands on the stack of who reads it. */
+/* One step of a path: the member `key` or the element `index` of the parent `up`. The root has no
+ * parent. Each step lives on the stack of the function that reads the value. */
 struct json_place {
     const struct json_place *up;
-    struct bytes key; /* no data: an element */
+    struct bytes key; /* `data` is NULL for an array element */
     size_t index;
 };
 
-/* Sets "path: words"; the path is cut at its beginning if it is long. Returns false. */
+/* Sets `error` to "path: message", and returns false. A long path is truncated at its start. */
 bool json_place_refuse(const struct json_place *place, struct error *error, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* For errors that list what there is, "a, b, c": puts the comma before one more word of so many
- * bytes. False: there is no room for it, which three dots say. */
+/* Prepares a list such as "a, b, c" in an error message for another item of `len` bytes, by
+ * appending the separator. If the item does not fit, appends "..." and returns false. */
 bool json_place_list(struct buffer *list, size_t len);
 
 #endif

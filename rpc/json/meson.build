@@ -1,4 +1,4 @@
-# Messages as JSON, by their descriptors. A library of its own: the client library has no use for it.
+# Conversion between protobuf and JSON. It is a separate library because libholdfast does not need it.
 rpc_json_sources = files(
   'base64.c',
   'field_name.c',

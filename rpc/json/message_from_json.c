@@ -1,5 +1,6 @@
 /*
- * message_from_json.c - the text is one object, which read_message.h takes.
+ * message_from_json.c - the entry points for converting JSON to protobuf. The input must be a
+ * single object, which read_message.c converts.
  */
 #include "read_message.h"
 

@@ -1,9 +1,9 @@
 /*
- * message_from_query.c - each value of the query, or of a path, becomes the JSON value that its
- * field asks for; from there on it is read as any other.
+ * message_from_query.c - converts query parameters and URL path segments to protobuf. Each value is
+ * first turned into the JSON value that its field expects, and then converted like JSON input.
  *
- * Ownership: keys and texts are decoded into one buffer, which has room for all of them and so
- * stays where it is.
+ * All keys and values are decoded into one buffer. It is reserved in advance, so pointers into it
+ * stay valid.
  */
 #include <assert.h>
 #include <ctype.h>
@@ -15,7 +15,7 @@
 #include "well_known.h"
 #include "wire_write.h"
 
-/* The text up to the next `end`, or all of it; `text` goes on after that. */
+/* Returns the text before the next `end`, or all of it, and advances `text` past the delimiter. */
 static struct bytes cut(struct bytes *text, char end)
 {
     const uint8_t *at = text->len > 0 ? memchr(text->data, end, text->len) : NULL;
@@ -25,8 +25,9 @@ static struct bytes cut(struct bytes *text, char end)
     return part;
 }
 
-/* %41 is A everywhere; + is a blank where forms are encoded (url.spec.whatwg.org,
- * application/x-www-form-urlencoded), and itself in a path. False: a % without two digits. */
+/* Percent-decodes `text`, and replaces '+' with `plus`. A '+' means a space in a query
+ * (url.spec.whatwg.org, application/x-www-form-urlencoded), but is literal in a path. Returns false
+ * if a '%' is not followed by two hexadecimal digits. */
 static bool decode(struct bytes text, uint8_t plus, struct buffer *decoded, struct bytes *out)
 {
     out->data = buffer_reserve(decoded, text.len);
@@ -46,7 +47,7 @@ static bool decode(struct bytes text, uint8_t plus, struct buffer *decoded, stru
     return true;
 }
 
-/* What stands for the text in JSON. */
+/* Returns the JSON value that corresponds to `text` for a field of this type. */
 static struct json_value value_of(ProtobufCType type, struct bytes text)
 {
     struct json_value value = {.kind = VALUE_TEXT, .text = text};
@@ -60,7 +61,7 @@ static struct json_value value_of(ProtobufCType type, struct bytes text)
     return value;
 }
 
-/* One value of a repeated field, or all that a field has. */
+/* Appends one element of a repeated field, or the entire value of a field. */
 static bool read_part(const struct reading *reading, const ProtobufCFieldDescriptor *field,
                       const struct json_place *place, const struct json_value *value)
 {
@@ -72,7 +73,7 @@ static bool read_part(const struct reading *reading, const ProtobufCFieldDescrip
     return read_value(reading, field, place, value);
 }
 
-/* A message: its text is JSON of its own. */
+/* Appends a message field, whose parameter value is a JSON document. */
 static bool read_json(struct reading reading, const ProtobufCFieldDescriptor *field,
                       const struct json_place *place, struct bytes text)
 {
@@ -108,7 +109,7 @@ static bool read_pair(const struct reading *reading, const ProtobufCMessageDescr
         return false;
     }
     if (reading->is_common && text.len == 0) {
-        return true; /* for a text, this is the same as ""; for others there is no such value */
+        return true; /* an empty value counts as absent, which for a string equals "" */
     }
     if (field->type == PROTOBUF_C_TYPE_MESSAGE &&
         well_known_of(field->descriptor) == WELL_KNOWN_NONE) {
@@ -158,9 +159,10 @@ bool message_from_common_query(const ProtobufCMessageDescriptor *type, struct by
     return read_query(&reading, type, query);
 }
 
-/* ---- a part of a path ---- */
+/* ---- path segments ---- */
 
-/* Also where it is 0: that has to overrule what stands before. */
+/* Appends the field even if it has its default value, because it must override any earlier
+ * value. */
 static bool add_text(const struct reading *reading, const ProtobufCFieldDescriptor *field,
                      const struct json_place *place, struct bytes text)
 {

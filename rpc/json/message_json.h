@@ -1,21 +1,25 @@
 /*
- * message_json.h - protobuf messages as JSON, by their descriptors alone: no message has a line of
- * its own here.
+ * message_json.h - converts between protobuf and JSON. The conversion is driven by descriptors,
+ * with no code for specific messages. It follows proto3's JSON mapping (protobuf.dev, "ProtoJSON
+ * Format").
  *
- * It is proto3's JSON mapping (protobuf.dev, "ProtoJSON Format"), for people and for generated
- * clients. Written: keys in lowerCamelCase, also those of numbers that are 0, of empty texts and
- * lists; messages that are absent and members of a oneof that are not set have none. Whole numbers
- * beyond 2^53-1 are strings, for JSON's readers round them. Enums have their names, Timestamps are
- * "2026-12-23T10:00:00.123456Z", Durations "1800s", bytes are base64.
+ * Output: keys are in lowerCamelCase. Zeros, empty strings and empty lists are written, but absent
+ * messages and unset oneof members are omitted. Integers beyond 2^53-1 are strings, because JSON
+ * parsers would round them. Enums are written by name, bytes as base64, Timestamps as
+ * "2026-12-23T10:00:00.123456Z", and Durations as "1800s".
  *
- * Read: the same, and keys as in the .proto file, numbers as strings, enums as numbers, times with
- * any offset; null stands for nothing. It is read strictly: a key that the message does not have, a
- * key that comes twice, a number beyond its type are refused, and the error has the path:
- * `lines[2].quantity: a whole number, not "x"`.
+ * Input: the parser also accepts .proto field names, numbers in strings, enum numbers, and
+ * timestamps with any UTC offset. null means that the field is absent. Unknown keys, duplicate keys
+ * and out-of-range numbers are errors. An error includes the path: `lines[2].quantity: expected an
+ * integer, got "x"`.
  *
- * Ownership: everything is copied. `out` is appended to, and left as it was after an error.
- * Threads: any. Bounds: the caller bounds the input (LIMIT_MESSAGE_BYTES); what is read takes four
- * times as much at most, what is written LIMIT_JSON_BYTES.
+ * Ownership: results are appended to `out`, which is unchanged after an error. No input is
+ * retained.
+ *
+ * Threads: safe on any thread.
+ *
+ * Limits: the caller limits the input (LIMIT_MESSAGE_BYTES). Protobuf output is at most four times
+ * as large as its JSON input. JSON output is limited to LIMIT_JSON_BYTES.
  */
 #ifndef RPC_JSON_MESSAGE_JSON_H
 #define RPC_JSON_MESSAGE_JSON_H
@@ -25,51 +29,56 @@
 #include "base/bytes.h"
 #include "base/error.h"
 
-/* JSON -> the message as protobuf has it on the wire, appended. False: `error` says where and what.
- */
+/* Converts JSON to an encoded protobuf message. Returns false and sets `error` if the JSON is
+ * invalid. */
 bool message_from_json(const ProtobufCMessageDescriptor *type, struct bytes json,
                        struct buffer *out, struct error *error);
 
-/* A number of which 0 says something that its absence must not; or a list whose absence says "all",
- * so that an empty one must not. `field` is one of the message `type`; or, with `list`, of the
- * messages that this field of `type` holds. */
+/* A field that needs an extra check in hand-written JSON. It is either a number that must be
+ * present, because 0 is a meaningful value, or a list that must not be empty, because omitting it
+ * means "all". `field` is a field of `type`. If `list` is set, `field` instead belongs to the
+ * messages in that repeated field of `type`. */
 struct message_need {
     const ProtobufCMessageDescriptor *type;
-    const char *list; /* NULL: none */
+    const char *list; /* may be NULL */
     const char *field;
 };
 
-/* The same for JSON that people write: refused if one of the `needs` is an absent number or an
- * empty list, wherever in the message its type stands. Their last one has no type. Clients that
- * generated code writes for can't tell these apart, and are to be read without. */
+/* Like message_from_json, but also enforces `needs` at every level of nesting. The array ends with
+ * an entry whose type is NULL. Do not use this for generated clients, which cannot distinguish an
+ * absent field from 0 or an empty list. */
 bool message_from_json_needing(const ProtobufCMessageDescriptor *type,
                                const struct message_need *needs, struct bytes json,
                                struct buffer *out, struct error *error);
 
-/* The same from the query string of a GET, percent-encoded: `sku=TEAPOT&warehouse=1`. A repeated
- * field comes once for each value; messages are JSON, Timestamps and Durations are not quoted. */
+/* Like message_from_json, but reads a percent-encoded query string such as
+ * `sku=TEAPOT&warehouse=1`. A repeated field appears once per value. Nested messages are written as
+ * JSON, but Timestamps and Durations are not quoted. */
 bool message_from_query(const ProtobufCMessageDescriptor *type, struct bytes query,
                         struct buffer *out, struct error *error);
 
-/* The message as protobuf has it on the wire -> JSON, appended, on one line. False: it is no such
- * message. Fields that the descriptor does not know are left out. */
+/* Converts an encoded protobuf message to one line of JSON. Unknown fields are omitted. Returns
+ * false and sets `error` if the message is invalid or the JSON is too large. */
 bool message_to_json(const ProtobufCMessageDescriptor *type, struct bytes message,
                      struct buffer *out, struct error *error);
 
-/* ---- common JSON: as services take and give it that know no protobuf, in Go, Java or Node ----
+/*
+ * ---- common JSON ----
  *
- * Read: keys that the message does not have are passed over, a number will do where a text is
- * wanted, and nothing at all is an object without keys. Written: keys as in the .proto file; each
- * of them, so what is absent is null; whole numbers in digits, however large they are. */
+ * "Common JSON" is the dialect of typical Go, Java or Node.js services that do not use protobuf. On
+ * input, unknown keys are ignored, a number is accepted for a string field, and an empty body means
+ * {}. On output, keys are the .proto field names, absent fields are written as null, and integers
+ * are never quoted.
+ */
 
 bool message_from_common_json(const ProtobufCMessageDescriptor *type,
                               const struct message_need *needs, struct bytes json,
                               struct buffer *out, struct error *error);
-/* A value that is empty says nothing, but where a text is wanted. */
+/* Like message_from_query, but ignores unknown keys and parameters with an empty value. */
 bool message_from_common_query(const ProtobufCMessageDescriptor *type, struct bytes query,
                                struct buffer *out, struct error *error);
-/* Appends a field that is there once: a part of a URL's path, percent-encoded. Whatever the message
- * has of the field before, this counts. */
+/* Appends a singular field whose value is a percent-encoded URL path segment. It overrides any
+ * earlier value of that field in the message. */
 bool message_add_path_part(const ProtobufCFieldDescriptor *field, struct bytes part,
                            struct buffer *out, struct error *error);
 bool message_to_common_json(const ProtobufCMessageDescriptor *type, struct bytes message,

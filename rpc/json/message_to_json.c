@@ -1,9 +1,9 @@
 /*
- * message_to_json.c - a message is gone through once to find where its fields stand, and then field
- * by field in the order of their numbers, for those that are absent are written, too.
+ * message_to_json.c - converts protobuf to JSON. A first pass locates the fields of a message. A
+ * second pass writes them in field-number order, which lets it include the absent ones.
  *
- * Nothing is allocated but the output. What can fail: the bytes are no message of this type; it
- * takes more than LIMIT_JSON_BYTES, for a message of two bytes may have twenty keys.
+ * The conversion fails if the bytes are not a valid message of the type, or if the output exceeds
+ * LIMIT_JSON_BYTES. That limit is needed because a two-byte message can expand to twenty keys.
  */
 #include <assert.h>
 
@@ -19,9 +19,9 @@
 struct writing {
     struct buffer *out;
     struct error *error;
-    size_t most; /* of out->len */
+    size_t most; /* maximum for out->len */
     unsigned depth;
-    bool is_common; /* as in message_json.h */
+    bool is_common; /* common JSON (see message_json.h) */
 };
 
 static void put(struct buffer *out, char c)
@@ -30,8 +30,8 @@ static void put(struct buffer *out, char c)
     out->len++;
 }
 
-/* Between two elements or members: after a bracket there is none yet, and no value ends with one
- * that opens. */
+/* Appends a comma, unless the output ends with an opening bracket. No value ends with one, so a
+ * bracket means that this is the first element or member. */
 static void put_comma(struct buffer *out)
 {
     uint8_t last = out->data[out->len - 1];
@@ -47,7 +47,7 @@ static char *copy_name(char *out, const char *name)
     return out + text.len;
 }
 
-/* "onHand": or "on_hand": */
+/* Appends a key and its colon: "onHand":, or "on_hand": in common JSON. */
 static void put_key(const struct writing *writing, const char *name)
 {
     struct buffer *out = writing->out;
@@ -71,7 +71,7 @@ static bool refuse(const struct writing *writing, const ProtobufCMessageDescript
     return error_set(writing->error, "the data is not a valid %s", type->name);
 }
 
-/* The first of a field's records; without any, what its absence stands for. */
+/* Returns the field's first record, or a record with the default value if the field is absent. */
 static struct wire_record first_record(const ProtobufCFieldDescriptor *field,
                                        struct wire_field found)
 {
@@ -187,8 +187,8 @@ static bool write_map(struct writing *writing, const ProtobufCFieldDescriptor *f
     return true;
 }
 
-/* A message that is there once, and yet comes in several records, is all of them together
- * (protobuf.dev, "Encoding", last one wins). */
+/* Writes a singular message field that occurs in several records. Protobuf merges such records
+ * (protobuf.dev, "Encoding", "Last One Wins"). */
 static bool write_merged(struct writing *writing, const ProtobufCFieldDescriptor *field,
                          struct wire_field found)
 {

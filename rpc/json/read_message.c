@@ -1,6 +1,6 @@
 /*
- * read_message.c - an object's members are written as they come, and put in order afterwards if
- * that was another one. What can fail: whatever people write; each failure names its place.
+ * read_message.c - converts a JSON object to protobuf. Members are encoded in input order, and then
+ * sorted by field number if necessary. Every error includes the path of the offending value.
  */
 #include "read_message.h"
 
@@ -13,7 +13,7 @@
 
 /* ---- fields ---- */
 
-/* A field that is there once. What 0 says, its absence says as well, unless that is told apart. */
+/* Appends a singular field. A default value is omitted, unless the field tracks presence. */
 static bool read_single(const struct reading *reading, const ProtobufCFieldDescriptor *field,
                         const struct json_place *place, const struct json_value *value)
 {
@@ -59,7 +59,7 @@ static bool read_list(const struct reading *reading, const ProtobufCFieldDescrip
     return reading->input->wanted == NULL || read_refuse_input(reading, &element);
 }
 
-/* A key is a text in JSON, whatever its type. */
+/* Returns a map key as a JSON value. JSON keys are always strings, so bool keys need converting. */
 static struct json_value key_of_map(const ProtobufCFieldDescriptor *field, struct bytes key)
 {
     struct json_value value = {.kind = VALUE_TEXT, .text = key};
@@ -148,7 +148,7 @@ const ProtobufCFieldDescriptor *read_key(const struct reading *reading,
     return field;
 }
 
-/* Another member of the same oneof that is given; NULL: none. */
+/* Returns another member of the field's oneof that is already set, or NULL. */
 static const struct given *rival_of(const ProtobufCMessageDescriptor *type,
                                     const struct given *given,
                                     const ProtobufCFieldDescriptor *field)
@@ -164,7 +164,8 @@ static const struct given *rival_of(const ProtobufCMessageDescriptor *type,
     return NULL;
 }
 
-/* `in`: whose value the message is. */
+/* Returns whether the field is listed in `needs`. `in` is the state of the enclosing message, whose
+ * current field holds this message. */
 static bool is_needed(const struct reading *in, const ProtobufCMessageDescriptor *type,
                       const ProtobufCFieldDescriptor *field)
 {
@@ -198,7 +199,8 @@ static bool refuse_lack(const struct reading *reading, const struct json_place *
     return false;
 }
 
-/* A number has to be there; a list may be absent, but not empty. */
+/* Returns whether the field would fail a check from `needs`: a number is absent, or a list is
+ * present but empty. */
 static bool is_lacking(const ProtobufCFieldDescriptor *field, const struct given *given)
 {
     return field->label == PROTOBUF_C_LABEL_REPEATED ? given->is_set && given->begin == given->end
@@ -219,7 +221,7 @@ static bool check_needs(const struct reading *reading, const ProtobufCMessageDes
 
 /* ---- messages ---- */
 
-/* Each field's part of the message, which begins at `begin`, to where its number belongs. */
+/* Sorts the encoded fields of the message that starts at offset `begin` by field number. */
 static void put_in_order(struct buffer *out, size_t begin, const ProtobufCMessageDescriptor *type,
                          const struct given *given)
 {

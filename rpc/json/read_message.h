@@ -1,6 +1,6 @@
 /*
- * read_message.h - an object of a JSON text, as protobuf has it on the wire: fields by number,
- * those that say nothing left out, as protobuf-c packs them. So equal messages are equal bytes.
+ * read_message.h - converts a JSON object to an encoded protobuf message. As in protobuf-c, fields
+ * are ordered by number and default values are omitted, so equal messages have equal encodings.
  */
 #ifndef RPC_JSON_READ_MESSAGE_H
 #define RPC_JSON_READ_MESSAGE_H
@@ -8,22 +8,23 @@
 #include "field_name.h"
 #include "read_value.h"
 
-/* What a message has been given of one field. */
+/* What the input has supplied for one field. */
 struct given {
-    struct bytes key; /* as it was written; no data: nothing */
-    bool is_set;      /* to something else than null */
-    size_t begin;     /* where that stands in the output, and */
+    struct bytes key; /* the key as written; `data` is NULL if the field has not appeared */
+    bool is_set;      /* the value is not null */
+    size_t begin;     /* `begin` and `end` delimit the field's bytes in the output */
     size_t end;
 };
 
-/* The field that `key` names. `next` as in field_by_name. NULL: refused, for there is none, or it
- * has been given before. */
+/* Returns the field that `key` names, and records the key in `given`. `next` is as in
+ * field_by_name. Returns NULL and sets the error if the key is unknown or a duplicate. */
 const ProtobufCFieldDescriptor *read_key(const struct reading *reading,
                                          const ProtobufCMessageDescriptor *type,
                                          const struct json_place *place, struct given *given,
                                          struct bytes key, unsigned *next);
 
-/* Common JSON may have keys that the message has not. `next` is where they are looked for first. */
+/* Returns whether to skip `key`, because it is unknown and the input is common JSON. The search
+ * starts at index `next`. */
 static inline bool read_passes_over(const struct reading *reading,
                                     const ProtobufCMessageDescriptor *type, struct bytes key,
                                     unsigned next)
@@ -31,11 +32,11 @@ static inline bool read_passes_over(const struct reading *reading,
     return reading->is_common && field_by_name(type, key, &next) == NULL;
 }
 
-/* Appends the field with this value, which has been taken. `place` is the value's own. */
+/* Appends a field, given the result of json_take_value. `place` is the path of the value. */
 bool read_field(const struct reading *reading, const ProtobufCFieldDescriptor *field,
                 const struct json_place *place, const struct json_value *value);
 
-/* Appends the message whose object has been taken as far as its brace. */
+/* Appends a message, given the result of json_take_value, which must be the start of an object. */
 bool read_message(const struct reading *reading, const ProtobufCMessageDescriptor *type,
                   const struct json_place *place, const struct json_value *value);
 

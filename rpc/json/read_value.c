@@ -1,5 +1,6 @@
 /*
- * read_value.c - what each type takes. Users' texts stand in errors as JSON has them, and cut.
+ * read_value.c - converts a JSON value to each protobuf type. Errors quote the offending input in
+ * JSON syntax, truncated if it is long.
  */
 #include "read_value.h"
 
@@ -14,9 +15,9 @@
 
 #define SHOWN_BYTES 48
 
-/* ---- words ---- */
+/* ---- error messages ---- */
 
-/* As JSON has it, and cut. */
+/* Formats `text` as a JSON string, truncated with "..." if it does not fit. */
 static void show(struct bytes text, char out[SHOWN_BYTES])
 {
     size_t len = json_write_text(out, SHOWN_BYTES - sizeof "...", &text);
@@ -119,8 +120,9 @@ static bool read_part(const struct reading *reading, const ProtobufCFieldDescrip
 
 #define WHOLE_BYTES sizeof "-9223372036854775808"
 
-/* Some programs keep all numbers as doubles: the order 1001 is 1001.0 or 1.001E3 to them, and must
- * not be another one. */
+/* Returns the text for a string field, normalizing an integer to plain digits. Some programs store
+ * all numbers as doubles, and send order 1001 as 1001.0 or 1.001E3. These must all identify the
+ * same order. */
 static struct bytes text_of(const struct json_value *value, char digits[WHOLE_BYTES])
 {
     uint64_t bits;
@@ -168,7 +170,8 @@ static bool enum_by_name(const ProtobufCEnumDescriptor *type, struct bytes name,
     return false;
 }
 
-/* By its name, or any number: of one without a name the message's owner has to judge. */
+/* Appends an enum given by name or by number. Unknown numbers are accepted, and left for the
+ * handler to validate. */
 static bool read_enum(const struct reading *reading, const ProtobufCFieldDescriptor *field,
                       const struct json_place *place, const struct json_value *value)
 {

@@ -1,6 +1,4 @@
-/*
- * read_value.h - one value of a JSON text, as protobuf has it on the wire.
- */
+/* read_value.h - converts a single JSON value to its protobuf encoding. */
 #ifndef RPC_JSON_READ_VALUE_H
 #define RPC_JSON_READ_VALUE_H
 
@@ -12,24 +10,25 @@ struct reading {
     struct json_input *input;
     struct buffer *out;
     struct error *error;
-    const struct message_need *needs; /* as in message_json.h; NULL: none */
-    /* The field that is being read, and the message that it belongs to; NULL: none yet. */
+    const struct message_need *needs; /* see message_json.h; may be NULL */
+    /* The message type and the field that are being read. Both are NULL at the top level. */
     const ProtobufCMessageDescriptor *type;
     const ProtobufCFieldDescriptor *field;
     unsigned depth;
-    bool is_common; /* as in message_json.h */
+    bool is_common; /* common JSON (see message_json.h) */
 };
 
-/* Appends what follows the field's tag. The value has been taken; what is inside of an object still
- * has to be. False: it is none of the field's type, and the error says so. */
+/* Appends the encoded value, without the field's tag. `value` comes from json_take_value; for an
+ * object, this function reads the contents. Returns false and sets the error if the value does not
+ * fit the field's type. */
 bool read_value(const struct reading *reading, const ProtobufCFieldDescriptor *field,
                 const struct json_place *place, const struct json_value *value);
 
-/* "place: wanted, not value". Returns false. */
+/* Sets the error "<place>: expected <wanted>, got <value>". Returns false. */
 bool read_refuse(const struct reading *reading, const struct json_place *place, const char *wanted,
                  const struct json_value *value);
 
-/* What the input wants, and where. Returns false. */
+/* Sets the error from the parser's syntax error, including its position. Returns false. */
 bool read_refuse_input(const struct reading *reading, const struct json_place *place);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * well_known.c - the calendar is the Gregorian one, without leap seconds. Its years are counted
- * from March on: so the day that leap years have more is their last one.
+ * well_known.c - formats and parses Timestamps and Durations. It uses the Gregorian calendar
+ * without leap seconds. Internally a year starts in March, so that the leap day is its last day.
  */
 #include "well_known.h"
 
@@ -9,7 +9,7 @@
 #define LONGEST_SECONDS  INT64_C(315576000000) /* 10,000 years */
 #define NANOS_PER_SECOND INT64_C(1000000000)
 #define SECONDS_PER_DAY  86400
-#define DAYS_BEFORE_1970 719468 /* from the first of March of year 0 on */
+#define DAYS_BEFORE_1970 719468 /* days from 0000-03-01 to 1970-01-01 */
 
 enum well_known well_known_of(const ProtobufCMessageDescriptor *type)
 {
@@ -34,13 +34,14 @@ struct date {
     int64_t day;
 };
 
-/* Days before the year, which begins in March. */
+/* Returns the number of days from 0000-03-01 to March 1 of `year`. */
 static int64_t days_before_year(int64_t year)
 {
     return 365 * year + year / 4 - year / 100 + year / 400;
 }
 
-/* Days of the year before this month, March being 0: 31, 30, 31, 30, 31, and again. */
+/* Returns the number of days from March 1 to the start of `month`, where March is 0. Month lengths
+ * repeat the pattern 31, 30, 31, 30, 31. */
 static int64_t days_before_month(int64_t month)
 {
     return (153 * month + 2) / 5;
@@ -48,7 +49,7 @@ static int64_t days_before_month(int64_t month)
 
 static int64_t days_of_date(struct date date)
 {
-    bool is_at_end = date.month < 3; /* January and February */
+    bool is_at_end = date.month < 3; /* January and February belong to the previous year */
     return days_before_year(date.year - is_at_end) +
            days_before_month(date.month + (is_at_end ? 9 : -3)) + date.day - 1 - DAYS_BEFORE_1970;
 }
@@ -56,7 +57,7 @@ static int64_t days_of_date(struct date date)
 static struct date date_of_days(int64_t days)
 {
     days += DAYS_BEFORE_1970;
-    int64_t year = days * 400 / 146097; /* days of 400 years; off by one at most */
+    int64_t year = days * 400 / 146097; /* 146097 days per 400 years; off by at most one */
     year -= days < days_before_year(year);
     year += days >= days_before_year(year + 1);
     int64_t day = days - days_before_year(year);
@@ -105,7 +106,7 @@ static bool append_timestamp(struct instant instant, struct buffer *out)
     char *at = text;
     for (int i = 0; i < 6; i++) {
         at = put_digits(at, parts[i], i == 0 ? 4 : 2);
-        *at++ = "--T::"[i]; /* the NUL after the last one is written over */
+        *at++ = "--T::"[i]; /* the last iteration writes a NUL, which is overwritten */
     }
     at = put_fraction(at - 1, instant.nanos);
     *at++ = 'Z';
@@ -155,7 +156,8 @@ static bool take(struct bytes *text, char c)
     return true;
 }
 
-/* As many digits as there are, from `least` to `most`. Returns how many; 0: there are others. */
+/* Consumes a run of digits into `value`. Returns their count, or 0 if the count is not between
+ * `least` and `most`. */
 static int take_digits(struct bytes *text, int least, int most, int64_t *value)
 {
     int digits = 0;
@@ -182,7 +184,7 @@ static bool take_fraction(struct bytes *text, int64_t *nanos)
     return digits > 0;
 }
 
-/* "Z", "+01:00", "-08:00": seconds that the time is ahead of UTC. */
+/* Consumes "Z" or an offset such as "+01:00", and stores the number of seconds ahead of UTC. */
 static bool take_offset(struct bytes *text, int64_t *offset)
 {
     int64_t hours;
@@ -220,7 +222,8 @@ static bool parse_timestamp(struct bytes text, struct instant *instant)
     }
     int64_t days = days_of_date(date);
     instant->seconds = days * SECONDS_PER_DAY + parts[3] * 3600 + parts[4] * 60 + parts[5] - offset;
-    /* A day that the month does not have is one of the next. */
+    /* An invalid day, such as February 30, rolls over into the next month and fails this
+     * comparison. */
     return date_of_days(days).day == date.day && instant->seconds >= FIRST_SECOND &&
            instant->seconds <= LAST_SECOND;
 }

@@ -1,9 +1,10 @@
 /*
- * well_known.h - google.protobuf.Timestamp and Duration, which are texts in JSON:
+ * well_known.h - the JSON string forms of google.protobuf.Timestamp and Duration:
  * "2026-12-23T10:00:00.123456Z" (RFC 3339) and "1.500s".
  *
- * Both are seconds and nanoseconds. A Timestamp's lie between the years 1 and 9999, and its
- * nanoseconds count forward; a Duration's have one sign, and are 10,000 years at most.
+ * Both types consist of seconds and nanoseconds. A Timestamp lies in the years 1 to 9999, and its
+ * nanoseconds are never negative. A Duration is at most 10,000 years long, and its two parts have
+ * the same sign.
  */
 #ifndef RPC_JSON_WELL_KNOWN_H
 #define RPC_JSON_WELL_KNOWN_H
@@ -25,13 +26,15 @@ struct instant {
     int64_t nanos;
 };
 
-/* With a fraction of 0, 3, 6 or 9 digits. False: out of range. */
+/* Appends the string form, with 0, 3, 6 or 9 fractional digits. Returns false if the value is out
+ * of range. */
 bool well_known_append(enum well_known type, struct instant instant, struct buffer *out);
 
-/* With a fraction of up to 9 digits, a Timestamp with Z or any offset. */
+/* Parses the string form, with up to 9 fractional digits. A Timestamp ends in Z or a UTC offset.
+ * Returns false if the text is invalid. */
 bool well_known_parse(enum well_known type, struct bytes text, struct instant *instant);
 
-/* What is asked for, in words. */
+/* Returns a description of the expected format, for error messages. */
 const char *well_known_wanted(enum well_known type);
 
 #endif

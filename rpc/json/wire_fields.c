@@ -1,5 +1,6 @@
 /*
- * wire_fields.c - one pass over the bytes; nested messages are passed over by their lengths.
+ * wire_fields.c - locates fields in one pass over a message. Nested messages are skipped by their
+ * length.
  */
 #include "wire_fields.h"
 
@@ -36,7 +37,7 @@ bool wire_take_record(struct bytes *in, struct wire_record *record)
     return wire_take_value(in, (enum wire_type)(tag & 7), record);
 }
 
-/* Of a oneof the last member counts. */
+/* Marks the other members of the field's oneof as absent, because the last member wins. */
 static void forget_rivals(const ProtobufCMessageDescriptor *type, struct wire_field *fields,
                           const ProtobufCFieldDescriptor *field)
 {
@@ -68,7 +69,7 @@ bool wire_find_fields(const ProtobufCMessageDescriptor *type, struct bytes messa
         }
         const ProtobufCFieldDescriptor *field = wire_field_by_id(type, record.id, place);
         if (field == NULL) {
-            continue; /* a later release has it */
+            continue; /* an unknown field, perhaps from a later release */
         }
         if (!fits(field, record.type)) {
             return false;

@@ -1,37 +1,37 @@
-/*
- * wire_fields.h - where the fields of a message stand in its bytes.
- */
+/* wire_fields.h - locates the fields in an encoded protobuf message. */
 #ifndef RPC_JSON_WIRE_FIELDS_H
 #define RPC_JSON_WIRE_FIELDS_H
 
 #include "rpc/protobuf_wire.h"
 
-/* One field as it stands there. */
+/* One encoded record: a field number, a wire type and a value. */
 struct wire_record {
     uint32_t id;
     enum wire_type type;
-    uint64_t value;    /* a number's bits */
-    struct bytes part; /* WIRE_BYTES */
+    uint64_t value;    /* the bits of a numeric value */
+    struct bytes part; /* the payload of a WIRE_BYTES record */
 };
 
-/* Takes the next one off the front of `in`. False: there is none, or these bytes are no message. */
+/* Consumes the next record from `in`. Returns false if `in` is empty or malformed. */
 bool wire_take_record(struct bytes *in, struct wire_record *record);
-/* The same for a value that stands without its field, as packed ones do: all but id. */
+/* Like wire_take_record, for a value without a tag, such as an element of a packed field. Does not
+ * set `id`. */
 bool wire_take_value(struct bytes *in, enum wire_type type, struct wire_record *record);
 
 struct wire_field {
-    /* From its first record on; of a number or text that is there once, and yet came again, from
-     * the last. */
+    /* The rest of the message, starting at the field's first record. For a singular scalar field,
+     * it starts at the last record, because the last value wins. */
     struct bytes from;
-    size_t count; /* of its records; 0: it is absent */
+    size_t count; /* number of records; 0 if the field is absent */
 };
 
-/* `fields` has one for each of the type's. Those that it does not have are passed over. False:
- * these bytes are no such message. */
+/* Fills `fields`, which has one element per field of `type`. Unknown fields are skipped. Returns
+ * false if the message is malformed or does not match the type. */
 bool wire_find_fields(const ProtobufCMessageDescriptor *type, struct bytes message,
                       struct wire_field *fields);
 
-/* The next record of this field, which is there, from `rest` on; `rest` goes on after it. */
+/* Reads the next record of `field` from `rest`, and advances `rest` past it. The record must
+ * exist. */
 void wire_next_record(const ProtobufCFieldDescriptor *field, struct bytes *rest,
                       struct wire_record *record);
 

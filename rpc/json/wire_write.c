@@ -1,5 +1,7 @@
 /*
- * wire_write.c - a part's length mostly fits the byte that is kept for it; else the part moves.
+ * wire_write.c - writes the protobuf wire format. One byte is reserved for the length of a
+ * length-delimited value, which is usually enough. A longer value is moved to make space for its
+ * length.
  */
 #include "wire_write.h"
 

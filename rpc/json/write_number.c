@@ -1,6 +1,4 @@
-/*
- * write_number.c - whole numbers in digits; those that a reader of JSON might round in quotes.
- */
+/* write_number.c - formats integers, floating-point numbers, enums and bools as JSON. */
 #include "write_number.h"
 
 #include <math.h>
@@ -59,7 +57,7 @@ static void write_quoted(struct buffer *out, struct whole whole)
     put_words(out, "\"");
 }
 
-/* With as few digits as give the same number again. */
+/* Writes a floating-point number with the fewest digits that parse back to the same value. */
 static void write_real(struct buffer *out, double value, bool is_float)
 {
     char text[32];
@@ -74,15 +72,15 @@ static void write_real(struct buffer *out, double value, bool is_float)
             break;
         }
     }
-    char *point = strchr(text, ','); /* as some locales have it */
+    char *point = strchr(text, ','); /* some locales use a decimal comma */
     if (point != NULL) {
         *point = '.';
     }
     put_words(out, text);
-    put_words(out, strcmp(text, "-0") == 0 ? ".0" : ""); /* a whole number has no sign there */
+    put_words(out, strcmp(text, "-0") == 0 ? ".0" : ""); /* "-0" would be read as integer 0 */
 }
 
-/* By name; one that this program does not know by its number. */
+/* Writes an enum by name, or by number if the value is unknown. */
 static void write_enum(struct buffer *out, const ProtobufCFieldDescriptor *field, uint64_t bits)
 {
     const ProtobufCEnumValue *value =

@@ -1,6 +1,6 @@
 /*
- * write_number.h - numbers of all of protobuf's types, enums and bools among them, from their bits
- * on the wire.
+ * write_number.h - writes protobuf numbers, enums and bools as JSON, given their wire
+ * representation.
  */
 #ifndef RPC_JSON_WRITE_NUMBER_H
 #define RPC_JSON_WRITE_NUMBER_H
@@ -9,12 +9,12 @@
 
 #include "base/bytes.h"
 
-/* Whole numbers that a reader of JSON might round stand in quotes; or not, for those who have never
- * read them so. */
+/* Appends the value. Integers that a JSON parser might round are quoted, except in common JSON,
+ * whose clients expect plain numbers. */
 void write_number(struct buffer *out, const ProtobufCFieldDescriptor *field, uint64_t bits,
                   bool is_common);
 
-/* The same as a map's key, which is always a text. */
+/* Appends the value as a map key, which is always quoted. */
 void write_number_key(struct buffer *out, const ProtobufCFieldDescriptor *field, uint64_t bits);
 
 #endif

@@ -1,7 +1,7 @@
 /*
- * call_face.h - how the request of a call is read and its answer written: what stands between the
- * bytes of a stream and the one message that a handler takes, the one or many that it gives, and
- * the status at the end. Streams, windows and sockets are the session's business.
+ * call_face.h - the interface of an RPC protocol, such as gRPC or Connect. A protocol decodes a
+ * request body into protobuf messages, and encodes the handler's replies and the final status. HTTP
+ * streams and flow control are left to the session.
  */
 #ifndef RPC_CALL_FACE_H
 #define RPC_CALL_FACE_H
@@ -13,46 +13,50 @@
 #define CALLS_EXHAUSTED      "the server has too many concurrent calls; try again later"
 #define CALL_BYTES_EXHAUSTED "the server's memory limit for calls is reached; try again later"
 
-/* What is answered to a request that never reaches its handler. */
+/* The error for a request that is refused without involving its handler. */
 struct call_refusal {
     enum rpc_status status;
-    int http_status; /* 0: that of the status */
-    /* One more field of the answer, of literals; no name: none. */
+    int http_status; /* if 0, it is derived from `status` */
+    /* An extra response header, or NULL. The name and the value are not copied. */
     const char *field;
     const char *value;
     char text[sizeof(((struct error *)0)->text)];
 };
 
-/* Returns false, so that a check can end with it. */
+/* Fills `why`. Always returns false, so that a check can return its result. */
 bool call_refuse(struct call_refusal *why, enum rpc_status status, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
 enum call_step {
     CALL_STEP_DONE,
     CALL_STEP_FAILED,
-    CALL_STEP_LATER, /* it is under way, and whoever does it takes the call up again */
+    CALL_STEP_LATER, /* running in the thread pool; the call resumes on completion */
 };
 
 struct call_face {
-    /* Takes bytes of the request's body, and counts them in the registry's total. False: refuse. */
+    /* Consumes request body bytes and charges them to the memory limit. Returns false if the call
+     * must be refused. */
     bool (*take)(struct rpc_call *call, struct bytes data, struct call_refusal *why);
-    /* A message is whole: it is left in call->message.body, in protobuf. Failed: refuse. Later:
-     * call_handle, call_intake_go_on or call_refuse_request follows. */
+    /* Decodes a complete message to protobuf in call->message.body. On CALL_STEP_FAILED, the call
+     * must be refused. On CALL_STEP_LATER, the protocol later calls call_handle, call_intake_go_on
+     * or call_refuse_request. */
     enum call_step (*complete)(struct rpc_call *call, struct call_refusal *why);
 
-    /* The head of an answer that goes well, be it one message or many. */
+    /* Fills in the headers of a successful response, unary or streaming. */
     void (*begin)(const struct rpc_call *call, struct answer_fields *head);
-    /* Puts the one message, call->reply, into the form in which it leaves. Failed: it is none.
-     * Later: call_finish_reply or rpc_call_fail follows. */
+    /* Encodes call->reply for sending. Returns CALL_STEP_FAILED if the reply cannot be encoded. On
+     * CALL_STEP_LATER, the protocol later calls call_finish_reply or rpc_call_fail. */
     enum call_step (*wrap)(struct rpc_call *call, struct error *error);
-    /* Appends one of many. False: it is none, and nothing is appended. */
+    /* Encodes and appends one message of a stream. Returns false, and appends nothing, if the
+     * message cannot be encoded. */
     bool (*append)(const struct rpc_call *call, struct buffer *out, struct bytes message,
                    struct error *error);
-    /* Appends the end of many, where that stands in the body; else NULL, and: */
+    /* Appends a stream's final status to the body. NULL if the protocol uses trailers. */
     void (*conclude)(const struct rpc_call *call, struct buffer *out);
-    /* Says the end in trailers, when the body has been read or is given up; or NULL. */
+    /* Sends the final status in trailers, once the body has been sent or discarded. NULL if the
+     * protocol does not use trailers. */
     void (*trail)(const struct rpc_call *call);
-    /* The whole answer is a failure. */
+    /* Sends an error as the entire response. */
     void (*fail)(struct rpc_call *call, enum rpc_status status, int http_status, const char *words,
                  const struct header_list *metadata);
 };

@@ -1,13 +1,13 @@
 /*
- * connect_query.c - see the header. Parameters that are not Connect's are left alone, as the
- * protocol wants it.
+ * connect_query.c - parses the query string of a Connect GET request. Unknown parameters are
+ * ignored, as the protocol requires.
  */
 #include "connect_query.h"
 
 #include "base64.h"
 #include "grpc_framing.h"
 
-/* The text up to the next `end`, or all of it; `text` goes on after that. */
+/* Returns the text before the next `end`, or all of it, and advances `text` past the delimiter. */
 static struct bytes cut(struct bytes *text, uint8_t end)
 {
     size_t len = 0;
@@ -46,7 +46,7 @@ bool connect_query_message(const struct connect_query *query, struct buffer *out
     struct buffer decoded = {0};
     buffer_append_bytes(&spaced, query->message);
     for (size_t i = 0; i < spaced.len; i++) {
-        spaced.data[i] = spaced.data[i] == '+' ? ' ' : spaced.data[i]; /* as forms are encoded */
+        spaced.data[i] = spaced.data[i] == '+' ? ' ' : spaced.data[i]; /* form encoding */
     }
     grpc_percent_decode(query->is_base64 ? &decoded : out, buffer_bytes(&spaced));
     bool good = !query->is_base64 || base64_decode(out, buffer_bytes(&decoded));

@@ -1,9 +1,9 @@
 /*
- * grpc_face.c - one message in, with gRPC's prefix; one or many out, and the status in trailers, or
- * in the head when there is nothing else to say.
+ * grpc_face.c - the server side of gRPC: reads length-prefixed request messages, and writes replies
+ * and the status. The status goes in trailers, or in the headers if the response has no body.
  *
- * What can fail is the request, and each way has its status: those of the gRPC project's
- * PROTOCOL-HTTP2.md, statuscodes.md and compression.md.
+ * The error statuses follow the gRPC project's PROTOCOL-HTTP2.md, statuscodes.md and
+ * compression.md.
  */
 #include "grpc_face.h"
 
@@ -24,7 +24,7 @@ bool grpc_take_message(struct rpc_call *call, struct bytes data, struct call_ref
     switch (grpc_message_reader_feed(&call->message, data, limit)) {
     case GRPC_MESSAGE_INCOMPLETE:
     case GRPC_MESSAGE_COMPLETE:
-        call_unhold(call, data.len - (call->message.body.len - before)); /* the prefix */
+        call_unhold(call, data.len - (call->message.body.len - before)); /* prefixes are free */
         return true;
     case GRPC_MESSAGE_COMPRESSED:
         call_refuse(why, RPC_INTERNAL,
@@ -63,7 +63,7 @@ static enum call_step complete(struct rpc_call *call, struct call_refusal *why)
     return grpc_check_message(call, why) ? CALL_STEP_DONE : CALL_STEP_FAILED;
 }
 
-/* ---- the answer ---- */
+/* ---- the response ---- */
 
 static void begin_head(struct answer_fields *head, const struct header_list *metadata)
 {
@@ -98,7 +98,8 @@ static bool append(const struct rpc_call *call, struct buffer *out, struct bytes
     return true;
 }
 
-/* A status other than OK comes with its words and the server's mark. */
+/* Adds grpc-status. For an error, also adds grpc-message and RPC_SERVER_MARK. `space` stores the
+ * values. */
 static void add_status(struct answer_fields *fields, const struct call_registry *registry,
                        enum rpc_status status, const char *words, struct buffer *space)
 {
@@ -107,7 +108,8 @@ static void add_status(struct answer_fields *fields, const struct call_registry 
     space->len = (size_t)len;
     ANSWER_ADD(fields, "grpc-status", bytes_of(text, (size_t)len));
     if (status != RPC_OK) {
-        grpc_percent_encode(space, bytes_of_string(words)); /* it fits: `text` stays where it is */
+        grpc_percent_encode(space,
+                            bytes_of_string(words)); /* reserved above, so `text` stays valid */
         ANSWER_ADD(fields, "grpc-message", bytes_of(text + len, space->len - (size_t)len));
         if (registry->name != NULL) {
             ANSWER_ADD(fields, RPC_SERVER_MARK, bytes_of_string(registry->name));
@@ -123,7 +125,7 @@ void grpc_fill_failure(struct answer_fields *head, const struct call_registry *r
     add_status(head, registry, status, words, space);
 }
 
-/* `space` is for the value. */
+/* Adds grpc-status-details-bin if the call has error details. `space` stores the value. */
 static void add_details(struct answer_fields *fields, const struct rpc_call *call,
                         enum rpc_status status, const char *words, struct buffer *space)
 {

@@ -1,6 +1,6 @@
 /*
- * grpc_face.h - gRPC as a face of calls. Source: the gRPC project's PROTOCOL-HTTP2.md,
- * statuscodes.md and compression.md.
+ * grpc_face.h - the server side of the gRPC protocol. Sources: the gRPC project's
+ * PROTOCOL-HTTP2.md, statuscodes.md and compression.md.
  */
 #ifndef RPC_GRPC_FACE_H
 #define RPC_GRPC_FACE_H
@@ -9,19 +9,21 @@
 
 extern const struct call_face grpc_face;
 
-/* The one message of a request, in its envelope: bytes of it; and is it whole? */
+/* grpc_take_message consumes bytes of a length-prefixed request message, and grpc_check_message
+ * checks that the message is complete. Both return false if the call must be refused. */
 bool grpc_take_message(struct rpc_call *call, struct bytes data, struct call_refusal *why);
 bool grpc_check_message(struct rpc_call *call, struct call_refusal *why);
 
-/* Those that are taken go with the refusal. */
+/* Adds the list of supported encodings to a refusal. */
 static inline void grpc_tell_encodings(struct call_refusal *why)
 {
     why->field = "grpc-accept-encoding";
     why->value = "identity";
 }
 
-/* A failure in one frame ("trailers-only"), also for a stream that has no call. `space` holds what
- * the fields point to: zero-initialise, and free it when they have been handed on. */
+/* Fills `head` with a "trailers-only" error response. It also works for a stream that has no call.
+ * `space` stores the header values: zero-initialize it, and free it after passing `head` to the
+ * session. */
 void grpc_fill_failure(struct answer_fields *head, const struct call_registry *registry,
                        enum rpc_status status, const char *words,
                        const struct header_list *metadata, struct buffer *space);

@@ -1,11 +1,10 @@
 /*
- * grpc_framing.c - gRPC's own wire format: messages with flag and length in front, timeouts,
+ * grpc_framing.c - gRPC's wire format: messages prefixed with a flag and a length, timeouts, and
  * percent-encoding.
  *
- * Invariant of the reader: body.len <= announced_bytes <= the limit, and nothing is allocated
- * before the announced length has been held against the limit.
- * The happy path: feed, feed, ... -> COMPLETE. What can fail is the input only, and each way has
- * its own name in enum grpc_progress.
+ * The reader allocates nothing until it has checked the announced length against the limit. Its
+ * invariant is body.len <= announced_bytes <= the limit. enum grpc_progress lists the possible
+ * input errors.
  */
 #include "grpc_framing.h"
 
@@ -13,9 +12,10 @@
 #include <stdio.h>
 #include <strings.h>
 
-/* What is reserved on the word of the sender alone. */
+/* The maximum memory reserved for a message before its data arrives. The announced length is not
+ * trusted beyond this. */
 #define FIRST_RESERVE_BYTES (16u << 10)
-/* A timeout has eight digits. */
+/* A timeout has at most eight digits. */
 #define MOST_TIMEOUT 99999999
 
 static uint32_t prefix_length(const uint8_t prefix[GRPC_PREFIX_BYTES])
@@ -124,7 +124,8 @@ void grpc_timeout_format(uint64_t timeout_ms, char out[GRPC_TIMEOUT_TEXT_BYTES])
     }
     uint64_t value = timeout_ms / units[at].ms;
     value = value < MOST_TIMEOUT ? value : MOST_TIMEOUT;
-    /* Each call has one, and printf takes longer than the rest of its headers. */
+    /* This runs for every call, and printf would take longer than building all the other
+     * headers. */
     size_t len = 1;
     for (uint64_t rest = value; rest >= 10; rest /= 10) {
         len++;
@@ -194,12 +195,12 @@ bool grpc_content_type_matches(struct bytes content_type)
         strncasecmp((const char *)content_type.data, (const char *)base.data, base.len) != 0) {
         return false;
     }
-    /* application/grpc-web is another protocol. */
+    /* Reject application/grpc-web, which is a different protocol. */
     return content_type.len == base.len || content_type.data[base.len] == '+' ||
            content_type.data[base.len] == ';' || content_type.data[base.len] == ' ';
 }
 
-/* What follows "application/grpc", of which there is something. */
+/* Returns whether the non-empty suffix after "application/grpc" selects protobuf. */
 bool grpc_format_is_proto(struct bytes content_type)
 {
     struct bytes format = BYTES_LITERAL("+proto");

@@ -1,6 +1,7 @@
 /*
- * route.c - a path is compared part by part, route by route: a service has some dozens of them.
- * What can fail is a field, in words that name it.
+ * route.c - matches a path against each route in turn, segment by segment. A linear search is
+ * enough, because a service has a few dozen routes. An invalid field value produces an error that
+ * names the field.
  */
 #include "route.h"
 
@@ -12,9 +13,10 @@
 #include "message_json.h"
 #include "server/call_registry.h"
 
-/* ---- parts ---- */
+/* ---- path segments ---- */
 
-/* What stands between two slashes; `path` goes on with the next slash. False: there is no more. */
+/* Stores the next segment in `part`, and advances `path` to the following slash. Returns false if
+ * no segment is left. */
 static bool take_part(struct bytes *path, struct bytes *part)
 {
     if (path->len == 0 || path->data[0] != '/') {
@@ -33,7 +35,7 @@ static bool is_field(struct bytes part)
     return part.len > 2 && part.data[0] == '{' && part.data[part.len - 1] == '}';
 }
 
-/* Many servers take /stocks/ for /stocks. */
+/* Removes a trailing slash, because many servers treat /stocks/ as /stocks. */
 static struct bytes without_last_slash(struct bytes path)
 {
     return path.len > 1 && path.data[path.len - 1] == '/' ? bytes_of(path.data, path.len - 1)
@@ -54,7 +56,7 @@ static bool fits(const struct route *route, struct bytes path)
     return path.len == 0;
 }
 
-/* ---- looking for one ---- */
+/* ---- lookup ---- */
 
 const struct route *route_find(const struct route_table *table, const char *verb, struct bytes path)
 {

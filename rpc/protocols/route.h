@@ -1,9 +1,10 @@
 /*
- * route.h - paths that mean something: GET /stocks/{sku} is a method, and the sku of its request.
- * For servers that stand in for others, whose clients call by such paths and speak common JSON
- * (json/message_json.h).
+ * route.h - REST-style routes. For example, GET /stocks/{sku} selects a method and sets the `sku`
+ * field of its request. Routes let a server replace an existing service whose clients use such
+ * paths and common JSON (json/message_json.h).
  *
- * Of several that fit, the one counts that has a constant where the other has a field.
+ * If several routes match, the first path segment in which they differ decides: a literal wins over
+ * a field.
  */
 #ifndef RPC_ROUTE_H
 #define RPC_ROUTE_H
@@ -15,34 +16,34 @@ struct call_target;
 
 struct route {
     const char *verb;
-    const char *path; /* with fields in braces */
+    const char *path; /* pattern with field names in braces */
     const struct call_target *target;
-    uint32_t fields; /* which parts are fields; the first part is the highest bit */
+    uint32_t fields; /* bit mask of field segments; the first is the highest bit */
 };
 
-/* The verbs that there are, as an Allow field has them. */
+/* The size of the longest Allow header value. */
 #define ROUTE_ALLOW_BYTES sizeof "GET, HEAD, POST, PUT, PATCH, DELETE"
 
 struct route_table {
-    struct route *routes; /* those with a field later on first */
+    struct route *routes; /* sorted by `fields`, so that the first match wins */
     size_t count;
-    char allowed[ROUTE_ALLOW_BYTES]; /* see route_verbs */
+    char allowed[ROUTE_ALLOW_BYTES]; /* storage for the result of route_verbs */
 };
 
-/* A mistake in them is the caller's: each names a method that takes and gives one message, and
- * fields of it that are there once. */
+/* Adds a route. Its method must be unary, and each field in its path must be a singular scalar
+ * field of the request (both asserted). */
 void route_table_add(struct route_table *table, const struct rpc_route *route,
                      const struct call_target *target);
 void route_table_free(struct route_table *table);
 
-/* `path` without its query. NULL: there is none. */
+/* Returns the matching route, or NULL. `path` must not include the query. */
 const struct route *route_find(const struct route_table *table, const char *verb,
                                struct bytes path);
-/* With which verbs the path could have been asked for; valid until the next question. NULL: with
- * none. */
+/* Returns the HTTP methods that the path supports as an Allow header value, or NULL if there are
+ * none. The string is valid until the next call. */
 const char *route_verbs(struct route_table *table, struct bytes path);
 
-/* Appends the fields that stand in the path to the request. */
+/* Appends the field values from `path` to the request message. Returns false if one is invalid. */
 bool route_add_fields(const struct route *route, struct bytes path, struct buffer *message,
                       struct error *error);
 

@@ -1,10 +1,11 @@
 /*
- * web_convert.c - the happy path of a small message: convert, then take_request or take_reply. Of a
- * large one: begin_work -> run_work (pool) -> end_work, which takes the call up where it was left.
+ * web_convert.c - converts requests and replies between JSON and protobuf. A small message is
+ * converted on the loop thread. A large one goes through begin_work, run_work (in the thread pool)
+ * and end_work, which resumes the call.
  *
- * While its message is in the pool, a call may end in all ways in which calls do (call_end gives
- * the work up). What can fail is the request, in words that name the place in it; a reply that is
- * not what its method has announced would be our own mistake, and is answered as one.
+ * The call can end at any time while its message is in the pool; call_end then cancels the
+ * conversion. An invalid request gets an error that names the offending field. A reply that does
+ * not match the method's output type is a server bug, and produces INTERNAL.
  */
 #include "web_convert.h"
 
@@ -17,13 +18,14 @@
 #include "server/call_request.h"
 #include "web_request.h"
 
-/* What the scratch buffer keeps between two messages. */
+/* The maximum capacity that the scratch buffer keeps between messages. */
 #define SCRATCH_KEPT_BYTES LIMIT_LOOP_JSON_BYTES
 
-/* All that a conversion needs, so that it can be done on another thread. */
+/* The inputs and results of a conversion. It does not refer to the call, so it can run on another
+ * thread. */
 struct conversion {
     const ProtobufCMessageDescriptor *type;
-    const struct message_need *needs; /* of people's JSON; NULL: none */
+    const struct message_need *needs; /* required fields; NULL for Connect */
     bool to_json;
     bool is_common;
     bool ends_line;
@@ -39,7 +41,7 @@ static void convert(struct conversion *it)
         it->good = (it->is_common ? message_to_common_json : message_to_json)(it->type, it->from,
                                                                               &it->to, &it->error);
         if (it->good && it->ends_line) {
-            buffer_append(&it->to, "\n", 1); /* for those who read it in a terminal */
+            buffer_append(&it->to, "\n", 1); /* for readability in a terminal */
         }
     } else if (it->is_common) {
         it->good = message_from_common_json(it->type, it->needs, it->from, &it->to, &it->error);
@@ -64,9 +66,10 @@ static struct conversion conversion_of(const struct rpc_call *call, bool is_repl
     };
 }
 
-/* ---- what has come of it ---- */
+/* ---- applying the result ---- */
 
-/* The message takes its place in the call, and its part of the total. */
+/* Swaps the converted message into the call, and charges it to the memory limit in place of the
+ * JSON. Returns false if the message exceeds a limit. */
 static bool take_message(struct rpc_call *call, struct buffer *message, struct call_refusal *why)
 {
     struct buffer *body = &call->message.body;
@@ -102,9 +105,9 @@ static void take_reply(struct rpc_call *call, struct conversion *from)
     from->to = old;
 }
 
-/* ---- on the loop ---- */
+/* ---- on the loop thread ---- */
 
-/* Memory that is kept from message to message. */
+/* Uses the registry's scratch buffer for the output, to avoid an allocation per message. */
 static void borrow_scratch(struct call_registry *registry, struct conversion *it)
 {
     it->to = registry->scratch;
@@ -120,18 +123,19 @@ static void return_scratch(struct call_registry *registry, struct conversion *it
     registry->scratch = it->to;
 }
 
-/* ---- in the pool ---- */
+/* ---- in the thread pool ---- */
 
 struct call_work {
     struct pool_work base;
     struct call_registry *registry;
-    struct rpc_call *call; /* NULL: it is over */
+    struct rpc_call *call; /* NULL if the call has ended */
     struct conversion it;
-    struct buffer from; /* the call's, which is without it meanwhile */
+    struct buffer from; /* the input, moved out of the call during the conversion */
 };
 
-/* What waits for the pool is held like all other messages, also when its call is over. A reply is
- * counted nowhere else yet; a request's bytes are the call's before and after. */
+/* Charges the input to the memory limit until the job is done, even if the call ends first. A
+ * request's charge moves from the call to the job, and back afterwards. A reply has not been
+ * charged before. */
 static void hold_for_work(struct call_work *work, struct rpc_call *call)
 {
     work->registry = call->registry;
@@ -207,7 +211,8 @@ static void end_work(struct pool_work *base)
     free(work);
 }
 
-/* False: it is done at once. */
+/* Starts the conversion in the thread pool. Returns false if the caller should convert the message
+ * directly, because it is small or there is no pool. */
 static bool begin_work(struct rpc_call *call, const struct conversion *it)
 {
     struct call_registry *registry = call->registry;
@@ -228,9 +233,9 @@ static bool begin_work(struct rpc_call *call, const struct conversion *it)
     return true;
 }
 
-/* ---- for the face ---- */
+/* ---- for web_face.c ---- */
 
-/* A query is short: it stood among the headers. */
+/* Converts a query string. The header size limit keeps it small, so this never uses the pool. */
 static enum call_step read_query(struct rpc_call *call, struct call_refusal *why)
 {
     struct connect_query query;

@@ -1,8 +1,7 @@
 /*
- * web_face.c - bodies in JSON or protobuf, alone, in lines or in envelopes; and failures as
- * Connect's error objects.
- *
- * What can fail is the request, or its message: web_convert.c.
+ * web_face.c - reads and writes the bodies of Connect and JSON calls. A body is JSON or protobuf,
+ * and holds a single message, lines or envelopes. Errors are written as Connect error objects.
+ * web_convert.c converts the messages.
  */
 #include "web_face.h"
 
@@ -27,7 +26,7 @@ const struct web_form web_connect_json_stream = {"application/connect+json", tru
 const struct web_form web_connect_proto_stream = {"application/connect+proto", false, true,
                                                   WEB_ENVELOPES, false};
 
-#define FLAG_END 2 /* of an envelope */
+#define FLAG_END 2 /* envelope flag for the end of the stream */
 
 /* ---- the request ---- */
 
@@ -35,11 +34,11 @@ static bool take(struct rpc_call *call, struct bytes data, struct call_refusal *
 {
     size_t limit = call->registry->limits.message_bytes;
     if (call->headers.is_get) {
-        return true; /* its message stands in the query */
+        return true; /* the message is in the query, so ignore the body */
     }
     if (call->form->framing == WEB_ENVELOPES) {
         bool taken = grpc_take_message(call, data, why);
-        why->field = NULL; /* gRPC's */
+        why->field = NULL; /* drop the gRPC-specific header */
         return taken;
     }
     if (data.len > limit || call->message.body.len > limit - data.len) {
@@ -65,7 +64,7 @@ static enum call_step complete(struct rpc_call *call, struct call_refusal *why)
                                                        : CALL_STEP_DONE;
 }
 
-/* ---- heads ---- */
+/* ---- response headers ---- */
 
 static const char *date_of(struct call_registry *registry)
 {
@@ -115,9 +114,9 @@ static void fill_head(struct answer_fields *head, struct call_registry *registry
     web_add_common(head, registry);
 }
 
-/* ---- what goes well ---- */
+/* ---- successful responses ---- */
 
-/* In front of the names of trailers that stand among the headers. */
+/* The name prefix of a trailer that is sent as a header. */
 #define TRAILER "trailer-"
 
 static int http_status_of(const struct rpc_call *call)
@@ -181,7 +180,7 @@ static bool append(const struct rpc_call *call, struct buffer *out, struct bytes
     return true;
 }
 
-/* ---- failures ---- */
+/* ---- errors ---- */
 
 static void append_error(const struct rpc_call *call, struct buffer *out, enum rpc_status status,
                          const char *words)
@@ -197,20 +196,21 @@ static void append_error(const struct rpc_call *call, struct buffer *out, enum r
     buffer_append(out, "}", 1);
 }
 
-/* Where it is common JSON, 409 is what lack of stock, say, has always been. */
+/* Routes map FAILED_PRECONDITION to 409, which existing clients expect for errors such as
+ * insufficient stock. */
 static int http_status_of_failure(const struct rpc_call *call, enum rpc_status status)
 {
     return call->form->is_common && status == RPC_FAILED_PRECONDITION ? 409
                                                                       : rpc_status_http(status);
 }
 
-/* Each name once, with all of its values. */
+/* Appends the metadata as JSON members. Each name appears once, with an array of its values. */
 static void append_metadata(struct buffer *out, const struct header_list *metadata)
 {
     const char *comma = "";
     for (struct header_cursor at = {0}; header_list_next(metadata, &at);) {
         if (header_list_find(metadata, (const char *)at.name.data) != (const char *)at.value.data) {
-            continue; /* it stands where the first one did */
+            continue; /* already written with the first value of this name */
         }
         buffer_printf(out, "%s", comma);
         json_append_text(out, at.name);
@@ -226,7 +226,7 @@ static void append_metadata(struct buffer *out, const struct header_list *metada
     }
 }
 
-/* Connect's EndStreamResponse. */
+/* Appends Connect's EndStreamResponse, in an envelope. */
 static void append_end(const struct rpc_call *call, struct buffer *out, enum rpc_status status,
                        const char *words, const struct header_list *metadata)
 {
@@ -269,7 +269,7 @@ static void conclude(const struct rpc_call *call, struct buffer *out)
     }
 }
 
-/* A call of its own carries it: this one's handler may still have to do with it. */
+/* Sends the error through a second call, because the handler may still own this one. */
 static void fail(struct rpc_call *call, enum rpc_status status, int http_status, const char *words,
                  const struct header_list *metadata)
 {

@@ -1,32 +1,31 @@
 /*
- * web_face.h - calls as browsers, curl and scripts make them, over HTTP/1.1 as over HTTP/2: the
- * Connect protocol (connectrpc.com, "Connect Protocol Reference"), plain JSON beside it, and common
- * JSON on routes (route.h).
- *
- * Plain JSON is for people: a reply has an HTTP status of its own, what a stream sends comes line
- * by line, and a number that must not be forgotten is asked for. Connect is for generated clients:
- * all that is no failure travels in a 200, and zeros may be left out. Failures look the same in
- * all.
+ * web_face.h - the protocols for browsers, curl and scripts, over HTTP/1.1 or HTTP/2. All three use
+ * the same error object.
+ * - Connect (connectrpc.com, "Connect Protocol Reference") is for generated clients. Every reply
+ *   has HTTP status 200, and a request may omit fields that are 0.
+ * - Plain JSON is for hand-written requests. A reply can have its own HTTP status, a stream sends
+ *   one message per line, and required numbers must be present.
+ * - Common JSON is used on REST routes (route.h).
  */
 #ifndef RPC_WEB_FACE_H
 #define RPC_WEB_FACE_H
 
 #include "server/call.h"
 
-/* How messages follow each other. */
+/* How messages are delimited in a body. */
 enum web_framing {
-    WEB_ALONE,     /* there is one, and it is the body */
-    WEB_LINES,     /* each is a line */
-    WEB_ENVELOPES, /* each has flags and its length in front */
+    WEB_ALONE,     /* the body is a single message */
+    WEB_LINES,     /* one message per line */
+    WEB_ENVELOPES, /* each message is prefixed with flags and its length */
 };
 
-/* In what a request comes, and its answer goes. */
+/* The format of a request and its response. */
 struct web_form {
-    const char *type; /* the answer's content type */
-    bool is_json;     /* else protobuf */
+    const char *type; /* content type of the response */
+    bool is_json;     /* false for protobuf */
     bool is_connect;
     enum web_framing framing;
-    bool is_common; /* JSON as on routes */
+    bool is_common; /* common JSON, as used on routes */
 };
 
 extern const struct web_form web_plain;
@@ -39,25 +38,26 @@ extern const struct web_form web_connect_proto_stream;
 
 extern const struct call_face web_face;
 
-/* What goes with everything that is said to the web: when; that nobody is to guess what it is, nor
- * to put it into another origin's pages; and the length of the body. */
+/* Adds the headers that every non-gRPC response has: the date, and the headers that forbid content
+ * sniffing and cross-origin embedding. */
 void web_add_common(struct answer_fields *head, struct call_registry *registry);
-/* What a 401 has to say (RFC 9110, section 11.6.1); others say nothing of it. */
+/* Adds WWW-Authenticate if the status is 401, as RFC 9110, section 11.6.1 requires. */
 void web_add_challenge(struct answer_fields *head);
 void web_add_length(struct answer_fields *head, size_t bytes);
 
-/* The HTTP status for a request that is too large: 413, because 429 invites a retry. The Connect
- * protocol prescribes the status that belongs to the code, for which this returns 0. */
+/* Returns the HTTP status for an oversized request: 413, because 429 would invite a retry. For
+ * Connect it returns 0, because that protocol derives the HTTP status from the error code. */
 static inline int web_status_of_large(const struct rpc_call *call)
 {
     return call->form->is_connect ? 0 : 413;
 }
 
-/* For a reply that leaves for sure: one whose request was a stream becomes a stream, and trailers
- * get their place. */
+/* Finishes an encoded reply. The reply to a client stream gets an envelope and an end-of-stream
+ * message. Any other reply has its trailers moved into the headers. */
 void web_end_reply(struct rpc_call *call);
 
-/* For a request that got no call: fills the head, and returns the body, a literal. */
+/* Fills `head` for a request that was refused because there are too many calls. Returns the body,
+ * which is a static string. */
 const char *web_fill_exhausted(struct answer_fields *head, struct call_registry *registry);
 
 #endif

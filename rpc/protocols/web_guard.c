@@ -1,19 +1,21 @@
 /*
- * web_guard.c - a browser does what any page tells it, with a reach that the page's author does not
- * have: to this machine, and into this network. So a request is refused
+ * web_guard.c - protects the server from malicious web pages. A page can make a browser send
+ * requests to the user's machine or private network, which the page's author cannot reach directly.
+ * The server therefore refuses a request in these cases:
+ * - Its host name is not known to belong to this server. An attacker could point their own name at
+ *   this server, which would put it in their origin (DNS rebinding). Names that cannot be
+ *   registered in public DNS are allowed, because only someone inside the network can control them.
+ * - It comes from a page of another origin.
+ * - It makes a change, comes from a browser on another machine, and the server has no
+ *   authentication. If rpc_server_config.admit is set, that hook decides instead.
  *
- *  - under a name that is not known to be this server's: a page elsewhere can have its own
- *    name point here, and be of the same origin then (DNS rebinding). Names that nobody can
- *    register in public DNS are no such page's: who can answer for them sits in this network;
- *  - of a page of another origin;
- *  - that changes something and comes from a browser on another machine, where the server asks
- *    nobody who uses it: where it does (rpc_server_config.admit), that is what counts.
+ * Any page may send a form to any server, so web_request.c refuses form content types. Requests
+ * from programs pass these checks: they have neither Origin nor Sec-Fetch-Site, and their Host is
+ * an address or a known name.
  *
- * A form's content type, which any page may send anywhere, is refused with the others that are not
- * taken (web_request.c). What comes from a program has neither Origin nor Sec-Fetch-Site, and an
- * address or a known name in Host. Sources: fetch.spec.whatwg.org, "Origin header"; the W3C's
- * "Fetch Metadata Request Headers"; for names, RFC 6761, 6762 and 8375, ICANN's reservation of
- * .internal, and its ban of names without a dot (SAC053).
+ * Sources: fetch.spec.whatwg.org, "Origin header"; the W3C's "Fetch Metadata Request Headers"; for
+ * names, RFC 6761, 6762 and 8375, ICANN's reservation of .internal, and its ban of names without a
+ * dot (SAC053).
  */
 #include <arpa/inet.h>
 #include <ctype.h>
@@ -26,7 +28,7 @@ static const char *header_of(const struct rpc_call *call, const char *name)
     return header_list_find(&call->headers.list, name);
 }
 
-/* "" when the client has not said whom it speaks to, as HTTP/1.0 allows. */
+/* Returns :authority or Host. Returns "" if both are absent, which HTTP/1.0 allows. */
 static const char *authority_of(const struct rpc_call *call)
 {
     const char *authority = header_of(call, ":authority");
@@ -34,9 +36,9 @@ static const char *authority_of(const struct rpc_call *call)
     return authority != NULL ? authority : "";
 }
 
-/* ---- names ---- */
+/* ---- host names ---- */
 
-/* The host without its port, and without the dot at its end. */
+/* Returns the host without its port, IPv6 brackets or trailing dot. */
 static struct bytes host_of(const char *authority)
 {
     const char *end = authority[0] == '[' ? strchr(authority, ']') : strchr(authority, ':');
@@ -71,7 +73,7 @@ static bool is_below(struct bytes host, const char *name)
            is_name(bytes_of(host.data + host.len - len, len), name, len);
 }
 
-/* Names that every machine takes for itself (RFC 6761, section 6.3). */
+/* Returns whether the name is localhost or one of its subdomains (RFC 6761, section 6.3). */
 static bool is_localhost(struct bytes host)
 {
     return is_name(host, "localhost", strlen("localhost")) || is_below(host, "localhost");
@@ -87,8 +89,8 @@ static bool is_made_of_letters(struct bytes host)
     return host.len > 0;
 }
 
-/* What machines, containers and services are called among themselves: inventory-service,
- * stock.shop.svc.cluster.local. Public DNS has no such names, and never will. */
+/* Returns whether the name can never exist in public DNS. Machines, containers and services use
+ * such names internally, for example inventory-service or stock.shop.svc.cluster.local. */
 static bool is_private_name(struct bytes host)
 {
     static const char *const domains[] = {"local", "internal", "localhost",
@@ -100,7 +102,8 @@ static bool is_private_name(struct bytes host)
     return is_private && is_made_of_letters(host);
 }
 
-/* This machine's own, which mean another one to whoever sits there. */
+/* Returns whether the host is a loopback name or address. A remote browser cannot reach this server
+ * under such a host. */
 static bool is_loopback(struct bytes host)
 {
     return is_localhost(host) ||
@@ -108,7 +111,7 @@ static bool is_loopback(struct bytes host)
             (is_name(host, "::1", 3) || (host.len > 4 && memcmp(host.data, "127.", 4) == 0)));
 }
 
-/* One of those that stand in `names`, with commas between. */
+/* Returns whether the host is in the comma-separated list `names`. */
 static bool is_among(struct bytes host, const char *names)
 {
     for (const char *at = names; at != NULL && *at != '\0';) {
@@ -138,7 +141,7 @@ static bool check_host(const struct rpc_call *call, struct call_refusal *why)
                        option != NULL ? ", or add the name to " : "", option != NULL ? option : "");
 }
 
-/* ---- pages ---- */
+/* ---- origins ---- */
 
 static bool is_own_origin(const struct rpc_call *call, const char *origin)
 {
@@ -151,8 +154,9 @@ static bool calls_method(const struct rpc_call *call)
     return call->target != NULL && call->target->method.handler != NULL;
 }
 
-/* Following a link to a page of ours is not what another page does, but its reader. A method has
- * nothing for readers, and may cost much. */
+/* Returns whether a page of another origin made the request. Following a link to one of our pages
+ * is allowed, because that is the user's action. A link to a method is not allowed: it is of no use
+ * to a reader, and the method may be expensive. */
 static bool is_foreign_fetch(const struct rpc_call *call, const char *site)
 {
     const char *mode = header_of(call, "sec-fetch-mode");
@@ -175,8 +179,9 @@ static bool check_origin(const struct rpc_call *call, struct call_refusal *why)
     return true;
 }
 
-/* Through a proxy on this machine, the browser is as far as the proxy's client. The proxy may not
- * say so; but a browser elsewhere does not call this machine by a name that means its own. */
+/* Returns whether the browser runs on this machine. A loopback connection is not proof, because it
+ * may come from a local proxy with a remote client. A proxy may also omit the forwarding headers,
+ * so the Host must be a loopback name too. A remote browser would not send one. */
 static bool is_near(const struct rpc_call *call)
 {
     return call->session->is_near && is_loopback(host_of(authority_of(call))) &&

@@ -1,16 +1,17 @@
 /*
- * web_page.c - the files that a server has for browsers, and the pages that it makes. A browser
- * asks each time whether its copy of a file is still good (ETag), so that a new release shows at
- * once; what is made is never kept.
+ * web_page.c - serves static files and generated pages. A browser must revalidate its copy of a
+ * file on every use (ETag), so a new release takes effect at once. Generated pages are never
+ * cached.
  */
 #include "web_request.h"
 
-/* Pages load and call nothing but this server, and stand in no frame. */
+/* Pages may load from and connect to this server only, and cannot be framed. */
 #define PAGE_POLICY                                                                                \
     "default-src 'self'; object-src 'none'; base-uri 'none'; form-action 'self'; "                 \
     "frame-ancestors 'none'"
 
-/* If-None-Match names one etag, several, or any; a proxy may have marked it as weak. */
+/* Returns whether the client's cached copy is current. If-None-Match holds "*" or a list of ETags,
+ * which a proxy may have marked as weak. */
 static bool has_copy(const struct rpc_call *call, const struct call_target *page)
 {
     const char *copies = header_list_find(&call->headers.list, "if-none-match");
@@ -24,12 +25,13 @@ static void add_policies(struct answer_fields *head)
     ANSWER_ADD_LITERAL(head, "referrer-policy", "no-referrer");
 }
 
-/* In another's place it is not to be kept for that. */
+/* Adds the caching headers. An error page replaces the requested resource, so it must not be
+ * cached. */
 static void add_age(struct answer_fields *head, const struct call_target *target, int http_status)
 {
     if (http_status == 200 || http_status == 304) {
         ANSWER_ADD(head, "etag", bytes_of_string(target->etag));
-        ANSWER_ADD_LITERAL(head, "cache-control", "no-cache"); /* but by asking */
+        ANSWER_ADD_LITERAL(head, "cache-control", "no-cache"); /* cache, but revalidate */
     } else {
         ANSWER_ADD_LITERAL(head, "cache-control", "no-store");
         web_add_challenge(head);

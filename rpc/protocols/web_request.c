@@ -1,9 +1,10 @@
 /*
- * web_request.c - chooses the form of a request by its method and content type, as connectrpc.com's
- * "Connect Protocol Reference" has it; what does not name that protocol is plain JSON.
+ * web_request.c - selects the format of a request from its HTTP method and content type, following
+ * connectrpc.com's "Connect Protocol Reference". A request that does not identify itself as Connect
+ * is plain JSON.
  *
- * What can fail is the request, and each way has its HTTP status and its words, which say how it is
- * done right: many who read them sit before a curl.
+ * Each error has its own HTTP status, and a message that explains the fix, because it is often read
+ * by a person using curl.
  */
 #include "web_request.h"
 
@@ -20,7 +21,8 @@ static const char *header_of(const struct rpc_call *call, const char *name)
     return header_list_find(&call->headers.list, name);
 }
 
-/* What call_refuse has said gets an HTTP status of its own, and a field of literals or NULL. */
+/* Sets a refusal's HTTP status and an optional extra header, whose strings are not copied. Returns
+ * false. */
 static bool in_http(struct call_refusal *why, int http_status, const char *field, const char *value)
 {
     why->http_status = http_status;
@@ -42,9 +44,9 @@ struct bytes web_query_of(const struct rpc_call *call)
     return bytes_of_string(mark != NULL ? mark + 1 : "");
 }
 
-/* ---- what is asked for ---- */
+/* ---- the target ---- */
 
-/* A path that is no target's own may lead to one. */
+/* Looks for a REST route if the path is not that of a method or page. */
 static void find_route(struct rpc_call *call)
 {
     const char *verb = call->headers.is_post  ? "POST"
@@ -88,17 +90,17 @@ static bool check_target(const struct rpc_call *call, struct call_refusal *why)
     return in_http(why, 405, "allow", allowed);
 }
 
-/* ---- the form ---- */
+/* ---- the format ---- */
 
-/* Is the media type this one, whatever its parameters are? */
+/* Returns whether `type` is the media type `wanted`, ignoring parameters. */
 static bool is_type(const char *type, const char *wanted)
 {
     size_t len = strlen(wanted);
     return strncasecmp(type, wanted, len) == 0 && strchr("; \t", type[len]) != NULL;
 }
 
-/* A stream has types of its own in Connect, for its failures travel in a 200. NULL: no such form.
- */
+/* Returns the format for a content type, or NULL if it is unsupported. Connect has separate content
+ * types for streams, whose errors are sent in the body of a 200 response. */
 static const struct web_form *form_of(const char *type, bool is_connect, bool streams)
 {
     if (is_type(type, "application/json") && !is_connect) {
@@ -137,8 +139,8 @@ static bool refuse_type(const struct rpc_call *call, const char *type, struct ca
                                        : "application/json, application/proto");
 }
 
-/* A program that does not say what it sends is taken at its word. A page can leave the type out to
- * be spared the browser's questions, and so has to name it. */
+/* Selects common JSON for a route. A program may omit the content type. A browser may not, because
+ * a page could omit it to avoid the CORS preflight. */
 static bool choose_routed(struct rpc_call *call, struct call_refusal *why)
 {
     const char *type = header_of(call, "content-type");
@@ -194,7 +196,7 @@ static bool choose_queried(struct rpc_call *call, struct call_refusal *why)
     return true;
 }
 
-/* ---- what goes with it ---- */
+/* ---- other headers ---- */
 
 static bool check_encoding(const struct rpc_call *call, struct call_refusal *why)
 {
@@ -213,7 +215,7 @@ static bool check_encoding(const struct rpc_call *call, struct call_refusal *why
 static bool take_timeout(struct rpc_call *call, struct call_refusal *why)
 {
     const char *timeout = header_of(call, "connect-timeout-ms");
-    call->headers.timeout_ms = UINT64_MAX; /* gRPC's says nothing here */
+    call->headers.timeout_ms = UINT64_MAX; /* ignore any grpc-timeout */
     if (timeout == NULL) {
         return true;
     }
@@ -231,7 +233,7 @@ bool web_check_headers(struct rpc_call *call, struct call_refusal *why)
 {
     const struct rpc_server_limits *limits = &call->registry->limits;
     call->face = &web_face;
-    call->form = &web_plain; /* for what is refused before there is another */
+    call->form = &web_plain; /* for errors raised before the format is known */
     if (call->headers.too_large) {
         call_refuse(why, RPC_RESOURCE_EXHAUSTED,
                     "the request's headers exceed %zu fields or %zu bytes", limits->headers,

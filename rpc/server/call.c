@@ -1,12 +1,16 @@
 /*
- * call.c - the life of a call on the server's side, as drawn in call.h.
+ * call.c - the life cycle of a server-side call. call.h has the state diagram.
  *
- * Invariants: stats.calls counts the calls in RECEIVING and HANDLED; stats.call_bytes is the sum of
- * held_bytes over all calls; a call is linked into its session's list exactly while it has one; it
- * is in the deadline queue only with a session and in RECEIVING or HANDLED.
- * The happy path: call_begin -> call_start_clock -> call_handle -> rpc_call_reply (call_answer.c)
- * -> (the session sends) -> call_abandon when the stream closes. What can fail: too many calls, too
- * many bytes; both are answered by the session at once.
+ * A successful unary call goes through call_begin, call_start_clock, call_handle and rpc_call_reply
+ * (call_answer.c). The session sends the reply, and calls call_abandon when the stream closes. A
+ * request over the limit on calls or memory is refused at once.
+ *
+ * Invariants:
+ * - stats.calls counts the non-streaming calls in RECEIVING and HANDLED.
+ * - stats.call_bytes is the sum of held_bytes over all calls, plus the messages in the thread pool.
+ * - A call is in a session's list exactly while call->session is set.
+ * - A unary call is in the deadline queue only while it has a session and is in RECEIVING or
+ *   HANDLED.
  */
 #include "call.h"
 
@@ -18,13 +22,15 @@
 #include "protocols/grpc_face.h"
 #include "server_stream.h"
 
-/* Calls kept for the next ones, and what each may keep of its memory. */
+/* The maximum length of the free list, and the capacity that each buffer of a free call may
+ * keep. */
 #define FREE_CALLS_KEPT 1024
 #define FREE_BYTES_KEPT 4096
-/* A call's own weight in the total of bytes held: the structs of ours and of nghttp2, so that many
- * empty calls count too. */
+/* The fixed memory charge of a call. It covers our structs and nghttp2's, so that empty calls count
+ * too. */
 #define CALL_OVERHEAD_BYTES 1024
-/* When half of all is held, a connection may have so many times what is left. */
+/* Once half of the memory limit is in use, a connection may hold at most this multiple of the
+ * remaining memory. */
 #define CONNECTION_SHARE 8
 
 void call_move_to(struct rpc_call *call, enum call_state next)
@@ -74,7 +80,7 @@ static void unlink_from_session(struct rpc_call *call)
     call->previous = NULL;
 }
 
-/* A call that is nobody's yet. */
+/* Returns a call from the free list, or a newly allocated one. */
 static struct rpc_call *take_free(struct call_registry *registry)
 {
     struct rpc_call *call = registry->free_calls;
@@ -142,7 +148,7 @@ static void keep_small(struct buffer *buffer)
 static void release(struct rpc_call *call)
 {
     if (call->in_handler) {
-        /* The handler may still look at its message. */
+        /* The handler may still read its message, so call_leave_handler releases the call. */
         call->released_in_handler = true;
         return;
     }
@@ -205,8 +211,8 @@ void call_end(struct rpc_call *call)
     release(call);
 }
 
-/* Until when a call whose request is not whole is left alone: its deadline, or the time in which
- * something more of it must come, or all of its headers. */
+/* Returns when an incomplete request times out: at its deadline, or earlier if the header timeout
+ * or the stall timeout expires. */
 static uint64_t patience_end_ms(const struct rpc_call *call)
 {
     const struct rpc_server_limits *limits = &call->registry->limits;
@@ -256,7 +262,8 @@ bool call_hold(struct rpc_call *call, size_t bytes)
     return true;
 }
 
-/* While there is plenty a connection may have what it wants. */
+/* Returns whether the call's connection is within its share of memory. Shares apply only once half
+ * of the limit is in use. */
 static bool has_its_share(const struct rpc_call *call)
 {
     const struct call_registry *registry = call->registry;
@@ -377,7 +384,8 @@ void call_tell_cancelled(struct rpc_call *call)
 
 void call_abandon(struct rpc_call *call)
 {
-    bool is_answered = call->work != NULL && call->intake == NULL; /* it is made into JSON */
+    /* The handler has already replied if the reply is being converted to JSON. */
+    bool is_answered = call->work != NULL && call->intake == NULL;
     if (call->state != CALL_HANDLED || is_answered) {
         call_end(call);
         return;
@@ -389,10 +397,10 @@ void call_abandon(struct rpc_call *call)
     call_tell_cancelled(call);
 }
 
-/* ---- time ---- */
+/* ---- timeouts ---- */
 
-/* What goes on moves its end without a word to the queue: the entry is then due too early, and is
- * put right when it is. */
+/* Progress postpones a timeout without updating the queue. The entry then fires early, and
+ * call_registry_expire reschedules it. */
 void call_set_clock(struct rpc_call *call)
 {
     struct deadline_queue *deadlines = &call->registry->deadlines;

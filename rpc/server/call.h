@@ -1,20 +1,21 @@
 /*
- * call.h - a call on the server's side. No I/O: its session brings the bytes and takes the answer.
+ * call.h - the server-side state of a call. It does no I/O: the session supplies the request bytes
+ * and reads the response.
  *
- *                 message whole            reply            all sent, or stream gone
- *    RECEIVING ------------------> HANDLED --------> SENDING ------------------------> released
- *        | fault, limit, stream gone  |                 ^
- *        v                            | fail: said      | an answer that needs no handler, or goes
- *     released                        v                 | over its head (call_take_over)
- *                                  released             +
+ *                  request complete          reply            all sent, or stream closed
+ *      RECEIVING ------------------> HANDLED --------> SENDING ------------------------> released
+ *          | error, limit,              |                 ^
+ *          | stream closed              | error sent      | a response that bypasses the handler
+ *          v                            v                 | (call_take_over)
+ *       released                     released             +
  *
- * A call in HANDLED belongs to its handler. When its stream ends before the answer, because of the
- * client, the deadline or the server's end, it loses its session, its `cancelled` is called, and
- * the answer that comes later only releases it.
+ * A call in HANDLED belongs to its handler. The client, the deadline or a shutdown can end the
+ * stream before the handler answers. The call is then detached from its session and its `cancelled`
+ * callback runs. The handler's later answer only releases the call.
  *
- * A handler may make its call a stream (server_stream.h): it stays in HANDLED while messages are
- * sent, and in SENDING until the last of them and the status have left. A method that takes many
- * messages gets its call when the headers are whole, and HANDLED begins there (call_intake.h).
+ * A server stream (server_stream.h) stays in HANDLED while the handler sends messages, and in
+ * SENDING until the last message and the status have been sent. A client stream (call_intake.h)
+ * enters HANDLED as soon as its headers are complete.
  */
 #ifndef RPC_CALL_H
 #define RPC_CALL_H
@@ -42,129 +43,137 @@ enum call_state {
 
 struct rpc_call {
     struct call_registry *registry;
-    struct server_session *session; /* NULL: nobody waits for the answer */
-    struct rpc_call *next;          /* of the session's calls, or of the free ones */
+    struct server_session *session; /* NULL if the client no longer waits for the response */
+    struct rpc_call *next;          /* link in the session's list of calls, or in the free list */
     struct rpc_call *previous;
     const struct call_face *face;
-    const struct web_form *form; /* of the web's face */
+    const struct web_form *form; /* the format of a Connect or JSON call */
     const struct call_target *target;
-    const struct route *route; /* NULL: the path is the target's own */
+    const struct route *route; /* NULL unless the path matched a REST route */
     int32_t stream_id;
     enum call_state state;
-    bool in_handler; /* the handler has not returned: the message must stay */
+    bool in_handler; /* the handler is running, so the message must stay valid */
     bool released_in_handler;
-    bool is_stream;       /* it counts as one, and not as a call */
-    bool is_told;         /* how it has ended */
+    bool is_stream;       /* counted against the stream limit, not the call limit */
+    bool is_told;         /* the outcome has been reported */
     bool is_not_overload; /* see rpc_call_set_not_overload */
-    size_t held_bytes;    /* its part of the registry's total */
-    struct deadline_entry
-        deadline;         /* while RECEIVING it also sees to it that the request goes on */
-    uint64_t deadline_ms; /* UINT64_MAX: none */
-    uint64_t received_ms; /* when something of the request came last */
+    size_t held_bytes;    /* this call's share of stats.call_bytes */
+    /* Entry in the deadline queue. In RECEIVING, it also enforces the stall timeout. */
+    struct deadline_entry deadline;
+    uint64_t deadline_ms; /* UINT64_MAX if there is no deadline */
+    uint64_t received_ms; /* when request data last arrived */
 
     struct {
         bool is_post;
-        bool is_get; /* or HEAD, of which is_head tells */
+        bool is_get; /* also true for HEAD */
         bool is_head;
         bool is_grpc;
-        bool format_unknown; /* gRPC's messages are no protobuf */
+        bool format_unknown; /* the gRPC content type is not protobuf */
         bool encoding_unknown;
         bool timeout_malformed;
         bool too_large;
         bool complete;
-        uint64_t timeout_ms; /* UINT64_MAX: none */
-        size_t count;        /* without HTTP/2's own */
+        uint64_t timeout_ms; /* UINT64_MAX if there is no timeout */
+        size_t count;        /* excluding pseudo-headers */
         size_t bytes;
         struct header_list list;
     } headers;
     struct grpc_message_reader message;
 
     struct header_list reply_headers;
-    struct call_ending *ending; /* NULL: there is nothing beside the status */
-    int http_status;            /* of the reply, if its face wants one; 0: nobody has said */
-    struct buffer reply;        /* a message, then what its face has made of it */
-    struct bytes body;          /* what leaves: that, or a page */
-    size_t body_sent;           /* of prefix and body */
+    struct call_ending *ending; /* trailers and error details; NULL if there are none */
+    int http_status;            /* HTTP status of a JSON reply; 0 if not set */
+    struct buffer reply;        /* the reply message, encoded in place for the protocol */
+    struct bytes body;          /* the bytes to send: `reply`, or a page */
+    size_t body_sent;           /* bytes of prefix and body already sent */
     uint8_t prefix[GRPC_PREFIX_BYTES];
     uint8_t prefix_bytes;
-    struct call_intake *intake;   /* NULL: the request is one message, or nobody takes more */
-    struct server_stream *stream; /* NULL: the answer is one message */
-    struct call_work *work;       /* its message, or its reply, is in the pool; NULL: neither is */
+    struct call_intake *intake;   /* NULL unless a client stream is being received */
+    struct server_stream *stream; /* NULL unless the response is a stream */
+    struct call_work *work;       /* JSON conversion running in the thread pool, or NULL */
 
     void (*cancelled)(void *context, struct rpc_call *call);
     void *cancelled_context;
-    void *caller;                 /* for the handler; NULL: nobody has said */
-    void *account;                /* for who counts its callers' calls; NULL: it is on nobody's */
-    struct rpc_denial *doubt;     /* what it hears if its handler never gets it; NULL: the truth */
-    struct call_refusal *refusal; /* that is the truth, while the door keeps it; NULL: a page */
-    void *trace;                  /* the follower's; NULL: nobody follows it */
+    void *caller;             /* see rpc_call_set_caller; may be NULL */
+    void *account;            /* see rpc_call_set_account; may be NULL */
+    struct rpc_denial *doubt; /* replaces a validation error (rpc_call_set_doubt), or NULL */
+    /* The error to send if a deferred call is admitted. NULL if the call is for a page. */
+    struct call_refusal *refusal;
+    void *trace; /* NULL if the call is not traced */
 };
 
-/* A call in RECEIVING, or NULL when there are too many. */
+/* Returns a new call in RECEIVING, or NULL if the limit on calls or memory is reached. */
 struct rpc_call *call_begin(struct server_session *session, int32_t stream_id);
-/* For sessions whose headers may come piece by piece: they must be whole in time. */
+/* Starts the header timeout, for sessions in which headers can arrive in pieces. */
 void call_await_headers(struct rpc_call *call);
-/* The deadline runs from here. */
+/* Starts the client's timeout and the stall timeout. */
 void call_start_clock(struct rpc_call *call);
-/* The request is whole: from now on the client's deadline counts, if it has one, and nothing else.
- */
+/* Stops the stall timeout once the request is complete. Only the client's deadline, if any,
+ * remains. */
 void call_keep_deadline_only(struct rpc_call *call);
-/* Counts bytes the call holds; false, and not counted, when that is too much for all calls. */
+/* Charges `bytes` to the call. Returns false, and charges nothing, if that would exceed the
+ * server's memory limit for calls. */
 bool call_hold(struct rpc_call *call, size_t bytes);
-/* The same for what a client sends: false also when its connection would take all that is left, for
- * whoever begins requests and never ends them would keep everybody out. */
+/* Like call_hold, for request data. It also fails if the connection would take more than its share
+ * of the remaining memory. Otherwise a client that never finishes its requests could lock out all
+ * others. */
 bool call_hold_request(struct rpc_call *call, size_t bytes);
 void call_unhold(struct rpc_call *call, size_t bytes);
-/* RECEIVING -> HANDLED, runs the handler. The call may be gone when this returns. */
+/* Moves the call from RECEIVING to HANDLED and runs the handler. The call may be freed on
+ * return. */
 void call_handle(struct rpc_call *call);
-/* The handler has returned, and its message goes. False: the call is gone. */
+/* Discards the request message after the handler has returned. Returns false if the call was
+ * freed. */
 bool call_leave_handler(struct rpc_call *call);
-/* From now on the call counts as a stream. False: there are too many, or the server stops. */
+/* Counts the call as a stream from now on. Returns false if the stream limit is reached or the
+ * server is shutting down. */
 bool call_become_stream(struct rpc_call *call, struct call_refusal *why);
-/* For streams: looks again at when the call has to be ended unless it goes on. */
+/* Updates a stream's entry in the deadline queue from its deadline and its stall timeouts. */
 void call_set_clock(struct rpc_call *call);
-/* How it has ended, to who counts that; once. */
+/* Reports the outcome to on_outcome and the tracing hooks, at most once per call. */
 void call_tell_outcome(struct rpc_call *call, enum rpc_status status, struct bytes reply);
-/* The stream is gone, or has been answered over the handler's head. The call may be gone when this
- * returns. */
+/* Detaches the call from its stream, which is closed or has been answered without the handler. If a
+ * handler owns the call, it is notified; otherwise the call ends. The call may be freed on
+ * return. */
 void call_abandon(struct rpc_call *call);
 
-/* ---- its answer: call_answer.c ---- */
+/* ---- the response (call_answer.c) ---- */
 
-/* The whole answer is this failure; the call is to end, or to go on without its stream. http_status
- * 0: that of the status. */
+/* Sends an error as the entire response. The caller must then end or abandon the call. If
+ * http_status is 0, it is derived from `status`. */
 void call_answer_failure(struct rpc_call *call, enum rpc_status status, int http_status,
                          const char *words, const struct header_list *metadata);
-/* A handler's: held against what rpc_call_set_metadata says of both. */
+/* Adds a handler's header to `list`, and asserts the rules of rpc_call_set_metadata. */
 void call_add_field(struct header_list *list, const char *name, const char *value);
-/* For faces: call->reply has the form in which it leaves, and does. */
+/* Sends call->reply, once the protocol has encoded it. */
 void call_finish_reply(struct rpc_call *call);
-/* Likewise: head and body leave. The call is in SENDING, or gone when there is no more to say. */
+/* Sends headers and a body. The call must be in SENDING, and may be freed on return. */
 void call_send(struct rpc_call *call, const struct answer_fields *head, struct bytes body);
-/* For sessions: the next bytes of the body, at most so many; 0: none now, or none any more. */
+/* Copies up to `length` bytes of the response body to `out`, for the session. Returns their number,
+ * which is 0 if none are available yet or the body has ended. */
 size_t call_answer_read(struct rpc_call *call, uint8_t *out, size_t length);
-/* Everything has been read. */
+/* Returns whether the whole response body has been read. */
 bool call_answer_is_over(struct rpc_call *call);
-/* How many bytes can be read now. */
+/* Returns the number of bytes that can be read now. */
 size_t call_answer_ready(const struct rpc_call *call);
-/* What has not been read, of an answer that is no stream. */
+/* Returns the number of unread bytes of a unary response. */
 static inline size_t call_body_left(const struct rpc_call *call)
 {
     return call->prefix_bytes + call->body.len - call->body_sent;
 }
 
-/* ---- for the files that call.h stands for, and server_stream.c ---- */
+/* ---- internal to call*.c and server_stream.c ---- */
 
 void call_move_to(struct rpc_call *call, enum call_state next);
-/* Nobody has to do with the call any more: it leaves its session and is released. */
+/* Removes the call from its session and releases it. */
 void call_end(struct rpc_call *call);
 void call_discard(struct rpc_call *call);
-/* A call of its own for an answer over the handler's head: it has the other's stream and face, and
- * is in SENDING; the other one's session is NULL then. */
+/* Creates a second call, in SENDING, to carry a response that bypasses the handler. The new call
+ * takes over the stream and the protocol of `call`, whose session becomes NULL. */
 struct rpc_call *call_take_over(struct rpc_call *call);
-/* web_convert.c: nobody wants it any more. */
+/* Cancels a JSON conversion whose result is no longer needed (web_convert.c). */
 void call_work_give_up(struct call_work *work);
-/* The handler of a call that is still its own learns that nobody waits; once. */
+/* Runs the handler's `cancelled` callback, at most once and only if the call is unanswered. */
 void call_tell_cancelled(struct rpc_call *call);
 
 #endif

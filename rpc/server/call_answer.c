@@ -1,9 +1,9 @@
 /*
- * call_answer.c - what a handler sees of its call, and what it answers on its way to the session,
- * which reads it as there is room.
+ * call_answer.c - the handler's accessors for a call, and the path of a response from the handler
+ * to the session. The session reads the response as flow control allows.
  *
- * What can fail: nobody waits any more, and the answer is dropped; or it is too large, which is
- * answered instead.
+ * A response is dropped if the client no longer waits for it. An oversized reply is replaced by an
+ * error.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -57,10 +57,11 @@ bool call_answer_is_over(struct rpc_call *call)
     return call->stream != NULL ? server_stream_is_over(call) : call_body_left(call) == 0;
 }
 
-/* ---- for faces ---- */
+/* ---- for protocols ---- */
 
-/* Never refused, since the work is done; but a client that leaves its replies lying is cut when
- * memory is short. */
+/* Charges the reply to the memory limit. The work is already done, so the reply is accepted even
+ * over the limit. The exception is a client that is behind on reading its replies: then the call
+ * ends, the session fails, and this function returns false. */
 static bool hold_reply(struct rpc_call *call)
 {
     struct server_session *session = call->session;
@@ -125,7 +126,7 @@ bool rpc_call_is_from_node(const struct rpc_call *call)
            session->registry->is_node(session->registry->notice_context, session->tls);
 }
 
-/* Of "a=1; b=2" (RFC 6265, section 4.2). */
+/* Finds a cookie in a header value such as "a=1; b=2" (RFC 6265, section 4.2). */
 static bool find_cookie(struct bytes cookies, struct bytes name, struct bytes *value)
 {
     while (cookies.len > 0) {
@@ -143,7 +144,7 @@ static bool find_cookie(struct bytes cookies, struct bytes name, struct bytes *v
     return false;
 }
 
-/* By HTTP/2 each may come in a field of its own (RFC 9113, section 8.2.3). */
+/* In HTTP/2, each cookie may arrive in a separate header (RFC 9113, section 8.2.3). */
 struct bytes rpc_call_cookie(const struct rpc_call *call, const char *name)
 {
     struct bytes value = {0};
@@ -245,11 +246,12 @@ void call_add_field(struct header_list *list, const char *name, const char *valu
 
 void rpc_call_set_metadata(struct rpc_call *call, const char *name, const char *value)
 {
-    assert(call->state == CALL_HANDLED || call->state == CALL_RECEIVING); /* at the door */
+    /* The admission hooks call this in RECEIVING. */
+    assert(call->state == CALL_HANDLED || call->state == CALL_RECEIVING);
     call_add_field(&call->reply_headers, name, value);
 }
 
-/* HTTP counts in seconds, and has no word for "soon". */
+/* Retry-After is in whole seconds, so the delay is rounded up to at least 1 second. */
 void rpc_call_set_pause(struct rpc_call *call, uint64_t pause_ms)
 {
     char text[24];
@@ -276,7 +278,7 @@ void rpc_call_set_http_status(struct rpc_call *call, int http_status)
     call->http_status = http_status;
 }
 
-/* The reply is in call->reply; sends it, or drops it when nobody waits. */
+/* Sends call->reply, or drops it if the client no longer waits. */
 static void reply(struct rpc_call *call)
 {
     struct server_session *session = call->session;
@@ -294,7 +296,7 @@ static void reply(struct rpc_call *call)
     }
     struct error error;
     call_tell_outcome(call, RPC_OK, buffer_bytes(&call->reply));
-    call->cancelled = NULL; /* its handler has done with it */
+    call->cancelled = NULL; /* the handler is done with the call */
     if (call->intake != NULL) {
         call_intake_close(call);
     }
@@ -337,7 +339,8 @@ void rpc_call_reply_take(struct rpc_call *call, struct buffer *message)
     reply(call);
 }
 
-/* What is not UTF-8 loses its odd bytes; what is too long ends at a character's end. */
+/* Makes a status message valid UTF-8, and returns its length. Truncated text is shortened to a
+ * character boundary. In invalid text, every non-ASCII byte becomes '?'. */
 static size_t make_presentable(char *text, size_t len, bool cut)
 {
     while (cut && len > 0 && ((unsigned char)text[len] & 0xc0) == 0x80) {

@@ -1,5 +1,6 @@
 /*
- * call_ending.c - see the header. Nothing here can fail; handlers bound what they say.
+ * call_ending.c - stores and encodes trailers and error details. Handlers must keep both within
+ * their limits.
  */
 #include "call_ending.h"
 
@@ -14,7 +15,7 @@
 
 #define TYPE_PREFIX "type.googleapis.com/"
 
-/* The fields of google.rpc.Status and google.protobuf.Any. */
+/* Field numbers of google.rpc.Status and google.protobuf.Any. */
 enum { STATUS_CODE = 1, STATUS_MESSAGE = 2, STATUS_DETAILS = 3, ANY_TYPE = 1, ANY_VALUE = 2 };
 
 static struct call_ending *ending_of(struct rpc_call *call)
@@ -34,12 +35,12 @@ void call_ending_free(struct call_ending *ending)
     }
 }
 
-/* ---- what handlers say ---- */
+/* ---- for handlers ---- */
 
 void rpc_call_set_trailer(struct rpc_call *call, const char *name, const char *value)
 {
     if (call->stream != NULL) {
-        rpc_call_set_metadata(call, name, value); /* the head has left */
+        rpc_call_set_metadata(call, name, value); /* a stream sends later headers as trailers */
         return;
     }
     assert(call->state == CALL_HANDLED);
@@ -68,7 +69,7 @@ void rpc_call_add_detail(struct rpc_call *call, const char *type, struct bytes m
     buffer_free(&url);
 }
 
-/* ---- for faces ---- */
+/* ---- for protocols ---- */
 
 void call_ending_join(const struct rpc_call *call, const struct header_list *metadata,
                       const char *prefix, struct header_list *out)
@@ -86,7 +87,7 @@ void call_ending_join(const struct rpc_call *call, const struct header_list *met
     buffer_free(&name);
 }
 
-/* Both protocols want it without padding. */
+/* Appends base64 without padding, as both gRPC and Connect expect. */
 static void append_base64(struct buffer *out, struct bytes data)
 {
     base64_append(out, data);

@@ -1,13 +1,15 @@
 /*
- * call_intake.c - takes the stream of a request apart into messages, at the handler's pace.
+ * call_intake.c - splits a client stream into messages, at the pace that the handler requests.
  *
- * Invariants: something waits only while no message is wanted, one is in the pool, or until its
- * turn comes; the reader is in the midst of a message only while one is wanted; the client may send
- * on for exactly those bytes that the reader has been fed. All that is kept counts in the total of
- * bytes held.
+ * Invariants:
+ * - Input is buffered only while no message is requested, a message is in the thread pool, or the
+ *   delivery task is queued.
+ * - The reader holds a partial message only while a message is requested.
+ * - The client gets flow-control credit for exactly the bytes that were fed to the reader.
+ * - All buffered input counts against the server's memory limit for calls.
  *
- * What can fail: the client, with a message that is none, is too large, or stops half-way; or the
- * total. Each ends the call, and its handler hears `cancelled`.
+ * An invalid or oversized message, a stall in the middle of a message, or the memory limit ends the
+ * call and runs the handler's `cancelled` callback.
  */
 #include "call_intake.h"
 
@@ -18,12 +20,13 @@
 #include "call_request.h"
 #include "server_stream.h"
 
-/* Of what waits, in one turn: there are others. */
+/* The maximum number of buffered bytes delivered per task run, so that other streams get to run. */
 #define TURN_BYTES (64u << 10)
 
-/* ---- giving ---- */
+/* ---- delivering messages ---- */
 
-/* False: nothing more may be given, and the call may be gone. */
+/* Passes the complete message to on_message. Returns false if delivery must stop, in which case the
+ * call may have been freed. */
 static bool give_message(struct rpc_call *call)
 {
     struct call_intake *intake = call->intake;
@@ -34,7 +37,8 @@ static bool give_message(struct rpc_call *call)
     return call_leave_handler(call) && call->intake != NULL;
 }
 
-/* A part of one message. False: as above. */
+/* Feeds part of a message to the protocol, and delivers the message once it is complete. Returns
+ * false like give_message. */
 static bool feed(struct rpc_call *call, struct bytes part)
 {
     struct call_refusal why;
@@ -57,7 +61,8 @@ static bool feed(struct rpc_call *call, struct bytes part)
     return true;
 }
 
-/* Gives messages while they are wanted, and says how many bytes that took. False: as above. */
+/* Delivers messages from `data` while the handler wants more, and stores the number of bytes
+ * consumed in `used`. Returns false like give_message. */
 static bool give(struct rpc_call *call, struct bytes data, bool has_waited, size_t *used)
 {
     struct call_intake *intake = call->intake;
@@ -67,7 +72,7 @@ static bool give(struct rpc_call *call, struct bytes data, bool has_waited, size
         size_t missing = grpc_message_reader_missing(&call->message);
         size_t part = left < missing ? left : missing;
         if (has_waited) {
-            call_unhold(call, part); /* the message holds it from here on */
+            call_unhold(call, part); /* the protocol charges these bytes again */
             intake->taken += part;
         }
         if (!feed(call, bytes_of(data.data + *used, part))) {
@@ -78,7 +83,8 @@ static bool give(struct rpc_call *call, struct bytes data, bool has_waited, size
     return true;
 }
 
-/* The handler has all that the client has said. */
+/* Calls on_end once all input has been delivered, or fails the call if its last message is
+ * truncated. */
 static void tell_end(struct rpc_call *call)
 {
     struct call_intake *intake = call->intake;
@@ -95,7 +101,8 @@ static void tell_end(struct rpc_call *call)
     on_end(context, call);
 }
 
-/* After so many bytes have been read: what follows from it. */
+/* Returns flow-control credit for `used` bytes. Then schedules more delivery, ends the stream or
+ * starts the stall timeout, as needed. */
 static void settle(struct rpc_call *call, size_t used)
 {
     const struct call_intake *intake = call->intake;
@@ -111,7 +118,7 @@ static void settle(struct rpc_call *call, size_t used)
     }
 }
 
-/* ---- what waits ---- */
+/* ---- buffered input ---- */
 
 static void forget_taken(struct call_intake *intake)
 {
@@ -140,7 +147,7 @@ static void run_turn(struct stream_turn *turn)
     size_t left = intake->waiting.len - intake->taken;
     size_t used;
     if (left == 0 || call->in_handler) {
-        return; /* in a handler that closes the server: it has its message still */
+        return; /* a handler that is closing the server still uses its message */
     }
     call->received_ms = call->registry->now_ms;
     if (give(call,
@@ -183,7 +190,7 @@ bool call_intake_is_full(const struct rpc_call *call)
     return intake != NULL && intake->waiting.len - intake->taken >= LIMIT_STREAM_BYTES;
 }
 
-/* ---- for calls ---- */
+/* ---- for the other call modules ---- */
 
 bool call_intake_open(struct rpc_call *call, struct call_refusal *why)
 {
@@ -214,7 +221,7 @@ void call_intake_close(struct rpc_call *call)
     }
     size_t left = intake->waiting.len - intake->taken;
     call->intake = NULL;
-    if (call->work != NULL) { /* with a message, for nothing is answered yet */
+    if (call->work != NULL) { /* a request conversion, since there is no reply yet */
         call_work_give_up(call->work);
         call->work = NULL;
     }
@@ -250,7 +257,7 @@ void call_intake_stop(struct rpc_call *call)
     }
 }
 
-/* ---- what handlers see ---- */
+/* ---- for handlers ---- */
 
 void rpc_call_receive(struct rpc_call *call,
                       void (*on_message)(void *context, struct rpc_call *call,
@@ -268,7 +275,7 @@ void rpc_call_want(struct rpc_call *call, size_t messages)
 {
     struct call_intake *intake = call->intake;
     if (intake == NULL) {
-        return; /* the client has said all, or nobody listens any more */
+        return; /* the stream has ended or was cancelled */
     }
     assert(intake->on_message != NULL);
     intake->wanted = messages > SIZE_MAX - intake->wanted ? SIZE_MAX : intake->wanted + messages;

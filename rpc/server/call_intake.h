@@ -1,15 +1,14 @@
 /*
- * call_intake.h - the request of a call that takes many messages: gives as many as the handler
- * wants, keeps the rest.
+ * call_intake.h - the receiving side of a client stream. It delivers as many messages as the
+ * handler has requested, and buffers the rest.
  *
- *    headers -> call_intake_open: the handler runs
- *    bytes   -> call_intake_take -> on_message, ... -> on_end
- *                     |                ^
- *         none wanted v                | rpc_call_want, at the end of the turn
- *                  `waiting`, at most one HTTP/2 window
+ *      headers -> call_intake_open: the handler runs
+ *      bytes   -> call_intake_take -> on_message, ... -> on_end
+ *                       |                ^
+ *        none requested v                | rpc_call_want, at the end of the loop iteration
+ *                    `waiting`, at most one HTTP/2 window
  *
- * It ends with the handler's part of the call: by an answer, or by `cancelled`. What still comes is
- * thrown away.
+ * Receiving stops when the call is answered or cancelled. Later input is discarded.
  */
 #ifndef RPC_CALL_INTAKE_H
 #define RPC_CALL_INTAKE_H
@@ -22,35 +21,39 @@ struct call_intake {
     void (*on_message)(void *context, struct rpc_call *call, struct bytes message);
     void (*on_end)(void *context, struct rpc_call *call);
     void *context;
-    size_t wanted;           /* messages that the handler still takes */
-    struct buffer waiting;   /* begins, after what is taken, with a message that is not wanted */
-    size_t taken;            /* bytes of it */
-    struct stream_turn turn; /* gives what waits */
-    bool has_end;            /* the client has said all */
+    size_t wanted;           /* messages that the handler has requested but not received */
+    struct buffer waiting;   /* buffered input; a message starts at offset `taken` */
+    size_t taken;            /* bytes of `waiting` already consumed */
+    struct stream_turn turn; /* task that delivers buffered messages */
+    bool has_end;            /* the client has finished sending */
 };
 
 /* ---- for call_request.c ---- */
 
-/* The headers are whole: runs the handler. False: refuse. */
+/* Starts the stream and runs the handler, once the headers are complete. Returns false if the call
+ * must be refused. */
 bool call_intake_open(struct rpc_call *call, struct call_refusal *why);
 
-/* ---- for sessions, while call->intake is there; the call may be gone when these return ---- */
+/* ---- for sessions, while call->intake is set; the call may be freed on return ---- */
 
 void call_intake_take(struct rpc_call *call, struct bytes data);
 void call_intake_end(struct rpc_call *call);
-/* So much waits that the client should be held up, if its protocol has no windows. */
+/* Returns whether so much input is buffered that a session without flow-control windows should stop
+ * reading. */
 bool call_intake_is_full(const struct rpc_call *call);
 
-/* ---- for call.c and what belongs to it ---- */
+/* ---- internal to the call modules ---- */
 
-/* A message that was in the pool is in call->message, in protobuf. */
+/* Delivers the message in call->message after the thread pool has converted it to protobuf. */
 void call_intake_go_on(struct rpc_call *call);
-/* Nobody takes the rest; may be called without one. */
+/* Stops receiving and discards buffered input. Does nothing if the call has no client stream. */
 void call_intake_close(struct rpc_call *call);
-/* When a client that has stopped in the midst of a message is given up; UINT64_MAX: it has not. */
+/* Returns when a client that has stalled in the middle of a message times out, or UINT64_MAX if no
+ * message is partly received. */
 uint64_t call_intake_patience_end_ms(const struct rpc_call *call);
 void call_intake_give_up(struct rpc_call *call);
-/* The server stops: a request that is not whole is ended, if its answers do not end it. */
+/* Schedules the end of an unfinished client stream at shutdown. If the response is a stream too,
+ * server_stream.c ends the call instead. */
 void call_intake_stop(struct rpc_call *call);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * call_registry.c - the table of methods and pages, the limits with their defaults, and the
- * notices. What can fail is nothing; it lives as long as its last call.
+ * call_registry.c - the table of methods and pages, the default limits, and notices for the
+ * operator. The registry lives until its last call is released.
  */
 #include "call_registry.h"
 
@@ -46,7 +46,7 @@ static struct rpc_server_limits limits_with_defaults(const struct rpc_server_lim
     };
 }
 
-/* The slot that holds the path, or the free one where it belongs. */
+/* Returns the slot that holds the path, or the empty slot where the path belongs. */
 static struct call_target *slot_of(const struct call_registry *registry, struct bytes path)
 {
     size_t mask = registry->target_slots - 1;
@@ -61,7 +61,7 @@ static struct call_target *slot_of(const struct call_registry *registry, struct 
 static struct call_target *add(struct call_registry *registry, const char *path)
 {
     struct call_target *slot = slot_of(registry, bytes_of_string(path));
-    assert(slot->path == NULL); /* no path twice */
+    assert(slot->path == NULL); /* paths must be unique */
     slot->path = path;
     return slot;
 }

@@ -1,6 +1,6 @@
 /*
- * call_registry.h - what all calls of a server have in common: methods, limits, totals, deadlines.
- * No I/O: the owner tells the time.
+ * call_registry.h - the state that all calls of a server share: methods, limits, statistics and
+ * deadlines. It does no I/O, and the owner supplies the current time.
  */
 #ifndef RPC_CALL_REGISTRY_H
 #define RPC_CALL_REGISTRY_H
@@ -13,79 +13,78 @@
 struct metrics_text;
 struct stream_turn;
 
-/* What a path leads to: a method, or a page. */
+/* The method or page that a path resolves to. */
 struct call_target {
     const char *path;
-    struct rpc_method method; /* no handler: it is a page */
+    struct rpc_method method; /* `handler` is NULL for a page */
     void *context;
-    size_t number; /* its place in the table of methods; SIZE_MAX: it is not of that */
+    size_t number; /* index in the method table; SIZE_MAX for a built-in method */
     const struct rpc_page *page;
-    char etag[40]; /* of the page, quotes included */
+    char etag[40]; /* the page's ETag, including quotes */
 };
 
 struct call_registry {
-    struct rpc_server_limits limits; /* none is 0 */
-    struct call_target *targets;     /* open addressing by the path's hash */
+    struct rpc_server_limits limits; /* with defaults applied */
+    struct call_target *targets;     /* hash table keyed by path, with open addressing */
     size_t target_slots;
     struct route_table routes;
-    char *name; /* for RPC_SERVER_MARK; NULL: none */
+    char *name; /* value of RPC_SERVER_MARK, or NULL */
     const struct message_need *needs;
     char *host_names; /* as in rpc_server_config */
     const char *host_names_option;
     const char *introduction;
-    struct buffer scratch; /* for a message that changes its form; empty between two of them */
+    struct buffer scratch; /* reused for JSON conversions; empty between them */
+    /* The optional hooks from rpc_server_config. notice_context is their `context` argument. */
     void *notice_context;
     void (*on_notice)(void *context, const char *text);
-    void (*on_outcome)(void *context,
-                       const struct rpc_call_outcome *outcome); /* the same context */
+    void (*on_outcome)(void *context, const struct rpc_call_outcome *outcome);
     bool (*admit)(void *context, struct rpc_call *call, const struct rpc_errand *errand,
-                  struct rpc_denial *denial); /* the same, and NULL: everybody is let in */
-    void (*on_doubted)(void *context, const struct rpc_call *call,
-                       const struct rpc_denial *doubt);          /* the same, or NULL */
-    bool (*is_node)(void *context, struct tls_session *session); /* the same, or NULL */
+                  struct rpc_denial *denial); /* if NULL, every request is admitted */
+    void (*on_doubted)(void *context, const struct rpc_call *call, const struct rpc_denial *doubt);
+    bool (*is_node)(void *context, struct tls_session *session);
     bool (*check_destination)(void *context, const struct rpc_call *call,
-                              struct rpc_denial *denial); /* the same, or NULL */
-    void (*on_admitted)(void *context, struct rpc_call *call,
-                        const struct rpc_errand *errand); /* the same, or NULL */
+                              struct rpc_denial *denial);
+    void (*on_admitted)(void *context, struct rpc_call *call, const struct rpc_errand *errand);
     void (*let_go)(void *caller);
     bool (*count_in)(void *context, struct rpc_call *call, size_t method,
-                     struct rpc_denial *denial); /* the same; NULL: nobody counts */
+                     struct rpc_denial *denial);
     void (*count_out)(void *account, size_t method);
-    struct rpc_call_follower follower; /* the same */
+    struct rpc_call_follower follower;
     bool follows;
-    char date[32]; /* as HTTP writes it, and until when it holds */
+    char date[32]; /* cached Date header, valid until date_until_ms */
     uint64_t date_until_ms;
-    uint64_t now_ms; /* kept up to date by the owner, to a part of the shortest time limit */
+    /* The current time. The owner keeps it accurate to a fraction of the shortest timeout. */
+    uint64_t now_ms;
     struct deadline_queue deadlines;
     struct rpc_server_stats stats;
     struct rpc_call *free_calls;
     size_t free_count;
-    size_t references;              /* the owner, and every call that is not free */
-    struct stream_turn *first_turn; /* streams that may go on, or must end */
+    size_t references;              /* one for the owner and one for each call in use */
+    struct stream_turn *first_turn; /* queue of streams that can continue or must end */
     struct stream_turn *last_turn;
-    void (*on_turns)(void *context); /* there are some; often, so it must be cheap */
+    void (*on_turns)(void *context); /* called for each queued task, so it must be cheap */
     void *turns_context;
-    /* NULL: there is no pool, and all is done at once. */
+    /* Queues work for the thread pool. If NULL, the work is done on the loop thread. */
     void (*run_in_pool)(void *context, struct pool_work *work);
     void *pool_context;
-    bool stopping; /* no streams any more */
+    bool stopping; /* shutting down: no new streams are accepted */
 };
 
 struct call_registry *call_registry_new(const struct rpc_server_config *config, size_t extra);
-/* Before any call; a path twice is the caller's mistake. `extra` above counts what is added beyond
- * config's tables. */
+/* Adds a built-in method, before the first call arrives. The path must be unique. The `extra`
+ * argument of call_registry_new reserves slots for these methods. */
 void call_registry_add_method(struct call_registry *registry, const struct rpc_method *method,
                               void *context);
-/* NULL: the path leads nowhere. */
+/* Returns the target of a path, or NULL if the path is unknown. */
 const struct call_target *call_registry_find(const struct call_registry *registry,
                                              struct bytes path);
-/* The owner is done; the memory goes with the last call. */
+/* Drops a reference. The registry is freed once the owner and all calls have dropped theirs. */
 void call_registry_unref(struct call_registry *registry);
-/* server_figures.c: see rpc_server_tell. */
+/* Implements rpc_server_tell (server_figures.c). */
 void call_registry_tell(const struct call_registry *registry, struct metrics_text *text);
 void call_registry_notice(struct call_registry *registry, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-/* Answers what is past its deadline at now_ms. */
+/* Ends the calls whose deadline or stall timeout has passed at now_ms. */
 void call_registry_expire(struct call_registry *registry);
 
 #endif

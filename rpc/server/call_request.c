@@ -1,10 +1,10 @@
 /*
- * call_request.c - takes in a request piece by piece, chooses the face, and holds gRPC's headers
- * against the protocol's rules and our limits. What is no gRPC is web_request.c's.
+ * call_request.c - receives a request incrementally, selects its protocol, runs the admission
+ * hooks, and validates gRPC headers. web_request.c validates the other protocols.
  *
- * The happy path: call_take_header, ... -> call_end_headers -> call_take_body, ... ->
- * call_end_request -> call_handle. What can fail is the request, and each way has its status: those
- * of the gRPC project's PROTOCOL-HTTP2.md, statuscodes.md and compression.md.
+ * A valid unary request goes through call_take_header, call_end_headers, call_take_body,
+ * call_end_request and call_handle. The error statuses follow the gRPC project's PROTOCOL-HTTP2.md,
+ * statuscodes.md and compression.md.
  */
 #include "call_request.h"
 
@@ -28,7 +28,8 @@ bool call_refuse(struct call_refusal *why, enum rpc_status status, const char *f
     return false;
 }
 
-/* Of a message that is no good. A door that has said nothing yet has no other words for it. */
+/* Returns the error to send. If the `admit` hook set a denial with rpc_call_set_doubt, that denial
+ * replaces an INVALID_ARGUMENT error, and is stored in `instead`. Otherwise returns `why`. */
 static const struct call_refusal *without_telling(const struct rpc_call *call,
                                                   const struct call_refusal *why,
                                                   struct call_refusal *instead)
@@ -54,7 +55,7 @@ void call_refuse_request(struct rpc_call *call, const struct call_refusal *why)
         call->registry->stats.calls_overloaded +=
             !call->is_not_overload && !call->headers.too_large;
     }
-    if (call->stream != NULL) { /* it is answered already, and takes messages meanwhile */
+    if (call->stream != NULL) { /* bidirectional stream whose response has started */
         call_intake_close(call);
         server_stream_overrule(call, why->status, why->text);
         return;
@@ -69,7 +70,8 @@ void call_refuse_request(struct rpc_call *call, const struct call_refusal *why)
 
 #define IS(bytes, wanted) bytes_equal(bytes, BYTES_LITERAL(wanted))
 
-/* True: the path is to be kept, for a query or for what is said of it. */
+/* Looks up the target. Returns true if the path must be stored, because it has a query or is not a
+ * known target. */
 static bool take_path(struct rpc_call *call, struct bytes path)
 {
     const uint8_t *query = path.len > 0 ? memchr(path.data, '?', path.len) : NULL;
@@ -85,7 +87,7 @@ static void take_method(struct rpc_call *call, struct bytes method)
     call->headers.is_get = call->headers.is_head || IS(method, "GET");
 }
 
-/* HTTP/2's own headers, and the request line. True: keep it. */
+/* Handles a pseudo-header. Returns true if it must be stored. */
 static bool take_line(struct rpc_call *call, struct bytes name, struct bytes value)
 {
     if (IS(name, ":path")) {
@@ -93,7 +95,7 @@ static bool take_line(struct rpc_call *call, struct bytes name, struct bytes val
     }
     if (IS(name, ":method")) {
         take_method(call, value);
-        return !call->headers.is_post && !call->headers.is_get; /* for a route */
+        return !call->headers.is_post && !call->headers.is_get; /* routes need the other methods */
     }
     return IS(name, ":authority");
 }
@@ -128,11 +130,11 @@ void call_take_header(struct rpc_call *call, struct bytes name, struct bytes val
     }
 }
 
-/* ---- gRPC's headers ---- */
+/* ---- gRPC headers ---- */
 
 bool call_refuse_unknown(const struct rpc_call *call, struct call_refusal *why)
 {
-    /* The path is what the client said: shown as far as it is readable. */
+    /* The path is untrusted, so it is truncated and unprintable bytes are replaced. */
     const char *path = header_list_find(&call->headers.list, ":path");
     size_t len = path != NULL ? strcspn(path, "?") : 0;
     const char *introduction = call->registry->introduction;
@@ -174,7 +176,7 @@ static bool check_grpc(struct rpc_call *call, struct call_refusal *why)
     return true;
 }
 
-/* ---- the request's way ---- */
+/* ---- validation ---- */
 
 static bool check_headers(struct rpc_call *call, struct call_refusal *why)
 {
@@ -190,7 +192,7 @@ static bool check_headers(struct rpc_call *call, struct call_refusal *why)
     return true;
 }
 
-/* ---- the door ---- */
+/* ---- admission ---- */
 
 static struct rpc_errand errand_of(const struct rpc_call *call)
 {
@@ -216,14 +218,14 @@ static void turn_away(struct rpc_call *call, const struct rpc_denial *denial)
     call_refuse_request(call, &why);
 }
 
-/* The door has it, as a handler would. */
+/* Defers the call. The `admit` hook now owns it, as a handler would. */
 static void keep_at_door(struct rpc_call *call, const struct rpc_errand *errand)
 {
     assert((errand->method == SIZE_MAX && !errand->is_health) || errand->is_refused);
     if (call->deadline.place == 0) {
         call_start_clock(call);
     }
-    call->is_told = true; /* no handler has it */
+    call->is_told = true; /* report no outcome, because no handler runs */
     call_move_to(call, CALL_HANDLED);
     call_keep_deadline_only(call);
 }
@@ -232,7 +234,7 @@ void rpc_call_let_in(struct rpc_call *call)
 {
     struct call_refusal why;
     assert(call->state == CALL_HANDLED && !call->in_handler);
-    call->cancelled = NULL; /* the door has done with it */
+    call->cancelled = NULL; /* the hook is done with the call */
     if (call->session != NULL && !call->session->disconnected) {
         if (call->refusal != NULL) {
             call_refuse_request(call, call->refusal);
@@ -245,9 +247,9 @@ void rpc_call_let_in(struct rpc_call *call)
     call_end(call);
 }
 
-/* False: it is answered, or the door has it. Whoever is not let in learns nothing else, not even
- * what is not there. Headers that are too many are not all kept: one that says who it is may be
- * missing. */
+/* Runs the admission hooks. Returns false if the call was denied or deferred. A denied client
+ * learns nothing else, not even whether the path exists. The hooks are skipped if the headers are
+ * too large, because the credentials may have been dropped. Such a request is refused anyway. */
 static bool is_let_in(struct rpc_call *call)
 {
     struct call_registry *registry = call->registry;
@@ -298,7 +300,7 @@ void call_refuse_doubted(struct rpc_call *call, const struct call_refusal *why)
     }
 }
 
-/* False: it is answered. */
+/* Applies the per-caller limit. Returns false if the call was refused. */
 static bool is_counted_in(struct rpc_call *call)
 {
     struct call_registry *registry = call->registry;

@@ -1,27 +1,31 @@
 /*
- * call_request.h - a request as its session hands it in: headers, a body, the end. Here it is seen
- * who speaks to us, and in which form (call_face.h); whatever is wrong is answered from here.
+ * call_request.h - receives a request from its session: the headers, the body and the end. This
+ * module selects the protocol (call_face.h), runs the admission hooks, and answers invalid
+ * requests.
  */
 #ifndef RPC_CALL_REQUEST_H
 #define RPC_CALL_REQUEST_H
 
 #include "call.h"
 
-/* Names in lower case; HTTP/1.1's request line has the names of HTTP/2: ":method", ":path". */
+/* Adds a request header. Names are lower-case. HTTP/1.1's request line is passed as the HTTP/2
+ * pseudo-headers ":method" and ":path". */
 void call_take_header(struct rpc_call *call, struct bytes name, struct bytes value);
-/* After each of these the call may be answered, or gone. */
+/* Validates and admits the request. This function and the next two may answer or free the call. */
 void call_end_headers(struct rpc_call *call);
-/* Only while it is in RECEIVING. False: it is not any more, and nobody wants the rest. */
+/* Adds body data to a call in RECEIVING. Returns false if the call was refused, in which case the
+ * rest of the body must be discarded. */
 bool call_take_body(struct rpc_call *call, struct bytes data);
-/* Likewise. */
+/* Completes the request of a call in RECEIVING, and runs the handler if the request is valid. */
 void call_end_request(struct rpc_call *call);
 
-/* For the checks of headers: nothing here has this path. Returns false. */
+/* Fills `why` with an "unknown method" error. Returns false. */
 bool call_refuse_unknown(const struct rpc_call *call, struct call_refusal *why);
-/* Answers a call that has not reached its handler; it is gone afterwards. */
+/* Answers a request with an error, without the handler. The call may be freed on return. */
 void call_refuse_request(struct rpc_call *call, const struct call_refusal *why);
 
-/* The same, where the door may not know yet who has sent it: then the door has it. */
+/* Like call_refuse_request, but first calls `admit` again if the hook has not yet identified the
+ * caller (rpc_call_set_doubt). The hook may deny or defer the call. */
 void call_refuse_doubted(struct rpc_call *call, const struct call_refusal *why);
 
 #endif

@@ -1,12 +1,13 @@
 /*
- * call_times.c - a row for each method, and in it a place for each status and for each verdict.
- * Nothing here can fail.
+ * call_times.c - a table of latency histograms, with a row for each method and a column for each
+ * status and each verdict.
  */
 #include "rpc/call_times.h"
 
 #include <stdlib.h>
 
-/* A call ends with a status; one that is OK may have a verdict, and then stands under that. */
+/* STATUSES is the number of status columns. The verdict columns follow them. An OK call with a
+ * verdict is recorded under its verdict only. */
 enum {
 #define X(name, number, http, text) PLACE_OF_##name,
     RPC_STATUSES(X)
@@ -15,10 +16,10 @@ enum {
 };
 
 struct call_times {
-    const char **paths; /* of the methods */
+    const char **paths; /* method paths */
     size_t method_count;
     size_t endings;
-    struct durations *cells; /* by method, then by ending */
+    struct durations *cells; /* indexed by method, then by status or verdict */
 };
 
 struct call_times *call_times_new(const struct rpc_method *methods, size_t count, size_t verdicts)

@@ -1,10 +1,11 @@
 /*
- * health.c - answers health checks: SERVING or NOT_SERVING for a service that has methods here, or
- * was named by health_set. For any other Check says NOT_FOUND, and Watch SERVICE_UNKNOWN on a
- * stream that stays open. INVALID_ARGUMENT for what is no HealthCheckRequest.
+ * health.c - the gRPC health service. It reports SERVING or NOT_SERVING for each service that has
+ * methods in this server or was added by health_set. For any other service, Check returns
+ * NOT_FOUND, and Watch sends SERVICE_UNKNOWN and keeps the stream open. A malformed request gets
+ * INVALID_ARGUMENT.
  *
- * A watcher is told the state when it comes, and each change. One that is behind is told the latest
- * state when it has caught up; what lay between is nobody's business any more.
+ * A watcher receives the current status, and then each change. A slow watcher skips intermediate
+ * changes and receives only the latest status.
  */
 #include "health.h"
 
@@ -22,11 +23,11 @@ struct health_watcher {
     struct rpc_call *call;
     struct health_watcher *next;
     struct health_watcher *previous;
-    size_t service;      /* its index, or that after the last: unknown, and so for ever */
-    serving_status told; /* last; UNKNOWN: nothing yet */
+    size_t service;      /* index in `entries`; `count` if unknown, which never changes */
+    serving_status told; /* the last status sent; UNKNOWN before the first */
 };
 
-/* The index of a service, or count. */
+/* Returns the index of a service, or health->count if it is unknown. */
 static size_t find(const struct health *health, struct bytes service)
 {
     size_t i = 0;
@@ -141,7 +142,7 @@ static void tell_all(struct health *health)
     }
 }
 
-/* ---- what the server says ---- */
+/* ---- status changes ---- */
 
 void health_set(struct health *health, const char *service, bool serving)
 {
@@ -170,7 +171,7 @@ void health_close(struct health *health)
 
 /* ---- handlers ---- */
 
-/* NULL: the call has been answered. */
+/* Decodes the request. If it is malformed, fails the call and returns NULL. */
 static Grpc__Health__V1__HealthCheckRequest *unpack(struct rpc_call *call, struct bytes message)
 {
     Grpc__Health__V1__HealthCheckRequest *request =
@@ -188,7 +189,8 @@ static void on_check(void *context, struct rpc_call *call, struct bytes message)
     if (request == NULL) {
         return;
     }
-    /* Earlier releases ignore the header, so a probe that uses it also works with them. */
+    /* A header can name the service too. Earlier releases ignore the header, so a probe that uses
+     * it also works with them. */
     const char *header = rpc_call_metadata(call, "holdfast-health-service");
     const char *service = request->service[0] == '\0' && header != NULL ? header : request->service;
     size_t i = find(health, bytes_of_string(service));
@@ -210,7 +212,7 @@ static void on_watch(void *context, struct rpc_call *call, struct bytes message)
     }
 }
 
-/* For balancers that speak HTTP and look at the status alone. */
+/* Maps a reply to 200 or 503, for load balancers that check only the HTTP status. */
 static int http_status_of(struct bytes reply)
 {
     uint8_t space[RESPONSE_BYTES];

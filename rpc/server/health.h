@@ -1,6 +1,6 @@
 /*
- * health.h - grpc.health.v1.Health: which of the services that have methods here serve, as it was
- * told: asked once (Check) or followed (Watch). Source: the gRPC project's health-checking.md.
+ * health.h - the grpc.health.v1.Health service. Check returns the status that the server has set
+ * for a service, and Watch streams its changes. Source: the gRPC project's health-checking.md.
  */
 #ifndef RPC_HEALTH_H
 #define RPC_HEALTH_H
@@ -9,7 +9,8 @@
 #include "rpc/server.h"
 
 #define HEALTH_METHODS 3
-extern const struct rpc_method health_methods[HEALTH_METHODS]; /* context: the struct health */
+/* The handlers' context is the struct health. */
+extern const struct rpc_method health_methods[HEALTH_METHODS];
 
 struct health_watcher;
 
@@ -19,17 +20,18 @@ struct health {
         bool serving;
     } entries[LIMIT_HEALTH_SERVICES];
     size_t count;
-    struct health_watcher *watchers; /* as many as the server has streams for */
+    struct health_watcher *watchers; /* bounded by the server's stream limit */
 };
 
-/* Knows "" and itself; what is known serves until it is told otherwise. */
+/* Registers "" (the whole server) and the health service itself. Every service starts as
+ * SERVING. */
 void health_open(struct health *health);
-void health_add_service_of(struct health *health, const char *path); /* of a method */
+void health_add_service_of(struct health *health, const char *path); /* `path` is a method's path */
 void health_set_all(struct health *health, bool serving);
-/* Of a service with methods here, or of any other name, which is known from then on: before anybody
- * can ask, and LIMIT_HEALTH_SERVICES in all. */
+/* Sets the status of a service, and registers the service if it is new. New services must be
+ * registered before the first request arrives, up to LIMIT_HEALTH_SERVICES in total. */
 void health_set(struct health *health, const char *service, bool serving);
-/* Watchers must be gone: their calls have been cancelled. */
+/* Frees the state. All Watch calls must have been cancelled first. */
 void health_close(struct health *health);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * pool_work.c - a list of what waits, and a count of what runs. Nothing here can fail: libuv takes
- * any work for a loop that lives.
+ * pool_work.c - a FIFO queue in front of libuv's thread pool, which runs at most LIMIT_POOL_WORKS
+ * jobs at once. Submitting cannot fail while the loop is alive.
  */
 #include "pool_work.h"
 
@@ -13,7 +13,7 @@ static void start_next(struct pool_queue *queue);
 static void end(struct pool_queue *queue, struct pool_work *work)
 {
     work->done(work);
-    queue->after(queue->context); /* the queue may be gone now */
+    queue->after(queue->context); /* this may free the queue */
 }
 
 static void run(uv_work_t *request)
@@ -28,7 +28,7 @@ static void after_run(uv_work_t *request, int status)
 {
     struct pool_work *work = request->data;
     struct pool_queue *queue = work->queue;
-    (void)status; /* nothing is ever cancelled */
+    (void)status; /* uv_cancel is never used */
     queue->running--;
     start_next(queue);
     end(queue, work);
@@ -40,7 +40,7 @@ static void start_next(struct pool_queue *queue)
         struct pool_work *work = queue->first;
         queue->first = work->next;
         work->request.data = work;
-        work->is_skipped = work->given_up; /* which may change from now on */
+        work->is_skipped = work->given_up; /* a snapshot, since given_up can still change */
         int result = uv_queue_work(queue->loop, &work->request, run, after_run);
         assert(result == 0);
         queue->running++;

@@ -1,9 +1,11 @@
 /*
- * pool_work.h - work that would keep the loop from its other clients, done in libuv's pool, a few
- * pieces at a time: others need the pool, too.
+ * pool_work.h - runs jobs that would block the event loop in libuv's thread pool. Only a few run at
+ * once, because other components share the pool.
  *
- * Ownership: a piece belongs to whoever adds it, and must stay until its `done` is called, which
- * always happens. Threads: `run` in the pool, all else on the loop.
+ * Ownership: the caller owns a job, and must keep it valid until its `done` callback, which is
+ * always called.
+ *
+ * Threads: `run` executes in the pool, and everything else on the loop thread.
  */
 #ifndef RPC_POOL_WORK_H
 #define RPC_POOL_WORK_H
@@ -16,8 +18,8 @@ struct pool_queue;
 
 struct pool_work {
     void (*run)(struct pool_work *work);
-    void (*done)(struct pool_work *work); /* may free it */
-    bool given_up; /* nobody wants it any more: if it still waits, it is not run */
+    void (*done)(struct pool_work *work); /* may free the job */
+    bool given_up; /* cancelled: `run` is skipped if the job is still queued */
     bool is_skipped;
     struct pool_queue *queue;
     struct pool_work *next;
@@ -26,7 +28,7 @@ struct pool_work {
 
 struct pool_queue {
     uv_loop_t *loop;
-    struct pool_work *first; /* of those that wait */
+    struct pool_work *first; /* list of jobs not yet started */
     struct pool_work *last;
     size_t running;
     /* Called after each `done`. */

@@ -1,12 +1,12 @@
 /*
- * server.c - the server as a whole: its listening sockets, its timers, its connections, its end.
+ * server.c - the server's listening sockets, timers, connections and shutdown.
  *
- * The happy path: rpc_server_open -> on_connection, ... -> rpc_server_drain -> rpc_server_close.
- * What can fail: opening (the address is taken, or no address of this machine); later on, single
- * connections only.
+ * The life cycle is rpc_server_open, rpc_server_drain and rpc_server_close. Opening fails if the
+ * address is in use or does not belong to this machine. Later errors affect only single
+ * connections.
  *
- * Lives: the server goes when rpc_server_close was called and its last handle is closed. The
- * registry of calls stays until the last call is answered.
+ * The server is freed once rpc_server_close has been called and its last handle has closed. The
+ * call registry lives on until the last call is answered.
  */
 #include "rpc/server.h"
 
@@ -25,15 +25,15 @@
 struct rpc_server {
     struct server_connection_host host;
     uv_tcp_t listeners[LIMIT_LISTEN_ADDRESSES];
-    size_t listener_count; /* 0: it takes no more connections */
+    size_t listener_count; /* 0 once the server has stopped accepting */
     uv_timer_t deadline_timer;
     uv_timer_t sweep_timer;
-    uint64_t deadline_armed_ms; /* UINT64_MAX: the timer is off */
-    struct turn_item feeding;   /* of streams whose turn it is */
+    uint64_t deadline_armed_ms; /* UINT64_MAX if the timer is stopped */
+    struct turn_item feeding;   /* runs the queued stream tasks */
     struct pool_queue pool;
     struct health health;
     uint16_t port;
-    size_t open_parts; /* handles of ours, the turn, and work in the pool, until they are closed */
+    size_t open_parts; /* handles, the deferred-work queue and pool jobs still open */
     bool draining;
     bool closing;
     void (*drained)(void *context);
@@ -47,7 +47,7 @@ static struct rpc_server *server_of_host(struct server_connection_host *host)
     return (struct rpc_server *)(void *)((char *)host - offsetof(struct rpc_server, host));
 }
 
-/* ---- the end ---- */
+/* ---- shutdown ---- */
 
 static void finish_if_over(struct rpc_server *server)
 {
@@ -58,7 +58,7 @@ static void finish_if_over(struct rpc_server *server)
         void (*drained)(void *context) = server->drained;
         server->drained = NULL;
         drained(server->drained_context);
-        return; /* the server may be closing now */
+        return; /* the callback may have closed the server */
     }
     if (server->closing && server->open_parts == 0) {
         void (*closed)(void *context) = server->closed;
@@ -93,7 +93,7 @@ static void on_connection_closed(struct server_connection_host *host)
     finish_if_over(server_of_host(host));
 }
 
-/* ---- time ---- */
+/* ---- timers ---- */
 
 static void arm_deadline(struct rpc_server *server);
 
@@ -113,7 +113,7 @@ static void on_deadline(uv_timer_t *timer)
     look_at_deadlines(server);
 }
 
-/* The timer is due no later than the first deadline; it may be earlier, then it finds nothing. */
+/* Ensures that the timer fires no later than the earliest deadline. Firing early is harmless. */
 static void arm_deadline(struct rpc_server *server)
 {
     struct deadline_entry *first = deadline_queue_first(&server->host.registry->deadlines);
@@ -137,13 +137,13 @@ static void on_received(struct server_connection_host *host)
 static void on_sweep(uv_timer_t *timer)
 {
     struct rpc_server *server = timer->data;
-    /* A stream's reader gets its time when something begins to wait for it, of which the timer does
-     * not hear. */
+    /* A stream's stall timeout starts when output is buffered, which does not re-arm the deadline
+     * timer. So check the deadlines here too. */
     look_at_deadlines(server);
     struct server_connection *at = server->host.connections;
     while (at != NULL) {
         struct server_connection *next = server_connection_next(at);
-        server_connection_sweep(at); /* closing frees later, so `next` stays */
+        server_connection_sweep(at); /* freeing is deferred, so `next` stays valid */
         at = next;
     }
 }
@@ -189,7 +189,7 @@ static void stop_streams(struct rpc_server *server)
     }
 }
 
-/* ---- the pool ---- */
+/* ---- the thread pool ---- */
 
 static void run_in_pool(void *context, struct pool_work *work)
 {
@@ -224,7 +224,7 @@ static bool listen_on(struct rpc_server *server, const char *text, struct error 
         listener->data = server;
         server->open_parts++;
         result = uv_tcp_open(listener, listening.sockets[i]);
-        assert(result == 0); /* it is a socket, listens, and is new to the loop */
+        assert(result == 0); /* a listening socket that the loop does not know yet */
         result = uv_listen((uv_stream_t *)listener, LISTENING_BACKLOG, on_connection);
         assert(result == 0);
     }
@@ -262,7 +262,7 @@ struct rpc_server *rpc_server_open(uv_loop_t *loop, const struct rpc_server_conf
     for (size_t i = 0; i < HEALTH_METHODS; i++) {
         call_registry_add_method(server->host.registry, &health_methods[i], &server->health);
     }
-    /* None of these touches the system yet. */
+    /* These calls cannot fail, because they allocate no system resources. */
     uv_timer_init(loop, &server->deadline_timer);
     uv_timer_init(loop, &server->sweep_timer);
     server->deadline_timer.data = server;
@@ -333,7 +333,8 @@ void rpc_server_drain(struct rpc_server *server, void (*drained)(void *context),
          at = server_connection_next(at)) {
         server_connection_say_goodbye(at);
     }
-    /* Without a connection the listener's end calls back: never from in here. */
+    /* If there are no connections, the listeners' close callback calls `drained`. It is never
+     * called from here. */
 }
 
 void rpc_server_close(struct rpc_server *server, void (*closed)(void *context), void *context)
@@ -345,7 +346,7 @@ void rpc_server_close(struct rpc_server *server, void (*closed)(void *context), 
     stop_listening(server);
     uv_close((uv_handle_t *)&server->deadline_timer, on_handle_closed);
     uv_close((uv_handle_t *)&server->sweep_timer, on_handle_closed);
-    server->host.registry->on_turns = NULL; /* it may outlive the server */
+    server->host.registry->on_turns = NULL; /* the registry may outlive the server */
     stop_streams(server);
     while (stream_turn_run_next(server->host.registry)) {
     }

@@ -1,28 +1,27 @@
 /*
- * server_connection.c - libuv's side of a connection: reads into the session, gathers once per turn
- * of the loop, and writes once.
+ * server_connection.c - the socket I/O of a server connection. It passes input to the session, and
+ * writes the session's output once per loop iteration.
  *
- *    NEW -- HTTP --> OPEN -- session finished --> LINGERING -- end of input, or time --> CLOSING
- *     |                                               ^
- *     +-- TLS that fails, or is not wanted here ------+
+ *      NEW -- HTTP --> OPEN -- session finished --> LINGERING -- end of input, timeout --> CLOSING
+ *       |                                               ^
+ *       +-- TLS error, or TLS mismatch -----------------+
  *
- * A fault, silence, a stall and the server's end lead from each of them straight to CLOSING.
+ * An error, a timeout or closing the server moves any state directly to CLOSING.
  *
- * NEW: the first bytes tell what is spoken, and the connection gets its session
- * (server_opening.c).
+ * NEW: the first bytes select the protocol, and the connection gets its session (server_opening.c).
  *
- * OPEN: in HTTP/1.1 a client may shut its end when it has asked for all that it wants, and is
- * answered before the connection ends.
+ * OPEN: requests are served. An HTTP/1.1 client may half-close after its last request, and still
+ * gets its responses.
  *
- * LINGERING: everything is sent and our end is shut; what still comes is read and thrown away, for
- * closing a socket with unread input resets it, and a reset may destroy what the client has not
+ * LINGERING: all output is sent and our side is shut down. Further input is read and discarded.
+ * Closing a socket with unread input would reset it, which can destroy data that the client has not
  * read yet.
  *
- * Back-pressure: while a write waits for the socket and more than the limit waits behind it, the
- * connection is not read from. (While only the client's windows are shut it is read, or they would
- * stay shut; new calls are refused then, see the session.) Nor is it while the session holds enough
- * that has come before its turn. What makes no progress for the stall timeout is cut
- * (server_patience.c).
+ * Back-pressure: reading stops while a write is blocked and more than send_bytes_per_connection is
+ * queued behind it. Reading also stops while the session has buffered too much input. If only the
+ * client's flow-control windows are closed, reading continues, because the window updates must get
+ * through; new calls are refused instead (call_request.c). A connection that makes no progress for
+ * the stall timeout is closed (server_patience.c).
  */
 #include <assert.h>
 #include <stdio.h>
@@ -35,7 +34,7 @@
 #include "server_stream.h"
 #include "server_tls.h"
 
-/* Rounds of gather and write in one turn, so that one connection can't keep the loop. */
+/* The maximum number of writes per flush, so that one connection cannot monopolize the loop. */
 #define WRITES_PER_TURN 4
 #define TCP_KEEPALIVE_S 60
 
@@ -65,7 +64,7 @@ static void unlink_from_host(struct server_connection *connection)
     host->registry->stats.connections--;
 }
 
-/* ---- the end ---- */
+/* ---- closing ---- */
 
 static void on_closed(uv_handle_t *handle)
 {
@@ -82,7 +81,7 @@ static void on_closed(uv_handle_t *handle)
     host->on_closed(host);
 }
 
-/* Who it is that has to be looked for when something on the network speaks nonsense to us. */
+/* Formats the client's address, so that an operator can find a misbehaving client. */
 static void format_client(const struct server_connection *connection, char *text, size_t size)
 {
     struct sockaddr_storage address;
@@ -118,7 +117,7 @@ static void on_shutdown(uv_shutdown_t *request, int status)
 {
     struct server_connection *connection = request->data;
     if (status != 0 && status != UV_ECANCELED) {
-        server_connection_cut(connection, NULL); /* the client was gone already */
+        server_connection_cut(connection, NULL); /* the client has already disconnected */
     }
 }
 
@@ -132,7 +131,8 @@ void server_connection_complain(struct server_connection *connection, const char
                          client, what, detail);
 }
 
-/* What says the end, or why it comes. Behind a write that waits nothing can be said. */
+/* Writes the remaining output, such as an error or the TLS close alert. Does nothing while an
+ * earlier write is blocked. Returns false on a socket error. */
 static bool say_last(struct server_connection *connection)
 {
     if (connection->wire.busy) {
@@ -167,9 +167,9 @@ void server_connection_linger(struct server_connection *connection)
 
 /* ---- sending ---- */
 
-/* Has this turn of the loop read enough? uv_now stands still while a turn's events are handled. The
- * first read of a turn is always made, so that clients get on even where others keep the loop busy.
- */
+/* Returns whether this loop iteration has used up its time for reading. uv_now identifies the
+ * iteration, because it does not advance while events are handled. The first read of an iteration
+ * is always allowed, so that clients make progress even if other work keeps the loop busy. */
 static bool turn_is_over(struct server_connection_host *host, uv_loop_t *loop)
 {
     uint64_t turn_ms = uv_now(loop);
@@ -180,18 +180,18 @@ static bool turn_is_over(struct server_connection_host *host, uv_loop_t *loop)
     return uv_hrtime() / 1000000 >= turn_ms + TURN_READ_MS;
 }
 
-/* For what its requests bring about. */
+/* Returns whether the connection has buffer space for more requests and their responses. */
 static bool has_room(const struct server_connection *connection)
 {
     const struct server_session *session = connection->session;
     size_t waiting = server_session_waiting_bytes(session) +
-                     connection->wire.gathered.len; /* TLS answers by itself, too */
+                     connection->wire.gathered.len; /* includes TLS control records */
     return !session->is_full &&
            (!connection->wire.busy ||
             waiting <= connection->host->registry->limits.send_bytes_per_connection);
 }
 
-/* Appends to what is written next. */
+/* Appends the session's output to the write buffer, encrypted if the connection uses TLS. */
 static bool gather(struct server_connection *connection, struct error *error)
 {
     struct wire *wire = &connection->wire;
@@ -214,7 +214,7 @@ static void flush(struct server_connection *connection)
         }
         bool more = connection->wire.gathered.len >= LIMIT_WRITE_BYTES;
         if (wire_write(&connection->wire) != 0) {
-            server_connection_cut(connection, NULL); /* the client is gone */
+            server_connection_cut(connection, NULL); /* the client has disconnected */
             return;
         }
         if (!more) {
@@ -235,7 +235,7 @@ static void flush(struct server_connection *connection)
     }
 }
 
-/* What has come before its turn; it counts as read now. */
+/* Processes input that the session buffered earlier. This uses the iteration's time for reading. */
 static void take_up(struct server_connection *connection)
 {
     struct server_connection_host *host = connection->host;
@@ -285,7 +285,7 @@ static void on_wire_done(struct wire *wire, int status)
         return;
     }
     if (status != 0) {
-        server_connection_cut(connection, NULL); /* the client is gone */
+        server_connection_cut(connection, NULL); /* the client has disconnected */
         return;
     }
     if (connection->state == CONNECTION_NEW) {
@@ -306,7 +306,7 @@ static void on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *out)
     struct server_connection *connection = handle->data;
     struct server_connection_host *host = connection->host;
     if (turn_is_over(host, handle->loop)) {
-        *out = uv_buf_init(NULL, 0); /* what came stays in the socket until the next turn */
+        *out = uv_buf_init(NULL, 0); /* leave the input in the socket until the next iteration */
         return;
     }
     *out = uv_buf_init(host->read_buffer, (unsigned)host->read_buffer_bytes);
@@ -328,7 +328,7 @@ void server_connection_take(struct server_connection *connection, struct bytes i
     host->on_received(host);
 }
 
-/* The client has shut its end; or has closed, which looks the same. */
+/* Handles the end of input. A half-close and a full close look the same here. */
 static void take_end(struct server_connection *connection)
 {
     struct server_session *session = connection->session;
@@ -336,7 +336,7 @@ static void take_end(struct server_connection *connection)
         server_connection_cut(connection, NULL);
         return;
     }
-    connection->reading = false; /* libuv has stopped by itself */
+    connection->reading = false; /* libuv stops reading at EOF */
     connection->is_heard_out = true;
     server_session_hear_out(session);
 }
@@ -345,14 +345,14 @@ static void on_read(uv_stream_t *stream, ssize_t len, const uv_buf_t *buffer)
 {
     struct server_connection *connection = stream->data;
     if (len == UV_ENOBUFS) {
-        return; /* on_alloc put it off */
+        return; /* on_alloc deferred the read */
     }
     if (len == UV_EOF) {
         take_end(connection);
         return;
     }
     if (len < 0) {
-        server_connection_cut(connection, NULL); /* the client is gone, or its machine is */
+        server_connection_cut(connection, NULL); /* the client disconnected or is unreachable */
         return;
     }
     if (len == 0) {
@@ -384,11 +384,11 @@ void server_connection_read(struct server_connection *connection)
         return;
     }
     int result = uv_read_start((uv_stream_t *)&connection->tcp, on_alloc, on_read);
-    assert(result == 0); /* it is open, and not being read */
+    assert(result == 0); /* the socket is open and not being read */
     connection->reading = true;
 }
 
-/* ---- from the server ---- */
+/* ---- for server.c ---- */
 
 void server_connection_finish(struct server_connection *connection)
 {
@@ -402,7 +402,7 @@ void server_connection_finish(struct server_connection *connection)
 void server_connection_say_goodbye(struct server_connection *connection)
 {
     if (connection->state == CONNECTION_NEW) {
-        server_connection_cut(connection, NULL); /* it has not asked for anything yet */
+        server_connection_cut(connection, NULL); /* it has sent no request yet */
     } else if (connection->state == CONNECTION_OPEN && !connection->saying_goodbye) {
         connection->saying_goodbye = true;
         connection->goodbye_ms = server_connection_now_ms(connection);
@@ -431,7 +431,7 @@ void server_connection_accept(struct server_connection_host *host, uv_stream_t *
     connection->heard_ms = connection->opened_ms;
     connection->item.run = on_turn;
     int result = uv_tcp_init(host->loop, &connection->tcp);
-    assert(result == 0); /* no socket is made yet: nothing to fail */
+    assert(result == 0); /* cannot fail, because no socket is created yet */
     connection->tcp.data = connection;
     wire_open(&connection->wire, (uv_stream_t *)&connection->tcp, on_wire_done);
     link_to_host(connection);
@@ -450,7 +450,8 @@ void server_connection_accept(struct server_connection_host *host, uv_stream_t *
         server_connection_cut(connection, NULL);
         return;
     }
-    /* Both only tune: a socket that does not take them is about to fail by itself. */
+    /* Errors are ignored: these are only tuning, and a socket that rejects them will soon fail
+     * anyway. */
     (void)uv_tcp_nodelay(&connection->tcp, 1);
     (void)uv_tcp_keepalive(&connection->tcp, 1, TCP_KEEPALIVE_S);
     server_connection_read(connection);

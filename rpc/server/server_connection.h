@@ -1,6 +1,4 @@
-/*
- * server_connection.h - one accepted socket and its HTTP/2 session.
- */
+/* server_connection.h - an accepted socket and its HTTP session. */
 #ifndef RPC_SERVER_CONNECTION_H
 #define RPC_SERVER_CONNECTION_H
 
@@ -12,41 +10,42 @@
 
 struct server_connection;
 
-/* What connections in TLS share. */
+/* State shared by all TLS connections of a server. */
 struct tls_room {
-    struct buffer heard; /* one at a time: what it reads, in plain, */
-    struct buffer said;  /* and what it is to write */
-    uint64_t pass;       /* of the loop's turn in which handshakes have taken */
+    struct buffer heard; /* decrypted input; used by one connection at a time */
+    struct buffer said;  /* output before encryption; likewise shared */
+    uint64_t pass;       /* the loop pass to which spent_ns (handshake time) applies */
     uint64_t spent_ns;
-    size_t returned; /* in the midst of a handshake, with something for us */
+    size_t returned; /* number of half-finished handshakes with input pending */
 };
 
-/* What connections share, and how they tell their end. */
+/* State shared by all connections of a server, and their callbacks into the server. */
 struct server_connection_host {
     uv_loop_t *loop;
     struct call_registry *registry;
     struct loop_turn turn;
-    char *read_buffer; /* libuv reads one connection at a time */
+    char *read_buffer; /* shared, because libuv reads one connection at a time */
     size_t read_buffer_bytes;
-    uint64_t turn_ms;        /* uv_now of the turn that was last read in */
-    struct tls_context *tls; /* NULL: it is not spoken */
+    uint64_t turn_ms;        /* uv_now of the last loop iteration that read input */
+    struct tls_context *tls; /* NULL if TLS is disabled */
     bool tls_only;
     struct tls_room tls_room;
     struct server_connection *connections;
-    /* Something was received: deadlines may have come. */
+    /* Called after input was processed, which may have added deadlines. */
     void (*on_received)(struct server_connection_host *host);
-    /* The connection's memory is gone. */
+    /* Called after a connection has been freed. */
     void (*on_closed)(struct server_connection_host *host);
 };
 
-/* Takes the waiting connection of `listener`. One over the limit is closed at once. */
+/* Accepts the pending connection of `listener`. A connection over the limit is closed at once. */
 void server_connection_accept(struct server_connection_host *host, uv_stream_t *listener);
-/* What has been answered leaves, as far as the socket takes it at once; then it is cut. */
+/* Writes as much pending output as the socket accepts without blocking, then closes the
+ * connection. */
 void server_connection_finish(struct server_connection *connection);
 void server_connection_say_goodbye(struct server_connection *connection);
-/* Its streams end as their turns come: see server_streams_stop. */
+/* Schedules the end of the connection's streams. See server_streams_stop. */
 void server_connection_stop_streams(struct server_connection *connection);
-/* Looks at the clock for everything that has taken too long. */
+/* Enforces the connection's timeouts. The server calls this periodically. */
 void server_connection_sweep(struct server_connection *connection);
 struct server_connection *server_connection_next(struct server_connection *connection);
 

@@ -1,7 +1,9 @@
 /*
- * server_connection_state.h - what a connection keeps, for the files that it is made of:
- * server_opening.c finds out what is spoken, server_connection.c moves its bytes, server_tls.c
- * stands between the two where they are in TLS, server_patience.c looks at the clock.
+ * server_connection_state.h - the private state of a server connection, shared by these files:
+ * - server_opening.c detects the protocol.
+ * - server_connection.c does the socket I/O.
+ * - server_tls.c encrypts and decrypts.
+ * - server_patience.c enforces the timeouts.
  */
 #ifndef RPC_SERVER_CONNECTION_STATE_H
 #define RPC_SERVER_CONNECTION_STATE_H
@@ -22,23 +24,23 @@ struct server_connection {
     struct server_connection_host *host;
     struct server_connection *next;
     struct server_connection *previous;
-    struct server_session *session; /* NULL: it is not known yet what is spoken */
+    struct server_session *session; /* NULL until the protocol is detected */
     struct wire wire;
     struct turn_item item;
     uv_shutdown_t shutdown;
     enum connection_state state;
-    struct buffer first;    /* NEW: what has come, */
-    struct server_tls *tls; /* and in what; NULL: plain */
+    struct buffer first;    /* in NEW, the plaintext received so far */
+    struct server_tls *tls; /* NULL without TLS */
     bool reading;
-    bool is_heard_out; /* the client has shut its end, and waits for answers */
+    bool is_heard_out; /* the client has half-closed, and waits for responses */
     bool saying_goodbye;
     uint64_t opened_ms;
     uint64_t goodbye_ms;
     uint64_t linger_ms;
-    uint64_t progress; /* as last seen, and */
+    uint64_t progress; /* output byte count, last seen to change at progress_ms */
     uint64_t progress_ms;
-    uint64_t heard_ms; /* when bytes came last, or there was nobody to hear from */
-    uint64_t asked_ms; /* for a sign of life; 0: not since then */
+    uint64_t heard_ms; /* when input last arrived, or none was expected */
+    uint64_t asked_ms; /* when the unanswered PING was sent; 0 if there is none */
 };
 
 static inline uint64_t server_connection_now_ms(const struct server_connection *connection)
@@ -46,19 +48,19 @@ static inline uint64_t server_connection_now_ms(const struct server_connection *
     return uv_now(connection->host->loop);
 }
 
-/* Closes it at once. A reason is told as a notice; NULL: nothing to tell. */
+/* Closes the connection at once. If `reason` is not NULL, reports it as a notice. */
 void server_connection_cut(struct server_connection *connection, const char *reason);
 
-/* For a notice: "the client at ADDRESS `what``detail`". */
+/* Counts a dropped connection, and reports the notice "the client at ADDRESS <what><detail>". */
 void server_connection_complain(struct server_connection *connection, const char *what,
                                 const char *detail);
-/* Nothing more is said or heard. */
+/* Shuts down the sending side and enters LINGERING, which discards further input. */
 void server_connection_linger(struct server_connection *connection);
-/* Reads on, unless it does or the client has said its end. */
+/* Starts reading, unless the connection is already reading or the client has half-closed. */
 void server_connection_read(struct server_connection *connection);
-/* For sessions: there may be something to send or to end. */
+/* Schedules a flush. Sessions call this when they may have output or may have finished. */
 void server_connection_wake(void *connection);
-/* OPEN: takes what the client says, in plain. */
+/* Passes plaintext input to the session of an OPEN connection. */
 void server_connection_take(struct server_connection *connection, struct bytes input);
 
 #endif

@@ -1,6 +1,4 @@
-/*
- * server_figures.c - what a server tells Prometheus of its clients and calls.
- */
+/* server_figures.c - the server's Prometheus metrics for connections and calls. */
 #include "base/metrics_text.h"
 #include "call_registry.h"
 

@@ -1,11 +1,10 @@
 /*
- * server_opening.c - what a client speaks, from its first bytes (base/first_bytes.h); nothing is
- * said before. In TLS they come after the handshake, for which a connection waits until the loop
- * has time (server_tls.c).
+ * server_opening.c - detects a client's protocol from its first bytes (base/first_bytes.h), and
+ * creates the session. The server sends nothing until then. With TLS, detection is repeated on the
+ * plaintext after the handshake, which may have to wait for loop time (server_tls.c).
  *
- * The happy path: server_opening_take -> opens -> the connection is OPEN. What can fail: a client
- * that speaks something else, or not as this server wants it; it is told so in its own protocol,
- * where that has words.
+ * A client that uses an unsupported protocol, or plaintext when TLS is required, is disconnected.
+ * If possible, it first gets an error in its own protocol.
  */
 #include "server_opening.h"
 
@@ -18,10 +17,10 @@
 #include "http/http2_server_session.h"
 #include "server_tls.h"
 
-/* Questions of TCP's own to a client that HTTP/1.1 has no words for. */
+/* The number of TCP keepalive probes for an HTTP/1.1 client, which cannot be pinged. */
 #define TCP_QUESTIONS 4
 
-/* For those who speak something else. */
+/* Error messages for clients that use the wrong protocol. */
 #define SPOKEN_HERE "this port serves gRPC and HTTP"
 #define ONLY_TLS    "this port requires TLS; use https or enable TLS in your client"
 
@@ -36,7 +35,7 @@ static bool is_loopback(const struct sockaddr_storage *address)
            (IN6_IS_ADDR_V4MAPPED(&v6->sin6_addr) && v6->sin6_addr.s6_addr[12] == IN_LOOPBACKNET);
 }
 
-/* Notes where the client is. */
+/* Stores the client's address in the session, and whether it is a loopback address. */
 static void find_origin(const uv_tcp_t *tcp, struct server_session *session)
 {
     struct sockaddr_storage address;
@@ -48,8 +47,7 @@ static void find_origin(const uv_tcp_t *tcp, struct server_session *session)
     }
 }
 
-/* A client that waits for an answer is asked by TCP whether it is still there, as often and as long
- * as HTTP/2 would ask. */
+/* Configures TCP keepalive to detect a dead client about as fast as HTTP/2 pings would. */
 static void ask_by_tcp(struct server_connection *connection)
 {
     uint64_t silence_ms = connection->host->registry->limits.silence_ms;
@@ -59,8 +57,8 @@ static void ask_by_tcp(struct server_connection *connection)
     unsigned patience_ms = (unsigned)(2 * silence_ms);
     uv_os_fd_t fd;
     int result = uv_fileno((uv_handle_t *)&connection->tcp, &fd);
-    assert(result == 0); /* it is open */
-    /* These only tune, too. */
+    assert(result == 0); /* the socket is open */
+    /* These options are only tuning, so errors are ignored. */
     (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle_s, sizeof idle_s);
     (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &pause_s, sizeof pause_s);
     (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &questions, sizeof questions);
@@ -83,7 +81,7 @@ static void open_session(struct server_connection *connection, bool is_http2)
     }
 }
 
-/* It is told in its own protocol, and ends. */
+/* Tells a plaintext client in its own protocol that TLS is required, and ends the connection. */
 static void refuse_plain(struct server_connection *connection, struct bytes input)
 {
     first_bytes_refuse(&connection->wire.gathered, input, ONLY_TLS);
@@ -96,15 +94,15 @@ static void begin_tls(struct server_connection *connection, struct bytes input)
     if (connection->host->tls == NULL) {
         server_connection_complain(connection,
                                    "started a TLS handshake: ", SPOKEN_HERE ", without TLS");
-        server_connection_linger(connection); /* it has no words for it that we could say */
+        server_connection_linger(connection); /* no error can be sent without TLS */
         return;
     }
     server_tls_open(connection);
     server_tls_put_off(connection, input);
-    buffer_free(&connection->first); /* what comes there next is plain */
+    buffer_free(&connection->first); /* from now on it collects decrypted input */
 }
 
-/* True: the connection is open. */
+/* Detects the protocol and acts on it. Returns true if the connection is now OPEN. */
 static bool opens(struct server_connection *connection, struct bytes input)
 {
     enum first_bytes spoken = first_bytes_judge(input);
@@ -124,7 +122,7 @@ static bool opens(struct server_connection *connection, struct bytes input)
             begin_tls(connection, input);
             return false;
         }
-        break; /* within TLS it is none */
+        break; /* TLS inside TLS is not supported */
     case FIRST_BYTES_OTHER:
         break;
     }

@@ -1,15 +1,15 @@
 /*
- * server_opening.h - a connection until it is known what its client speaks: HTTP/2 or HTTP/1.1, in
- * plain or in TLS.
+ * server_opening.h - protocol detection for a NEW connection: HTTP/2 or HTTP/1.1, with or without
+ * TLS.
  */
 #ifndef RPC_SERVER_OPENING_H
 #define RPC_SERVER_OPENING_H
 
 #include "server_connection_state.h"
 
-/* NEW: takes what has come. */
+/* Processes input of a NEW connection. */
 void server_opening_take(struct server_connection *connection, struct bytes input);
-/* NEW: its turn has come, for which it was put off. */
+/* Continues the deferred TLS handshake of a NEW connection. */
 void server_opening_go_on(struct server_connection *connection);
 
 #endif

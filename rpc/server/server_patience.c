@@ -1,19 +1,20 @@
 /*
- * server_patience.c - ends connections that hold the server up: looked at every second or so.
+ * server_patience.c - closes connections that are stalled, silent or idle. The checks run about
+ * once a second.
  *
- * Each rule has its limit in struct rpc_server_limits. A client that is slow loses its own
- * connection, and nobody else notices.
+ * The timeouts are in struct rpc_server_limits. A slow client loses only its own connection, and
+ * does not affect others.
  */
 #include "server_connection_state.h"
 #include "server_tls.h"
 
-/* How long the goodbye's notice works before the real one is said to a client that does not answer
- * PING, and how long a connection lingers. */
+/* How long to wait for the shutdown PING's acknowledgement before sending the final GOAWAY, and how
+ * long a connection lingers. */
 #define GOODBYE_MS 1000
 #define LINGER_MS  1000
 
-/* Whoever waits for an answer answers a question, too; else it is gone, and its calls with it.
- * Without calls nobody is asked: some clients only read while they have some. */
+/* Pings a silent client that has calls in flight, and closes the connection if it does not respond.
+ * A client without calls is never pinged, because some clients read only while they have calls. */
 static void look_for_life(struct server_connection *connection, uint64_t now)
 {
     uint64_t silence_ms = connection->host->registry->limits.silence_ms;
@@ -28,8 +29,8 @@ static void look_for_life(struct server_connection *connection, uint64_t now)
     }
 }
 
-/* Where the protocol has no question, TCP asks (server_connection.c), and it has no other way to
- * tell whether somebody will come back. */
+/* Applies the idle timeout to HTTP/1.1, which has no ping. TCP keepalive detects dead clients
+ * (server_opening.c), but cannot tell whether a live client will send another request. */
 static void look_for_use(struct server_connection *connection, uint64_t now)
 {
     if (connection->is_heard_out) {
@@ -77,7 +78,7 @@ void server_connection_sweep(struct server_connection *connection)
     uint64_t now = server_connection_now_ms(connection);
     switch (connection->state) {
     case CONNECTION_NEW:
-        /* Browsers connect ahead of what they may ask for: silence is nobody's mistake. */
+        /* Browsers open connections speculatively, so a silent one is closed without a notice. */
         if (is_late(connection, now) && !server_tls_is_waiting(connection)) {
             server_connection_cut(connection, connection->first.len != 0 ? BEGAN_LATE : NULL);
         }

@@ -1,6 +1,4 @@
-/*
- * server_session.c - what sessions do alike, whatever they speak. Nothing here can fail.
- */
+/* server_session.c - the functions common to HTTP/1.1 and HTTP/2 sessions. */
 #include "server_session.h"
 
 #include <stdio.h>

@@ -1,10 +1,11 @@
 /*
- * server_session.h - one connection of a server, without the connection: bytes in, bytes out, calls
- * in between. What is spoken is its type's business (http2_server_session.h), what is said that of
- * each call's face (call_face.h).
+ * server_session.h - the HTTP layer of one server connection, without the socket. A session turns
+ * input bytes into calls, and responses into output bytes. Its type implements the HTTP version
+ * (http1_server_session.h, http2_server_session.h). Each call's protocol (call_face.h) determines
+ * the content.
  *
- * Never freed inside its own callbacks: what ends it there only marks it (server_session_fault),
- * and the owner, woken, disconnects and frees it later.
+ * A session is never freed inside its own callbacks. A fatal error there only marks it
+ * (server_session_fault) and wakes the owner, which disconnects and frees it later.
  */
 #ifndef RPC_SERVER_SESSION_H
 #define RPC_SERVER_SESSION_H
@@ -22,23 +23,24 @@ struct call_registry;
 struct rpc_call;
 struct server_session;
 
-/* ---- what an answer says beside its body ---- */
+/* ---- response headers and trailers ---- */
 
 struct answer_field {
-    struct bytes name; /* lower-case, and a literal */
+    struct bytes name; /* a lower-case string literal */
     struct bytes value;
-    bool lasts; /* the value is a literal, too: it need not be copied */
+    bool lasts; /* the value is a literal too, so it need not be copied */
 };
 
 #define ANSWER_OWN_FIELDS 14
 
-/* A head, or trailers. Not zeroed as a whole, for each call has two: see answer_begin. */
+/* A block of response headers or trailers. Initialize it with answer_begin, which saves zeroing the
+ * whole struct twice per call. */
 struct answer_fields {
-    int http_status; /* 0: trailers */
+    int http_status; /* 0 for trailers */
     size_t count;
-    const struct header_list
-        *metadata;   /* a handler's, twice LIMIT_REPLY_HEADERS at most; or NULL */
-    char length[24]; /* room for a number among the values */
+    /* The handler's headers, or NULL. There are at most 2 * LIMIT_REPLY_HEADERS. */
+    const struct header_list *metadata;
+    char length[24]; /* storage for the Content-Length value */
     struct answer_field own[ANSWER_OWN_FIELDS];
 };
 
@@ -57,143 +59,147 @@ static inline void answer_add_field(struct answer_fields *fields, struct bytes n
     fields->own[fields->count++] = (struct answer_field){name, value, lasts};
 }
 
-/* The value must stay until the fields have been handed to the session. */
+/* The value must stay valid until the fields have been passed to the session. */
 #define ANSWER_ADD(fields, name, value) answer_add_field(fields, BYTES_LITERAL(name), value, false)
 #define ANSWER_ADD_LITERAL(fields, name, value)                                                    \
     answer_add_field(fields, BYTES_LITERAL(name), BYTES_LITERAL(value), true)
 
-/* ---- what is spoken ---- */
+/* ---- the interface of an HTTP version ---- */
 
 struct server_session_type {
-    /* As the functions of these names below. */
+    /* Operations for the owner. See the server_session_* wrappers below. */
     bool (*receive)(struct server_session *session, struct bytes data, struct error *error);
-    void (*hear_out)(struct server_session *session); /* NULL: whoever says no more has gone */
+    void (*hear_out)(struct server_session *session); /* if NULL, EOF closes the connection */
     bool (*gather)(struct server_session *session, struct buffer *out, size_t enough_bytes,
                    struct error *error);
     bool (*is_finished)(const struct server_session *session);
-    size_t (*queued_bytes)(const struct server_session *session); /* about; without replies */
-    void (*ask)(struct server_session *session); /* NULL: there are no words for it */
+    size_t (*queued_bytes)(const struct server_session *session); /* estimate, excluding replies */
+    void (*ask)(struct server_session *session); /* NULL if the HTTP version has no ping */
     void (*say_goodbye)(struct server_session *session);
     void (*say_last)(struct server_session *session);
     void (*free)(struct server_session *session);
 
-    /* For calls. None of these after server_session_disconnect, but for `assign`. */
+    /* Operations for calls. Only `assign` may be used after server_session_disconnect. */
 
-    /* The stream is this call's from now on; or, with NULL, goes on without one. */
+    /* Attaches `call` to the stream, or detaches the current call if `call` is NULL. */
     void (*assign)(struct server_session *session, int32_t stream_id, struct rpc_call *call);
-    /* An answer's head leaves; then, if it has a body, what call_answer_read gives as there is room
-     * for it, and what the face of the stream's call says at the end. */
+    /* Sends the response headers. If has_body is set, the session then sends the data from
+     * call_answer_read as flow control allows, followed by the protocol's trailers. */
     void (*answer)(struct server_session *session, int32_t stream_id,
                    const struct answer_fields *head, bool has_body);
-    /* There is something to read again. */
+    /* Signals that call_answer_read has more data. */
     void (*resume)(struct server_session *session, struct rpc_call *call);
-    /* So much has been taken of a request that is a stream: the client may send as much again. */
+    /* Returns flow-control credit for `bytes` consumed bytes of a client stream. */
     void (*taken)(struct server_session *session, int32_t stream_id, size_t bytes);
-    /* These end the answer, past what is left of its body. NULL: there are none in what is spoken.
-     */
+    /* Ends the response with trailers, skipping any unsent body. NULL if the session does not
+     * support trailers. */
     void (*trail)(struct server_session *session, int32_t stream_id,
                   const struct answer_fields *trailers);
-    /* The answer can't be ended any more: its reader sees that it is not whole. */
+    /* Aborts a response that cannot be completed, so that the client sees it as truncated. */
     void (*break_off)(struct server_session *session, int32_t stream_id);
 };
 
-/* What sessions of all types keep: the first member of their own structs. */
+/* The state common to all session types. It is the first member of each type's struct. */
 struct server_session {
     const struct server_session_type *type;
     struct call_registry *registry;
-    /* Called whenever there may be something to send or to end; often, so it must be cheap when it
-     * is repeated. */
+    /* Called whenever the session may have output or may have finished. It is called often, so
+     * repeated calls must be cheap. */
     void (*wake)(void *owner);
     void *owner;
-    char origin[48];         /* the client's address; without its port */
-    bool is_secret;          /* it comes by TLS */
-    const char *subject;     /* of the client's certificate; NULL: it has shown none */
-    struct tls_session *tls; /* the connection's; NULL without TLS */
+    char origin[48];         /* the client's IP address, without the port */
+    bool is_secret;          /* the connection uses TLS */
+    const char *subject;     /* subject of the client's certificate, or NULL */
+    struct tls_session *tls; /* owned by the connection; NULL without TLS */
     struct rpc_call *calls;
-    size_t reply_bytes;    /* of replies, not framed yet */
-    uint64_t framed_bytes; /* grows with every byte of an answer that is framed */
-    bool greeted;          /* the client has begun as the protocol wants it */
+    size_t reply_bytes;    /* reply bytes that are not framed yet */
+    uint64_t framed_bytes; /* total response bytes framed, for detecting stalls */
+    bool greeted;          /* the client has sent a valid connection preface */
     bool is_near;          /* the client is on this machine */
-    bool has_input;  /* something has come whose turn it is: call receive, also with nothing */
-    bool is_full;    /* so much has come before its turn that no more should be read */
-    bool is_sparing; /* it is idle most of the time: no memory is kept for its next answer */
-    bool behind;     /* replies were left over when its last turn was over */
+    bool has_input;        /* buffered input is ready: call `receive`, even without new data */
+    bool is_full;          /* too much input is buffered: stop reading the socket */
+    bool is_sparing;       /* usually idle, so output buffers are freed between responses */
+    bool behind;           /* replies were left unsent after the last flush */
     bool disconnected;
-    bool entered;    /* one of receive and gather is under way: neither may be called */
-    bool failed;     /* fault[] says why; the owner must cut */
-    bool complained; /* the client is being told what it did wrong, and complaint[] says it */
+    bool entered;    /* `receive` or `gather` is running; neither may be re-entered */
+    bool failed;     /* the owner must close the connection; `fault` has the reason */
+    bool complained; /* a protocol error is being sent; `complaint` has its text */
     char fault[160];
     char complaint[160];
 };
 
 /* ---- for the owner ---- */
 
-/* Takes what came from the client; handlers run inside. False with a reason: cut the connection. */
+/* Processes input from the client, which may run handlers. Returns false and sets `error` if the
+ * connection must be closed. */
 static inline bool server_session_receive(struct server_session *session, struct bytes data,
                                           struct error *error)
 {
     return session->type->receive(session, data, error);
 }
 
-/* The client has shut its end: what it has asked for is answered, and then the session is finished.
- * To be called again each second or so, for the client may be gone altogether. */
+/* Handles a half-close by the client. The session answers the pending requests, and then finishes.
+ * Call this again about once a second, to detect a client that has disconnected completely. */
 static inline void server_session_hear_out(struct server_session *session)
 {
     session->type->hear_out(session);
 }
 
-/* Appends what is to be sent, until `out` holds `enough_bytes` or there is nothing more. */
+/* Appends pending output until `out` holds `enough_bytes` or nothing is left. Returns false and
+ * sets `error` if the connection must be closed. */
 static inline bool server_session_gather(struct server_session *session, struct buffer *out,
                                          size_t enough_bytes, struct error *error)
 {
     return session->type->gather(session, out, enough_bytes, error);
 }
 
-/* Call after the last gather of a turn: what is left could not be sent. */
+/* Records whether replies remain unsent. Call it after the last gather of a loop iteration. */
 static inline void server_session_turn_over(struct server_session *session)
 {
     session->behind = session->reply_bytes > 0;
 }
 
-/* Nothing to read and nothing to send: the connection can be closed. */
+/* Returns whether the session has nothing left to read or send, so the connection can be closed. */
 static inline bool server_session_is_finished(const struct server_session *session)
 {
     return session->type->is_finished(session);
 }
 
-/* What waits, in bytes: replies that are not framed yet, and about what is queued besides. */
+/* Returns the size of the pending output: unframed replies, plus an estimate of other queued
+ * data. */
 static inline size_t server_session_waiting_bytes(const struct server_session *session)
 {
     return session->reply_bytes + session->type->queued_bytes(session);
 }
 
-/* Asks the client for a sign of life. */
+/* Pings the client. */
 static inline void server_session_ask(struct server_session *session)
 {
     session->type->ask(session);
 }
 
-/* Goodbye, first part: the client is told to go elsewhere with what comes next. */
+/* Starts a graceful shutdown, by telling the client to send new requests elsewhere. */
 static inline void server_session_say_goodbye(struct server_session *session)
 {
     session->type->say_goodbye(session);
 }
 
-/* Second part, also for a client that has not answered: nothing new is taken any more. */
+/* Completes a graceful shutdown, even if the client has not acknowledged the first step. New
+ * requests are no longer accepted. */
 static inline void server_session_say_last(struct server_session *session)
 {
     session->type->say_last(session);
 }
 
-/* Ends all its calls' streams; nothing is received or sent any more. May be called from anywhere,
- * also inside a handler. */
+/* Abandons all of the session's calls, and stops all input and output. It is safe to call from
+ * anywhere, including a handler. */
 void server_session_disconnect(struct server_session *session);
-/* Disconnects first. Not inside a handler. */
+/* Disconnects and frees the session. Must not be called from a handler. */
 void server_session_free(struct server_session *session);
 
-/* ---- for calls and types ---- */
+/* ---- for calls and session types ---- */
 
-/* Marks the session as to be cut; the next receive or gather says why. */
+/* Marks the session as failed. The next `receive` or `gather` returns `why` as its error. */
 void server_session_fault(struct server_session *session, const char *why);
 
 #endif

@@ -1,13 +1,17 @@
 /*
- * server_stream.c - the bound on what a slow reader costs, and the end of a stream.
+ * server_stream.c - buffers the messages of a server stream, bounds the cost of a slow client, and
+ * ends the stream.
  *
- * Invariants: a stream holds at most limits.stream_bytes, or one larger message, and its end; there
- * are at most limits.streams; stats.stream_bytes is the sum. While something waits for the reader,
- * the call's entry in the queue of deadlines is due no later than the reader's patience ends.
+ * Invariants:
+ * - A stream buffers at most limits.stream_bytes, or one larger message, plus its final status.
+ * - There are at most limits.streams streams, and stats.stream_bytes is the sum of their buffered
+ *   bytes.
+ * - While a stream has buffered data, its entry in the deadline queue is due no later than its
+ *   stall timeout.
  *
- * What can fail: the reader, which takes nothing, resets, or goes away. None of that reaches other
- * calls: what a stream holds is its own, and counts neither among the bytes of calls nor among
- * those for which a connection is not read from.
+ * A client that stops reading, resets the stream or disconnects does not affect other calls. Up to
+ * limits.stream_bytes, a stream's buffer counts neither against the memory limit for calls nor
+ * against the connection's back-pressure limit.
  */
 #include "server_stream.h"
 
@@ -27,13 +31,13 @@ static bool has_reader(const struct rpc_call *call)
     return call->session != NULL && !call->session->disconnected;
 }
 
-/* There is something to read: a message, or the end. */
+/* Tells the session that a message or the end of the stream is ready. */
 static void resume(struct rpc_call *call)
 {
     call->session->type->resume(call->session, call);
 }
 
-/* ---- time ---- */
+/* ---- timeouts ---- */
 
 uint64_t server_stream_patience_end_ms(const struct rpc_call *call)
 {
@@ -48,9 +52,10 @@ uint64_t server_stream_patience_end_ms(const struct rpc_call *call)
     return stream->progress_ms + patience_ms;
 }
 
-/* ---- the end ---- */
+/* ---- ending a stream ---- */
 
-/* Something more waits, `held` bytes before. */
+/* Accounts for newly buffered data. `held` is the number of bytes buffered before. If it is 0, the
+ * stall timeout starts. */
 static void note_more(struct rpc_call *call, size_t held)
 {
     struct server_stream *stream = call->stream;
@@ -61,7 +66,7 @@ static void note_more(struct rpc_call *call, size_t held)
     }
 }
 
-/* What is said first counts. */
+/* Sets the final status, unless one is already set. */
 static void decide_end(struct rpc_call *call, enum rpc_status status, const char *words)
 {
     struct server_stream *stream = call->stream;
@@ -85,7 +90,7 @@ void server_stream_end(struct rpc_call *call, enum rpc_status status, const char
         return;
     }
     decide_end(call, status, words);
-    call->cancelled = NULL; /* its handler has done with it */
+    call->cancelled = NULL; /* the handler is done with the call */
     call_intake_close(call);
     call_move_to(call, CALL_SENDING);
     resume(call);
@@ -105,7 +110,8 @@ void server_stream_overrule(struct rpc_call *call, enum rpc_status status, const
     stream_turn_add(call->registry, &call->stream->turn);
 }
 
-/* The status goes out now, and what still waits does not: so it can't be OK. */
+/* Ends the stream at once and discards its buffered data. Because data is lost, `status` replaces a
+ * pending OK. */
 static void cut(struct rpc_call *call, enum rpc_status status, const char *words)
 {
     struct server_stream *stream = call->stream;
@@ -198,7 +204,7 @@ static void run_turn(struct stream_turn *turn)
     }
 }
 
-/* ---- the session's side ---- */
+/* ---- for sessions ---- */
 
 size_t server_stream_read(struct rpc_call *call, uint8_t *out, size_t length)
 {
@@ -214,12 +220,12 @@ size_t server_stream_read(struct rpc_call *call, uint8_t *out, size_t length)
     call->registry->stats.stream_bytes -= part;
     held -= part;
     if (held == 0) {
-        buffer_free(&stream->waiting); /* a stream that waits for events costs next to nothing */
+        buffer_free(&stream->waiting); /* keep idle streams cheap */
         stream->sent = 0;
         call_unhold(call, stream->excess_bytes);
         stream->excess_bytes = 0;
     }
-    /* Half of the room at once, so that a handler is not woken for each message. */
+    /* Wait until half of the buffer is free, so that the handler is not woken for each message. */
     size_t limit = call->registry->limits.stream_bytes;
     if (stream->wanted_bytes != 0 && held <= limit / 2 && held + stream->wanted_bytes <= limit) {
         stream->wanted_bytes = 0;
@@ -237,7 +243,7 @@ bool server_stream_is_over(struct rpc_call *call)
     return stream->ended;
 }
 
-/* ---- what handlers see ---- */
+/* ---- for handlers ---- */
 
 bool rpc_call_stream(struct rpc_call *call, void (*ready)(void *context, struct rpc_call *call),
                      void *context)
@@ -263,13 +269,13 @@ bool rpc_call_stream(struct rpc_call *call, void (*ready)(void *context, struct 
     struct answer_fields head;
     call->face->begin(call, &head);
     call->session->type->answer(call->session, call->stream_id, &head, true);
-    /* Said; trailers, and what is set from now on, go with the end. */
+    /* The headers are sent. From now on, reply_headers collects the trailers. */
     header_list_clear(&call->reply_headers);
     call_ending_join(call, NULL, "", &call->reply_headers);
     return true;
 }
 
-/* Memory that was read is used again before more is taken. */
+/* Compacts the buffer if appending `len` bytes would otherwise grow it. */
 static void make_room(struct server_stream *stream, size_t len)
 {
     struct buffer *waiting = &stream->waiting;
@@ -280,7 +286,8 @@ static void make_room(struct server_stream *stream, size_t len)
     }
 }
 
-/* What a message takes beyond the stream's room counts like a reply, until it has been read. */
+/* Charges the part of a message that exceeds the stream's buffer limit to the memory limit for
+ * calls, until the message has been sent. Returns false if that limit is reached. */
 static bool hold_excess(struct rpc_call *call, size_t bytes)
 {
     if (!call_hold(call, bytes)) {
@@ -312,8 +319,8 @@ bool rpc_call_send(struct rpc_call *call, struct bytes message)
         server_stream_overrule(call, RPC_INTERNAL, error.text);
         return true;
     }
-    len =
-        stream->waiting.len - before; /* in its face it may be larger than the room that is left */
+    /* The encoded message may be larger than estimated, so check the space again. */
+    len = stream->waiting.len - before;
     if (held != 0 && held + len > limit) {
         stream->waiting.len = before;
         stream->wanted_bytes = len < limit ? len : limit;

@@ -1,16 +1,16 @@
 /*
- * server_stream.h - a call that is answered with many messages: what waits for its reader, when its
- * handler may send more, and how it ends.
+ * server_stream.h - a server-streaming response: its buffer, back-pressure on the handler, and its
+ * end.
  *
- *    rpc_call_stream -> rpc_call_send, ... -> rpc_call_end, rpc_call_fail -> the rest, the status
- *                          |         ^
- *                    no room: false  | ready: the reader has taken enough
- *                          v         |
- *                       server_stream_read, as the client's windows and the socket allow
+ *      rpc_call_stream -> rpc_call_send, ... -> rpc_call_end or rpc_call_fail -> flush, status
+ *                            |         ^
+ *         buffer full: false |         | `ready`: the client has read enough
+ *                            v         |
+ *                         server_stream_read, as flow control and the socket allow
  *
- * Three things end it over the handler's head, which is told as of any call (`cancelled`): its
- * deadline and a reader that takes nothing, both at once; and a server that stops, when what waits
- * has been taken or a moment has passed.
+ * The server can also end a stream itself, and then runs the handler's `cancelled` callback. A
+ * passed deadline or a client that stops reading ends the stream at once. A shutdown ends it when
+ * the buffered messages have been sent, or after a short grace period.
  */
 #ifndef RPC_SERVER_STREAM_H
 #define RPC_SERVER_STREAM_H
@@ -22,20 +22,20 @@
 
 struct server_stream {
     struct rpc_call *call;
-    struct buffer waiting; /* messages with their prefixes */
-    size_t sent;           /* of `waiting`; the rest is what the stream holds */
-    size_t wanted_bytes;   /* of a message that found no room; 0: none has */
-    size_t excess_bytes;   /* of one that is larger than all the room, and among call->held_bytes */
-    uint64_t progress_ms;  /* when something was taken last, or began to wait */
-    bool deferred;         /* nghttp2 reads on when it is told to */
-    bool ending;           /* status and words stand: no further message is taken */
-    bool ended;            /* they have been said */
-    bool overruled;        /* over the handler's head: the reader has little time left */
+    struct buffer waiting; /* encoded messages, with their framing */
+    size_t sent;           /* bytes of `waiting` already sent */
+    size_t wanted_bytes;   /* size of the last refused message; 0 if there is none */
+    size_t excess_bytes;   /* bytes over the buffer limit, charged to call->held_bytes */
+    uint64_t progress_ms;  /* when data was last sent, or the buffer became non-empty */
+    bool deferred;         /* nghttp2 has paused the stream until it is resumed */
+    bool ending;           /* the final status is set; no more messages are accepted */
+    bool ended;            /* the final status has been sent */
+    bool overruled;        /* ended by the server; the client has a short time to read the rest */
     enum rpc_status status;
     char *words;
     void (*ready)(void *context, struct rpc_call *call);
     void *context;
-    struct stream_turn turn; /* to go on, or to hear of the end */
+    struct stream_turn turn; /* task that calls `ready` or `cancelled` */
 };
 
 static inline size_t server_stream_held_bytes(const struct server_stream *stream)
@@ -43,22 +43,26 @@ static inline size_t server_stream_held_bytes(const struct server_stream *stream
     return stream->waiting.len - stream->sent;
 }
 
-/* For call_answer.c: the next bytes, at most so many; 0: none now, or none any more. */
+/* Implements call_answer_read for a stream. */
 size_t server_stream_read(struct rpc_call *call, uint8_t *out, size_t length);
-/* Everything has been read and the end stands: it is said now. */
+/* Returns whether the final status is set and all data has been read. If so, marks the stream as
+ * ended, and the caller must send the status now. */
 bool server_stream_is_over(struct rpc_call *call);
 
-/* For call.c and call_request.c. */
+/* Ends the stream on behalf of the handler. The status follows the buffered messages. */
 void server_stream_end(struct rpc_call *call, enum rpc_status status, const char *words);
-/* The end comes over the handler's head, after what waits; the handler hears of it in its turn. */
+/* Ends the stream on behalf of the server. The status follows the buffered messages, and the
+ * handler's `cancelled` callback is scheduled. */
 void server_stream_overrule(struct rpc_call *call, enum rpc_status status, const char *words);
-/* When a reader that takes nothing more is given up; UINT64_MAX: nothing waits for one. */
+/* Returns when a client that has stopped reading times out, or UINT64_MAX if nothing is
+ * buffered. */
 uint64_t server_stream_patience_end_ms(const struct rpc_call *call);
-/* Its entry in the queue of deadlines is due. */
+/* Handles the stream's due entry in the deadline queue, by ending the stream or rescheduling it. */
 void server_stream_expire(struct rpc_call *call);
 void server_stream_free(struct server_stream *stream); /* may be NULL */
 
-/* The server stops: every stream's end is next, and no new one begins. */
+/* Schedules the end of every stream in the list `calls`, and refuses new streams. Used at
+ * shutdown. */
 void server_streams_stop(struct call_registry *registry, struct rpc_call *calls);
 
 #endif

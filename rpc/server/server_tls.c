@@ -1,7 +1,8 @@
 /*
- * server_tls.c - see the header. TLS itself is tls/session.h's; here it gets its time and buffers.
+ * server_tls.c - schedules TLS handshakes and manages the buffers for encryption. tls/session.h
+ * implements TLS itself.
  *
- * What can fail: the client. It is told in TLS, where that has words, and the operator by a notice.
+ * After a TLS error, the client gets an alert if one applies, and the operator gets a notice.
  */
 #include "server_tls.h"
 
@@ -14,9 +15,9 @@
 
 struct server_tls {
     struct tls_session *session;
-    struct buffer waiting; /* NEW: what has come, for its turn */
-    bool is_answered;      /* something has been said to the client, */
-    bool has_returned;     /* and it has gone on, and waits again */
+    struct buffer waiting; /* handshake input that waits for loop time */
+    bool is_answered;      /* the server has processed the first handshake step */
+    bool has_returned;     /* input for a later handshake step is waiting */
 };
 
 void server_tls_open(struct server_connection *connection)
@@ -36,7 +37,8 @@ void server_tls_free(struct server_connection *connection)
     }
 }
 
-/* In plain; valid until the next connection receives. False: it is over. */
+/* Decrypts `input` into `plain`, which is valid until any connection next receives. Returns false
+ * after a TLS error, which ends the connection. */
 static bool receive(struct server_connection *connection, struct bytes input, struct bytes *plain)
 {
     struct error error;
@@ -77,19 +79,21 @@ static bool has_time(struct server_connection_host *host)
     return room->spent_ns < TURN_HANDSHAKE_MS * UINT64_C(1000000);
 }
 
-/* It has waited for our first word in vain, and another one may have its place already: nothing is
- * read meanwhile that would tell. */
+/* Returns whether the client disconnected while it waited for its handshake. It may already have
+ * reconnected. The socket is not being read during the wait, so this function polls it. */
 static bool is_gone(const struct server_connection *connection)
 {
     uv_os_fd_t fd;
     int result = uv_fileno((const uv_handle_t *)&connection->tcp, &fd);
-    assert(result == 0); /* it is open */
+    assert(result == 0); /* the socket is open */
     struct pollfd socket = {.fd = fd, .events = POLLRDHUP};
     return poll(&socket, 1, 0) == 1 && (socket.revents & (POLLRDHUP | POLLHUP | POLLERR)) != 0;
 }
 
-/* Those that have been answered go first: the more wait, the more would else have waited in vain,
- * when their clients lose patience between the two steps of a handshake. False: later, or never. */
+/* Returns whether the connection may run a handshake step now. If not, the connection is requeued,
+ * or closed if its client is gone. Handshakes in progress have priority over new ones. Otherwise,
+ * under load, clients would time out between two steps, and the first step's work would be
+ * wasted. */
 static bool takes_turn(struct server_connection *connection)
 {
     struct server_connection_host *host = connection->host;
@@ -103,8 +107,8 @@ static bool takes_turn(struct server_connection *connection)
         return false;
     }
     if (!tls->is_answered) {
-        connection->opened_ms =
-            server_connection_now_ms(connection); /* until now it was our turn */
+        /* Restart the preface timeout, because the delay so far was the server's. */
+        connection->opened_ms = server_connection_now_ms(connection);
     }
     host->tls_room.returned -= tls->has_returned;
     tls->has_returned = false;
@@ -120,7 +124,7 @@ bool server_tls_is_waiting(const struct server_connection *connection)
 void server_tls_write(struct server_connection *connection)
 {
     if (!connection->wire.busy && wire_write(&connection->wire) != 0) {
-        server_connection_cut(connection, NULL); /* the client is gone */
+        server_connection_cut(connection, NULL); /* the client has disconnected */
     }
 }
 
@@ -144,14 +148,14 @@ bool server_tls_go_on(struct server_connection *connection, struct bytes *plain)
     return true;
 }
 
-/* ---- what is said in it ---- */
+/* ---- application data ---- */
 
 bool server_tls_read(struct server_connection *connection, struct bytes *input)
 {
     if (!receive(connection, *input, input)) {
         return false;
     }
-    server_connection_wake(connection); /* TLS may have something to say by itself */
+    server_connection_wake(connection); /* TLS may have records of its own to send */
     return input->len > 0;
 }
 

@@ -1,43 +1,46 @@
 /*
- * server_tls.h - a server's connection in TLS: between its socket and what is spoken there.
+ * server_tls.h - the TLS layer between a server connection's socket and its session.
  *
- * Handshakes cost a hundred times what a call does, and at a failover all clients come at once. So
- * a handshake's steps wait for the loop's turn, and get TURN_HANDSHAKE_MS of each: what others have
- * to say, the nodes first of all, is not held up.
+ * A handshake costs about a hundred times as much as a call, and after a failover all clients
+ * reconnect at once. Handshake steps are therefore queued, and get TURN_HANDSHAKE_MS per loop
+ * iteration. This keeps them from delaying other traffic, especially between nodes.
  */
 #ifndef RPC_SERVER_TLS_H
 #define RPC_SERVER_TLS_H
 
 #include "server_connection_state.h"
 
-/* Its client begins to speak TLS. */
+/* Starts a TLS session for the connection. */
 void server_tls_open(struct server_connection *connection);
-void server_tls_free(struct server_connection *connection); /* also one in plain */
+void server_tls_free(struct server_connection *connection); /* no-op without TLS */
 
-/* ---- NEW ---- */
+/* ---- in state NEW ---- */
 
-/* Nothing more is read until server_tls_go_on has taken this. */
+/* Queues handshake input, and stops reading until server_tls_go_on has processed it. */
 void server_tls_put_off(struct server_connection *connection, struct bytes input);
-/* Takes it, if there is time; else it is put off again. True: `plain` has what the client says,
- * which may be nothing. False: later, or it is over. */
+/* Processes the queued input, or requeues the connection if the time budget is used up. Returns
+ * true with the decrypted input, which may be empty, in `plain`. Returns false if the connection
+ * was requeued or has ended. */
 bool server_tls_go_on(struct server_connection *connection, struct bytes *plain);
-/* It has not been answered yet, which is no fault of its client. */
+/* Returns whether the handshake still waits for the server's first step. The client must not be
+ * timed out for that delay. */
 bool server_tls_is_waiting(const struct server_connection *connection);
-/* The rest of an answer leaves. */
+/* Writes pending handshake output. */
 void server_tls_write(struct server_connection *connection);
 
-/* ---- OPEN ---- */
+/* ---- in state OPEN ---- */
 
-/* From what came to what it says. False: nothing, or it is over. */
+/* Replaces `input` with its plaintext. Returns false if there is none, or the connection has
+ * ended. */
 bool server_tls_read(struct server_connection *connection, struct bytes *input);
-/* As server_session_gather, into what is written next. */
+/* Like server_session_gather, but encrypts the output into the connection's write buffer. */
 bool server_tls_gather(struct server_connection *connection, struct error *error);
-/* Appends the end to what is written next. */
+/* Appends the TLS close alert to the write buffer. */
 void server_tls_end(struct server_connection *connection);
 
-/* Whom the client's certificate names; NULL: none, or it speaks in plain. */
+/* Returns the subject of the client's certificate, or NULL without a certificate or without TLS. */
 const char *server_tls_subject(const struct server_connection *connection);
-/* NULL without TLS. */
+/* Returns the TLS session, or NULL without TLS. */
 struct tls_session *server_tls_session(const struct server_connection *connection);
 
 #endif

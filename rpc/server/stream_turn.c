@@ -1,6 +1,4 @@
-/*
- * stream_turn.c - a list of those whose turn it is. Nothing here can fail.
- */
+/* stream_turn.c - the FIFO queue of stream tasks. */
 #include "stream_turn.h"
 
 #include "call_registry.h"

@@ -1,6 +1,7 @@
 /*
- * stream_turn.h - whose turn it is: a stream that may go on waits in the registry's queue until the
- * server has time for it. Without this a handler and its client could keep the loop for themselves.
+ * stream_turn.h - the run queue of streams. A stream that can continue waits in the registry's
+ * queue until the server has time for it. This keeps one handler and its client from monopolizing
+ * the event loop.
  */
 #ifndef RPC_STREAM_TURN_H
 #define RPC_STREAM_TURN_H
@@ -9,7 +10,8 @@
 
 struct call_registry;
 
-/* Part of what goes on, which takes it out of the queue before it is freed. */
+/* A queue entry. It is embedded in its stream, which must remove it from the queue before being
+ * freed. */
 struct stream_turn {
     void (*run)(struct stream_turn *turn);
     struct stream_turn *next;
@@ -17,11 +19,12 @@ struct stream_turn {
     bool is_queued;
 };
 
-void stream_turn_add(struct call_registry *registry, struct stream_turn *turn);    /* or queued */
-void stream_turn_remove(struct call_registry *registry, struct stream_turn *turn); /* or not */
+/* Adding an entry that is already queued, or removing one that is not, does nothing. */
+void stream_turn_add(struct call_registry *registry, struct stream_turn *turn);
+void stream_turn_remove(struct call_registry *registry, struct stream_turn *turn);
 
-/* For the server, when registry->on_turns has been called: runs the first one. False: there is
- * none. */
+/* Runs the first queued task. Returns false if the queue is empty. The server calls this after
+ * registry->on_turns has signalled work. */
 bool stream_turn_run_next(struct call_registry *registry);
 
 #endif

@@ -1,15 +1,16 @@
 /*
- * call_times.h - how long a server's calls took, by method and by how they ended: a table with a
- * place for each combination that there can be, so that counting a call takes no memory and no
- * search. For who takes rpc_server_config's on_outcome.
+ * call_times.h - latency histograms of a server's calls, by method and outcome. Feed them from
+ * rpc_server_config.on_outcome. Every histogram is allocated in advance, so recording a call needs
+ * no allocation and no search.
  *
- * A call's time runs from when its request was whole until it was answered, by the loop's clock: to
- * a millisecond, and without what it took to write and read it. Calls that became streams are not
- * in it.
+ * Latency runs from the receipt of the complete request until the handler answers. It is measured
+ * on the loop's clock, in milliseconds, and excludes network transfer. Streaming calls are not
+ * recorded.
  *
- * A server's replies may have verdicts: numbers from 1 on, which stand beside the status then.
+ * A reply may have a verdict, numbered from 1. The verdict is reported as a label next to the
+ * status.
  *
- * Threads: the loop's.
+ * Threads: use only on the loop thread.
  */
 #ifndef RPC_CALL_TIMES_H
 #define RPC_CALL_TIMES_H
@@ -19,14 +20,15 @@
 
 struct call_times;
 
-/* `verdicts`: above each of them; 0 or 1: there are none. The paths must outlive it. */
+/* Creates the histograms. `verdicts` is one more than the highest verdict number, or 0 or 1 if
+ * replies have no verdicts. The methods' paths must outlive the result. */
 struct call_times *call_times_new(const struct rpc_method *methods, size_t count, size_t verdicts);
 void call_times_free(struct call_times *times);
 
-/* verdict 0: the reply has none. One that is too large counts as none. */
+/* Records a call. `verdict` is 0 if the reply has none. An out-of-range verdict is treated as 0. */
 void call_times_add(struct call_times *times, const struct rpc_call_outcome *outcome,
                     size_t verdict, uint64_t now_ms);
-/* Those of which there was one. verdict_name may be NULL where there are none. */
+/* Writes the non-empty histograms to `text`. verdict_name may be NULL if there are no verdicts. */
 void call_times_tell(const struct call_times *times, const char *(*verdict_name)(size_t verdict),
                      struct metrics_text *text);
 

@@ -1,21 +1,25 @@
 /*
- * client.h - a gRPC client: calls to one address over one multiplexed HTTP/2 connection, on a libuv
- * loop. One message goes out; one comes back, or as many as the server has to say.
+ * client.h - a gRPC client on a libuv loop. It multiplexes unary and server-streaming calls to one
+ * address over one HTTP/2 connection.
  *
- * Connecting is lazy: a call without a connection begins one and waits for it. There is no retry
- * and no backoff: a failed attempt ends every call that waits for it with UNAVAILABLE and
- * never_sent, a lost connection ends every call on it, and the next call tries again at once.
- * Pacing is the caller's. When the server says goodbye (GOAWAY), its connection lives on for the
- * calls it has accepted, and new calls make a new one.
+ * The client connects lazily: a call that finds no connection opens one and waits for it. There is
+ * no retry and no backoff, so the caller must pace its attempts. If connecting fails, every waiting
+ * call ends with UNAVAILABLE and never_sent. If the connection is lost, every call on it ends. In
+ * both cases the next call reconnects at once. After a GOAWAY, the old connection stays open for
+ * the calls that the server accepted, and new calls open another one.
  *
- * Ownership: path, message and metadata of a call are copied. An outcome and all it points to are
- * valid during the callback only.
- * Callbacks: exactly one per call, never from within rpc_client_call; they may make new calls and
- * cancel others. After rpc_client_close has been called, no new calls.
- * Threads: everything on the loop's thread.
- * Clock: milliseconds of uv_now(loop).
- * Bounds: calls and bytes by base/limits.h; beyond them a call ends with RESOURCE_EXHAUSTED and
- * never_sent.
+ * Ownership: a call's path, message and metadata are copied. An outcome and everything it points to
+ * are valid only during the callback.
+ *
+ * Callbacks: each call gets exactly one, never from within rpc_client_call. A callback may start
+ * and cancel other calls. No call may be started after rpc_client_close.
+ *
+ * Threads: use only on the loop thread.
+ *
+ * Clock: times are in milliseconds, from uv_now(loop).
+ *
+ * Limits: base/limits.h bounds the number of calls and their memory. A call over a limit ends with
+ * RESOURCE_EXHAUSTED and never_sent.
  */
 #ifndef RPC_CLIENT_H
 #define RPC_CLIENT_H
@@ -31,25 +35,27 @@
 
 struct rpc_client;
 struct tls_context; /* tls/context.h */
-struct rpc_request; /* one call in flight: valid until its callback has returned */
+struct rpc_request; /* a call in flight; valid until its callback returns */
 
 enum rpc_client_state {
     RPC_CLIENT_DISCONNECTED,
     RPC_CLIENT_CONNECTING,
-    RPC_CLIENT_CONNECTED, /* the server speaks HTTP/2: its SETTINGS have come */
+    RPC_CLIENT_CONNECTED, /* the server's HTTP/2 SETTINGS frame has arrived */
 };
 
 struct rpc_client_config {
-    const char *address; /* host:port; copied. A name is looked up at each connection attempt */
-    /* NULL: plain. Else TLS is spoken, with a server whose certificate has the address's host. It
-     * outlives the client, which looks after its files at each new connection. */
+    const char *address; /* host:port; copied. A name is resolved on every attempt */
+    /* Enables TLS if not NULL. The server's certificate must match the host in `address`. The
+     * context must outlive the client, which checks its files for changes before each new
+     * connection. */
     struct tls_context *tls;
-    uint64_t connect_timeout_ms; /* look-up, TCP and the server's first words; 0: 3,000 */
-    /* With calls open and nothing heard for this long the server is asked (PING); no answer within
-     * the same time again loses the connection. 0: 5,000. */
+    /* Time allowed for name resolution, connecting and the server's SETTINGS. 0 selects 3,000. */
+    uint64_t connect_timeout_ms;
+    /* If calls are in flight and the server is silent for this long, the client sends a PING. It
+     * drops the connection if the silence lasts for the same time again. 0 selects 5,000. */
     uint64_t keepalive_ms;
-    /* Optional. `reason` says why it is disconnected, else NULL. Told before the calls that the
-     * change ends. Must not close the client. */
+    /* Optional. Reports a state change, before the callbacks of the calls that the change ends.
+     * `reason` explains a disconnect, and is NULL otherwise. It must not close the client. */
     void (*on_state)(void *context, enum rpc_client_state state, const char *reason);
     void *context;
 };
@@ -61,72 +67,78 @@ struct rpc_metadata {
 
 struct rpc_outcome {
     enum rpc_status status;
-    const char *message; /* words for people, "" when there are none; never NULL */
+    const char *message; /* human-readable; "" if there is none, never NULL */
     struct bytes body;   /* the reply; empty unless OK */
-    /* The server surely has not executed the call, and it may be sent elsewhere under any identity:
-     * no connection came about, the call still waited here, the stream was refused
-     * (REFUSED_STREAM), or the server said goodbye without having taken it. */
+    /* True if the server certainly did not execute the call, so it is safe to send elsewhere, even
+     * with a new request id. This holds if connecting failed, the call was still queued in the
+     * client, the stream was refused (REFUSED_STREAM), or the server sent GOAWAY without accepting
+     * the call. */
     bool never_sent;
-    /* The status and the words are the server's own. Neither this nor never_sent: the server may or
-     * may not have executed the call; nor is that known when a server answers DEADLINE_EXCEEDED,
-     * since its handler may still be at work.
-     * UNAVAILABLE and RESOURCE_EXHAUSTED are promises of a server that nothing was executed. A
-     * proxy says them too, when it lost the connection behind it or can't take the reply: they are
-     * the server's own only where its mark stands beside them (RPC_SERVER_MARK). */
+    /*
+     * True if the status and message come from the server itself. If neither this nor never_sent is
+     * set, the call may or may not have been executed. The same is true when the server answers
+     * DEADLINE_EXCEEDED, because its handler may still be working.
+     *
+     * A server's UNAVAILABLE or RESOURCE_EXHAUSTED guarantees that nothing was executed. A proxy
+     * returns these statuses too, when it loses its upstream connection or cannot accept the reply.
+     * They therefore count as the server's own only if they come with RPC_SERVER_MARK.
+     */
     bool answered;
     const void *headers; /* for rpc_outcome_metadata */
 };
 
 typedef void (*rpc_callback)(void *context, const struct rpc_outcome *outcome);
 
-/* A response header or trailer by its lower-case name, or NULL; the first of several. */
+/* Returns the first value of the response header or trailer with this lower-case name, or NULL. */
 const char *rpc_outcome_metadata(const struct rpc_outcome *outcome, const char *name);
-/* After how long the server would take the call that it has refused (RPC_RETRY_PUSHBACK); 0: it has
- * not said. */
+/* Returns the retry delay that the server requested (RPC_RETRY_PUSHBACK), or 0 if it sent none. */
 uint32_t rpc_outcome_pause_ms(const struct rpc_outcome *outcome);
 
-/* NULL and a reason when the address is not of the form host:port. Does not connect. */
+/* Creates a client without connecting. Returns NULL and sets `error` if the address is not of the
+ * form host:port. */
 struct rpc_client *rpc_client_open(uv_loop_t *loop, const struct rpc_client_config *config,
                                    struct error *error);
 
 enum rpc_client_state rpc_client_state(const struct rpc_client *client);
 
-/* deadline_ms is absolute; 0: DEFAULT_DEADLINE_MS from now; UINT64_MAX: none, and the call lasts
- * until it is answered or the connection is lost. It is kept here, and told to the server as
- * grpc-timeout. */
+/* Starts a unary call. deadline_ms is an absolute time, and 0 selects DEFAULT_DEADLINE_MS from now.
+ * With UINT64_MAX, the call lasts until it is answered or the connection is lost. The client
+ * enforces the deadline, and also sends it as grpc-timeout. */
 struct rpc_request *rpc_client_call(struct rpc_client *client, const char *path,
                                     struct bytes message, uint64_t deadline_ms,
                                     const struct rpc_metadata *metadata, size_t metadata_count,
                                     rpc_callback callback, void *context);
 
-/* One message of many: valid until the callback returns, or ends the call. */
+/* Receives one message of a stream. The message is valid until the callback returns or ends the
+ * call. */
 typedef void (*rpc_message_callback)(void *context, struct rpc_request *request,
                                      struct bytes message);
 
-/* The same for a method that answers with many messages: on_message for each, in order, then the
- * callback as for any call, with an empty body. None is given before rpc_client_want has asked for
- * it; so the callback comes when the last one has been taken, too. A call that the server has not
- * ended itself may lose messages that were not taken yet. */
+/* Starts a server-streaming call. on_message receives the messages in order, but only as many as
+ * rpc_client_want has requested. After the last message is delivered, `callback` runs with an empty
+ * body. If the call ends for any reason other than the server's final status, undelivered messages
+ * may be lost. */
 struct rpc_request *rpc_client_call_stream(struct rpc_client *client, const char *path,
                                            struct bytes message, uint64_t deadline_ms,
                                            const struct rpc_metadata *metadata,
                                            size_t metadata_count, rpc_message_callback on_message,
                                            rpc_callback callback, void *context);
 
-/* The receiver takes so many messages more. Until it does, the server may send
- * LIMIT_WINDOW_BYTES_PER_STREAM ahead, and is then held up; other calls are not. Also from within
- * on_message; never calls it from within. */
+/* Requests `messages` more messages. The server can send up to LIMIT_WINDOW_BYTES_PER_STREAM ahead
+ * of the receiver. Flow control then blocks this stream, but no other call. This function may be
+ * called from on_message, and never calls on_message itself. */
 void rpc_client_want(struct rpc_request *request, size_t messages);
 
-/* Ends a call with CANCELLED: its callback runs inside. Not from within its own callback; from
- * within on_message, yes. */
+/* Ends a call with CANCELLED, and runs its callback before returning. It may be called from
+ * on_message, but not from the call's own final callback. */
 void rpc_client_cancel(struct rpc_request *request);
 
-/* Calls neither ended nor cancelled. */
+/* Returns the number of calls in flight. */
 size_t rpc_client_call_count(const struct rpc_client *client);
 
-/* Ends all calls with CANCELLED (their callbacks run inside), cuts the connection. `closed` (may be
- * NULL) is called on a later turn of the loop, when no handle is left and the client is freed. */
+/* Closes the connection and ends all calls with CANCELLED. Their callbacks run before this function
+ * returns. `closed` (may be NULL) is called in a later loop iteration, after all handles are closed
+ * and the client is freed. */
 void rpc_client_close(struct rpc_client *client, void (*closed)(void *context), void *context);
 
 #endif

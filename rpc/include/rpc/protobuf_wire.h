@@ -1,6 +1,6 @@
 /*
- * protobuf_wire.h - the smallest parts of the protobuf wire format (protobuf.dev, "Encoding"), for
- * who reads or writes messages along their descriptors, without protobuf-c's structs.
+ * protobuf_wire.h - primitives of the protobuf wire format (protobuf.dev, "Encoding"), for code
+ * that reads or writes messages by their descriptors, without protobuf-c's structs.
  */
 #ifndef RPC_PROTOBUF_WIRE_H
 #define RPC_PROTOBUF_WIRE_H
@@ -11,7 +11,8 @@
 
 enum wire_type { WIRE_VARINT = 0, WIRE_FIXED64 = 1, WIRE_BYTES = 2, WIRE_FIXED32 = 5 };
 
-/* How one value of a field stands there. Several numbers may stand in one WIRE_BYTES, packed. */
+/* Returns the wire type of a single value. Repeated numbers may instead be packed into one
+ * WIRE_BYTES record. */
 static inline enum wire_type wire_type_of(ProtobufCType type)
 {
     switch (type) {
@@ -32,9 +33,8 @@ static inline enum wire_type wire_type_of(ProtobufCType type)
     }
 }
 
-/* The field of this number; NULL: the type has none. Mostly fields come in order, as they stand in
- * the descriptor: the last one had the place `last`.
- */
+/* Returns the field with number `id`, or NULL if the type has none. `last` is the index of the
+ * previous field. The search starts there, because fields usually arrive in descriptor order. */
 static inline const ProtobufCFieldDescriptor *
 wire_field_by_id(const ProtobufCMessageDescriptor *type, uint32_t id, size_t last)
 {
@@ -46,7 +46,8 @@ wire_field_by_id(const ProtobufCMessageDescriptor *type, uint32_t id, size_t las
                : protobuf_c_message_descriptor_get_field(type, id);
 }
 
-/* Takes a number off the front of `in`. False: it is cut off, or has more than 64 bits. */
+/* Consumes a varint from the front of `in`. Returns false if it is truncated or longer than 10
+ * bytes. */
 static inline bool read_varint(struct bytes *in, uint64_t *value)
 {
     *value = 0;
@@ -65,7 +66,7 @@ static inline bool read_varint(struct bytes *in, uint64_t *value)
     return false;
 }
 
-/* Returns how many bytes it took. */
+/* The maximum size of a varint. write_varint returns the number of bytes that it wrote. */
 #define VARINT_BYTES 10
 static inline size_t write_varint(uint8_t out[VARINT_BYTES], uint64_t value)
 {

@@ -1,22 +1,26 @@
 /*
- * server.h - a server of calls on a libuv loop: gRPC over HTTP/2, and beside it on the same port
- * JSON and the Connect protocol, over HTTP/1.1 and HTTP/2 (web_face.h). It knows no service: a
- * table of methods is handed in, most of which take one message. grpc.health.v1.Health is built
- * in. Handlers see messages in protobuf, whichever way they came.
+ * server.h - an RPC server on a libuv loop. One port serves gRPC over HTTP/2, and JSON and the
+ * Connect protocol over HTTP/1.1 and HTTP/2 (web_face.h). The owner supplies a table of methods;
+ * only grpc.health.v1.Health is built in. Handlers always see protobuf, whichever protocol the
+ * client uses.
  *
- * The life of a call: the whole request message is there -> handler(context, call, message) -> at
- * any later time, on the same thread, exactly one of rpc_call_reply, rpc_call_reply_take and
- * rpc_call_fail. Or rpc_call_stream, and many messages: see "streams" below, also for methods that
- * take many. What is answered in one turn of the loop leaves in one write per connection.
+ * When a request message is complete, the server calls the method's handler. The handler answers,
+ * at once or later, with exactly one of rpc_call_reply, rpc_call_reply_take and rpc_call_fail. For
+ * streaming methods, see the two sections on streams below. All responses produced in one loop
+ * iteration are sent with one write per connection.
  *
- * Ownership: the message and what rpc_call_metadata returns belong to the call; the message is
- * valid during the handler only. The call object is valid until it is answered, whatever happened
- * to its stream, its connection or the server: an answer that can't be delivered any more is
- * dropped silently. Nobody else frees it, so every call must be answered.
- * Threads: everything on the loop's thread.
- * Clock: milliseconds of uv_now(loop).
- * Errors: a client that misbehaves loses its call or its connection, never the process. Everything
- * is bounded: what exceeds calls or bytes held is refused at once with RESOURCE_EXHAUSTED.
+ * Ownership: the request message and the strings from rpc_call_metadata belong to the call. The
+ * message is valid only until the handler returns. The call stays valid until it is answered, even
+ * if its stream, its connection or the server is closed first. A response that can no longer be
+ * delivered is dropped silently. Only answering frees a call, so every call must be answered.
+ *
+ * Threads: use only on the loop thread.
+ *
+ * Clock: times are in milliseconds, from uv_now(loop).
+ *
+ * Errors: a misbehaving client loses its call or its connection, but cannot bring down the process.
+ * A request that would exceed the limit on calls or on memory is refused at once with
+ * RESOURCE_EXHAUSTED.
  */
 #ifndef RPC_SERVER_H
 #define RPC_SERVER_H
@@ -41,349 +45,394 @@ typedef void (*rpc_handler)(void *context, struct rpc_call *call, struct bytes m
 struct rpc_method {
     const char *path; /* "/holdfast.v1.Ledger/Reserve" */
     rpc_handler handler;
-    /* What its messages are in JSON; NULL: it takes and gives them in protobuf only. */
+    /* Message types for JSON conversion. If NULL, the method supports only protobuf. */
     const ProtobufCMessageDescriptor *input;
     const ProtobufCMessageDescriptor *output;
-    bool streams;    /* it answers with many messages: its handler calls rpc_call_stream */
-    bool takes_many; /* it takes many messages: its handler calls rpc_call_receive */
-    bool reads;      /* it changes nothing: it may be called by GET, and from any browser */
-    /* The HTTP status of a reply, for callers in plain JSON; NULL: 200. */
+    bool streams;    /* server streaming: the handler calls rpc_call_stream */
+    bool takes_many; /* client streaming: the handler calls rpc_call_receive */
+    bool reads;      /* read-only, so it may be called with GET and from any browser */
+    /* Returns the HTTP status of a reply for plain JSON clients. If NULL, the status is 200. */
     int (*http_status)(struct bytes reply);
-    void *context; /* for the handler; NULL: the server's */
+    void *context; /* passed to the handler; NULL selects the server's context */
 };
 
-/* A path under which a method can be called as well, by HTTP and in common JSON
- * (json/message_json.h tells what that is): for callers who have always done it so. A part in
- * braces is a field of the request; the query of a GET, or the body, has the others. Failures are
- * {"code", "message"}, with the status 409 for FAILED_PRECONDITION. */
+/* An additional REST-style path to a method, for clients of an existing HTTP API. Routes use
+ * "common JSON", which json/message_json.h defines. A path segment in braces sets a field of the
+ * request. The other fields come from the body, or from the query string of a GET. Errors have the
+ * form {"code", "message"}, and FAILED_PRECONDITION maps to HTTP status 409. */
 struct rpc_route {
-    const char *verb; /* "GET", for methods that change nothing; "POST", "PUT", "PATCH", "DELETE" */
-    const char *path; /* "/stocks/{sku}/threshold" */
-    const char *method; /* a path of the table of methods; one message in, one out */
+    const char *verb;   /* "GET" (read-only methods), "POST", "PUT", "PATCH" or "DELETE" */
+    const char *path;   /* "/stocks/{sku}/threshold" */
+    const char *method; /* path of a unary method in the method table */
 };
 
-/* A file for browsers, which the caller keeps for as long as the server lives. */
+/* A file served over HTTP. It must outlive the server. */
 struct rpc_page {
     const char *path; /* "/", "/console/main.js" */
     const char *content_type;
     struct bytes body;
-    /* NULL: the body is the above. Else it is made anew for each request, with the server's
-     * context, and nobody keeps a copy. */
+    /* If not NULL, generates the body for each request, and `body` is unused. It receives the
+     * server's context. Generated pages are never cached. */
     void (*make)(void *context, struct buffer *out);
 };
 
-/* What a request asks for, for who lets it in: one of these, or what is not there. */
+/* The target of a request, as passed to the `admit` hook: a method, a page or the health service.
+ * If none of these is set, the path is unknown. */
 struct rpc_errand {
-    size_t method;               /* its place in the table of methods; SIZE_MAX: it is none */
-    const struct rpc_page *page; /* or NULL */
-    bool is_health;              /* grpc.health.v1 */
-    bool is_refused;             /* it is no good: who comes in hears why (rpc_call_set_doubt) */
+    size_t method;               /* index in the method table, or SIZE_MAX */
+    const struct rpc_page *page; /* NULL if the target is not a page */
+    bool is_health;              /* the target is grpc.health.v1 */
+    /* The request is invalid. If it is admitted, the client gets the validation error (see
+     * rpc_call_set_doubt). */
+    bool is_refused;
 };
 
-/* Why a request does not come in. */
+/* The reason for denying a request. */
 struct rpc_denial {
-    enum rpc_status status; /* UNAUTHENTICATED says by a header, too, what is asked for */
+    enum rpc_status status; /* over HTTP, UNAUTHENTICATED adds a WWW-Authenticate header */
     struct error why;
-    /* What a browser is shown instead, with the status of the above: it is asked for by GET, and
-     * answered with a page. NULL: the words. */
+    /* A page to send instead of the error if the request is a GET. Its HTTP status is derived from
+     * `status`. If NULL, the error message is sent. */
     const struct rpc_page *page;
 };
 
-/* How a call has ended that a handler had, for who counts them. */
+/* The outcome of a handled call, for metrics and tracing. */
 struct rpc_call_outcome {
     const struct rpc_call *call;
-    size_t method;          /* its place in the table of methods */
-    enum rpc_status status; /* CANCELLED, DEADLINE_EXCEEDED: nobody waits any more, perhaps */
-    struct bytes reply;     /* OK: the message, in protobuf */
-    uint64_t received_ms;   /* when the last of its request came, on uv_now's clock */
+    size_t method; /* index in the method table */
+    /* CANCELLED and DEADLINE_EXCEEDED can mean that the client stopped waiting. */
+    enum rpc_status status;
+    struct bytes reply;   /* the reply in protobuf, if the status is OK */
+    uint64_t received_ms; /* when the last byte of the request arrived (uv_now) */
 };
 
-/* Who follows calls from their handler to the last byte of their answer, for traces. Streams are
- * not followed. The context is the server's. */
+/* Tracing hooks. They observe a call from just before its handler until the last byte of its
+ * response. Streaming calls are not traced. `context` is the server's context. */
 struct rpc_call_follower {
-    /* Just before the handler. What it returns goes with the call (rpc_call_trace); NULL: the call
-     * is not followed, and costs no more. */
+    /* Called just before the handler. Returns the call's trace (see rpc_call_trace), or NULL to
+     * leave the call untraced at no further cost. */
     void *(*begin)(void *context, struct rpc_call *call);
-    /* The handler has returned; it may have answered the call, or will. */
+    /* Called when the handler returns, whether or not it has answered the call. */
     void (*returned)(void *context, void *trace);
-    /* The call has an answer, or nobody waits for one any more; its handler may be at work still.
-     */
+    /* Called when the call is answered or the client stops waiting. The handler may still be
+     * working. */
     void (*answered)(void *context, void *trace, const struct rpc_call_outcome *outcome);
-    /* The answer has left, or was dropped, and the handler has done: nothing more will be heard. */
+    /* Called last, when the handler is done and the response has been sent or dropped. */
     void (*end)(void *context, void *trace);
 };
 
-/* Each 0 means: as base/limits.h has it. */
+/* A value of 0 selects the default from base/limits.h. */
 struct rpc_server_limits {
-    size_t message_bytes;             /* one request */
-    size_t headers;                   /* of one request, and */
-    size_t header_bytes;              /* their names and values together */
-    size_t connections;               /* more are closed as soon as they are accepted */
-    size_t streams_per_connection;    /* told to clients (SETTINGS_MAX_CONCURRENT_STREAMS) */
-    size_t calls;                     /* begun and not answered, over all connections */
-    size_t call_bytes;                /* requests and replies held, over all connections; once half
-                                         is, none may have all that is left */
-    size_t streams;                   /* over all connections; they don't count as calls, and */
-    size_t stream_bytes;              /* what waits for one's reader, prefixes included */
-    size_t send_bytes_per_connection; /* waiting to be written; above it we stop reading */
-    uint64_t preface_timeout_ms; /* a connection must have begun to speak, and the headers of an
-                                    HTTP/1.1 request must be whole */
-    uint64_t stall_timeout_ms;   /* a client must take something of what waits for it, of each
-                                    stream too, and send something of a request begun */
-    uint64_t silence_ms;         /* a client with calls under way that says nothing for so long is
-                                    asked for a sign of life, and cut if it is silent as long again */
-    uint64_t idle_ms;            /* an HTTP/1.1 connection that asks for nothing is closed */
+    size_t message_bytes;          /* size of one request message */
+    size_t headers;                /* number of headers in one request */
+    size_t header_bytes;           /* total size of one request's header names and values */
+    size_t connections;            /* excess connections are closed right after accept */
+    size_t streams_per_connection; /* advertised as SETTINGS_MAX_CONCURRENT_STREAMS */
+    size_t calls;                  /* unanswered calls on all connections */
+    /* Memory for requests and replies on all connections. Once half of it is in use, a single
+     * connection cannot take all the rest. */
+    size_t call_bytes;
+    size_t streams;      /* streaming calls on all connections; not counted in `calls` */
+    size_t stream_bytes; /* unsent bytes of one stream, including message prefixes */
+    size_t send_bytes_per_connection; /* unsent bytes above which the server stops reading */
+    /* Time allowed for a connection's first bytes, and for the headers of an HTTP/1.1 request. */
+    uint64_t preface_timeout_ms;
+    /* Time that a client may go without reading pending output (of the connection or of any
+     * stream), or without sending more of an incomplete request. */
+    uint64_t stall_timeout_ms;
+    /* A client that has calls in flight and is silent for this long is pinged. It is disconnected
+     * if it stays silent for the same time again. */
+    uint64_t silence_ms;
+    /* Time after which an idle HTTP/1.1 connection is closed. */
+    uint64_t idle_ms;
 };
 
 struct tls_session; /* tls/session.h */
 
 struct rpc_server_config {
-    /* host:port: IPv4, [IPv6], or a name, of which every address is listened on (base/listening.h);
-     * port 0: any free one. */
+    /* The listen address, as host:port. The host is an IPv4 address, an [IPv6] address or a name.
+     * For a name, the server listens on all of its addresses (base/listening.h). Port 0 selects a
+     * free port. */
     const char *address;
     const struct rpc_method *methods; /* copied; paths must outlive the server */
     size_t method_count;
-    const struct rpc_route *routes; /* copied; their texts must outlive the server */
+    const struct rpc_route *routes; /* copied; their strings must outlive the server */
     size_t route_count;
-    const struct rpc_page *pages; /* must outlive the server, as what they point to */
+    const struct rpc_page *pages; /* must outlive the server, along with their contents */
     size_t page_count;
-    /* What JSON that people write must not leave out or empty (json/message_json.h); NULL: none. */
+    /* Fields that plain or common JSON must not omit or leave empty (json/message_json.h). May be
+     * NULL. */
     const struct message_need *needs;
-    /* Names under which browsers may reach this server, with commas between, beside localhost and
-     * addresses. Copied; NULL: none. And what an operator sets to add one, for the words of a
-     * refusal. */
+    /* host_names is a comma-separated list of names that HTTP clients may use for this server, in
+     * addition to localhost and IP addresses. It is copied, and may be NULL. host_names_option
+     * names the option that sets the list, for use in error messages. */
     const char *host_names;
     const char *host_names_option;
-    /* Who this is, and where else a method may be, said to callers of one that is not here.
-     * Outlives the server; NULL: nothing is said. */
+    /* Text appended to the "unknown method" error, to identify this server and suggest where else
+     * the method may be. It must outlive the server. May be NULL. */
     const char *introduction;
-    /* Stands in every failure that this server answers (RPC_SERVER_MARK), so that clients can tell
-     * it from a proxy's. Printable ASCII, copied; NULL: no mark. */
+    /* The value of the RPC_SERVER_MARK header in every error response, which lets clients
+     * distinguish this server's errors from a proxy's. It must be printable ASCII, and is copied.
+     * If NULL, the header is omitted. */
     const char *name;
-    /* Clients may speak TLS, or must. The context outlives the server, which does not look after
-     * its files; NULL: TLS is not spoken. */
+    /* Enables TLS if not NULL; tls_only makes it mandatory. The context must outlive the server.
+     * The server does not reload the context's files. */
     struct tls_context *tls;
     bool tls_only;
-    void *context; /* for handlers and all that follows */
-    /* Optional: the one door. Everything goes through it that is asked of this server, when its
-     * headers are whole and before anything is said of it: methods, health and reflection among
-     * them, pages, and paths that lead nowhere. True: it may go on. Before it returns it may say
-     * who the caller is (rpc_call_set_caller), and add headers to the answer. A server without a
-     * door lets browsers change something on its own machine alone (web_guard.c).
+    void *context; /* passed to handlers and to the hooks below */
+    /*
+     * Optional authentication and authorization hook. It runs for every request once the headers
+     * are complete, before any response is sent. That includes health checks, reflection, pages and
+     * unknown paths. It returns true to admit the request. Before returning, it may set the caller
+     * (rpc_call_set_caller) and add response headers. Without this hook, a browser can make changes
+     * only from the server's own machine (web_guard.c).
      *
-     * False with the status RPC_OK: it can't say yet, and keeps the call: rpc_call_let_in or
-     * rpc_call_fail follows, later. Not where a method is asked for, whose handler can wait, unless
-     * that will never see the call. */
+     * Returning false with the status RPC_OK defers the decision. The hook then owns the call, and
+     * must later call rpc_call_let_in or rpc_call_fail. It must not defer a request that would
+     * reach a method's handler, because the handler can do the waiting.
+     */
     bool (*admit)(void *context, struct rpc_call *call, const struct rpc_errand *errand,
                   struct rpc_denial *denial);
     /* Optional. Runs before `admit`; false refuses a request that was meant for another server. */
     bool (*check_destination)(void *context, const struct rpc_call *call,
                               struct rpc_denial *denial);
-    /* Optional. Runs when a request has been admitted, and may add headers to its answer. */
+    /* Optional. Runs when a request has been admitted, and may add headers to its response. */
     void (*on_admitted)(void *context, struct rpc_call *call, const struct rpc_errand *errand);
-    /* A call hears what rpc_call_set_doubt has said, and no handler will see it. May be NULL. */
+    /* Optional. Runs when a call fails with the denial from rpc_call_set_doubt, without reaching
+     * its handler. */
     void (*on_doubted)(void *context, const struct rpc_call *call, const struct rpc_denial *doubt);
     /* Returns whether a client's certificate belongs to a node. If NULL, none does. */
     bool (*is_node)(void *context, struct tls_session *session);
-    /* For each caller that was set, when its call is gone; also after the server's end. */
+    /* Releases a caller that was set with rpc_call_set_caller, when its call is freed. It can run
+     * after the server has closed. */
     void (*let_go)(void *caller);
-    /* Optional, of calls that the door lets in, once their headers are found good: is there room
-     * for another one of this caller? What it sets by rpc_call_set_account is given to `count_out`
-     * when the call is gone, after the server's end, too. */
+    /* Optional per-caller concurrency limit. Runs for an admitted call with valid headers, and
+     * returns false if the caller may not start another call. The account that it sets with
+     * rpc_call_set_account is passed to `count_out` when the call is freed, which can be after the
+     * server has closed. */
     bool (*count_in)(void *context, struct rpc_call *call, size_t method,
                      struct rpc_denial *denial);
     void (*count_out)(void *account, size_t method);
     struct rpc_server_limits limits;
-    /* Optional: one line about something an operator may want to know (a connection was refused,
-     * broke the protocol, was too slow). A hostile client can cause many: the receiver limits their
-     * rate. */
+    /* Optional. Receives a one-line message for the operator, for example when a connection is
+     * refused, violates the protocol or is too slow. A hostile client can trigger many messages, so
+     * the receiver must rate-limit them. */
     void (*on_notice)(void *context, const char *text);
-    /* Optional: of each call once, but of none that has become a stream. Every call pays for it. */
+    /* Optional. Runs once for each call that does not become a stream, so it must be cheap. */
     void (*on_outcome)(void *context, const struct rpc_call_outcome *outcome);
-    /* Optional; copied. Follows nobody until rpc_server_follow. */
+    /* Optional; copied. Tracing is off until rpc_server_follow enables it. */
     const struct rpc_call_follower *follower;
 };
 
-/* Binds and listens. NULL and a reason when the address can't be had. A name is looked up at once,
- * which may block: this is for start-up. */
+/* Binds and listens. Returns NULL and sets `error` if the address cannot be used. A host name is
+ * resolved synchronously and may block, so call this only at startup. */
 struct rpc_server *rpc_server_open(uv_loop_t *loop, const struct rpc_server_config *config,
                                    struct error *error);
 
-/* The port it listens on: the chosen one when the address said 0. */
+/* Returns the listening port, which the system chose if the configured port was 0. */
 uint16_t rpc_server_port(const struct rpc_server *server);
 
-/* What grpc.health.v1.Health/Check answers for a service of the table of methods, "" meaning the
- * server as a whole: each is SERVING from the start, none once it drains; others are NOT_FOUND. So
- * is any other name from the first call on, which comes before the loop runs again. */
+/* Sets the status that grpc.health.v1.Health reports for a service. "" means the whole server.
+ * Every service in the method table starts as SERVING, and all become NOT_SERVING when the server
+ * drains. Other names are NOT_FOUND unless this function adds them, which must happen before the
+ * loop runs again after rpc_server_open. */
 void rpc_server_set_serving(struct rpc_server *server, const char *service, bool serving);
 
-/* Other names than config's host_names, from now on; copied. */
+/* Replaces the configured host_names. The string is copied. */
 void rpc_server_set_host_names(struct rpc_server *server, const char *host_names);
 
-/* Whether calls that come from now on are followed. */
+/* Enables or disables tracing for new calls. */
 void rpc_server_follow(struct rpc_server *server, bool follows);
 
 struct rpc_server_stats {
-    size_t connections;           /* now */
-    size_t calls;                 /* now: begun and not answered; without streams */
-    size_t call_bytes;            /* now: requests and replies held */
-    size_t streams;               /* now: begun, and not at their end at the client */
-    size_t stream_bytes;          /* now: what waits for their readers */
-    uint64_t calls_total;         /* handed to a handler */
-    uint64_t calls_refused;       /* RESOURCE_EXHAUSTED from us */
-    uint64_t calls_overloaded;    /* RESOURCE_EXHAUSTED, also by handlers, for lack of capacity */
+    size_t connections;           /* currently open */
+    size_t calls;                 /* currently unanswered, excluding streams */
+    size_t call_bytes;            /* memory currently held by requests and replies */
+    size_t streams;               /* streams whose end has not yet been sent to the client */
+    size_t stream_bytes;          /* bytes currently buffered for those streams */
+    uint64_t calls_total;         /* passed to a handler */
+    uint64_t calls_refused;       /* refused with RESOURCE_EXHAUSTED by the server itself */
+    uint64_t calls_overloaded;    /* refused for lack of capacity, by the server or a handler */
     uint64_t connections_total;   /* accepted */
-    uint64_t connections_refused; /* over the limit */
-    uint64_t connections_dropped; /* cut by us: protocol broken, silent, or too slow */
+    uint64_t connections_refused; /* refused because of the connection limit */
+    uint64_t connections_dropped; /* closed for a protocol error, silence or slowness */
 };
 
 struct rpc_server_stats rpc_server_stats(const struct rpc_server *server);
-/* The same for Prometheus, with the limits. */
+/* Writes the statistics and the limits in Prometheus format. */
 void rpc_server_tell(const struct rpc_server *server, struct metrics_text *text);
 
-/* Stops accepting, says goodbye on every connection (GOAWAY as a notice, then the real one), ends
- * streams with UNAVAILABLE and words that send their readers to another node, lets calls that have
- * begun end, closes each connection when its last call is done. `drained` is called
- * when no connection is left; then, or at any time before, call rpc_server_close. Deadlines and the
- * stall timeout bound how long it takes. */
+/*
+ * Begins a graceful shutdown. The server stops accepting connections, and sends each HTTP/2 client
+ * a shutdown notice followed by the final GOAWAY. Streams end with UNAVAILABLE and a message that
+ * tells the client to use another node. Calls in flight may finish, and each connection closes
+ * after its last call. Deadlines and the stall timeout bound how long this takes.
+ *
+ * `drained` is called when no connection is left. Call rpc_server_close then, or at any earlier
+ * time.
+ */
 void rpc_server_drain(struct rpc_server *server, void (*drained)(void *context), void *context);
 
-/* Cuts all connections; what was answered before, in the same turn too, and the ends of streams
- * leave first. Calls not answered yet are cancelled (their callbacks run inside).
- * `closed` (may be NULL) is called on a later turn of the loop, when no handle is left. Calls may
- * still be answered after that, and must be: the last one frees what is left. `drained` is not
- * called any more. */
+/*
+ * Closes all connections. Responses that were already produced, even in this loop iteration, and
+ * the ends of streams are written first. Unanswered calls are cancelled, and their callbacks run
+ * before this function returns.
+ *
+ * `closed` (may be NULL) is called in a later loop iteration, when all handles are closed.
+ * `drained` is no longer called. Cancelled calls must still be answered, even after `closed`; the
+ * last answer frees the remaining state.
+ */
 void rpc_server_close(struct rpc_server *server, void (*closed)(void *context), void *context);
 
 /* ---- calls ---- */
 
-/* The method's path, as in the table. */
+/* Returns the method's path, as listed in the method table. */
 const char *rpc_call_path(const struct rpc_call *call);
-/* The method's place in the table. */
+/* Returns the method's index in the method table. */
 size_t rpc_call_method(const struct rpc_call *call);
-/* A request header's value by its lower-case name, or NULL; the first of several. Values of -bin
- * headers are base64 as they came. */
+/* Returns the first value of the request header with this lower-case name, or NULL. The values of
+ * -bin headers are not base64-decoded. */
 const char *rpc_call_metadata(const struct rpc_call *call, const char *name);
-/* A cookie's value, as the browser sends it; empty: it sends none of this name. The call's. */
+/* Returns the raw value of a cookie, or empty bytes if it is absent. The call owns the memory. */
 struct bytes rpc_call_cookie(const struct rpc_call *call, const char *name);
-/* Who calls, as a CA confirms: the subject of the client's certificate, as "CN=orders,O=Shop". For
- * the handler to copy, before it returns. NULL: the client has shown none. */
+/* Returns the subject of the client's verified certificate, such as "CN=orders,O=Shop", or NULL if
+ * the client presented none. A handler that needs the string later must copy it before
+ * returning. */
 const char *rpc_call_subject(const struct rpc_call *call);
 /* Returns whether the client's certificate belongs to a node now (rpc_server_config.is_node). */
 bool rpc_call_is_from_node(const struct rpc_call *call);
-/* Where it comes from: the address of the connection's other end, "" once that is gone. */
+/* Returns the client's IP address, or "" if the connection is gone. */
 const char *rpc_call_origin(const struct rpc_call *call);
-/* It comes by TLS. */
+/* Returns whether the call arrived over TLS. */
 bool rpc_call_is_secret(const struct rpc_call *call);
-/* Who it is, as config's `admit` has found; NULL: it has not said. One that was set before is let
- * go. */
+/* Sets or returns the caller's identity, as determined by the `admit` hook. It is NULL until set.
+ * Setting it again releases the previous caller. */
 void rpc_call_set_caller(struct rpc_call *call, void *caller);
 void *rpc_call_caller(const struct rpc_call *call);
-/* For `count_in`: on whose account the call goes. */
+/* Sets the account that the call is charged to. For use by the `count_in` hook. */
 void rpc_call_set_account(struct rpc_call *call, void *account);
-void *rpc_call_account(const struct rpc_call *call); /* NULL: on nobody's */
-/* For `admit`, which lets a call in of which somebody else will judge who it is: whatever is wrong
- * with its message, it hears this, and nothing of the message. Copied, without the page. With the
- * status RPC_OK `admit` is asked once more instead if the request is no good: it may know by then,
- * or keep the call until it does. */
+void *rpc_call_account(const struct rpc_call *call); /* NULL if no account is set */
+/*
+ * For the `admit` hook, when it admits a call whose caller will be authenticated later. If the
+ * request message turns out to be invalid, the client gets `denial` instead of the validation
+ * error, and so learns nothing about the message. The denial is copied, and its page is ignored.
+ *
+ * If the denial's status is RPC_OK, an invalid request makes the server call `admit` again instead.
+ * The hook can then decide, or defer the call until it can.
+ */
 void rpc_call_set_doubt(struct rpc_call *call, const struct rpc_denial *denial);
-/* For `admit`, of a call that it has kept: it gets what it has asked for after all. */
+/* Admits a call that the `admit` hook deferred, and sends its response. */
 void rpc_call_let_in(struct rpc_call *call);
-/* What the server's follower has begun for it, or its handler has set; NULL: it is not followed. */
+/* Returns the trace set by the tracing hooks or by the handler, or NULL if the call is not
+ * traced. */
 void *rpc_call_trace(const struct rpc_call *call);
-/* For a handler that finds out late that a call is to be followed. */
+/* Attaches a trace to an untraced call, for a handler that decides late to trace it. */
 void rpc_call_set_trace(struct rpc_call *call, void *trace);
-/* Does something between the caller and us repeat calls by itself (a gRPC library's retry policy, a
- * proxy), and is this a repetition? */
+/* Returns whether the call is an automatic retry by an intermediary, such as a proxy or a gRPC
+ * library's retry policy. */
 bool rpc_call_was_sent_before(const struct rpc_call *call);
-/* When the call's time is up, on uv_now's clock; UINT64_MAX: never, for the client has not said how
- * long it waits (grpc-timeout, Connect-Timeout-Ms). Such a call waits until it is answered or the
- * client is gone, so whatever a handler waits for must end by itself. */
+/* Returns the call's deadline on the uv_now clock, or UINT64_MAX if the client sent neither
+ * grpc-timeout nor Connect-Timeout-Ms. A call without a deadline lasts until it is answered or the
+ * client disconnects, so anything that a handler waits for must finish or time out by itself. */
 uint64_t rpc_call_deadline_ms(const struct rpc_call *call);
 
-/* At most once per call: called when nobody waits for the answer any more, because the client
- * cancelled or went away, the deadline passed (DEADLINE_EXCEEDED has been answered already), a
- * stream's client took nothing for too long or sent a message that is none, or the server stops
- * feeding streams or was closed. The call must be answered nevertheless; it may be from within. Not
- * called after an answer. */
+/*
+ * Sets a callback that runs at most once, when the response is no longer wanted:
+ * - the client cancelled the call or disconnected;
+ * - the deadline passed (the server has already sent DEADLINE_EXCEEDED);
+ * - a stream's client stopped reading for too long, or sent an invalid message;
+ * - the server was closed, or is ending its streams.
+ *
+ * The call must still be answered, which the callback itself may do. The callback never runs after
+ * the call has been answered.
+ */
 void rpc_call_set_cancelled(struct rpc_call *call,
                             void (*cancelled)(void *context, struct rpc_call *call), void *context);
 
-/* Adds a header to the answer, before it is given: sent with the first headers, be the answer a
- * reply or a failure. Copied. Name: lower-case; value: printable ASCII (both asserted). */
+/* Adds a response header. Call it before answering; the header is sent with a reply and with an
+ * error alike. Both strings are copied. The name must be lower-case and the value printable ASCII
+ * (both asserted). */
 void rpc_call_set_metadata(struct rpc_call *call, const char *name, const char *value);
 
-/* With RESOURCE_EXHAUSTED, which is to follow: after so long the same may be taken. Said as the
- * caller's protocol has it (RPC_RETRY_PUSHBACK, Retry-After). 0: soon, and nobody can tell when. */
+/* Tells the client how long to wait before retrying. Call it before failing with
+ * RESOURCE_EXHAUSTED. The delay is sent as RPC_RETRY_PUSHBACK or Retry-After, depending on the
+ * protocol. 0 means a short delay of unknown length. */
 void rpc_call_set_pause(struct rpc_call *call, uint64_t pause_ms);
 /* Declares that a RESOURCE_EXHAUSTED for this call does not mean that this server is overloaded:
  * the caller exceeded a limit of its own, or another server refused. */
 void rpc_call_set_not_overload(struct rpc_call *call);
 
-/* As rpc_call_set_metadata, for what is known at the end: it goes with the status. */
+/* Like rpc_call_set_metadata, but adds a trailer, which is sent with the final status. */
 void rpc_call_set_trailer(struct rpc_call *call, const char *name, const char *value);
 
-/* The HTTP status of the reply that is to follow, from 200 to 599, for callers in plain or common
+/* Sets the HTTP status (200 to 599) of the coming reply, for clients that use plain or common
  * JSON. */
 void rpc_call_set_http_status(struct rpc_call *call, int http_status);
 
-/* For a failure that is to follow: beside its words a message for programs, of the type
- * "package.Name"; LIMIT_STATUS_DETAILS_BYTES with all others (asserted). */
+/* Adds a machine-readable detail to the coming error. `type` has the form "package.Name". All
+ * details together must fit in LIMIT_STATUS_DETAILS_BYTES (asserted). */
 void rpc_call_add_detail(struct rpc_call *call, const char *type, struct bytes message);
 
-/* Answer OK with a message: copied, or with the buffer's memory taken over (it is left empty). */
+/* Answers with OK and a message. rpc_call_reply copies the message. rpc_call_reply_take takes over
+ * the buffer's memory and leaves the buffer empty. */
 void rpc_call_reply(struct rpc_call *call, struct bytes message);
 void rpc_call_reply_take(struct rpc_call *call, struct buffer *message);
 
-/* Answer with a status other than OK and words for people (UTF-8, cut at
- * LIMIT_STATUS_MESSAGE_BYTES). UNAVAILABLE and RESOURCE_EXHAUSTED promise that the call has changed
- * nothing and will not: clients rely on it. */
+/* Answers with a status other than OK and a human-readable UTF-8 message, which is truncated to
+ * LIMIT_STATUS_MESSAGE_BYTES. UNAVAILABLE and RESOURCE_EXHAUSTED guarantee that the call has had no
+ * effect and never will. Clients rely on this guarantee. */
 void rpc_call_fail(struct rpc_call *call, enum rpc_status status, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* ---- streams: a call that is answered with many messages ---- */
+/* ---- server streams ---- */
 
-/* Makes a call a stream, of which the client hears at once. Then rpc_call_send, as often as there
- * is something to say, and at the end rpc_call_end or rpc_call_fail; both let what was sent before
- * arrive first. Headers that were set before leave now, those set later go with the status.
+/*
+ * Turns a call into a server stream, and sends the response headers at once. Send messages with
+ * rpc_call_send, and finish with rpc_call_end or rpc_call_fail. Both deliver the buffered messages
+ * first. Headers set after this function are sent as trailers.
  *
- * False: the call is over, for the server has as many streams as it may, or stops, or nobody waits
- * any more.
+ * Returns false if the stream limit is reached, the server is shutting down or the client is gone.
+ * The call has then ended and must not be used.
  *
- * `ready` is called after rpc_call_send has refused a message, as soon as there is room for one of
- * that size: on a later turn, never from within rpc_call_send, and not after `cancelled`. */
+ * After rpc_call_send refuses a message, `ready` is called as soon as a message of that size fits.
+ * It is called from the loop, never from within rpc_call_send, and never after `cancelled`.
+ */
 bool rpc_call_stream(struct rpc_call *call, void (*ready)(void *context, struct rpc_call *call),
                      void *context);
 
-/* Copies a message for the reader, of LIMIT_REPLY_BYTES at most (asserted); one of more than
- * LIMIT_STREAM_MESSAGE_BYTES goes alone. False: it was not taken, because the reader is behind and
- * has to take something first, see `ready`; or because nobody reads any more, which `cancelled` has
- * told. */
+/* Copies a message into the stream's buffer. The message must not exceed LIMIT_REPLY_BYTES
+ * (asserted). One larger than LIMIT_STREAM_MESSAGE_BYTES is accepted only when the buffer is empty.
+ * Returns false if the buffer is full (wait for `ready`), or if the stream is cancelled, which
+ * `cancelled` reports. */
 bool rpc_call_send(struct rpc_call *call, struct bytes message);
 
-/* OK, when the reader has all of it. The call is gone for its handler. */
+/* Ends the stream with OK after the buffered messages. The handler must not use the call again. */
 void rpc_call_end(struct rpc_call *call);
 
-/* ---- streams: a call that takes many messages ---- */
+/* ---- client streams ---- */
 
-/* The handler of a method that takes many runs as soon as the headers are there, with an empty
- * message. Before it returns, it answers the call, or says here who takes what comes: on_message
- * for each message, as rpc_call_want asks for them, then on_end when the client has said all and
- * the last one has been taken. Neither is called from within a function of this header, nor after
- * an answer or `cancelled`.
+/*
+ * Sets the callbacks that receive a client stream. The handler of a client-streaming method runs as
+ * soon as the headers arrive, with an empty message. Before returning, it must either answer the
+ * call or call this function.
  *
- * The call may be answered at any time, with one message or with many; what the client still sends
- * after an answer is thrown away. It counts as a stream from its beginning. A server that stops
- * ends it with UNAVAILABLE if the client has not said all: so execute nothing before on_end, or let
- * the answers tell what has been done. */
+ * on_message runs for each message, as requested with rpc_call_want. on_end runs when the client
+ * has finished sending and the last message has been delivered. Neither runs from within a function
+ * of this header, after the call is answered, or after `cancelled`.
+ *
+ * The handler may answer at any time, with one message or a stream. Further input is discarded once
+ * the call is answered. The call counts as a stream from the start. If the server shuts down before
+ * the client has finished sending, the call ends with UNAVAILABLE. So either execute nothing before
+ * on_end, or report in the replies what has been executed.
+ */
 void rpc_call_receive(struct rpc_call *call,
                       void (*on_message)(void *context, struct rpc_call *call,
                                          struct bytes message),
                       void (*on_end)(void *context, struct rpc_call *call), void *context);
 
-/* The handler takes so many messages more. Until it does, the client may send
- * LIMIT_WINDOW_BYTES_PER_STREAM ahead, and is then held up; other calls are not. Does nothing when
- * no more can come. */
+/* Requests `messages` more messages. The client can send up to LIMIT_WINDOW_BYTES_PER_STREAM ahead
+ * of the handler. Flow control then blocks this stream, but no other call. Does nothing if the
+ * client stream has ended. */
 void rpc_call_want(struct rpc_call *call, size_t messages);
 
 #endif

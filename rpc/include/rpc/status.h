@@ -1,15 +1,17 @@
 /*
- * status.h - the gRPC status codes in one table: name, number (gRPC's, forever), the HTTP status of
- * the JSON face, and the words for people. And how a server's own statuses are told from others'.
+ * status.h - the gRPC status codes, and the names of Holdfast's metadata headers. The table lists
+ * each status with its name, its fixed gRPC number, its HTTP status for JSON clients, and a default
+ * message.
  *
- * Source: the gRPC project's statuscodes.md; HTTP statuses as in google.rpc.Code.
+ * Sources: the gRPC project's statuscodes.md, and google.rpc.Code for the HTTP statuses.
  */
 #ifndef RPC_STATUS_H
 #define RPC_STATUS_H
 
-/* A server's own failures carry this header beside grpc-status: with the server's name. */
+/* Marks an error as coming from the server itself, not from a proxy. The value is the server's
+ * name. */
 #define RPC_SERVER_MARK "holdfast-node"
-/* In the answer to a call that was counted against a limit of its caller. */
+/* Set in the response to a call that was counted against a per-caller limit. */
 #define RPC_LIMITED_MARK "holdfast-limited"
 
 /* Metadata that keeps a client in its cluster. In replies: */
@@ -18,13 +20,13 @@
 #define RPC_LEADER      "holdfast-leader"      /* the leader hint: the leader's client address */
 #define RPC_LEADER_ID   "holdfast-leader-id"   /* the leader's identity, "CLUSTER.INCARNATION" */
 /* In requests: */
-#define RPC_EXPECT  "holdfast-expect"  /* a cluster id or an identity; any other node refuses */
-#define RPC_RETIRED "holdfast-retired" /* cluster ids, comma-separated; their nodes refuse */
+#define RPC_EXPECT  "holdfast-expect"  /* the expected cluster id or identity; other nodes refuse */
+#define RPC_RETIRED "holdfast-retired" /* comma-separated ids of clusters that must refuse */
 
-/* A call that a gRPC library has sent before carries this header, with how often (gRFC A6). */
+/* The number of earlier attempts, which a gRPC library sends with a retry (gRFC A6). */
 #define RPC_PREVIOUS_ATTEMPTS "grpc-previous-rpc-attempts"
 
-/* With a refusal: after so many milliseconds the same may be taken (gRFC A6). */
+/* The number of milliseconds to wait before retrying a refused call (gRFC A6). */
 #define RPC_RETRY_PUSHBACK "grpc-retry-pushback-ms"
 
 #define RPC_STATUSES(X)                                                                            \
@@ -52,12 +54,14 @@ enum rpc_status {
 #undef X
 };
 
-/* "RESOURCE_EXHAUSTED" and "a limit is reached"; a number outside the table is UNKNOWN's. */
+/* Return a status's name ("RESOURCE_EXHAUSTED"), default message and HTTP status. A number outside
+ * the table is treated as UNKNOWN. */
 const char *rpc_status_name(enum rpc_status status);
 const char *rpc_status_text(enum rpc_status status);
 int rpc_status_http(enum rpc_status status);
 
-/* The status for a number from the wire; UNKNOWN for one outside the table, as gRPC wants it. */
+/* Converts a status number from the wire. A number outside the table becomes UNKNOWN, as gRPC
+ * requires. */
 enum rpc_status rpc_status_of_number(long number);
 
 #endif
