@@ -1,11 +1,12 @@
 /*
- * file_posix.c - the file system of the machine.
+ * file_posix.c - implements storage/file.h with POSIX system calls.
  *
- * The happy path is one system call per operation. What can fail: any of them, told with the path
- * and errno's words. Reads and writes go on after EINTR and after a short count; a write that comes
- * back short and then fails has left part of its bytes, which the callers' formats expect of a disk
- * anyway. fdatasync is never repeated: after a failed one the kernel may have dropped the pages
- * (and would answer the second call with success), so the caller must stop.
+ * Errors include the path and the errno message. Reads and writes continue after EINTR and after a
+ * short count. A failed write may have written some of its bytes, which the callers' file formats
+ * tolerate.
+ *
+ * fdatasync is never retried. After a failure, the kernel may have dropped the dirty pages, and
+ * would report success for a second call. The caller must stop instead.
  */
 #include "storage/file.h"
 
@@ -23,15 +24,16 @@
 #include <time.h>
 #include <unistd.h>
 
-/* What group members may do with a node's files: read them, for a backup. */
+/* Group members may read a node's files, for backups. */
 #define FILE_MODE      0640
 #define DIRECTORY_MODE 0750
-/* Zeros written at once where a file system can't allocate blocks. */
+/* Size of each write of zeros, if the file system does not support fallocate. */
 #define ZERO_BYTES (1u << 16)
 /* Descriptors that nftw may hold while it removes a tree. */
 #define TREE_DESCRIPTORS 16
-/* A disk that is told of freed blocks may do nothing else meanwhile: 0.6 ms for each MiB on one.
- * So a piece is followed by a pause, so many times as long as it took. */
+/* Some disks stall while they discard freed blocks (0.6 ms per MiB on one of them). A large file is
+ * therefore truncated in steps of FREED_BYTES. The pause after a step is PAUSE_TIMES as long as the
+ * step took, up to MOST_PAUSE_NS. */
 #define FREED_BYTES   (1 << 20)
 #define PAUSE_TIMES   10
 #define MOST_PAUSE_NS 8000000
@@ -45,11 +47,11 @@ static bool failed(struct error *error, const char *what, const char *path, int 
 {
     char words[128];
     return error_set(error, "%s: cannot %s: %s%s", path, what,
-                     strerror_r(code, words, sizeof words), /* GNU's: returns the text */
+                     strerror_r(code, words, sizeof words), /* the GNU version returns the text */
                      error_disk_advice(code));
 }
 
-/* The same, with the place in the file. */
+/* Sets an error that includes the file offset. */
 static bool failed_at(struct error *error, const char *what, const struct file *file,
                       uint64_t offset, int code)
 {
@@ -92,7 +94,8 @@ static struct file *posix_open_read_only(void *context, const char *path, bool c
 
 static void posix_close(struct file *file)
 {
-    /* What had to be durable was synced; Linux releases the descriptor whatever close says. */
+    /* The result is ignored. Durable data has already been synced, and Linux releases the
+     * descriptor even if close fails. */
     close(file->fd);
     free(file);
 }
@@ -104,7 +107,8 @@ static int64_t now_ns(void)
     return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
 }
 
-/* A file that still has a name is somebody's. What a failure leaves is freed by the close. */
+/* Truncates the file only if it has no remaining links. If a truncation fails, closing the file
+ * frees the rest. */
 static void posix_close_gently(struct file *file)
 {
     struct stat status;
@@ -170,7 +174,7 @@ static bool posix_read(struct file *file, uint64_t offset, void *data, size_t le
     return true;
 }
 
-/* Where fallocate is not to be had, blocks are taken by writing them. */
+/* Allocates blocks by writing zeros, for file systems without fallocate. */
 static bool write_zeros(struct file *file, uint64_t from, uint64_t to, struct error *error)
 {
     static const uint8_t zeros[ZERO_BYTES];
@@ -211,12 +215,12 @@ static bool posix_sync(struct file *file, struct error *error)
     return fdatasync(file->fd) == 0 || failed(error, "sync the file to disk", file->path, errno);
 }
 
-/* The process id that a holder left in the file, or 0. */
+/* Returns the process id that the lock's holder wrote to the file, or 0. */
 static long holder_of(struct file *file)
 {
     char text[24] = "";
     size_t got = 0;
-    struct error ignored; /* the id only makes a refusal clearer */
+    struct error ignored; /* the id only improves an error message */
     if (!posix_read(file, 0, text, sizeof text - 1, &got, &ignored)) {
         return 0;
     }
@@ -300,7 +304,7 @@ static int remove_visited(const char *path, const struct stat *status, int type,
 static bool posix_remove_tree(void *context, const char *path, struct error *error)
 {
     (void)context;
-    /* Depth first, links not followed: nothing outside the tree is touched. */
+    /* Symbolic links are not followed, so nothing outside the tree is touched. */
     return nftw(path, remove_visited, TREE_DESCRIPTORS, FTW_DEPTH | FTW_PHYS) == 0 ||
            failed(error, "remove the directory and its contents", path, errno);
 }
@@ -353,7 +357,7 @@ static bool posix_free_bytes(void *context, const char *directory, uint64_t *byt
     if (result != 0) {
         return failed(error, "get the free disk space", directory, errno);
     }
-    *bytes = (uint64_t)status.f_bavail * status.f_frsize; /* without what is root's */
+    *bytes = (uint64_t)status.f_bavail * status.f_frsize; /* excludes blocks reserved for root */
     return true;
 }
 

@@ -1,10 +1,10 @@
-# What a node keeps on disk: the log, the manifest, the state database. Of ledger it knows the store interface only: a header.
+# A node's storage: the log, the manifest and the state database. From ledger/, it uses only the header of the store interface.
 ledger_store_dep = declare_dependency(include_directories: '../ledger/include', dependencies: base_dep)
-# The checks of RocksDB's files need no RocksDB. The archive uses them too.
+# The file checks do not link RocksDB. The archive uses them too.
 state_check_lib = static_library('state-check', 'check/copy_check.c', 'check/direct_file.c', 'check/state_manifest.c', 'check/table.c',
   include_directories: 'include', dependencies: [base_dep, lz4])
 state_check_dep = declare_dependency(link_with: state_check_lib, include_directories: 'include', dependencies: [base_dep, lz4])
-# What needs no RocksDB: a simulator has another state database.
+# The parts that do not need RocksDB. The simulator uses them with its own state database.
 storage_log_sources = files(
   'directory/data_directory.c',
   'directory/directory_contents.c',
@@ -43,5 +43,5 @@ storage_lib = static_library('storage', storage_sources,
   include_directories: 'include', dependencies: [base_dep, ledger_store_dep, state_check_dep, rocksdb, lz4, threads])
 storage_dep = declare_dependency(link_with: storage_lib, include_directories: 'include',
   dependencies: [base_dep, ledger_store_dep, state_check_dep, rocksdb, lz4, threads])
-# The tests of storage see its private headers.
+# The storage tests include private headers.
 storage_private = include_directories('.')

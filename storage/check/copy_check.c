@@ -1,8 +1,9 @@
 /*
- * copy_check.c - see storage/copy_check.h.
+ * copy_check.c - verifies the files of a copied state (storage/copy_check.h).
  *
- * The data of a MANIFEST's records is a sequence of tagged fields. Only those that add a table
- * matter here, but the others have no common length, so each must be known to be skipped.
+ * The records of RocksDB's MANIFEST hold a sequence of tagged fields. Only the fields that add a
+ * table matter here. Fields have no length prefix, so the parser must know the layout of every
+ * other field in order to skip it.
  */
 #include "storage/copy_check.h"
 
@@ -13,7 +14,7 @@
 #define WHOLE_FILE_BYTES (UINT64_C(1) << 62)
 
 #define TAG_NEW_TABLE   103u
-#define TAG_IGNORABLE   8192u /* a bit: the field is one string */
+#define TAG_IGNORABLE   8192u /* flag in a tag: the field is a single string */
 #define TABLE_FIELD_END 1u
 
 struct listed_table {
@@ -28,7 +29,8 @@ static int compare_tables(const void *left, const void *right)
     return (a > b) - (a < b);
 }
 
-/* 'n' is a number and 's' a string. NULL if the tag is unknown. */
+/* Returns the layout of a field, with 'n' for a number and 's' for a string. Returns NULL if the
+ * tag is unknown. */
 static const char *layout_of(uint64_t tag)
 {
     switch (tag) {
@@ -75,7 +77,8 @@ static struct listed_table read_new_table(struct reader *in)
     return table;
 }
 
-/* Stops at a field that it does not know. Later tables are then checked by their checksums only. */
+/* Collects the tables that the fields add, sorted by number. Stops at the first unknown field.
+ * Tables added after that field are verified by their checksums only. */
 static void list_tables(struct bytes fields, struct buffer *tables)
 {
     struct reader in = reader_of(fields);

@@ -1,6 +1,6 @@
 /*
- * direct_file.h - a file that is read from the disk rather than from the page cache, for a check
- * (storage/file_check.h). It also records the outcome of that check.
+ * direct_file.h - reads a file from the disk, bypassing the page cache, for a check
+ * (storage/file_check.h). The struct also records the outcome of the check.
  */
 #ifndef STORAGE_CHECK_DIRECT_FILE_H
 #define STORAGE_CHECK_DIRECT_FILE_H
@@ -10,15 +10,15 @@
 
 struct direct_file {
     const char *path;
-    uint64_t size; /* when it was opened */
+    uint64_t size; /* size when the file was opened */
     uint64_t read_bytes;
-    enum check_result failure; /* after a call has returned false */
+    enum check_result failure; /* set when a call returns false */
     struct error *error;
 
-    const struct copied_file *copy; /* read instead of `fd`; NULL: a local file */
+    const struct copied_file *copy; /* if not NULL, read instead of `fd` */
     int fd;
     bool is_direct;
-    uint8_t *window; /* aligned */
+    uint8_t *window; /* read buffer, aligned for O_DIRECT */
     size_t window_capacity;
     size_t window_len;
     uint64_t window_offset;
@@ -31,10 +31,10 @@ void direct_file_open_copy(struct direct_file *file, const struct copied_file *c
 void direct_file_close(struct direct_file *file);
 /* Returns a view of exactly `len` bytes, valid until the next read. Reads ahead. */
 bool direct_file_read(struct direct_file *file, uint64_t offset, uint64_t len, struct bytes *data);
-/* Whether the file's size has changed since it was opened. */
+/* Returns true if the file's size has changed since it was opened. */
 bool direct_file_has_grown(const struct direct_file *file);
 
-/* Record that the file is damaged, or that it cannot be checked. Both return false. */
+/* These record that the file is damaged, or that it cannot be checked. Both return false. */
 bool direct_file_damaged(struct direct_file *file, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 bool direct_file_unchecked(struct direct_file *file, const char *reason);

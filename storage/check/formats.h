@@ -1,8 +1,8 @@
 /*
  * formats.h - one step of a check (storage/file_check.h) for each file format.
  *
- * Each function advances check->offset, to the file's size once the whole file is sound. It returns
- * false with the outcome recorded in the file.
+ * Each function advances check->offset, which reaches the file's size once the whole file has been
+ * verified. On failure, it returns false and sets file->failure.
  */
 #ifndef STORAGE_CHECK_FORMATS_H
 #define STORAGE_CHECK_FORMATS_H
@@ -14,7 +14,7 @@ bool check_table(struct direct_file *file, struct file_check *check, uint64_t ma
 bool check_state_manifest(struct direct_file *file, struct file_check *check, uint64_t max_bytes);
 bool check_log_segment(struct direct_file *file, struct file_check *check, uint64_t max_bytes);
 
-/* Checks a whole MANIFEST, and appends the data of its records. */
+/* Verifies a whole MANIFEST, and appends the payload of its records to `data`. */
 bool read_state_manifest(struct direct_file *file, struct buffer *data);
 
 static inline uint64_t rocksdb_read_varint(struct reader *in)
@@ -31,7 +31,8 @@ static inline uint64_t rocksdb_read_varint(struct reader *in)
     return 0;
 }
 
-/* RocksDB stores a CRC rotated and offset, so that data which embeds CRCs still checks well. */
+/* RocksDB rotates a CRC and adds a constant before storing it, because a CRC over data that
+ * contains plain CRCs is weak. */
 static inline uint32_t rocksdb_masked_crc(uint32_t crc)
 {
     return ((crc >> 15) | (crc << 17)) + 0xa282ead8U;

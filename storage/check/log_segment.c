@@ -1,8 +1,9 @@
 /*
  * log_segment.c - checks a segment of the Raft log (log_batch.h has the layout).
  *
- * Up to written_bytes there must be valid batches. After that, a segment that is no longer written
- * holds batches that were superseded, and then zeros. They matter too, because recovery reads them.
+ * The first written_bytes of the file must be valid batches. If the segment is no longer being
+ * appended to, the rest is checked too, because recovery reads it. The rest may hold superseded
+ * batches, followed by zeros.
  */
 #include <inttypes.h>
 

@@ -14,7 +14,7 @@
 #define BLOCK_BYTES  32768u
 #define HEADER_BYTES 7u
 
-/* `data` may be NULL. */
+/* Verifies a block's records. Appends their payload to `data`, unless `data` is NULL. */
 static bool check_block(struct direct_file *file, uint64_t offset, struct bytes block,
                         struct buffer *data)
 {
@@ -25,7 +25,7 @@ static bool check_block(struct direct_file *file, uint64_t offset, struct bytes 
         size_t len = read_u16(&in);
         struct bytes record = read_raw(&in, 1 + len);
         if (in.failed) {
-            /* RocksDB may be appending this very record. */
+            /* RocksDB may still be appending this record. */
             return (block.len < BLOCK_BYTES && direct_file_has_grown(file)) ||
                    direct_file_damaged(file, "truncated record at offset %" PRIu64, record_offset);
         }
@@ -43,7 +43,8 @@ static bool check_block(struct direct_file *file, uint64_t offset, struct bytes 
 static bool check_blocks(struct direct_file *file, struct file_check *check, uint64_t max_bytes,
                          struct buffer *data)
 {
-    /* An offset from before a restart belongs to an earlier MANIFEST, but is still aligned. */
+    /* After a restart, a saved offset may refer to an earlier MANIFEST. It is still usable, because
+     * it is at a block boundary. */
     uint64_t end = check->offset + max_bytes;
     while (check->offset < file->size && check->offset < end) {
         uint64_t left = file->size - check->offset;

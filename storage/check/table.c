@@ -22,7 +22,7 @@
 #define MAGIC          UINT64_C(0x88e241b785f4cff7)
 #define FORMAT_VERSION 5u
 #define FOOTER_BYTES   53u
-#define HANDLES_BYTES  40u /* of the footer: two block handles, padded with zeros */
+#define HANDLES_BYTES  40u /* in the footer: two block handles, padded with zeros */
 #define TRAILER_BYTES  5u
 
 #define CHECKSUM_CRC32C  1u
@@ -31,7 +31,8 @@
 #define COMPRESSION_LZ4  4u
 
 #define MAX_INDEX_BYTES (256u << 20)
-/* Each step reads the index again. It checks this many times as much data, whatever the limit. */
+/* Each step rereads the index. To amortize that, a step checks at least this many bytes of data per
+ * byte of index, even if that exceeds max_bytes. */
 #define DATA_PER_INDEX_BYTE 8u
 
 #define PROPERTIES_KEY            "rocksdb.properties"
@@ -49,7 +50,7 @@ struct handle {
 struct table {
     struct direct_file *file;
     uint8_t checksum_type;
-    const uint64_t *last_sequence; /* NULL: not known */
+    const uint64_t *last_sequence; /* NULL if unknown */
     struct handle metaindex;
     struct handle index;
     bool is_index_partitioned;
@@ -92,7 +93,7 @@ static bool read_footer(struct table *table)
 
 /* ---- blocks ---- */
 
-/* `block` includes its trailer, as in the functions below. */
+/* Here and in the functions below, `block` includes its trailer. */
 static struct bytes contents_of(struct bytes block)
 {
     return bytes_of(block.data, block.len - TRAILER_BYTES);
@@ -129,8 +130,8 @@ static bool check_block(const struct table *table, struct handle handle, struct 
     return read_block(table, handle, block) && verify_checksum(table, handle, *block);
 }
 
-/* A block with a valid checksum is as RocksDB wrote it, so a layout that we cannot parse is not
- * damage. */
+/* Reports that the table cannot be checked. A block with a valid checksum is exactly as RocksDB
+ * wrote it, so a layout that we cannot parse does not indicate damage. */
 static bool fail_layout(const struct table *table)
 {
     return direct_file_unchecked(table->file, "a block has a layout that this release cannot read");
@@ -158,7 +159,7 @@ static bool load_block(const struct table *table, struct handle handle, struct b
     return true;
 }
 
-/* The entries of a block: everything before the array of restart points and its length. */
+/* Returns a reader over a block's entries, which precede the restart array and its length. */
 static struct reader entries_of(struct bytes contents)
 {
     struct reader none = {.failed = true};
@@ -191,7 +192,8 @@ static bool next_entry(struct reader *in, struct buffer *key, struct bytes *valu
     return !in->failed;
 }
 
-/* Reads an entry of an index. Each is a restart point: it has a whole key and a whole handle. */
+/* Reads an entry of an index block. Every index entry is a restart point, so its key and handle are
+ * not delta-encoded. */
 static bool next_handle(struct reader *in, struct handle *handle)
 {
     if (reader_left(in) == 0) {
@@ -219,8 +221,8 @@ static bool load_entries(const struct table *table, struct handle handle, struct
     return is_loaded;
 }
 
-/* Checks an index of partitions, and the partitions. Unless `entries` is NULL, they are index
- * blocks, and their entries are appended to it. */
+/* Checks a top-level index and the partitions that it lists. If `entries` is not NULL, the
+ * partitions are index blocks, and their entries are appended to `entries`. */
 static bool check_partitions(const struct table *table, struct handle top, struct buffer *entries)
 {
     struct buffer partitions = {0};
@@ -284,7 +286,8 @@ static bool check_filter(const struct table *table, struct bytes name, struct ha
                           : check_block(table, handle, &block);
 }
 
-/* Every step needs the properties. The filter and any other blocks are checked in the first. */
+/* Checks the properties block in every step, because each step needs it. The filter and any other
+ * meta blocks are checked only in the first step. */
 static bool check_meta_blocks(struct table *table, bool is_first_step)
 {
     struct buffer metaindex = {0};
@@ -311,7 +314,8 @@ static bool check_meta_blocks(struct table *table, bool is_first_step)
 
 /* ---- data blocks ---- */
 
-/* Checks the blocks that begin in [*offset, end). `index` holds entries only. */
+/* Checks the data blocks that begin in [*offset, end). `index` holds the index entries without
+ * restart arrays. */
 static bool check_data_blocks(const struct table *table, struct bytes index, uint64_t *offset,
                               uint64_t end)
 {

@@ -1,20 +1,22 @@
 /*
- * data_directory.c - opening a node's directory, and keeping its manifest.
+ * data_directory.c - opens a node's data directory and updates its manifest.
  *
- * The happy path of an open: make the directory if it is absent, lock it, read the manifest, check
- * that it is this node's, write it back to both slots (manifest.h), make log/, remove the state
- * generations that it does not name, and checkpoints. A new directory gets its manifest by writing
- * a file beside it, whole and synced, and renaming that: a manifest that is there was once right in
- * both slots.
+ * Opening takes these steps:
+ * 1. Create the directory if it is absent, and lock it.
+ * 2. Read the manifest, check that it belongs to this node, and rewrite both slots (manifest.h).
+ * 3. Create log/, and remove all checkpoints and the state generations that are not current.
  *
- * Invariant of an install: whatever generation the manifest names, in whichever slot, is on the
- * disk, name and all, before it is named; and no generation is removed before both slots name
- * another. So each crash leaves a manifest whose state is there.
+ * A new manifest is written to a temporary file, synced and renamed. Any existing manifest was
+ * therefore once valid in both slots.
  *
- * What can fail: the directory holds somebody else's files; the lock is held; the directory can't
- * be written; the manifest is damaged, newer, another node's, or gone while a log or a state stands
- * beside its place (then it was there once). After a failed write or sync of the manifest nothing
- * is stored any more: the node must stop.
+ * Invariant: a state generation and its directory entry are durable before either slot names that
+ * generation. A generation is removed only after both slots name another. The state that the
+ * manifest names therefore exists after any crash.
+ *
+ * Opening fails if the directory contains foreign files, is locked or is not writable. It also
+ * fails if the manifest is damaged, has a newer format, belongs to another node, or is missing
+ * although a log or a state exists. After a failed write or sync of the manifest, all later updates
+ * fail and the node must stop.
  */
 #include "storage/data_directory.h"
 
@@ -41,19 +43,19 @@ struct data_directory {
     struct buffer slot;
     bool is_new;
     bool has_state;
-    /* Copies of what never changes in the manifest, to be read without the mutex. */
+    /* Copies of the manifest's immutable fields, which can be read without the mutex. */
     uint64_t cluster_id;
     uint64_t incarnation;
 
-    pthread_mutex_t *mutex;   /* guards what follows, and whose turn it is to store */
-    struct manifest manifest; /* as stored */
+    pthread_mutex_t *mutex;   /* guards the members below, and serializes manifest updates */
+    struct manifest manifest; /* the last stored record */
     char *state_path;
     char *staging_path;
     bool failed;
 };
 
-/* Somebody's files, and no node's: not a place to begin in. Looked at before the lock is made, so
- * that nothing is. A file system's own lost+found is nobody's. */
+/* Fails if the directory contains foreign files and no node data. This runs before the lock file is
+ * created, so that such a directory is left untouched. lost+found does not count as foreign. */
 static bool refuse_foreign(const struct data_directory *directory, struct error *error)
 {
     const struct file_system *files = &directory->files;
@@ -89,7 +91,8 @@ static bool take_lock(struct data_directory *directory, struct error *error)
            error_wrap(error, "cannot lock the data directory %s", directory->path);
 }
 
-/* Slot 0, sync, slot 1, sync: in this order, or one broken slot would not be harmless. */
+/* Writes and syncs slot 0, then slot 1. The sync in between ensures that a crash can break only one
+ * slot. */
 static bool write_slots(struct data_directory *directory, struct file *file,
                         const struct manifest *manifest, struct error *error)
 {
@@ -106,8 +109,8 @@ static bool write_slots(struct data_directory *directory, struct file *file,
     return true;
 }
 
-/* Makes the directory's own name durable: before there is a manifest, for after that nobody would
- * do it any more. */
+/* Makes the data directory's entry in its parent durable. This must precede the creation of the
+ * manifest, because a start that finds a manifest does not sync the parent. */
 static bool sync_parent(struct data_directory *directory, struct error *error)
 {
     const struct file_system *files = &directory->files;
@@ -228,7 +231,7 @@ static bool load_manifest(struct data_directory *directory,
     return loaded;
 }
 
-/* Removes a directory in ours, and its path's memory. */
+/* Removes a subdirectory and frees `path`. */
 static bool remove_and_free(const struct data_directory *directory, char *path, struct error *error)
 {
     const struct file_system *files = &directory->files;
@@ -251,7 +254,7 @@ static bool remove_generations(const struct data_directory *directory,
     return true;
 }
 
-/* What no manifest names any more, or has named yet. */
+/* Removes all checkpoints, and all state generations except the current one. */
 static bool remove_leftovers(const struct data_directory *directory,
                              const struct directory_contents *contents, struct error *error)
 {
@@ -326,7 +329,7 @@ void data_directory_close(struct data_directory *directory)
     free(directory);
 }
 
-/* ---- what the manifest says ---- */
+/* ---- accessors ---- */
 
 bool data_directory_is_new(const struct data_directory *directory)
 {
@@ -338,7 +341,7 @@ bool data_directory_has_state(const struct data_directory *directory)
     return directory->has_state;
 }
 
-/* A number that storing may change. */
+/* Reads a manifest field under the mutex. */
 static uint64_t get_locked(const struct data_directory *directory, const uint64_t *number)
 {
     pthread_mutex_lock(directory->mutex);
@@ -454,8 +457,8 @@ bool data_directory_load_note(const struct data_directory *directory, const char
 
 /* ---- storing ---- */
 
-/* The record that comes next, to be changed and stored. The mutex is held from here to
- * store_record: nobody else's change comes between. */
+/* Locks the mutex and returns a copy of the manifest with the next sequence number. The caller
+ * modifies the copy and passes it to store_record, which unlocks the mutex. */
 static struct manifest next_record(struct data_directory *directory)
 {
     pthread_mutex_lock(directory->mutex);
@@ -491,7 +494,7 @@ bool data_directory_store_hard_state(struct data_directory *directory, uint64_t 
                                      uint64_t voted_for, struct error *error)
 {
     struct manifest next = next_record(directory);
-    assert(term >= next.term); /* a term never falls */
+    assert(term >= next.term); /* the term never decreases */
     next.term = term;
     next.voted_for = voted_for;
     return store_record(directory, &next, error);
@@ -501,7 +504,7 @@ bool data_directory_store_snapshot(struct data_directory *directory,
                                    const struct snapshot *snapshot, struct error *error)
 {
     struct manifest next = next_record(directory);
-    assert(snapshot->index > next.snapshot.index); /* what was trimmed does not come back */
+    assert(snapshot->index > next.snapshot.index); /* trimmed entries cannot be restored */
     next.snapshot = *snapshot;
     return store_record(directory, &next, error);
 }
@@ -573,7 +576,8 @@ static bool count_name(void *context, const char *name)
     return true;
 }
 
-/* Its names were synced by who gathered it; its own name is not yet. */
+/* Checks that the staging directory is not empty, and makes its directory entry durable. The
+ * receiver has already synced its contents. */
 static bool settle_staging(const struct data_directory *directory, struct error *error)
 {
     const struct file_system *files = &directory->files;
@@ -604,7 +608,7 @@ bool data_directory_install(struct data_directory *directory, const struct snaps
                             const struct lineage *lineage, struct error *error)
 {
     struct manifest next = next_record(directory);
-    assert(snapshot->index > next.snapshot.index); /* else there is nothing to install */
+    assert(snapshot->index > next.snapshot.index); /* only a newer snapshot is installed */
     next.snapshot = *snapshot;
     next.log_begun = false;
     return store_staged(directory, &next, lineage, error);

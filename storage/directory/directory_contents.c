@@ -1,6 +1,4 @@
-/*
- * directory_contents.c - names in a data directory: made, and recognised. Nothing can fail.
- */
+/* directory_contents.c - builds and parses the names in a data directory. */
 #include "directory_contents.h"
 
 #include <inttypes.h>
@@ -12,10 +10,10 @@
 
 #define STATE_PREFIX      "state."
 #define CHECKPOINT_PREFIX "checkpoint."
-/* A checkpoint for a backup, in the place of one of an index that no log comes to: releases that
- * know no backups remove it like any other. */
+/* The checkpoint for backups is named after an index that no log can reach. Releases without
+ * backups therefore remove it like any other checkpoint. */
 #define BACKUP_NUMBER INT64_MAX
-/* What RocksDB calls a checkpoint that it has not finished. */
+/* RocksDB's suffix for an unfinished checkpoint. */
 #define UNFINISHED_SUFFIX ".tmp"
 
 char *directory_join(const char *directory, const char *name)
@@ -49,8 +47,8 @@ char *directory_backup_path(const char *directory)
     return numbered_path(directory, CHECKPOINT_PREFIX, BACKUP_NUMBER);
 }
 
-/* Only names that we would write ourselves count: digits, no leading zero. What follows them is
- * left in *rest. */
+/* Parses the number after `prefix`, and sets *rest to the text after it. Accepts only numbers as a
+ * node writes them: decimal digits without a leading zero. */
 static bool number_of_name(const char *name, const char *prefix, uint64_t *number,
                            const char **rest)
 {

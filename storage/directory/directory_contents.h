@@ -1,9 +1,9 @@
 /*
- * directory_contents.h - what stands in a node's data directory, by its names alone: the manifest,
- * the log, state generations, checkpoints, and what no node has put there.
+ * directory_contents.h - classifies the names in a data directory as the manifest, the log, state
+ * generations, checkpoints or foreign files. Also builds the paths within the directory.
  *
- * Internal to data_directory.c. Ownership: paths are the caller's to free; a zeroed
- * directory_contents is ready, and freed by directory_contents_free.
+ * The caller frees returned paths. Zero-initialize a struct directory_contents, and release it with
+ * directory_contents_free.
  */
 #ifndef STORAGE_DIRECTORY_CONTENTS_H
 #define STORAGE_DIRECTORY_CONTENTS_H
@@ -20,15 +20,16 @@ struct directory_contents {
     bool log;
     uint64_t *generations;
     size_t generation_count;
-    char **checkpoints; /* names */
+    char **checkpoints; /* directory names */
     size_t checkpoint_count;
-    char *foreign; /* a name that no node writes; NULL: none */
+    char *foreign; /* the first name that a node would not create, or NULL */
 };
 
-/* For file_system.list: `context` is the struct directory_contents. */
+/* Classifies one name. This is a visitor for file_system.list, and `context` is a struct
+ * directory_contents. */
 bool directory_contents_note(void *context, const char *name);
 void directory_contents_free(struct directory_contents *contents);
-/* Is there a state of this generation? */
+/* Returns true if a state directory of this generation exists. */
 bool directory_contents_has(const struct directory_contents *contents, uint64_t generation);
 
 char *directory_join(const char *directory, const char *name);

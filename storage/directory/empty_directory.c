@@ -1,6 +1,4 @@
-/*
- * empty_directory.c - see empty_directory.h.
- */
+/* empty_directory.c - checks a directory without a manifest, and stores its enrollment plan. */
 #include "storage/empty_directory.h"
 
 #include <errno.h>
@@ -54,7 +52,7 @@ bool empty_directory_load_plan(const char *path, struct buffer *plan, bool *foun
 {
     const struct note_place place = {.files = files, .directory = path, .name = DIRECTORY_PLAN};
     char *name = directory_join(path, DIRECTORY_PLAN);
-    /* If the directory itself is unusable, opening it reports that better. */
+    /* If the directory itself is unusable, data_directory_open later gives a clearer error. */
     bool exists = access(name, F_OK) == 0;
     free(name);
     *found = false;

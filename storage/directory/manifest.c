@@ -1,7 +1,7 @@
 /*
- * manifest.c - the record's codec, and the choice between its two slots (manifest.h says why it is
- * a choice at all). Pure: no file. What can fail is what stands on the disk: both slots broken, a
- * newer format, or two valid slots that can't both have been written by one node.
+ * manifest.c - encodes and decodes the manifest, and chooses between its two slots (see
+ * manifest.h). It does no I/O. Decoding fails if both slots are damaged, if a slot has a newer
+ * format, or if two valid slots contradict each other.
  */
 #include "manifest.h"
 
@@ -30,7 +30,7 @@ void manifest_encode(const struct manifest *manifest, struct buffer *slot)
     buffer_clear(slot);
     write_u32(slot, MAGIC);
     write_u32(slot, MANIFEST_FORMAT);
-    write_u32(slot, 0); /* the crc's place */
+    write_u32(slot, 0); /* placeholder for the crc */
     write_u32(slot, manifest->log_begun ? 1 : 0);
     write_u64(slot, manifest->sequence);
     write_u64(slot, manifest->cluster_id);
@@ -59,7 +59,8 @@ void manifest_encode(const struct manifest *manifest, struct buffer *slot)
 
 enum slot_finding { SLOT_VALID, SLOT_BROKEN, SLOT_OTHER_FORMAT };
 
-/* What format 1 has not reads as zeros there. False: a length that nobody wrote. */
+/* Decodes the snapshot fields, which are zeros in format 1. Returns false if the configuration's
+ * length is invalid. */
 static bool decode_snapshot(struct reader *in, struct snapshot *snapshot)
 {
     snapshot->index = read_u64(in);
@@ -139,7 +140,8 @@ static bool same_snapshot(const struct snapshot *a, const struct snapshot *b)
                        bytes_of(b->configuration, b->configuration_len));
 }
 
-/* Whatever their formats: an upgrade that is interrupted leaves one of each. */
+/* Compares two records. Their formats may differ, because an interrupted upgrade leaves one slot in
+ * each format. */
 static bool same_record(const struct manifest *a, const struct manifest *b)
 {
     return same_node(a, b) && a->term == b->term && a->voted_for == b->voted_for &&

@@ -1,38 +1,43 @@
 /*
- * manifest.h - who this node is, and what it has promised: one small record, kept twice in one
- * file.
+ * manifest.h - the manifest: a small record with the node's identity and its persistent Raft state.
+ * The file holds two copies, in slots of 4096 bytes.
  *
- *   slot, 4096 bytes, two of them    0 magic u32, 4 format u32, 8 crc u32, 12 log begun u32 (0, 1),
- *                                   16 sequence u64, 24 cluster id u64, 32 node id u64,
- *                                   40 incarnation u64, 48 term u64, 56 voted for u64,
- *                                   64 state generation u64,
- *                                   72 snapshot index u64, 80 snapshot term u64 (both 0: none),
- *                                   88 index of the snapshot's configuration u64,
- *                                   96 its length u32, 100 its bytes,
- *                                   after them: nodes that the state stems from: count u32, their
- *                                   ids u64 each; then zeros;
- *                                 4088 id of the predecessor cluster u64 (0: none or unknown; a
- *                                   release that does not know this field ignores it)
+ *   offset  type  field
+ *        0  u32   magic
+ *        4  u32   format
+ *        8  u32   crc: the CRC-32C of the slot without this field
+ *       12  u32   log begun (0 or 1)
+ *       16  u64   sequence
+ *       24  u64   cluster id
+ *       32  u64   node id
+ *       40  u64   incarnation
+ *       48  u64   term
+ *       56  u64   voted for
+ *       64  u64   state generation
+ *       72  u64   snapshot index (0 if there is no snapshot)
+ *       80  u64   snapshot term (0 if there is no snapshot)
+ *       88  u64   index of the snapshot's configuration
+ *       96  u32   length of the configuration
+ *      100        the configuration, then the lineage (a u32 count and u64 node ids), then zeros
+ *     4088  u64   id of the predecessor cluster (0 if none or unknown; earlier releases ignore it)
  *
- * crc = CRC-32C of the slot without the crc itself. Every format keeps magic, format and crc where
- * they are, and the slot's size, so that an older program can tell a newer record from a broken
- * one. Format 1 had neither snapshots nor `log begun`: it reads as format 2 with zeros there, and
- * is written as format 2.
+ * Every format keeps the slot size and the positions of magic, format and crc, so that an older
+ * program can distinguish a newer record from a damaged one. Format 1 had no snapshot and no `log
+ * begun`. It is read as format 2 with zeros in those fields, and is rewritten as format 2.
  *
- * Log begun: the log has held an entry since the node, or the state generation it now has, began
- * (storage/log_store.h). Then a log without any is not a new one.
+ * `log begun` is set once the log has held an entry since the node was created or the last snapshot
+ * was installed (storage/log_store.h). If it is set, an empty log means that entries were lost.
  *
- * Two slots, both written. A record is stored by writing slot 0, syncing, writing slot 1, syncing;
- * only then is it acknowledged. Hence
- *   - an acknowledged record is in both slots, and one broken slot, whatever broke it, costs
- *     nothing: the other has the last acknowledged record, or the unacknowledged one after it,
- *     and either may be used (Raft lets a node raise its term, or vote, without telling anyone;
- *     what a snapshot needs is on the disk before it is named);
- *   - so a torn write of the newest record need not be told from damage to an acknowledged one,
- *     which slots that alternate could not do: there, falling back to the older slot would forget
- *     a vote;
- *   - both slots broken is damage: a store breaks one at a time. The node must not start.
- * Opening writes the record it chose to both slots again, before anyone relies on it.
+ * An update writes and syncs slot 0, then writes and syncs slot 1, and is acknowledged only
+ * afterwards. This has three consequences:
+ * - One damaged slot is harmless. The other slot holds either the last acknowledged record or the
+ *   unacknowledged one after it, and both are safe to use. Raft lets a node raise its term or vote
+ *   without informing anyone, and a snapshot's data is durable before the manifest names it.
+ * - A torn write need not be distinguished from later damage. With alternating slots it would have
+ *   to be, because falling back to the older slot could lose a vote.
+ * - Two damaged slots cannot result from a crash, so the node must not start.
+ *
+ * Opening the directory rewrites the chosen record to both slots before the record is used.
  */
 #ifndef STORAGE_MANIFEST_H
 #define STORAGE_MANIFEST_H
@@ -48,7 +53,7 @@
 #define MANIFEST_BYTES      (2 * MANIFEST_SLOT_BYTES)
 
 struct manifest {
-    uint64_t sequence; /* grows with each record stored */
+    uint64_t sequence; /* incremented by each update */
     uint64_t cluster_id;
     uint64_t predecessor_id;
     uint64_t node_id;
@@ -58,14 +63,15 @@ struct manifest {
     uint64_t state_generation;
     bool log_begun;
     struct snapshot snapshot;
-    struct lineage lineage; /* of the state */
+    struct lineage lineage; /* the nodes that the state was copied from */
 };
 
-/* Fills one slot. */
+/* Replaces the contents of `slot` with the encoded manifest. */
 void manifest_encode(const struct manifest *manifest, struct buffer *slot);
-/* Whether one slot holds a record with a correct checksum. */
+/* Returns true if the slot holds a valid record with a correct checksum. */
 bool manifest_slot_is_valid(struct bytes slot);
-/* Chooses the record from the file's content. The error speaks of what is wrong with `path`. */
+/* Decodes both slots from the file's content, and returns the newest valid record in *manifest.
+ * `path` is used only in error messages. */
 bool manifest_choose(struct bytes content, const char *path, struct manifest *manifest,
                      struct error *error);
 

@@ -15,7 +15,7 @@ struct note_place {
     const struct file_system *files;
     const char *directory;
     const char *name;
-    uint64_t cluster_id; /* with the incarnation: the owner of the directory */
+    uint64_t cluster_id; /* together with `incarnation`, identifies the directory's owner */
     uint64_t incarnation;
 };
 

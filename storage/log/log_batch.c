@@ -1,6 +1,6 @@
 /*
- * log_batch.c - the codec of log_batch.h. Pure: no file, no state. Nothing here trusts a length
- * before the sum over it has been checked.
+ * log_batch.c - the codec for log_batch.h. It does no I/O and keeps no state. A length is used only
+ * after the checksum that covers it has been verified.
  */
 #include "log_batch.h"
 
@@ -11,7 +11,7 @@
 #include "base/limits.h"
 
 #define MAGIC          0x424c4648u /* "HFLB" */
-#define HEADER_MARK    0xa5c3965au /* no byte of it is zero */
+#define HEADER_MARK    0xa5c3965au /* contains no zero byte */
 #define END_MARK       0xa5u
 #define CHAINED_BYTES  52u
 #define HEADER_SUMMED  56u
@@ -21,7 +21,7 @@ static const uint8_t zeros[LOG_SECTOR_BYTES];
 
 static size_t padded(size_t len)
 {
-    /* At least one byte, for the end mark. */
+    /* Pad with at least one byte, for the end mark. */
     return (len / LOG_BATCH_ALIGNMENT + 1) * LOG_BATCH_ALIGNMENT;
 }
 
@@ -69,8 +69,8 @@ void log_batch_seal(struct buffer *out, struct log_batch_header *header)
 
     header->format = LOG_BATCH_FORMAT;
     header->length = (uint32_t)length;
-    /* The header is written over the place that log_batch_begin kept, through a view that can't
-     * grow beyond it. */
+    /* Write the header into the space that log_batch_begin reserved. The temporary buffer covers
+     * exactly that space, and must not grow. */
     struct buffer place = {.data = out->data, .len = 0, .capacity = LOG_BATCH_HEADER_BYTES};
     write_u32(&place, MAGIC);
     write_u16(&place, header->format);
@@ -93,8 +93,8 @@ void log_batch_seal(struct buffer *out, struct log_batch_header *header)
 enum log_batch_finding log_batch_read_header(struct bytes input, struct log_batch_header *header)
 {
     *header = (struct log_batch_header){0};
-    /* A write that came to a stop left the last byte; one that zeroed a torn batch, and came to a
-     * stop in its turn, took the first. */
+    /* An interrupted write leaves the header's last byte zero. If recovery was interrupted while it
+     * zeroed a torn batch, the first byte is zero. */
     if (input.len < LOG_BATCH_HEADER_BYTES || input.data[0] == 0 ||
         input.data[LOG_BATCH_HEADER_BYTES - 1] == 0) {
         return LOG_BATCH_TORN;
@@ -126,7 +126,8 @@ enum log_batch_finding log_batch_read_header(struct bytes input, struct log_batc
     return sane ? LOG_BATCH_VALID : LOG_BATCH_DAMAGED;
 }
 
-/* Is there a part of this batch that still reads as it did before the batch was written? */
+/* Returns true if the batch looks incompletely written: it is cut short, its last byte is zero, or
+ * its part of some sector is all zeros. */
 static bool misses_a_part(struct bytes batch, size_t length, uint64_t offset)
 {
     if (batch.len < length || batch.data[length - 1] == 0) {

@@ -1,8 +1,9 @@
 /*
- * log_batch.h - the layout of one batch of the log, bytes in, bytes out: what a batch looks like,
- * and what bytes that are not a whole batch can be.
+ * log_batch.h - encodes and decodes one batch of the log, and classifies invalid batches as torn or
+ * damaged.
  *
- * All integers little-endian; a batch begins at a multiple of LOG_BATCH_ALIGNMENT.
+ * All integers are little-endian. A batch begins at a multiple of LOG_BATCH_ALIGNMENT. The header's
+ * fields are shown with their byte offsets.
  *
  *   header, 64 bytes            0 magic u32, 4 format u16, 6 zero u16, 8 cluster id u64,
  *                              16 segment u64, 24 number u64, 32 first index u64, 40 count u32,
@@ -11,20 +12,22 @@
  *   entries, count times        term u64, length u32, type u8, zero u8 x 3, then the bytes
  *   padding, 1 to 64 bytes      zeros, then the end mark
  *
- * crc = CRC-32C of bytes 0..51 and of everything after the header, begun with `previous crc`: the
- * crc of the batch before (0 for the first). So a batch is valid only after its own predecessor;
- * and, since the predecessor's crc stands in the header, a batch can be checked alone.
- * header crc = CRC-32C of bytes 0..55.
+ * `crc` is the CRC-32C of bytes 0..51 and of everything after the header. It is seeded with
+ * `previous crc`, the crc of the preceding batch (0 for the first batch). This ties each batch to
+ * its predecessor. Because the header stores the seed, a batch can still be verified on its own.
+ * `header crc` is the CRC-32C of bytes 0..55.
  *
- * Torn or damaged. A batch is written once, onto zeros (log_recovery.c sees to that), by a disk
- * that writes whole sectors of 512 bytes, in any order, or a first part and no more. Headers begin
- * with a byte that is not zero, headers and batches end in one, and a header never straddles
- * sectors. Hence a batch that is not valid can be a torn write (or a torn one half zeroed by
- * recovery) only if its header's first or last byte, or its own last byte, or a whole sector of it
- * still reads as zero. Where every part has arrived and the sums are wrong, something changed
- * it later: damage, even in the very last batch. What can't be told from a torn write is damage to
- * the last batch that itself looks like zeros that were never written over (a lost sector; a flip
- * in a batch whose own bytes hold a whole sector of zeros).
+ * A batch is written once, over zeros (log_recovery.c ensures this). We assume that an interrupted
+ * write stores either some whole 512-byte sectors, in any order, or a prefix of the data. A header
+ * never straddles two sectors. The header's first and last bytes and the batch's last byte are
+ * never zero. An invalid batch can therefore be a torn write only if one of those three bytes, or a
+ * whole sector, still reads as zero. The same holds for a torn batch that recovery has partly
+ * zeroed.
+ *
+ * If every part is present but a checksum is wrong, the batch was changed after it was written.
+ * That is damage, even in the last batch. Two kinds of damage to the last batch cannot be
+ * distinguished from a torn write: a sector that has been zeroed, and a bit flip in a batch whose
+ * data contains a whole sector of zeros.
  */
 #ifndef STORAGE_LOG_BATCH_H
 #define STORAGE_LOG_BATCH_H
@@ -50,31 +53,35 @@ struct log_batch_header {
     uint32_t crc;
 };
 
-/* Begins a batch in `out` (cleared), takes entries, and seals it: fills header->length and ->crc,
- * pads, and writes the header. */
+/* These build a batch in `out`. log_batch_begin clears the buffer, and log_batch_add appends an
+ * entry. log_batch_seal pads the batch, sets header->length and header->crc, and writes the
+ * header. */
 void log_batch_begin(struct buffer *out);
 void log_batch_add(struct buffer *out, const struct log_record *record);
 void log_batch_seal(struct buffer *out, struct log_batch_header *header);
-/* How long the batch in `out` is when it is sealed; and with one more entry of this many bytes. */
+/* These return the length that the batch in `out` will have when it is sealed: as it is, or with
+ * one more entry of data_bytes. */
 size_t log_batch_length(const struct buffer *out);
 size_t log_batch_length_with(const struct buffer *out, size_t data_bytes);
 
 enum log_batch_finding {
     LOG_BATCH_VALID,
-    LOG_BATCH_TORN,         /* nothing was written here, or a write did not come to its end */
-    LOG_BATCH_DAMAGED,      /* it was written wholly, and is not what was written */
-    LOG_BATCH_OTHER_FORMAT, /* whole, but of a format that this program does not know */
+    LOG_BATCH_TORN,         /* never written, or the write was interrupted */
+    LOG_BATCH_DAMAGED,      /* written completely, but changed afterwards */
+    LOG_BATCH_OTHER_FORMAT, /* intact header with an unknown format */
 };
 
-/* Looks at the header alone: at the first LOG_BATCH_HEADER_BYTES of `input`. */
+/* Decodes and verifies only the header, the first LOG_BATCH_HEADER_BYTES of `input`. */
 enum log_batch_finding log_batch_read_header(struct bytes input, struct log_batch_header *header);
-/* Looks at a whole batch. `input` may be longer than the batch, or shorter: then the rest counts as
- * zeros. `offset` is where it stands in its file (sectors are counted from there). */
+/* Verifies a whole batch. `input` may be longer than the batch. If it is shorter, the missing bytes
+ * count as zeros. `offset` is the batch's position in its file, which determines the sector
+ * boundaries. */
 enum log_batch_finding log_batch_read(struct bytes input, uint64_t offset,
                                       struct log_batch_header *header);
 
-/* Walks the entries of a valid batch: views into it. False at the end, or (never in a batch that
- * log_batch_seal made) where they don't fit: then entries->failed. */
+/* An iterator over the entries of a valid batch. The records point into the batch. log_batch_next
+ * returns false at the end. It also returns false, and sets `failed`, if an entry is malformed,
+ * which cannot happen in a batch from log_batch_seal. */
 struct log_batch_entries {
     struct bytes rest;
     uint64_t next_index;

@@ -1,5 +1,5 @@
 /*
- * log_index.c - an array sorted by first index; put cuts its end, drop its head, find halves it.
+ * log_index.c - the log index, as an array that is sorted by first index and searched by bisection.
  */
 #include "log_index.h"
 
@@ -24,7 +24,7 @@ uint64_t log_index_last(const struct log_index *index)
     return last->first_index + last->count - 1;
 }
 
-/* How many places begin before the entry. */
+/* Returns the number of batches that begin before entry_index. */
 static size_t places_before(const struct log_index *index, uint64_t entry_index)
 {
     size_t low = 0;
@@ -78,7 +78,7 @@ void log_index_drop(struct log_index *index, uint32_t segment)
     index->before = index->places[dropped - 1].first_index + index->places[dropped - 1].count - 1;
     index->count -= dropped;
     memmove(index->places, index->places + dropped, index->count * sizeof *index->places);
-    /* What appending will need again soon is kept. */
+    /* Shrink the array, but leave capacity for upcoming appends. */
     if (index->capacity > LEAST_CAPACITY && index->count < index->capacity / 4) {
         size_t capacity = index->count * 2;
         index->capacity = capacity > LEAST_CAPACITY ? capacity : LEAST_CAPACITY;

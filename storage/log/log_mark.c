@@ -19,7 +19,7 @@ struct log_mark {
     const struct file_system *files;
     struct file *file;
     uint64_t incarnation;
-    uint64_t sequence; /* of the latest record, which is in slot sequence % SLOTS */
+    uint64_t sequence; /* sequence of the latest record, which is in slot sequence % SLOTS */
 };
 
 static bool read_slot(struct log_mark *mark, uint64_t slot, struct log_end *found,
@@ -97,10 +97,16 @@ bool log_mark_store(struct log_mark *mark, struct log_end end, struct error *err
     return stored;
 }
 
-/* Both tests are needed. A truncation can shorten the log before the mark follows, but it adds a
- * batch. Batch numbers restart in an empty log, which an earlier release may have continued without
- * updating the mark. An empty log follows a snapshot that replaced the marked entries; if it had
- * merely lost them, it would not have opened (log_store_options.begun). */
+/*
+ * A loss requires both a lower batch number and an earlier last entry, because either alone can be
+ * harmless:
+ * - A truncation can shorten the log before the mark is updated, but it raises the batch number.
+ * - Batch numbers restart in an empty log, which an earlier release may have extended without
+ *   updating the mark.
+ *
+ * An empty log never counts as a loss. It follows a snapshot that replaced the marked entries. If
+ * it had lost them instead, it would have failed to open (log_store_options.begun).
+ */
 bool log_mark_shows_loss(struct log_end marked, struct log_end end)
 {
     bool is_behind = end.term != marked.term ? end.term < marked.term : end.index < marked.index;

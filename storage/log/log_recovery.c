@@ -1,47 +1,50 @@
 /*
- * log_recovery.c - opening the log: which batches count, and is their end a torn write or damage?
+ * log_recovery.c - finds the valid batches at startup, and decides whether the log ends in a torn
+ * write or in damage.
  *
- * The rule. Batches are numbered through the whole log, and batch n + 1 is written only after
- * batch n is synced. Reading from the start, let X be the first place where no valid successor
- * stands. Whatever was acknowledged lies before X, or X is damage. It is damage if
- *   - what stands at X arrived wholly and is wrong (log_batch.h), or
- *   - any header of a later batch stands after X, in this segment or a later one: the batch at X
- *     had been synced before that one was written;
- * and then the node must not start: it would deny what it may have acknowledged. Otherwise what
- * stands at X looks like the write that was under way when the node stopped, and is dropped. Only
- * the log's mark can tell it from acknowledged batches that now read as zeros (log_mark.h).
+ * Torn write or damage. Batches are numbered across the whole log, and batch n + 1 is written only
+ * after batch n has been synced. Let X be the first position, reading from the start, that does not
+ * hold a valid next batch. The log is damaged at X in either of these cases:
+ * - The batch at X was written completely but is invalid (log_batch.h).
+ * - The header of a later batch follows X, in the same segment or a later one. The batch at X must
+ *   have been synced before that header was written.
  *
- * Why dropped bytes never come back. A torn batch n at X has one header, at X itself; the bytes
- * after it are its entries. The next batch n is written at X, over that header, so there is never
- * a second header of number n, and none of a higher number exists. Yet the torn bytes are also
- * set to zero, and that synced, before the log is used: so that every batch is written onto zeros,
- * which is what tells a torn write from damage the next time. A crash while they are being zeroed
- * leaves a torn batch, or less of one.
+ * A node with a damaged log must not start, because it may have acknowledged the lost entries. In
+ * all other cases, the data at X looks like the write that was in progress when the node stopped,
+ * and is dropped. Only the log mark can distinguish it from acknowledged batches that have been
+ * zeroed (log_mark.h).
  *
- * Why the last batch is written again and synced. After a crash of the process alone it may be
- * whole in the page cache and not on the disk; after a failed sync it may even be there as clean
- * pages that no sync writes any more. What open shows counts as durable, so open makes it so; only
- * the last batch can be in that state. Writing the same bytes over themselves can't tear anything.
+ * Dropped bytes cannot reappear. A torn batch n has its only header at X, and the next batch n
+ * overwrites that header. No header with a higher number exists. Recovery still zeroes and syncs
+ * the torn bytes before the log is used, because the next recovery relies on every batch having
+ * been written over zeros. A crash during the zeroing leaves a batch that still looks torn.
  *
- * Where the log begins. What the manifest's snapshot covers may be trimmed: then the first segment
- * has another number than 1, and the first batch's predecessor, which it is chained to, is gone.
- * Trimming takes whole segments, first ones first, so the log may begin anywhere at or below the
- * snapshot's index + 1; begins it after that, files are missing. (It is judged when all has been
- * read: the first segment that is left may begin with entries that a later one replaces.)
+ * The last batch is rewritten and synced. After a process crash, it may be complete in the page
+ * cache but not on disk. After a failed sync, its pages may even be marked clean, so that another
+ * sync would skip them. Callers treat every recovered entry as durable, so recovery must make it
+ * durable. Only the last batch can be in this state, and overwriting it with identical bytes cannot
+ * tear it.
  *
- * Does the log follow the snapshot? (Ongaro 2014, section 5.3) It does if it holds the entry that
- * the snapshot ends with, of the same term, or begins right after it. If not, and no entry was
- * begun after the snapshot (the manifest's `log begun`), the snapshot came from another node, and
- * the node stopped before the log was reset: the log speaks of a past that the snapshot replaces,
- * and goes. Its last segment goes first, so that what another crash leaves still begins where it
- * began, before the snapshot, and never happens to begin right after it. But where an entry was
- * begun, a log without any, or without the snapshot's, is what somebody lost.
+ * The start of the log. Segments that the manifest's snapshot covers may have been trimmed. The
+ * first segment's number is then above 1, and the predecessor of the first batch is gone. Trimming
+ * removes whole segments, oldest first, so the log may begin anywhere up to the snapshot's index +
+ * 1. If it begins later, files are missing. This is checked after all segments have been read,
+ * because a later batch may supersede the first entries.
  *
- * The happy path is one pass: list, check that the numbers have no gap, read each segment, follow
- * the chain, show each batch's records as it is found: later ones may replace them. Segments after
- * the tail without a batch (made, or made ready, before a crash) are removed. What can fail:
- * reading, a gap, damage, another cluster's log, a newer format; and nothing is changed on disk
- * before all has been read and judged.
+ * The log and the snapshot (Ongaro 2014, section 5.3). The log continues the snapshot if it holds
+ * the snapshot's last entry with the same term, or begins right after that entry. Otherwise the
+ * manifest's `log begun` flag decides:
+ * - If the flag is clear, the node stopped after it installed a snapshot and before it reset the
+ *   log. The log is obsolete and is removed, newest segment first. After another crash, the
+ *   remainder then still begins before the snapshot, and cannot be mistaken for its continuation.
+ * - If the flag is set, entries have been lost. The same is true if the flag is set and the log is
+ *   empty.
+ *
+ * Recovery makes one pass. It lists the segments, checks that their numbers have no gap, follows
+ * the checksum chain through them, and passes each record to the visitor. It then removes any
+ * segments after the tail, which were created before a crash but hold no batch. It fails on a read
+ * error, a gap, damage, another cluster's log or a newer format. Nothing is changed on disk until
+ * everything has been read and validated.
  */
 #include "log_recovery.h"
 
@@ -54,15 +57,15 @@
 #include "log_batch.h"
 
 #define WAY_BACK "do not delete any files; " ADVICE_NODE_LOST
-/* Zeros that are written, or passed over, at once. */
+/* Number of zeros that are written or compared at a time. */
 #define ZERO_BYTES (1u << 16)
 static const uint8_t zeros[ZERO_BYTES];
 
-/* Where the chain ends, and how much of something unfinished stands there. */
+/* The position after the last valid batch, and the size of any torn batch at that position. */
 struct chain_end {
     uint64_t segment;
     uint64_t offset;
-    uint64_t torn_bytes; /* up to the last byte that is not zero */
+    uint64_t torn_bytes; /* length up to the last nonzero byte */
 };
 
 struct recovery {
@@ -70,11 +73,12 @@ struct recovery {
     log_store_visit visit;
     void *visit_context;
     struct log_recovered *out;
-    bool ended; /* nothing may follow */
+    bool ended; /* the chain has ended, so later segments must be all zeros */
     struct chain_end end;
 };
 
-/* Of segments there are some; with a snapshot any number may be the first. */
+/* Checks that the segment numbers are consecutive. They must start at 1 unless there is a snapshot.
+ * `segments` must not be empty. */
 static bool check_numbers(const struct log_store_options *options,
                           const struct log_segments *segments, struct error *error)
 {
@@ -91,7 +95,7 @@ static bool check_numbers(const struct log_store_options *options,
     return true;
 }
 
-/* The whole segment in memory: 64 MiB by default, once, while starting. */
+/* Reads a whole segment into memory. That takes 64 MiB by default, but only at startup. */
 static bool read_segment(const struct log_store_options *options, const char *path,
                          struct buffer *content, struct error *error)
 {
@@ -135,7 +139,8 @@ static bool refuse_followed(const struct recovery *recovery, const char *path, u
     return false;
 }
 
-/* The first batch of all. Of a trimmed log it says itself what it follows. */
+/* Starts the chain at the log's first batch. If earlier segments were trimmed, the batch number and
+ * the previous checksum are taken from its header. */
 static void begin_chain(struct recovery *recovery, const struct log_batch_header *header)
 {
     struct log_tail *tail = &recovery->out->tail;
@@ -148,7 +153,7 @@ static void begin_chain(struct recovery *recovery, const struct log_batch_header
     }
 }
 
-/* A batch that is valid in itself: is it the one that comes next? */
+/* Checks that a valid batch is the next one in the chain, and adds it to the index. */
 static bool accept_batch(struct recovery *recovery, const char *path, uint64_t segment,
                          uint64_t offset, const struct log_batch_header *header,
                          struct error *error)
@@ -167,7 +172,8 @@ static bool accept_batch(struct recovery *recovery, const char *path, uint64_t s
         begin_chain(recovery, header);
     }
     if (offset == 0 && recovery->end.segment != 0 && header->number > tail->next_number) {
-        return refuse_followed(recovery, path, offset, error); /* lost at the last one's end */
+        /* The end of the previous segment has been lost. */
+        return refuse_followed(recovery, path, offset, error);
     }
     if (header->number != tail->next_number || header->previous_crc != tail->crc) {
         return refuse(error, path, offset, "the batch does not follow the previous one");
@@ -191,7 +197,7 @@ static bool accept_batch(struct recovery *recovery, const char *path, uint64_t s
     return true;
 }
 
-/* The records of a batch that was accepted. */
+/* Passes the records of an accepted batch to the visitor. */
 static bool show_batch(const struct recovery *recovery, const char *path, uint64_t offset,
                        struct bytes batch, const struct log_batch_header *header,
                        struct error *error)
@@ -208,12 +214,14 @@ static bool show_batch(const struct recovery *recovery, const char *path, uint64
            refuse(error, path, offset, "the batch has fewer entries than its header declares");
 }
 
-/* In the segment where the chain ended, no header of a later batch may stand after the end. It is
- * believed by its own sum: the batch it leads may be damaged as well. */
+/* Searches the rest of the segment, from the end of the chain, for the header of a later batch.
+ * Finding one proves damage. Only the header's checksum is verified, because that batch may be
+ * damaged too. */
 static bool find_later_header(const struct recovery *recovery, struct bytes content,
                               uint64_t *offset)
 {
-    uint64_t written = recovery->end.offset + recovery->end.torn_bytes; /* zeros are no header */
+    /* The trailing zeros cannot contain a header. */
+    uint64_t written = recovery->end.offset + recovery->end.torn_bytes;
     for (uint64_t at = recovery->end.offset;
          at < written && at + LOG_BATCH_HEADER_BYTES <= content.len; at += LOG_BATCH_ALIGNMENT) {
         struct log_batch_header header;
@@ -228,8 +236,8 @@ static bool find_later_header(const struct recovery *recovery, struct bytes cont
     return false;
 }
 
-/* Where the zeros begin that it ends with; `from` at the least. Most of a young segment is zeros.
- */
+/* Returns the offset where the trailing zeros begin, but at least `from`. It compares in blocks,
+ * because a new segment is mostly zeros. */
 static size_t end_of_written(struct bytes content, size_t from)
 {
     size_t end = content.len;
@@ -243,7 +251,7 @@ static size_t end_of_written(struct bytes content, size_t from)
     return end;
 }
 
-/* In the segments after that one nothing may stand at all. */
+/* Finds the first nonzero byte. Segments after the end of the chain must have none. */
 static bool find_anything(struct bytes content, uint64_t *offset)
 {
     size_t written = end_of_written(content, 0);
@@ -256,7 +264,7 @@ static bool find_anything(struct bytes content, uint64_t *offset)
     return false;
 }
 
-/* Follows the chain through one segment, and notes where it ends in it. */
+/* Follows the chain through one segment, and records in recovery->end where it stops. */
 static bool follow_chain(struct recovery *recovery, uint64_t segment, const char *path,
                          struct bytes content, struct error *error)
 {
@@ -276,7 +284,7 @@ static bool follow_chain(struct recovery *recovery, uint64_t segment, const char
             break;
         case LOG_BATCH_TORN:
             if (recovery->out->tail.next_number == 0) {
-                recovery->out->tail.next_number = header.number; /* 0 if it can't be read either */
+                recovery->out->tail.next_number = header.number; /* 0 if the header is torn too */
             }
             torn = true;
             break;
@@ -307,8 +315,8 @@ static bool recover_segment(struct recovery *recovery, uint64_t segment, const c
     if (find_later_header(recovery, content, &later)) {
         return refuse_followed(recovery, path, later, error);
     }
-    /* A segment that ends in zeros after a batch may be full: the next one's first batch will
-     * tell. After a torn batch, or a segment that holds none, there is no more. */
+    /* If only zeros follow the last batch, the segment may simply be full, and the chain may
+     * continue in the next one. A torn batch or an empty segment ends the chain. */
     recovery->ended = recovery->end.torn_bytes > 0 || recovery->end.offset == 0;
     recovery->out->disk_bytes += recovery->end.offset > 0 ? content.len : 0;
     return true;
@@ -335,8 +343,8 @@ static bool recover_segments(struct recovery *recovery, const struct log_segment
 
 /* ---- the log and the snapshot ---- */
 
-/* A batch that was found valid, from an open segment. *batch is of its length; the caller frees it.
- */
+/* Rereads a valid batch from an open segment into a new buffer. The caller frees *batch, even after
+ * a failure. */
 static bool read_place(const struct recovery *recovery, struct file *file,
                        const struct log_place *place, uint8_t **batch,
                        struct log_batch_header *header, struct error *error)
@@ -353,7 +361,7 @@ static bool read_place(const struct recovery *recovery, struct file *file,
                      place->segment);
 }
 
-/* Of an entry that the log holds. */
+/* Reads the term of an entry, which must be in the log. */
 static bool read_term(const struct recovery *recovery, uint64_t index, uint64_t *term,
                       struct error *error)
 {
@@ -385,7 +393,7 @@ static bool read_term(const struct recovery *recovery, uint64_t index, uint64_t 
     return found;
 }
 
-/* Begun, and nothing there. */
+/* Reports that the log is empty although `begun` is set. */
 static bool refuse_empty(const struct log_store_options *options,
                          const struct log_segments *segments, struct error *error)
 {
@@ -399,7 +407,8 @@ static bool refuse_empty(const struct log_store_options *options,
     return false;
 }
 
-/* Does the log follow the snapshot? *replaced: it does not, and may go. */
+/* Checks that the log continues the snapshot. Succeeds with *replaced set if the snapshot
+ * supersedes the log, which may then be discarded. */
 static bool hold_against_snapshot(const struct recovery *recovery,
                                   const struct log_segments *segments, bool *replaced,
                                   struct error *error)
@@ -443,7 +452,7 @@ static bool hold_against_snapshot(const struct recovery *recovery,
                      options->snapshot_term, WAY_BACK);
 }
 
-/* ---- making it so on the disk ---- */
+/* ---- updating the files ---- */
 
 static bool write_zeros(const struct file_system *files, struct file *file, uint64_t offset,
                         uint64_t count, struct error *error)
@@ -459,7 +468,7 @@ static bool write_zeros(const struct file_system *files, struct file *file, uint
     return true;
 }
 
-/* The last batch again, byte for byte. */
+/* Overwrites the last batch with identical bytes, so that the next sync writes it to disk. */
 static bool rewrite_last_batch(const struct recovery *recovery, struct file *file,
                                struct error *error)
 {
@@ -494,7 +503,7 @@ static bool settle_tail(const struct recovery *recovery, struct error *error)
     return settled;
 }
 
-/* The tail is settled; segments after it hold nothing, and go. */
+/* Makes the tail segment durable, and removes the later segments, which hold no valid batch. */
 static bool settle_segments(const struct recovery *recovery, const struct log_segments *segments,
                             struct error *error)
 {
@@ -512,7 +521,7 @@ static bool settle_segments(const struct recovery *recovery, const struct log_se
     return options->files->sync_directory(options->files->context, options->directory, error);
 }
 
-/* The whole log goes; it goes on after the snapshot. */
+/* Removes all segments. The log restarts after the snapshot. */
 static bool discard(const struct recovery *recovery, const struct log_segments *segments,
                     struct error *error)
 {
@@ -589,8 +598,9 @@ bool log_recover(const struct log_store_options *options, log_store_visit visit,
 
 /* ---- damage that the snapshot covers ---- */
 
-/* Does the segment's first batch begin at the entry after the snapshot, or before? Then it has
- * replaced whatever earlier segments hold from there on, and the snapshot covers the rest. */
+/* Sets *obsolete if the segment's first batch begins at or before snapshot_index + 1. Earlier
+ * segments are then not needed: the batch supersedes their entries from its first index on, and the
+ * snapshot covers the others. */
 static bool makes_earlier_obsolete(const struct log_store_options *options, uint64_t segment,
                                    bool *obsolete, struct error *error)
 {
@@ -612,7 +622,8 @@ static bool makes_earlier_obsolete(const struct log_store_options *options, uint
     return read;
 }
 
-/* Would these segments alone open as a log that follows the snapshot? Changes nothing. */
+/* Returns true if these segments alone form a valid log that continues the snapshot. Changes
+ * nothing on disk. */
 static bool is_sound_log(const struct log_store_options *options,
                          const struct log_segments *segments, struct error *error)
 {
@@ -635,7 +646,7 @@ static bool trim_before(const struct log_store_options *options,
     if (!is_sound_log(options, &kept, error)) {
         return error->kind == ERROR_DAMAGED;
     }
-    for (size_t i = 0; i < first_kept; i++) { /* one by one: the damage may be a missing file */
+    for (size_t i = 0; i < first_kept; i++) { /* one at a time, because a file may be missing */
         if (!log_segments_remove(options->files, options->directory, segments->numbers[i],
                                  segments->numbers[i], error)) {
             return false;

@@ -1,8 +1,4 @@
-/*
- * log_segments.c - names of sixteen digits, and their removal one by one.
- *
- * What can fail: the file system's operations, as they are.
- */
+/* log_segments.c - lists and removes segment files, whose names are numbers of sixteen digits. */
 #include "log_segments.h"
 
 #include <inttypes.h>
@@ -70,8 +66,8 @@ bool log_segments_list(const struct file_system *files, const char *directory,
     return true;
 }
 
-/* It is open meanwhile, so that its room is given back by `close`, when no crash can bring its name
- * back. */
+/* Removes one segment. The file stays open until the removal is durable, so that `close` frees its
+ * disk space only when a crash can no longer bring the file back. */
 static bool remove_segment(const struct file_system *files, const char *directory, uint64_t segment,
                            void (*close)(struct file *file), uint64_t *bytes, struct error *error)
 {

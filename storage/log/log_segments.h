@@ -1,11 +1,10 @@
 /*
- * log_segments.h - the log's files: their names, which there are, and taking them away.
+ * log_segments.h - names, lists and removes the log's segment files.
  *
- * Segments are numbered without gaps: recovery refuses one. So they are removed from one end only,
- * one after the other, each removal durable before the next one: whatever crash comes between, what
- * is left has no gap.
+ * Recovery rejects a gap in the segment numbers. Segments are therefore removed only from one end
+ * of the log, and each removal is durable before the next begins. A crash then cannot leave a gap.
  *
- * Threads: none of their own; the directory's two ends may be worked at by two threads.
+ * Threads: there is no locking. Two threads may work on opposite ends of the log.
  */
 #ifndef STORAGE_LOG_SEGMENTS_H
 #define STORAGE_LOG_SEGMENTS_H
@@ -13,23 +12,24 @@
 #include "storage/file.h"
 
 struct log_segments {
-    uint64_t *numbers; /* ascending; the caller frees it, also after a failure */
+    uint64_t *numbers; /* ascending; the caller frees it, even after a failure */
     size_t count;
     size_t capacity;
 };
 
-/* "DIR/0000000000000001.log": the caller frees it. */
+/* Returns a path such as "DIR/0000000000000001.log". The caller frees it. */
 char *log_segment_path(const char *directory, uint64_t segment);
 
-/* Other names in the directory are none of ours, and left out. */
+/* Lists the segments in the directory, ignoring other files. */
 bool log_segments_list(const struct file_system *files, const char *directory,
                        struct log_segments *segments, struct error *error);
 
-/* Removes from..to (ascending if from <= to, else descending). */
+/* Removes the segments from `from` to `to` inclusive, in that order, which may be descending. */
 bool log_segments_remove(const struct file_system *files, const char *directory, uint64_t from,
                          uint64_t to, struct error *error);
-/* The same, ascending, beside appends: it takes longer, and they don't wait for it. *bytes gets how
- * many bytes they had. */
+/* Removes segments in ascending order, and frees their disk space gradually so that concurrent
+ * appends are not delayed. This is slower than log_segments_remove. *bytes gets the total size
+ * removed. */
 bool log_segments_trim(const struct file_system *files, const char *directory, uint64_t from,
                        uint64_t to, uint64_t *bytes, struct error *error);
 

@@ -1,23 +1,26 @@
 /*
- * log_store.c - appending to the log and reading from it (log_batch.h has the layout,
- * log_recovery.c the way a log is opened).
+ * log_store.c - appends to the log and reads from it. log_batch.h defines the layout, and
+ * log_recovery.c opens the log.
  *
- * Invariants: the index holds only what is synced; after the tail there are only zeros; what a
- * place of the index points to is never written again, so that a read needs no lock while it reads
- * and gives what was live when it began. A number of a segment is never given twice, and a place
- * leaves the index before its segment is removed: a read that finds a segment gone finds its place
- * gone too, and knows why. The segment of the last place is never removed, so the appending thread
- * keeps its file and the next start the end of the chain.
+ * Invariants:
+ * - The index contains only synced batches, and only zeros follow the tail.
+ * - An indexed batch is never overwritten. A reader therefore needs no lock during I/O, and returns
+ *   the entries that were current when the read began.
+ * - Segment numbers are never reused, and a batch leaves the index before its segment is removed. A
+ *   reader that finds a segment missing can therefore see in the index that it was trimmed.
+ * - Trimming never removes the segment with the last batch. The appending thread has that file
+ *   open, and the next start needs the end of the checksum chain.
  *
- * The happy path of an append: encode the records after a header into one reused buffer, one
- * pwrite at the tail, one fdatasync, then the new batch becomes visible to readers. When the batch
- * does not fit the segment, the next one is made first: created, allocated, synced, and its name
- * synced. Now and then a batch takes zeros with it, for those that come next: a sync of blocks that
- * are written for the first time costs twice as much, for the file system notes that they are.
+ * An append encodes the records into a reused buffer, calls pwrite and fdatasync once each, and
+ * then makes the batch visible to readers. If the batch does not fit, the next segment is first
+ * created, allocated and synced, as is its directory entry.
  *
- * What can fail: any of these system calls. What the disk holds then is not known (a failed
- * fdatasync may have dropped the pages), so the store closes itself to everything: the node must
- * stop, and the next start's recovery judges what is there.
+ * Some writes append zeros after the batch, to initialize the blocks for later batches. Syncing a
+ * block's first write costs twice as much, because the file system must also update its metadata.
+ *
+ * If any of these system calls fails, the disk's contents are unknown: a failed fdatasync may have
+ * dropped the pages. The store then rejects all further operations. The node must stop, and
+ * recovery validates the files at the next start.
  */
 #include "storage/log_store.h"
 
@@ -32,7 +35,7 @@
 #include "log_batch.h"
 #include "log_recovery.h"
 
-/* So much of a segment is written before its turn: 256 KiB. */
+/* Zeros are written ahead in units of this fraction of a segment: 256 KiB by default. */
 #define PARTS_OF_A_SEGMENT 256u
 
 struct log_store {
@@ -41,26 +44,27 @@ struct log_store {
     uint64_t cluster_id;
     uint64_t segment_bytes;
 
-    /* The appending thread's own. */
+    /* Used only by the appending thread. */
     struct log_tail tail;
-    struct file *file; /* of the tail segment; NULL: there is none yet */
+    struct file *file; /* the tail segment; NULL if there is none yet */
     uint64_t file_bytes;
-    uint64_t written_bytes; /* of it, since it was opened, zeros included */
+    uint64_t written_bytes; /* end of the data and zeros written to `file` since it was opened */
     struct buffer batch;
     bool begun;
     bool (*begin)(void *context, struct error *error);
     void *begin_context;
 
-    pthread_mutex_t lock; /* guards index */
+    pthread_mutex_t lock; /* guards `index`, `damage` and `end` */
     struct log_index index;
-    struct log_damage damage; /* under the same lock */
-    struct log_end end;       /* likewise */
+    struct log_damage damage;
+    struct log_end end;
 
-    pthread_mutex_t removal;        /* one trim or reset at a time; taken before `lock` */
-    _Atomic uint64_t first_segment; /* that there is; tail.segment + 1 when there is none */
+    pthread_mutex_t removal; /* serializes trims and resets; taken before `lock` */
+    _Atomic uint64_t
+        first_segment; /* lowest existing segment, or tail.segment + 1 if there is none */
 
     atomic_bool failed;
-    _Atomic uint64_t sealed_segment; /* 0: none */
+    _Atomic uint64_t sealed_segment; /* 0 if none */
     _Atomic uint64_t first_index;
     _Atomic uint64_t last_index;
     _Atomic uint64_t disk_bytes;
@@ -90,7 +94,8 @@ static bool open_tail(struct log_store *store, struct error *error)
     return store->file != NULL && store->files->size(store->file, &store->file_bytes, error);
 }
 
-/* The log holds an entry: whoever finds it empty from now on must know that it was not. */
+/* Records durably that the log has held an entry, so that a later start treats an empty log as
+ * lost. */
 static bool note_begun(struct log_store *store, struct error *error)
 {
     if (!store->begun && store->begin != NULL && !store->begin(store->begin_context, error)) {
@@ -163,7 +168,8 @@ void log_store_close(struct log_store *store)
 
 /* ---- appending ---- */
 
-/* Makes the next segment and its name durable before anything is written to it. */
+/* Creates the next segment, and makes the file and its directory entry durable before any batch is
+ * written to it. */
 static bool roll_segment(struct log_store *store, size_t least_bytes, struct error *error)
 {
     const struct file_system *files = store->files;
@@ -182,7 +188,7 @@ static bool roll_segment(struct log_store *store, size_t least_bytes, struct err
         return false;
     }
     store->tail.segment++;
-    assert(store->tail.segment <= UINT32_MAX); /* 2^32 segments of the smallest size: never */
+    assert(store->tail.segment <= UINT32_MAX); /* unreachable even with the smallest segments */
     store->tail.offset = 0;
     store->file_bytes = size;
     store->written_bytes = 0;
@@ -190,7 +196,7 @@ static bool roll_segment(struct log_store *store, size_t least_bytes, struct err
     return true;
 }
 
-/* As many of the records as one batch takes. */
+/* Encodes as many records as fit in one batch, and returns their number. */
 static size_t encode_batch(struct buffer *batch, const struct log_record *records, size_t count)
 {
     log_batch_begin(batch);
@@ -204,7 +210,8 @@ static size_t encode_batch(struct buffer *batch, const struct log_record *record
     return taken;
 }
 
-/* The batch, and after it zeros where nothing was written yet. */
+/* Writes the batch. If it reaches blocks that have not been written yet, zeros are written after it
+ * to initialize the next blocks. */
 static bool write_batch(struct log_store *store, struct error *error)
 {
     struct buffer *batch = &store->batch;
@@ -220,7 +227,7 @@ static bool write_batch(struct log_store *store, struct error *error)
     return store->files->write(store->file, store->tail.offset, batch->data, batch->len, error);
 }
 
-/* The batch is durable: now it is part of the log. */
+/* Makes a durable batch visible to readers, and advances the tail. */
 static void publish_batch(struct log_store *store, const struct log_batch_header *header,
                           const struct log_record *last)
 {
@@ -247,7 +254,8 @@ bool log_store_append(struct log_store *store, const struct log_record *records,
 {
     assert(count > 0 && records[0].index > 0);
     assert(records[0].index <= log_store_last_index(store) + 1);
-    assert(records[0].index >= log_store_first_index(store)); /* what a snapshot covers stays */
+    /* Entries that a snapshot covers are never replaced. */
+    assert(records[0].index >= log_store_first_index(store));
     if (atomic_load(&store->failed)) {
         return refuse_failed(store, error);
     }
@@ -295,7 +303,8 @@ struct reading {
     struct file *file;
 };
 
-/* The batches to look at: copies, for the index may change as soon as the lock is given back. */
+/* Copies the locations of the batches to read, because the index may change once the lock is
+ * released. Returns their number. */
 static size_t copy_places(struct reading *reading, struct log_place *places, size_t *total_bytes)
 {
     struct log_store *store = reading->store;
@@ -353,7 +362,7 @@ static bool read_batch(struct reading *reading, const struct log_place *place, u
     return read;
 }
 
-/* Takes the records that are asked for; false when it has enough. */
+/* Collects the requested records from one batch. Returns false when a limit has been reached. */
 static bool take_records(struct reading *reading, const struct log_place *place,
                          struct log_batch_entries *entries)
 {
@@ -398,7 +407,7 @@ static bool read_places(struct reading *reading, const struct log_place *places,
     return true;
 }
 
-/* Is the entry there at all? Sets the error if not. */
+/* Returns true if the entry is in the log, and sets the error otherwise. */
 static bool check_index(struct log_store *store, uint64_t index, struct error *error)
 {
     pthread_mutex_lock(&store->lock);
@@ -434,7 +443,7 @@ size_t log_store_read(struct log_store *store, uint64_t first_index, size_t max_
     while ((count = copy_places(&reading, places, &total_bytes)) == 0) {
         if (!check_index(store, first_index, error)) {
             return 0;
-        } /* else it has just been appended */
+        } /* otherwise the entry has just been appended, so try again */
     }
     buffer_clear(memory);
     bool read = read_places(&reading, places, count, buffer_reserve(memory, total_bytes), error);
@@ -443,7 +452,7 @@ size_t log_store_read(struct log_store *store, uint64_t first_index, size_t max_
         store->files->close(reading.file);
     }
     if (!read) {
-        /* A segment that was removed meanwhile is no damage: say what it is. */
+        /* If the segment was trimmed during the read, report that instead of the read error. */
         check_index(store, first_index, error);
         return 0;
     }
@@ -452,8 +461,9 @@ size_t log_store_read(struct log_store *store, uint64_t first_index, size_t max_
 
 /* ---- removing ---- */
 
-/* Takes out of the index what lies wholly in segments before that of index + 1, or before that of
- * the last entry, and returns the number of that segment; 0: the log is empty. */
+/* Drops the batches of the segments to be trimmed from the index. The first segment to keep is the
+ * one with entry up_to_index + 1, or with the last entry if that comes earlier. Returns the number
+ * of that segment, or 0 if there is nothing to trim. */
 static uint64_t drop_places(struct log_store *store, uint64_t up_to_index)
 {
     struct log_index *index = &store->index;
@@ -481,7 +491,7 @@ bool log_store_trim(struct log_store *store, uint64_t up_to_index, struct error 
     uint64_t bytes = 0;
     bool trimmed = true;
     if (segment > store->first_segment) {
-        /* The first one first: what a crash leaves has no gap. */
+        /* Remove the oldest segment first, so that a crash leaves no gap. */
         trimmed = log_segments_trim(store->files, store->directory, store->first_segment,
                                     segment - 1, &bytes, error);
         atomic_fetch_sub(&store->disk_bytes, bytes);
@@ -496,7 +506,7 @@ bool log_store_reset(struct log_store *store, uint64_t index, struct error *erro
     if (atomic_load(&store->failed)) {
         return refuse_failed(store, error);
     }
-    assert(index + 1 >= log_store_first_index(store)); /* what is trimmed stays so */
+    assert(index + 1 >= log_store_first_index(store)); /* the first index never decreases */
     pthread_mutex_lock(&store->removal);
     pthread_mutex_lock(&store->lock);
     log_index_begin(&store->index, index + 1);
@@ -509,8 +519,8 @@ bool log_store_reset(struct log_store *store, uint64_t index, struct error *erro
     }
     bool reset = true;
     if (store->first_segment <= store->tail.segment) {
-        /* The last one first: what a crash leaves still begins before the snapshot, and recovery
-         * sees that it does not follow it. */
+        /* Remove the newest segment first. After a crash, the remaining log then still begins
+         * before the snapshot, and recovery sees that it does not continue the snapshot. */
         reset = log_segments_remove(store->files, store->directory, store->tail.segment,
                                     store->first_segment, error);
     }
@@ -534,7 +544,7 @@ bool log_store_locate_segment(struct log_store *store, uint64_t segment, uint64_
     pthread_mutex_lock(&store->lock);
     size_t low = 0;
     size_t high = index->count;
-    while (low < high) { /* the first place in a later segment */
+    while (low < high) { /* find the first batch in a later segment */
         size_t middle = low + (high - low) / 2;
         if (index->places[middle].segment <= segment) {
             low = middle + 1;
@@ -557,9 +567,9 @@ struct log_damage log_store_damage(struct log_store *store)
     return damage;
 }
 
-/* ---- looking ---- */
+/* ---- queries ---- */
 
-/* The number of places in this segment and the earlier ones. */
+/* Returns the number of batches in this segment and all earlier ones. */
 static size_t count_places_up_to(const struct log_index *index, uint64_t segment)
 {
     size_t low = 0;

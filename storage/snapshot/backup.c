@@ -1,8 +1,9 @@
 /*
- * backup.c - the codec of backup.h.
+ * backup.c - the codec for backup.h.
  *
- * Little-endian: "HFBK", format u32 (1), cluster id, node id, index u64 each, taken i64, the list
- * of the files as checkpoint.c has it (u32 length), and the CRC-32C of all of that.
+ * The fields are little-endian, in this order: "HFBK", format u32 (1), cluster id u64, node id u64,
+ * index u64, taken_ms i64, the length of the file list u32, the file list (see checkpoint.c), and
+ * the CRC-32C of all preceding bytes.
  */
 #include "storage/backup.h"
 

@@ -1,14 +1,19 @@
 /*
- * checkpoint.c - the list of a checkpoint's files, and reading them.
+ * checkpoint.c - builds, encodes and decodes the list of a checkpoint's files, and reads those
+ * files for the sender.
  *
- * As it travels, little-endian: format u32 (2), count u32, then of each file its name (u16 length),
- * size u64, crc u32; of the lineage its count u32 and its ids u64 each; at last the CRC-32C of all
- * of that. Names are sorted, so that none comes
- * twice; they are plain file names of letters, digits, '.', '-' and '_' that do not begin with '.',
- * so that none leads out of the directory.
+ * The encoded list is little-endian:
  *
- * What can fail: the disk; a directory with more or larger files than the limits; a list that
- * breaks these rules. A file that has become shorter than its list says is told as damage.
+ *   header      format u32 (2), number of files u32
+ *   each file   name length u16, name, size u64, crc u32
+ *   lineage     number of nodes u32, then a u64 id for each
+ *   trailer     CRC-32C of all preceding bytes
+ *
+ * Names are strictly sorted, which rules out duplicates. They consist of letters, digits, '.', '-'
+ * and '_', and do not begin with '.', so they cannot refer to anything outside the directory.
+ *
+ * The functions fail on a disk error, if the files exceed the limits on number or size, or if a
+ * list breaks these rules. A file that is shorter than its listed size is reported as damaged.
  */
 #include "storage/checkpoint.h"
 
@@ -20,7 +25,7 @@
 #include "base/hash.h"
 #include "checkpoint_sum.h"
 
-/* It stands in backups, too: every later release must read this one. */
+/* Backups contain this format too, so every later release must be able to read it. */
 #define LIST_FORMAT 2u
 
 char *checkpoint_path(const char *directory, const char *name)
@@ -278,7 +283,7 @@ struct checkpoint_reader {
     const struct file_system *files;
     const struct checkpoint_list *list;
     char *directory;
-    struct file *file; /* of open_file; NULL: none */
+    struct file *file; /* the file with list index open_file, or NULL */
     size_t open_file;
 };
 

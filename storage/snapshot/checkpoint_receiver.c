@@ -1,14 +1,16 @@
 /*
- * checkpoint_receiver.c - gathering a checkpoint's files: one after the other, each from its
- * beginning to its end.
+ * checkpoint_receiver.c - receives a checkpoint's files one at a time, each from beginning to end.
  *
- * Invariant: a file counts as there only if it has the size and the sum of the list, and is synced.
- * The directory holds those, and at most one that is being received; nothing else.
+ * Invariant: a file counts as complete only if its size and checksum match the list and it has been
+ * synced. The directory holds only complete files and at most one partial file.
  *
- * The happy path: open looks at what is there; then wants and take go round until wants says that
- * nothing is missing; finish. What can fail: the disk, which is final; a file whose bytes don't
- * have its sum, which is removed and begins anew. A crash leaves whatever it leaves: the directory
- * is nobody's state until the manifest names it, and the next start removes it (data_directory.h).
+ * Opening checks the files that already exist. The caller then alternates between
+ * checkpoint_receiver_wants and checkpoint_receiver_take until nothing is missing, and calls
+ * checkpoint_receiver_finish.
+ *
+ * A disk error is fatal. A file with a wrong checksum is removed and received again. A crash needs
+ * no special handling: the directory is unused until the manifest names it, and the next start
+ * removes it (data_directory.h).
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -22,11 +24,11 @@ struct checkpoint_receiver {
     const struct file_system *files;
     char *directory;
     struct checkpoint_list list;
-    bool *there;    /* of each file */
-    uint64_t bytes; /* of files that are there, and of the one under way */
-    size_t current; /* the first that is not there; list.count: all are */
+    bool *there;    /* for each file, whether it is complete */
+    uint64_t bytes; /* bytes received, including those of the partial file */
+    size_t current; /* first incomplete file; list.count if all are complete */
     uint64_t offset;
-    uint32_t crc; /* of what came up to offset */
+    uint32_t crc; /* checksum of the current file up to `offset` */
     struct file *file;
     bool failed;
 };
@@ -36,7 +38,7 @@ static char *current_path(const struct checkpoint_receiver *receiver)
     return checkpoint_path(receiver->directory, receiver->list.files[receiver->current].name);
 }
 
-/* ---- what is there ---- */
+/* ---- existing files ---- */
 
 struct names {
     char **list;
@@ -59,8 +61,8 @@ static void free_names(struct names *names)
     free((void *)names->list);
 }
 
-/* Is the file what the list says? Then it is synced: an earlier receiver may have been stopped
- * before it did. */
+/* Sets *right if the file's size and checksum match the list. A matching file is also synced,
+ * because an earlier receiver may have stopped before syncing it. */
 static bool check_file(const struct checkpoint_receiver *receiver, const char *path,
                        const struct checkpoint_file *entry, bool *right, struct error *error)
 {
@@ -112,9 +114,9 @@ static bool look_around(struct checkpoint_receiver *receiver, struct error *erro
     return settled;
 }
 
-/* ---- the file that comes next ---- */
+/* ---- the current file ---- */
 
-/* Closes the current file as it is, and makes it begin anew. */
+/* Closes the current file and resets its progress to the beginning. */
 static void rewind_file(struct checkpoint_receiver *receiver)
 {
     if (receiver->file != NULL) {
@@ -136,7 +138,7 @@ static bool open_file(struct checkpoint_receiver *receiver, struct error *error)
     return receiver->file != NULL;
 }
 
-/* The current file is whole and right: it counts from now on. */
+/* Syncs and closes the current file, which has been verified, and marks it complete. */
 static bool settle_file(struct checkpoint_receiver *receiver, struct error *error)
 {
     if (!PLANTED(STAGED_FILES_NOT_SYNCED) && !receiver->files->sync(receiver->file, error)) {
@@ -150,7 +152,8 @@ static bool settle_file(struct checkpoint_receiver *receiver, struct error *erro
     return true;
 }
 
-/* To the next file that is not there. Files without bytes are made here: nothing comes for them. */
+/* Moves to the next incomplete file. Empty files are created here, because no data arrives for
+ * them. */
 static bool advance(struct checkpoint_receiver *receiver, struct error *error)
 {
     for (; receiver->current < receiver->list.count; receiver->current++) {
@@ -215,9 +218,9 @@ uint64_t checkpoint_receiver_bytes(const struct checkpoint_receiver *receiver)
     return receiver->bytes;
 }
 
-/* ---- taking ---- */
+/* ---- receiving data ---- */
 
-/* All bytes of the file have come, and are not what was announced. */
+/* Removes the current file after a checksum mismatch, so that it is received again. */
 static enum checkpoint_taken refuse_file(struct checkpoint_receiver *receiver, struct error *error)
 {
     const struct file_system *files = receiver->files;
@@ -242,7 +245,7 @@ static bool write_part(struct checkpoint_receiver *receiver, struct bytes data, 
     receiver->crc = crc32c(receiver->crc, data.data, data.len);
     receiver->offset += data.len;
     receiver->bytes += data.len;
-    /* Now and then, so that the last sync is none of a whole file. */
+    /* Sync periodically, so that the final sync does not have to write the whole file. */
     return receiver->offset / CHECKPOINT_SYNC_BYTES == synced ||
            receiver->files->sync(receiver->file, error);
 }

@@ -1,17 +1,15 @@
-/*
- * checkpoint_sum.h - what both sides of a checkpoint's way need of its files.
- */
+/* checkpoint_sum.h - file helpers shared by the sender and the receiver of a checkpoint. */
 #ifndef STORAGE_CHECKPOINT_SUM_H
 #define STORAGE_CHECKPOINT_SUM_H
 
 #include "storage/checkpoint.h"
 
-/* "DIR/name": the caller frees it. */
+/* Returns "DIR/name". The caller frees it. */
 char *checkpoint_path(const char *directory, const char *name);
-/* Reads the whole file for its size and CRC-32C. */
+/* Reads the whole file to compute its size and CRC-32C. */
 bool checkpoint_sum(const struct file_system *files, struct file *file, const char *path,
                     uint64_t *size, uint32_t *crc, struct error *error);
-/* The file of this name, or NULL. */
+/* Returns the listed file with this name, or NULL. */
 const struct checkpoint_file *checkpoint_list_find(const struct checkpoint_list *list,
                                                    const char *name);
 

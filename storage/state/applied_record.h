@@ -1,6 +1,7 @@
 /*
- * applied_record.h - the one record of the state database that is not the ledger's: the index that
- * the database stands at. Key: kind 'A', "applied". Value: format u32, applied index u64.
+ * applied_record.h - the record that holds the applied index. It is the only record in the state
+ * database that does not belong to the ledger. Its key is the kind 'A' followed by "applied". Its
+ * value is a u32 format followed by the u64 index.
  */
 #ifndef STORAGE_APPLIED_RECORD_H
 #define STORAGE_APPLIED_RECORD_H

@@ -1,6 +1,6 @@
 /*
- * chunks.c - lists of blocks of one size. What is larger than that gets a block of its own, which
- * is never kept.
+ * chunks.c - the arena, as lists of equally sized chunks. A larger allocation gets a chunk of its
+ * own, which is never reused.
  */
 #include "chunks.h"
 
@@ -19,7 +19,7 @@ struct chunk {
     max_align_t data[];
 };
 
-/* What a block of the usual size holds. */
+/* Returns the capacity of a regular chunk. */
 static size_t usual_size(const struct chunks *chunks)
 {
     return chunks->are_large ? LARGE_PAGE_BYTES - sizeof(struct chunk) : CHUNK_BYTES;

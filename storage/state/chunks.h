@@ -1,8 +1,8 @@
 /*
- * chunks.h - memory that is taken piece by piece and given back all at once.
+ * chunks.h - an arena allocator: memory is allocated in pieces and released all at once.
  *
- * Ownership: what chunks_take returns is valid until chunks_clear. Memory: cleared chunks are kept
- * for the next time, up to a bound that the owner sets. Threads: one at a time.
+ * Memory from chunks_take is valid until chunks_clear. Cleared chunks are kept for reuse, up to
+ * kept_bytes. Threads: one at a time.
  */
 #ifndef STORAGE_CHUNKS_H
 #define STORAGE_CHUNKS_H
@@ -13,12 +13,12 @@
 struct chunk;
 
 struct chunks {
-    struct chunk *filled; /* the first is the one being filled */
+    struct chunk *filled; /* chunks in use, starting with the one being filled */
     struct chunk *spare;
-    size_t bytes; /* that are taken */
+    size_t bytes; /* total bytes allocated */
     size_t spare_bytes;
-    size_t kept_bytes; /* this much is kept at most */
-    bool are_large;    /* they stand in large pages; set before the first is taken */
+    size_t kept_bytes; /* upper limit for spare_bytes */
+    bool are_large;    /* use huge pages; set before the first allocation */
 };
 
 void *chunks_take(struct chunks *chunks, size_t size);

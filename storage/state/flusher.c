@@ -1,9 +1,9 @@
 /*
- * flusher.c - waits for a part, writes its records in order, has RocksDB take the file over.
+ * flusher.c - waits for changes to flush, writes them to a sorted file, and has RocksDB ingest it.
  *
- * What can fail: the disk. The file is synced piece by piece, for a sync of all of it at its end
- * would keep the log's sync, on the same disk, waiting. RocksDB reads it once more when it takes it
- * over, while the kernel still has it in memory: a read that fails there ends the process.
+ * The file is synced in pieces, because one large sync at the end would delay the syncs of the log
+ * on the same disk. RocksDB rereads the file during ingestion, and a read error at that point ends
+ * the process. The file is still in the page cache then.
  */
 #include "flusher.h"
 
@@ -21,19 +21,19 @@
 #include "state_read.h"
 #include "storage/state_db.h"
 
-/* Records that are fetched at once: commits wait meanwhile. */
+/* Number of records fetched from a memtable at a time. Commits may be blocked during a fetch. */
 #define FETCHED      ID_FILTER_ADDED
 #define FLUSHED_NAME "flushed.sst"
 
 struct flusher {
     rocksdb_t *db;
     const char *path;
-    struct buffer file_path; /* ends with a NUL */
+    struct buffer file_path; /* NUL-terminated */
     rocksdb_envoptions_t *environment;
     const rocksdb_options_t *options;
     rocksdb_ingestexternalfileoptions_t *take_over;
     struct recent *recent;
-    struct id_filter *ids; /* or NULL */
+    struct id_filter *ids; /* may be NULL */
     struct merging *merging;
     pthread_t thread;
 };
@@ -42,7 +42,7 @@ struct flusher {
 struct sorted_file {
     const struct flusher *flusher;
     rocksdb_sstfilewriter_t *writer;
-    int fd; /* of the same file, to sync it */
+    int fd; /* a second descriptor of the file, used for syncing */
     uint64_t synced;
     struct error *error;
 };
@@ -57,8 +57,9 @@ static bool file_failed(const struct sorted_file *file, char *words)
     return state_fail(file->error, file->flusher->path, "written", words);
 }
 
-/* What stands there is never written over: it may be a table by now, for RocksDB takes a file over
- * by another name, and does not mind if this one can't be removed. */
+/* Removes the previous flush file, which must never be overwritten because it may be a live table.
+ * RocksDB ingests a file by linking it under a new name, and ignores a failure to remove the old
+ * name. */
 static bool remove_last_file(const struct flusher *flusher, struct error *error)
 {
     const char *path = file_path(flusher);
@@ -107,7 +108,8 @@ static bool add_record(struct sorted_file *file, const struct overlay_record *re
     return words == NULL || file_failed(file, words);
 }
 
-/* It comes first: its kind is below all of the ledger's. */
+/* Adds the applied index. It must be the first record, because its kind sorts before all of the
+ * ledger's kinds. */
 static bool add_applied_index(struct sorted_file *file, uint64_t applied_index)
 {
     struct buffer key = {0};
@@ -123,8 +125,9 @@ static bool add_applied_index(struct sorted_file *file, uint64_t applied_index)
     return ok;
 }
 
-/* Else a thread that wakes on this processor waits for milliseconds. A low priority would do, too,
- * but can't be taken back when the flusher falls behind. */
+/* Yields the processor unless flushing is urgent. Otherwise a thread that wakes on this processor
+ * would wait for milliseconds. A low priority would also work, but could not be raised again when
+ * the flusher falls behind. */
 static void give_way(const struct flusher *flusher)
 {
     if (!recent_is_urgent(flusher->recent)) {
@@ -171,7 +174,7 @@ static bool write_part(struct sorted_file *file, const struct recent_part *part)
         }
     }
     char *words = NULL;
-    rocksdb_sstfilewriter_finish(file->writer, &words); /* syncs it */
+    rocksdb_sstfilewriter_finish(file->writer, &words); /* also syncs the file */
     return words == NULL || file_failed(file, words);
 }
 
@@ -179,7 +182,7 @@ static bool fit_files(const struct flusher *flusher, struct error *error)
 {
     uint64_t bytes = 0;
     (void)rocksdb_property_int(flusher->db, "rocksdb.live-sst-files-size",
-                               &bytes); /* it has that */
+                               &bytes); /* this property always exists */
     char *words = merging_fit_files(flusher->merging, flusher->db, bytes);
     return words == NULL || state_fail(error, flusher->path, "written", words);
 }
@@ -248,8 +251,9 @@ static void free_flusher(struct flusher *flusher)
     free(flusher);
 }
 
-/* The number of the first table that the words name by its path; 0 digits: none. RocksDB 7.8 tells
- * the name that it tries last, N.ldb, later ones N.sst. */
+/* Finds the table that RocksDB's error message names under `path`. Returns a pointer to the table's
+ * number and sets *digits to its length, or to 0 if no table is named. RocksDB 7.8 reports N.ldb,
+ * the last name that it tried. Later versions report N.sst. */
 static const char *table_in_words(const char *path, const char *words, size_t *digits)
 {
     const char *name = strstr(words, path);
@@ -295,7 +299,7 @@ struct flusher *flusher_start(rocksdb_t *db, const rocksdb_options_t *options, c
     flusher->merging = merging;
     buffer_printf(&flusher->file_path, "%s/" FLUSHED_NAME, path);
     buffer_append(&flusher->file_path, "", 1);
-    unlink(file_path(flusher)); /* for its room */
+    unlink(file_path(flusher)); /* frees the disk space of a leftover file */
     flusher->environment = rocksdb_envoptions_create();
     flusher->take_over = rocksdb_ingestexternalfileoptions_create();
     rocksdb_ingestexternalfileoptions_set_move_files(flusher->take_over, 1);

@@ -1,12 +1,14 @@
 /*
- * flusher.h - the thread that writes recent changes into the state database: each part (recent.h)
- * as one sorted file that RocksDB takes over as it is.
+ * flusher.h - the thread that flushes memtables (recent.h) to the state database. Each flush writes
+ * one sorted file, which RocksDB ingests.
  *
- * A file holds the applied index as well, so the database stands at it, or at the one before:
- * taking a file over is atomic, and survives a crash once it is done.
+ * The file also contains the applied index. Ingestion is atomic and durable, so the database is
+ * always at the index of either this file or the previous one.
  *
- * Errors: the first one ends the flushing for good, and is told by recent_check and all who wait.
- * Ownership: database, options, path, changes and merging must outlive it.
+ * Errors: the first error stops all flushing. It is reported by recent_check and by every call that
+ * waits for the flusher.
+ *
+ * Ownership: all arguments of flusher_start, except `error`, must outlive the flusher.
  */
 #ifndef STORAGE_FLUSHER_H
 #define STORAGE_FLUSHER_H
@@ -19,16 +21,23 @@
 
 struct flusher;
 
-/* `options` are those of the database; `ids` is told what is written, and may be NULL. Removes what
- * a crash has left of a file. NULL: the disk fails, or there is no thread to be had. */
+/* Starts the thread, after removing any partial file left by a crash. `options` are the database's
+ * options. The flushed ids are added to `ids`, which may be NULL. Returns NULL if the disk fails or
+ * the thread cannot be created. */
 struct flusher *flusher_start(rocksdb_t *db, const rocksdb_options_t *options, const char *path,
                               struct recent *recent, struct id_filter *ids, struct merging *merging,
                               struct error *error);
 void flusher_stop(struct flusher *flusher);
 
-/* Where the disk fails as RocksDB notes down that it has taken a file over, it removes the file
- * again, but the note may have reached the disk: then the database can't be opened without it. Ours
- * is still there. `words` are why it can't be opened; true: the file is back, try again. */
+/*
+ * Repairs a database that cannot be opened after a failed ingestion. If the disk fails while
+ * RocksDB records an ingested file in its MANIFEST, RocksDB removes its link to the file. The
+ * record may still have reached the disk, and then refers to a missing table. The flusher's own
+ * link still exists, so this function restores the table from it.
+ *
+ * `words` is RocksDB's error message from opening the database. Returns true if the table was
+ * restored and opening should be retried.
+ */
 bool flusher_give_back(const char *path, const char *words);
 
 #endif

@@ -1,6 +1,7 @@
 /*
- * hot_records.c - shards of two overlays each. A record that is found in the older one moves into
- * the younger one; when that is full, the older one is emptied and takes its place.
+ * hot_records.c - the cache, as shards with a young and an old overlay each. A record that is found
+ * in the old overlay is copied to the young one. When the young overlay is full, the old one is
+ * emptied and the two swap roles.
  *
  * A shard starts small, so a large cache costs nothing until it is used. It also stays small enough
  * that growing or emptying it does not stall the caller.
@@ -15,9 +16,9 @@ struct shard {
 };
 
 struct hot_records {
-    size_t bytes; /* of one overlay */
+    size_t bytes; /* size limit of one overlay */
     uint8_t kind;
-    uint64_t expected; /* the hash of the key that hot_records_expect was told last */
+    uint64_t expected; /* hash of the last key passed to hot_records_expect */
     size_t shard_count;
     struct shard shards[];
 };
@@ -42,7 +43,7 @@ void hot_records_free(struct hot_records *hot)
     free(hot);
 }
 
-/* By bits 32 to 55, which an overlay does not use. */
+/* Selects the shard by bits 32 to 55 of the hash, which an overlay does not use. */
 static struct shard *shard_of(struct hot_records *hot, uint64_t hash)
 {
     return &hot->shards[(hash >> 32 & 0xffffff) * hot->shard_count >> 24];
@@ -53,7 +54,8 @@ static bool is_full(const struct hot_records *hot, const struct shard *shard)
     return overlay_bytes(shard->young) >= hot->bytes;
 }
 
-/* The overlay that takes a change of this key. Ends the views that a find has returned. */
+/* Returns the young overlay for this hash, after swapping the overlays if it is full. This
+ * invalidates values returned by hot_records_find. */
 static struct overlay *overlay_with_room(void *context, uint64_t hash)
 {
     struct shard *shard = shard_of(context, hash);
@@ -87,7 +89,7 @@ bool hot_records_expect(struct hot_records *hot, const struct overlay_key *key)
         return false;
     }
     overlay_expect_place(shard_of(hot, key->hash)->young, key->hash);
-    /* The place of the previous key has arrived meanwhile. */
+    /* The previous key's slot should be in the CPU cache by now, so prefetch its entry. */
     overlay_expect_entry(shard_of(hot, hot->expected)->young, hot->expected);
     hot->expected = key->hash;
     return true;

@@ -1,19 +1,22 @@
 /*
- * hot_records.h - the newest committed records of one kind, in memory: stocks, of which each order
- * reads and writes a few that thousands before it did.
+ * hot_records.h - an in-memory cache of the latest committed records of one kind. It is used for
+ * stock levels, because many orders read and write the same few of them.
  *
- * Purpose: such a read costs no search through recent changes and files. What is here is what a
- * get without it would find.
+ * A hit avoids searching the memtables and the files, and always gives the same result as that
+ * search.
  *
- * Memory: two generations of `bytes` each; what nobody has asked for in a whole generation goes.
- * What find shows is valid until the next call. Threads: the owner's of the changes.
+ * Memory: two generations of `bytes` each. A record that is not used for a whole generation is
+ * evicted. A value returned by hot_records_find is valid until the next call.
+ *
+ * Threads: only the thread that commits may use the cache.
  */
 #ifndef STORAGE_HOT_RECORDS_H
 #define STORAGE_HOT_RECORDS_H
 
 #include "overlay.h"
 
-/* The largest overlay: one that holds 100,000 records grows in a few milliseconds. */
+/* Maximum size of one overlay in a shard. An overlay of 100,000 records can be resized in a few
+ * milliseconds. */
 #define HOT_SHARD_BYTES ((size_t)16 << 20)
 
 struct hot_records;
@@ -23,14 +26,15 @@ void hot_records_free(struct hot_records *hot);
 
 enum overlay_found hot_records_find(struct hot_records *hot, const struct overlay_key *key,
                                     struct bytes *value);
-/* A find will come soon. False: it is of another kind. */
+/* Prefetches the memory for an upcoming lookup into the CPU cache. Returns false if the key is of
+ * another kind. */
 bool hot_records_expect(struct hot_records *hot, const struct overlay_key *key);
-/* A record that was found elsewhere: neither key nor value may be a view of what find has shown.
- * Other kinds are ignored. */
+/* Caches a record that was read from elsewhere. Records of other kinds are ignored. Neither `key`
+ * nor `value` may point into a result of hot_records_find. */
 void hot_records_note(struct hot_records *hot, const struct overlay_key *key, struct bytes value);
 void hot_records_note_absent(struct hot_records *hot, const struct overlay_key *key);
 void hot_records_commit(struct hot_records *hot, const struct overlay *changes);
-/* The memory that the records take. */
+/* Returns the memory used by the cached records. */
 size_t hot_records_bytes(const struct hot_records *hot);
 
 #endif

@@ -1,14 +1,15 @@
 /*
- * id_filter.c - Bloom filters in blocks of one cache line, each twice as large as the one before.
+ * id_filter.c - a growing series of Bloom filters, each twice as large as the previous one. All
+ * bits of a key are in one block, which has the size of a cache line.
  *
- * Two sets of them: the one that is asked, and the one that is being made. Both are given what the
- * flusher writes; the maker adds what the files had when it began, which it never does while one is
- * being written. Only the owner's turn puts the new set in the other's place, so that nobody asks
- * one that is gone.
+ * There are up to two such sets of filters: the active set, which answers lookups, and the set that
+ * is being built. The flusher adds its ids to both. The builder thread adds the ids that were in
+ * the files when the build began. A build never begins during a flush. Only the owner thread
+ * switches to the new set (id_filter_turn), so a lookup never uses a set that has been freed.
  *
- * Bits are set with the mutex, and read without it, which is why they are atomic. A key whose bits
- * are not seen yet is still in the recent changes, which are asked first; the mutex of those orders
- * the two.
+ * Bits are set under the mutex but read without it, so they are atomic. A key whose bits are not
+ * visible yet is still in the memtables, which are searched first. The memtables' mutex ensures
+ * that the bits are visible before the key's memtable is dropped.
  */
 #include "id_filter.h"
 
@@ -27,34 +28,36 @@
 #define BITS_OF_KEY  6u
 #define BITS_PER_KEY 10u
 #define PARTS        16u
-#define LOOK_KEYS    1024u /* between two looks whether the making is to end */
-#define KEYS_AHEAD   8u    /* are fetched while one is added */
-/* A thread's "nice". */
+#define LOOK_KEYS    1024u /* keys added between checks for whether to stop building */
+#define KEYS_AHEAD   8u    /* prefetch distance when adding keys */
+/* Nice value of the builder thread. */
 #define MAKER_PRIORITY 10
 
-/* Filters for more and more keys. */
+/* A series of Bloom filters ("parts") of increasing size. */
 struct id_set {
     atomic_uint_fast64_t *parts[PARTS];
     uint64_t block_counts[PARTS];
     atomic_size_t part_count;
-    uint64_t room; /* keys that the last part still takes */
+    uint64_t room; /* remaining capacity of the last part, in keys */
     uint64_t keys;
-    uint64_t forgotten; /* ids that were removed since its making began */
+    uint64_t forgotten; /* ids purged since the build began */
     size_t bytes;
-    atomic_bool is_too_small; /* some keys are not in it */
+    atomic_bool is_too_small; /* the memory limit was reached, so some keys are missing */
 };
 
 struct id_filter {
     struct id_filter_options options;
     pthread_t thread;
-    pthread_mutex_t file;   /* held while one is written; taken before the other */
-    struct id_set *asked;   /* NULL: nothing is known; changed by the owner, with the mutex */
-    atomic_bool is_made;    /* `made` is to be asked from now on */
-    pthread_mutex_t mutex;  /* guards what follows, and changes of the sets */
-    pthread_cond_t changed; /* for the maker */
-    struct id_set *made;    /* or being made */
+    pthread_mutex_t file; /* held during a flush; taken before `mutex` */
+    /* The active set, or NULL before the first build. Only the owner thread replaces it, under the
+     * mutex. */
+    struct id_set *asked;
+    atomic_bool is_made;    /* `made` is complete and can become active */
+    pthread_mutex_t mutex;  /* guards the members below, and all changes to the sets */
+    pthread_cond_t changed; /* wakes the builder thread */
+    struct id_set *made;    /* the set being built, or waiting to become active */
     struct id_set *used_up;
-    uint64_t made_first; /* keys that it had when it was made */
+    uint64_t made_first; /* number of keys in `made` when its build finished */
     uint64_t asked_first;
     bool stopping;
 };
@@ -82,7 +85,7 @@ static void add_part(struct id_set *set, const struct id_filter_options *options
     uint64_t keys = options->first_keys << set->part_count;
     uint64_t blocks = keys * BITS_PER_KEY / (UINT64_C(64) * BLOCK_WORDS) + 1;
     uint64_t most_blocks = (options->most_bytes - set->bytes) / (BLOCK_WORDS * sizeof(uint64_t));
-    if (blocks > most_blocks) { /* the last one takes what is left */
+    if (blocks > most_blocks) { /* the last part gets the remaining memory */
         blocks = most_blocks;
         keys = blocks * UINT64_C(64) * BLOCK_WORDS / BITS_PER_KEY;
     }
@@ -93,7 +96,7 @@ static void add_part(struct id_set *set, const struct id_filter_options *options
     }
     set->block_counts[set->part_count] = blocks;
     set->parts[set->part_count] = large_pages_take(bytes);
-    atomic_fetch_add(&set->part_count, 1); /* whoever reads it sees the part */
+    atomic_fetch_add(&set->part_count, 1); /* publishes the part to readers */
     set->bytes += bytes;
     set->room = keys;
 }
@@ -104,7 +107,8 @@ static atomic_uint_fast64_t *block_of(const struct id_set *set, size_t part, uin
     return set->parts[part] + block * BLOCK_WORDS;
 }
 
-/* Where a key's bits are in its block: nine bits of a number for each. */
+/* Derives the positions of a key's bits within its block. Each position takes nine bits of the
+ * result. */
 static uint64_t places_of(uint64_t hash)
 {
     return hash * UINT64_C(0x9e3779b97f4a7c15) >> 8;
@@ -134,7 +138,7 @@ static bool has_key(const struct id_set *set, uint64_t hash)
     return false;
 }
 
-/* Has the processor fetch what has_key will read. */
+/* Prefetches the blocks that has_key will read. */
 static void expect_key(const struct id_set *set, uint64_t hash)
 {
     size_t count = set->part_count;
@@ -146,7 +150,7 @@ static void expect_key(const struct id_set *set, uint64_t hash)
 static void set_bits(struct id_set *set, const struct id_filter_options *options, uint64_t hash)
 {
     if (!set->is_too_small && has_key(set, hash)) {
-        return; /* an order that is written again */
+        return; /* already present, such as an updated order */
     }
     set->keys++;
     if (set->room == 0 && !set->is_too_small) {
@@ -187,10 +191,12 @@ static uint64_t hash_of(struct bytes kind_and_key)
         .hash;
 }
 
-/* ---- making a set ---- */
+/* ---- building a set ---- */
 
-/* With the mutex. An old set has many ids that were forgotten; a full one says nothing, and is made
- * anew as soon as it may gain by it. One that has only grown would come out as it is. */
+/* Returns true if a new set should be built, either because there is none or because many ids of
+ * the active set have been purged. A set that has overflowed is useless, so it is rebuilt after
+ * fewer purges. Growth alone is no reason, because a rebuild would give the same result. The caller
+ * holds the mutex. */
 static bool is_wanted(const struct id_filter *filter)
 {
     const struct id_set *asked = filter->asked;
@@ -205,7 +211,8 @@ static bool is_wanted(const struct id_filter *filter)
            (asked->is_too_small ? first / 4 : first) + filter->options.first_keys;
 }
 
-/* Some keys from where the iterator is. False: there are no more, or nobody wants them. */
+/* Adds the next LOOK_KEYS keys from the iterator. Returns false if there are no more keys, the set
+ * has overflowed, or the filter is stopping. */
 static bool add_some(struct id_filter *filter, rocksdb_iterator_t *iterator)
 {
     uint64_t hashes[LOOK_KEYS];
@@ -222,7 +229,7 @@ static bool add_some(struct id_filter *filter, rocksdb_iterator_t *iterator)
     return wanted && count == LOOK_KEYS;
 }
 
-/* All keys of a kind. False: they can't be read. */
+/* Adds all keys of one kind. Returns false on a read error. */
 static bool add_kind(struct id_filter *filter, rocksdb_readoptions_t *options, uint8_t kind)
 {
     const char from[] = {(char)kind};
@@ -240,7 +247,8 @@ static bool add_kind(struct id_filter *filter, rocksdb_readoptions_t *options, u
     return ok;
 }
 
-/* With the mutex, which is free meanwhile. */
+/* Builds a new set. The caller holds the mutex, which is released during the build. Returns false
+ * on a read error, or if the filter is stopping. */
 static bool make_set(struct id_filter *filter)
 {
     pthread_mutex_unlock(&filter->mutex);
@@ -248,7 +256,7 @@ static bool make_set(struct id_filter *filter)
     pthread_mutex_lock(&filter->mutex);
     filter->made = memory_zalloc(sizeof *filter->made);
     pthread_mutex_unlock(&filter->mutex);
-    /* What is in a file by now is in the snapshot; all others will be told. */
+    /* The snapshot contains all ids flushed so far. The flusher adds all later ones. */
     const rocksdb_snapshot_t *snapshot = rocksdb_create_snapshot(filter->options.db);
     pthread_mutex_unlock(&filter->file);
 
@@ -262,7 +270,7 @@ static bool make_set(struct id_filter *filter)
     rocksdb_release_snapshot(filter->options.db, snapshot);
     pthread_mutex_lock(&filter->mutex);
     if (filter->made->is_too_small) {
-        empty_set(filter->made); /* nobody will ask it */
+        empty_set(filter->made); /* an overflowed set is never consulted */
     }
     return ok && !filter->stopping;
 }
@@ -270,7 +278,7 @@ static bool make_set(struct id_filter *filter)
 static void *thread_main(void *argument)
 {
     struct id_filter *filter = argument;
-    /* Commands can do without. */
+    /* Run at low priority, because commands work without the filter. */
     setpriority(PRIO_PROCESS, (id_t)gettid(), MAKER_PRIORITY);
     state_db_enter_thread();
     pthread_mutex_lock(&filter->mutex);
@@ -355,7 +363,7 @@ void id_filter_turn(struct id_filter *filter)
     filter->asked_first = filter->made_first;
     filter->made = NULL;
     atomic_store(&filter->is_made, false);
-    pthread_cond_signal(&filter->changed); /* it frees the old one */
+    pthread_cond_signal(&filter->changed); /* the builder thread frees the old set */
     pthread_mutex_unlock(&filter->mutex);
 }
 
@@ -395,6 +403,6 @@ void id_filter_end_file(struct id_filter *filter)
 {
     pthread_mutex_unlock(&filter->file);
     pthread_mutex_lock(&filter->mutex);
-    pthread_cond_signal(&filter->changed); /* there may be too many by now */
+    pthread_cond_signal(&filter->changed); /* a rebuild may be due */
     pthread_mutex_unlock(&filter->mutex);
 }

@@ -1,19 +1,22 @@
 /*
- * id_filter.h - which ids may be in the state database's files: those of orders and requests.
+ * id_filter.h - a Bloom filter of the order ids and request ids in the state database's files.
  *
- * Purpose: nearly each command asks for an id that nobody has used. RocksDB has a filter in each
- * file, and going from file to file costs a node a quarter of its time. This one is asked first,
- * and looks at one to three places.
+ * Nearly every command looks up an id that does not exist yet. RocksDB has one filter per file, and
+ * checking them all would cost a quarter of a node's time. This filter is checked first, and needs
+ * one to three memory accesses.
  *
- * Invariant: an id that a file has is never said to be absent. The filter is made of the files when
- * the database is opened, by a thread of its own, and until then says nothing; the flusher adds
- * what it writes before RocksDB has it. Ids that are forgotten stay, and are counted: when they are
- * too many, it is made anew.
+ * Invariant: an id that is in a file is never reported as absent. A background thread builds the
+ * filter from the files when the database is opened. Until it has finished, no id is reported as
+ * absent. The flusher adds new ids before RocksDB ingests them. Purged ids stay in the filter but
+ * are counted, and the filter is rebuilt when there are too many.
  *
- * Memory: `most_bytes`, twice while it is made anew; a state with more ids has no filter,
- * and is slower. Threads: `is_absent`, `expect` and `turn` are the owner's of the database, the
- * files are the flusher's. Errors: a file that can't be read ends the making; whoever reads it next
- * says why.
+ * Memory: up to most_bytes, and twice that during a rebuild. If the ids do not fit, the filter is
+ * disabled and lookups are slower.
+ *
+ * Threads: the thread that owns the database calls id_filter_is_absent, id_filter_expect and
+ * id_filter_turn. The flusher calls id_filter_begin_file, id_filter_add and id_filter_end_file.
+ *
+ * Errors: a read error silently stops the build. The next reader of that file reports the error.
  */
 #ifndef STORAGE_ID_FILTER_H
 #define STORAGE_ID_FILTER_H
@@ -25,26 +28,27 @@
 struct id_filter;
 
 struct id_filter_options {
-    rocksdb_t *db;       /* must outlive it */
-    uint64_t first_keys; /* that the first part is for; each further one is for twice as many. So
-                          * many may be forgotten in any case before it is made anew. */
+    rocksdb_t *db; /* must outlive the filter */
+    /* Capacity of the first Bloom filter. Each additional one has twice the capacity of the
+     * previous one. At least this many ids must be purged before a rebuild. */
+    uint64_t first_keys;
     size_t most_bytes;
 };
 
-/* NULL: there is no thread to be had, and the state does without. */
+/* Returns NULL if the thread cannot be created. The database then works without a filter. */
 struct id_filter *id_filter_start(const struct id_filter_options *options);
 void id_filter_stop(struct id_filter *filter);
 
-/* True: no file has the key. */
+/* Returns true if the key is certainly not in any file. */
 bool id_filter_is_absent(const struct id_filter *filter, const struct overlay_key *key);
-/* That will be asked soon. */
+/* Prefetches the memory for an upcoming id_filter_is_absent into the CPU cache. */
 void id_filter_expect(const struct id_filter *filter, const struct overlay_key *key);
-/* Now and then: takes a filter that was made anew. */
+/* Switches to a newly built filter, if one is ready. Call it regularly. */
 void id_filter_turn(struct id_filter *filter);
-/* The flusher tells each record that is about to be in a file between `begin_file` and `end_file`,
- * when RocksDB has it, or never will. */
+/* For each file, the flusher calls id_filter_begin_file and passes all records to id_filter_add. It
+ * calls id_filter_end_file once ingestion has succeeded or failed. */
 void id_filter_begin_file(struct id_filter *filter);
-#define ID_FILTER_ADDED 256u /* at once, at most */
+#define ID_FILTER_ADDED 256u /* maximum number of records per id_filter_add */
 void id_filter_add(struct id_filter *filter, const struct overlay_record *records, size_t count);
 void id_filter_end_file(struct id_filter *filter);
 

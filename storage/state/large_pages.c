@@ -1,6 +1,4 @@
-/*
- * large_pages.c - a mapping that begins where a large page does.
- */
+/* large_pages.c - anonymous mappings that are aligned to a huge page. */
 #include "large_pages.h"
 
 #include <stdint.h>
@@ -10,7 +8,7 @@
 
 #include "base/bytes.h"
 
-/* AddressSanitizer knows of the heap alone. */
+/* AddressSanitizer checks only heap memory, so nothing is mapped in such a build. */
 static bool is_mapped(size_t size)
 {
 #ifdef __SANITIZE_ADDRESS__
@@ -40,7 +38,7 @@ void *large_pages_take(size_t size)
         munmap(mapped, before);
     }
     munmap(mapped + before + size, LARGE_PAGE_BYTES - before);
-    (void)madvise(mapped + before, size, MADV_HUGEPAGE); /* a kernel without them refuses */
+    (void)madvise(mapped + before, size, MADV_HUGEPAGE); /* fails harmlessly without huge pages */
     return mapped + before;
 }
 

@@ -1,11 +1,12 @@
 /*
- * large_pages.h - memory for tables of megabytes that are read at random places.
+ * large_pages.h - allocates huge pages for large tables that are accessed at random.
  *
- * Purpose: with pages of 4 KiB nearly each such read has to look its page up first, which takes as
- * long again, and longer in a virtual machine. Where the kernel has large pages for whoever asks,
- * this asks; elsewhere it is memory like any other.
+ * With 4 KiB pages, nearly every such access misses the TLB. That doubles its cost, and more than
+ * doubles it in a virtual machine. These functions request transparent huge pages. If the kernel
+ * has none, they return ordinary memory.
  *
- * Ownership: it is given back with its size. Errors: none but that of memory_alloc.
+ * Pass the allocation's size to large_pages_free. Running out of memory is handled as in
+ * memory_alloc.
  */
 #ifndef STORAGE_LARGE_PAGES_H
 #define STORAGE_LARGE_PAGES_H
@@ -14,7 +15,8 @@
 
 #define LARGE_PAGE_BYTES ((size_t)2 << 20)
 
-/* Filled with zeros. Less than a large page, and all under AddressSanitizer, is from the heap. */
+/* Returns zeroed memory. It comes from the heap if `size` is less than a huge page, or under
+ * AddressSanitizer. */
 void *large_pages_take(size_t size);
 void large_pages_free(void *memory, size_t size);
 

@@ -1,7 +1,7 @@
 /*
- * merging.c - the rests are taken in a compaction filter that keeps every record: it is the one
- * place where RocksDB calls us while it merges. What can fail: starting a thread, and then RocksDB
- * starts its own.
+ * merging.c - implements the pauses in a compaction filter that keeps every record, because that is
+ * the only callback that RocksDB makes during compaction. If the low-priority thread cannot be
+ * created, RocksDB starts its own.
  */
 #include "merging.h"
 
@@ -18,36 +18,39 @@
 #include "pace.h"
 #include "storage/state_db.h"
 
-/* Beside a busy thread it then gets a seventh of a processor. At the lowest priority it would get
- * next to nothing on a full machine. */
+/* With this nice value, compaction gets a seventh of a processor that it shares with a busy thread.
+ * At the lowest priority, it would starve on a busy machine. */
 #define MERGING_NICE 8
 
-/* So many records take some 0.1 ms, and then it rests: merging has a third of a processor. Each
- * file beyond EASY_FILES adds as many records to the stretch. RocksDB does not show us removals. */
+/* Compaction pauses for REST_NS after every STRETCH_RECORDS records, which take about 0.1 ms. It
+ * thus uses a third of a processor. Each level-0 file beyond EASY_FILES adds another
+ * STRETCH_RECORDS between pauses. Tombstones do not count, because RocksDB does not pass them to
+ * the filter. */
 #define STRETCH_RECORDS 128u
 #define REST_NS         150000
 #define EASY_FILES      14u
 
-/* One merge reads as much as so many files at most: RocksDB's default, which it derives from the
- * files' size on opening only. */
+/* One compaction reads at most this multiple of the target file size. This is RocksDB's default,
+ * but RocksDB computes the limit only when it opens a database. */
 #define FILES_OF_A_MERGE 25u
 
 struct merging {
     rocksdb_compactionfilter_t *filter;
     atomic_uint stretch;
-    uint64_t file_bytes; /* as RocksDB was told last */
+    uint64_t file_bytes; /* the target file size last set in RocksDB */
 };
 
 /* ---- the thread ---- */
 
-/* A thread has the priority of the one that starts it, and none can raise its own again. */
+/* Starts RocksDB's compaction thread from a temporary low-priority thread. A new thread inherits
+ * its creator's priority, and a thread cannot raise its own priority again. */
 static void *start_as_nice(void *argument)
 {
-    int priority = nice(MERGING_NICE); /* of this thread alone */
-    (void)priority;                    /* if it is refused, calls wait a little longer */
+    int priority = nice(MERGING_NICE); /* affects only this thread */
+    (void)priority;                    /* a failure only makes requests slightly slower */
     rocksdb_env_t *environment = rocksdb_create_default_env();
     rocksdb_env_set_low_priority_background_threads(environment, 1);
-    rocksdb_env_destroy(environment); /* a handle: the threads stay */
+    rocksdb_env_destroy(environment); /* frees only the handle; the threads keep running */
     return argument;
 }
 
@@ -59,7 +62,7 @@ static void start_thread(void)
     }
 }
 
-/* ---- rests ---- */
+/* ---- pauses ---- */
 
 unsigned merging_stretch(unsigned long young_files)
 {
@@ -81,7 +84,7 @@ static unsigned char keep_record(void *context, int level, const char *key, size
                                  size_t *new_len, unsigned char *is_changed)
 /* NOLINTEND(readability-non-const-parameter) */
 {
-    static _Thread_local unsigned records; /* since the last rest */
+    static _Thread_local unsigned records; /* records since the last pause */
     struct merging *merging = context;
     (void)level, (void)key, (void)key_len, (void)value, (void)value_len;
     (void)new_value, (void)new_len, (void)is_changed;
@@ -107,7 +110,7 @@ static void nothing_to_free(void *context)
     (void)context;
 }
 
-/* ---- the size of files ---- */
+/* ---- file size ---- */
 
 uint64_t merging_file_bytes(uint64_t state_bytes)
 {
@@ -136,7 +139,7 @@ char *merging_fit_files(struct merging *merging, rocksdb_t *db, uint64_t state_b
     return words;
 }
 
-/* ---- life ---- */
+/* ---- lifecycle ---- */
 
 struct merging *merging_new(rocksdb_options_t *options)
 {

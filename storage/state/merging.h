@@ -1,12 +1,14 @@
 /*
- * merging.h - has RocksDB merge the state's files so that calls hardly notice.
+ * merging.h - paces RocksDB's compaction so that it barely affects request latency.
  *
- * Its thread has a low priority, and rests after every few records, the less the more files wait:
- * so it works all the time a little, where it would take a processor and the disk for seconds. And
- * its files are no larger than the state needs, for a disk may stand still while one is removed.
+ * The compaction thread runs at low priority and pauses after every few records. The more level-0
+ * files there are, the less often it pauses. Compaction thus runs steadily, instead of occupying a
+ * processor and the disk for seconds at a time. Its output files are kept as small as the state's
+ * size allows, because a disk may stall while a large file is removed.
  *
- * Threads: `tell` is the committer's, `fit_files` the flusher's. Ownership: it must outlive every
- * database that is opened with its options.
+ * Threads: the committing thread calls merging_tell, and the flusher calls merging_fit_files.
+ *
+ * Ownership: this object must outlive every database that is opened with its options.
  */
 #ifndef STORAGE_MERGING_H
 #define STORAGE_MERGING_H
@@ -16,20 +18,21 @@
 
 struct merging;
 
-/* Makes itself known to the options. Before a database is opened: that would start the thread, one
- * for the process, at normal priority. */
+/* Installs the pacing in `options`, and starts the process's compaction thread at low priority.
+ * Call it before opening a database, which would start that thread at normal priority. */
 struct merging *merging_new(rocksdb_options_t *options);
 void merging_free(struct merging *merging);
 
-/* So many files that overlap wait for it now. */
+/* Adjusts the pauses to the current number of level-0 files. */
 void merging_tell(struct merging *merging, unsigned long young_files);
-/* Records between two rests, with so many files; 0: it does not rest. */
+/* Returns the number of records between pauses for this number of level-0 files. 0 means no
+ * pauses. */
 unsigned merging_stretch(unsigned long young_files);
 
-/* Sets the size of the files that merging makes: at a start, and as the state grows. NULL, or
- * RocksDB's words if it could not store the option. */
+/* Raises the size of compaction's output files to suit the state's size. Call it at startup and as
+ * the state grows. Returns NULL, or RocksDB's error message if the option could not be stored. */
 char *merging_fit_files(struct merging *merging, rocksdb_t *db, uint64_t state_bytes);
-/* How large they are to be in a state of that size. */
+/* Returns the target file size for a state of state_bytes. */
 uint64_t merging_file_bytes(uint64_t state_bytes);
 
 #endif

@@ -1,16 +1,17 @@
 /*
- * overlay.c - an open-addressed hash table of entries that live in chunks, and an order for each
- * kind that has any.
+ * overlay.c - an open-addressing hash table whose entries are allocated from an arena (chunks.h).
+ * Each kind of record also has a sorted index (overlay_order.h).
  *
- * Invariants: a key has at most one entry; entries never move and are never taken out before reset
- * (a removal is an entry that says so), hence probing stops at the first empty place; at most half
- * of the places are taken. A byte of each hash stands in a table of its own, which stays in the
- * processor's cache where that of the entries does not: a key that has none costs no more than
- * that.
+ * Invariants: a key has at most one entry, and at most half of the slots are used. Entries never
+ * move and are not deleted before a reset, because a removal is stored as a tombstone. Probing can
+ * therefore stop at the first empty slot.
  *
- * The happy path of a put of a known key writes the value over the old one where it fits: a stock
- * that a thousand orders touch costs one value. A value of an older epoch stays, for somebody may
- * be reading it. What can fail: nothing but memory.
+ * One byte of each hash is stored in a separate array of tags. That array is small enough to stay
+ * in the CPU cache, and a lookup of an absent key usually reads nothing else.
+ *
+ * A put of an existing key overwrites the value in place if it fits, so a stock level that a
+ * thousand orders change needs memory for only one value. A value from an older epoch is never
+ * overwritten, because a reader may be using it.
  */
 #include "overlay.h"
 
@@ -26,20 +27,20 @@
 
 #define KINDS        256
 #define FIRST_PLACES 1024u
-/* What a change takes, at least, where the table is large from the beginning. */
+/* The minimum size assumed for a change when a hash table is sized in advance. */
 #define BYTES_A_PLACE 64u
-/* A smaller overlay takes small chunks: one large page could be more than all of it. */
+/* Smaller overlays use ordinary chunks, because one huge page could exceed their whole size. */
 #define LARGE_FROM_BYTES (4 * LARGE_PAGE_BYTES)
 
 struct overlay {
-    uint8_t *tags; /* 0: an empty place */
+    uint8_t *tags; /* 0 marks an empty slot */
     struct overlay_entry **entries;
     size_t place_count; /* a power of two */
     size_t least_places;
     size_t count;
     uint32_t epoch;
-    bool has_changed;                    /* in this epoch */
-    struct overlay_order *orders[KINDS]; /* NULL: no change yet */
+    bool has_changed;                    /* true if the current epoch has a change */
+    struct overlay_order *orders[KINDS]; /* NULL until the first change of that kind */
     struct chunks memory;
 };
 
@@ -59,7 +60,7 @@ static size_t table_bytes(size_t place_count)
     return place_count * (1 + sizeof(struct overlay_entry *));
 }
 
-/* In one block, the tags first. */
+/* Allocates the tags, followed by the entry pointers, in one block. */
 static void new_places(struct overlay *overlay, size_t count)
 {
     overlay->place_count = count;
@@ -67,7 +68,7 @@ static void new_places(struct overlay *overlay, size_t count)
     overlay->entries = (void *)(overlay->tags + count);
 }
 
-/* Of bits that the place does not follow from. */
+/* Returns a nonzero tag, taken from hash bits that do not determine the slot. */
 static uint8_t tag_of(uint64_t hash)
 {
     return (uint8_t)(hash >> 56 | 1);
@@ -79,7 +80,7 @@ static bool is_key(const struct overlay_entry *entry, const struct overlay_key *
            entry->kind_and_key[0] == key->kind && bytes_equal(overlay_entry_key(entry), key->key);
 }
 
-/* Where the key's entry is, or would go. */
+/* Returns the slot of the key's entry, or the empty slot where it would be inserted. */
 static size_t place_of(const struct overlay *overlay, const struct overlay_key *key)
 {
     size_t mask = overlay->place_count - 1;
@@ -112,7 +113,7 @@ static void grow(struct overlay *overlay)
     large_pages_free(old_tags, table_bytes(old_count));
 }
 
-/* Key and first value stand side by side: whoever finds one is about to read the other. */
+/* Allocates an entry with its key and first value adjacent, because a lookup reads both. */
 static struct overlay_entry *new_entry(struct overlay *overlay, const struct overlay_key *key,
                                        struct bytes value)
 {
@@ -136,7 +137,7 @@ static struct overlay_entry *new_entry(struct overlay *overlay, const struct ove
     return entry;
 }
 
-/* The value as it is stays for those who read its epoch. */
+/* Starts a new version of the entry, and preserves the current one for readers of its epoch. */
 static void begin_version(struct overlay *overlay, struct overlay_entry *entry)
 {
     struct overlay_version *older = chunks_take(&overlay->memory, sizeof *older);
@@ -148,7 +149,7 @@ static void begin_version(struct overlay *overlay, struct overlay_entry *entry)
 static void set_value(struct overlay *overlay, struct overlay_entry *entry, struct bytes value)
 {
     if (entry->value_capacity < value.len) {
-        /* Some room to grow: records with lines or texts change their length a little. */
+        /* Leave spare capacity, because records with lines or texts vary slightly in length. */
         size_t capacity = value.len + value.len / 4;
         uint8_t *memory = chunks_take(&overlay->memory, capacity);
         memcpy(memory, value.data, value.len);
@@ -243,7 +244,7 @@ void overlay_reset(struct overlay *overlay)
     if (overlay->count == 0) {
         return;
     }
-    /* A table that one huge entry has blown up is given back by the next small one. */
+    /* Shrink a mostly empty table, which an earlier, very large log entry may have grown. */
     if (overlay->count < overlay->place_count / 16 &&
         overlay->place_count > overlay->least_places) {
         large_pages_free(overlay->tags, table_bytes(overlay->place_count));
@@ -299,7 +300,8 @@ static void copy_entry(struct overlay *overlay, const struct overlay_entry *entr
     change(overlay, &key, bytes_of(entry->now.value, entry->now.value_len), entry->now.removed);
 }
 
-/* Where they go is seldom in the processor's cache: it is fetched for all of them at once. */
+/* Copies the entries of a run. Their target slots are rarely in the CPU cache, so all of them are
+ * prefetched first. */
 static void take_over_run(struct overlay *overlay, const struct order_run *run)
 {
     for (size_t i = 0; i < run->count; i++) {
@@ -313,7 +315,8 @@ static void take_over_run(struct overlay *overlay, const struct order_run *run)
     }
 }
 
-/* In the order in which they came, mostly: keys that begin with a time are then all but sorted. */
+/* Copies the entries of one kind, roughly in insertion order. Keys that begin with a timestamp then
+ * arrive almost sorted. */
 static void take_over_kind(struct overlay *overlay, const struct overlay_order *from)
 {
     if (from != NULL) {
@@ -345,7 +348,8 @@ void overlay_distribute(const struct overlay *from, uint8_t kind,
 
 uint32_t overlay_freeze(struct overlay *overlay)
 {
-    /* Whoever only reads, however long, uses up none. */
+    /* Start a new epoch only after a change, so that a read-only workload cannot exhaust the epoch
+     * numbers. */
     if (overlay->has_changed || overlay->epoch == 1) {
         assert(overlay->epoch < OVERLAY_NEWEST - 1);
         overlay->epoch++;
@@ -354,7 +358,7 @@ uint32_t overlay_freeze(struct overlay *overlay)
     return overlay->epoch - 1;
 }
 
-/* NULL: the entry is younger than that. */
+/* Returns the entry's version as of `epoch`, or NULL if the entry was created later. */
 static const struct overlay_version *version_at(const struct overlay_entry *entry, uint32_t epoch)
 {
     const struct overlay_version *version = &entry->now;
@@ -388,7 +392,7 @@ size_t overlay_bytes(const struct overlay *overlay)
            overlay->count * sizeof(struct order_item);
 }
 
-/* What comes after this entry. */
+/* Narrows the range to the keys that follow this entry in scan order. */
 static void leave_rest(struct overlay_range *range, const struct overlay_entry *entry)
 {
     *(range->back ? &range->to : &range->from) = overlay_entry_key(entry);

@@ -1,19 +1,23 @@
 /*
- * overlay.h - changes that stand in front of the state database: what was put and removed, by
- * (kind, key).
+ * overlay.h - an in-memory table of puts and removals, keyed by kind and key, that takes precedence
+ * over the state database.
  *
- * Purpose: gets and scans see changes before they are written, and a record is written once,
- * however often it changed. One overlay holds what a commit is going to make, larger ones what the
- * database does not have yet (recent.h).
+ * An overlay lets gets and scans see changes before they are written. A record is also written only
+ * once, however often it has changed. One overlay holds the uncommitted changes, and larger ones
+ * serve as memtables (recent.h).
  *
- * Epochs: overlay_freeze ends one. What the overlay held then can still be read, by its number,
- * while changes go on.
+ * Epochs: overlay_freeze ends the current epoch. Readers can use the epoch's number to see the
+ * overlay as it was at that time, while changes continue.
  *
- * Ownership: put copies key and value, which may be views of the overlay itself. What is shown of
- * the newest epoch is valid until the next change, what is shown of an older one until reset.
- * Memory: given back at reset, but for `kept_bytes` and the table. Threads: one changes it; others
- * may read older epochs beside it if a lock of the owner's keeps them apart from changes, and all
- * fetches from each other, until it is settled. The thread that changes it finds without that lock.
+ * Ownership: overlay_put copies the key and the value, which may point into the overlay itself. A
+ * value from the newest epoch is valid until the next change. A value from an older epoch is valid
+ * until overlay_reset.
+ *
+ * Memory: overlay_reset frees everything except the hash table and kept_bytes.
+ *
+ * Threads: one thread makes changes, and may call overlay_find without locking. Other threads may
+ * read older epochs if the owner provides a lock. That lock must exclude changes during a read, and
+ * must serialize all fetches. No lock is needed after overlay_settle.
  */
 #ifndef STORAGE_OVERLAY_H
 #define STORAGE_OVERLAY_H
@@ -23,15 +27,17 @@
 struct overlay;
 
 struct overlay *overlay_new(size_t kept_bytes);
-/* For as many changes as take so much: its table does not grow on the way. All of it is kept. */
+/* Creates an overlay whose hash table is sized in advance for `bytes` of changes. overlay_reset
+ * keeps that much memory. */
 struct overlay *overlay_new_large(size_t bytes);
 void overlay_free(struct overlay *overlay);
-/* No change comes any more: finds and fetches only read from now on, beside each other. */
+/* Finishes sorting after the last change. Finds and fetches then modify nothing, and may run
+ * concurrently. */
 void overlay_settle(struct overlay *overlay);
-/* Forgets all changes. */
+/* Discards all changes. */
 void overlay_reset(struct overlay *overlay);
 
-/* A key with its hash, which is computed once for all overlays that are asked. */
+/* A key with its hash, so that a lookup in several overlays computes the hash only once. */
 struct overlay_key {
     uint64_t hash;
     struct bytes key;
@@ -41,52 +47,55 @@ struct overlay_key overlay_key_of(uint8_t kind, struct bytes key);
 
 void overlay_put(struct overlay *overlay, const struct overlay_key *key, struct bytes value);
 void overlay_remove(struct overlay *overlay, const struct overlay_key *key);
-/* Makes the changes of `from`, too. */
+/* Applies all changes in `from` to `overlay`. */
 void overlay_take_over(struct overlay *overlay, const struct overlay *from);
-/* Makes each change of one kind in the overlay that `pick` returns for the hash of its key. */
+/* Applies each change of one kind to the overlay that `pick` returns for the hash of its key. */
 void overlay_distribute(const struct overlay *from, uint8_t kind,
                         struct overlay *(*pick)(void *context, uint64_t hash), void *context);
 
 #define OVERLAY_NEWEST UINT32_MAX
-/* Returns the number of the epoch that ends; the first one is 1. Without a change since, the same
- * one again. */
+/* Ends the current epoch and returns its number, starting at 1. If nothing has changed since the
+ * last call, returns the same number again. */
 uint32_t overlay_freeze(struct overlay *overlay);
 
 enum overlay_found { OVERLAY_UNCHANGED, OVERLAY_PUT, OVERLAY_REMOVED };
 enum overlay_found overlay_find(const struct overlay *overlay, const struct overlay_key *key,
                                 uint32_t epoch, struct bytes *value);
 
-/* Have the processor fetch what a find is going to read, while it does something else: for a key
- * that is likely not there; for one that is; and for that one again, when its place has come. */
+/* These prefetch the memory for an upcoming overlay_find into the CPU cache. For a key that is
+ * probably absent, call overlay_expect. For a key that is probably present, call
+ * overlay_expect_place, and a little later overlay_expect_entry. */
 void overlay_expect(const struct overlay *overlay, uint64_t hash);
 void overlay_expect_place(const struct overlay *overlay, uint64_t hash);
 void overlay_expect_entry(const struct overlay *overlay, uint64_t hash);
 
 size_t overlay_count(const struct overlay *overlay);
-/* The memory that the changes take. */
+/* Returns the memory used by the changes and the hash table. */
 size_t overlay_bytes(const struct overlay *overlay);
 
 /* One changed record. */
 struct overlay_record {
-    struct bytes kind_and_key; /* the kind byte, then the key: as the database has it */
+    struct bytes kind_and_key; /* the kind byte followed by the key, as stored in RocksDB */
     struct bytes value;
     bool removed;
 };
 
 struct overlay_range {
     uint8_t kind;
-    struct bytes from; /* from <= key, or from < key */
-    struct bytes to;   /* key < to, unless it is empty */
+    struct bytes from; /* lower bound; inclusive unless after_from is set */
+    struct bytes to;   /* exclusive upper bound; empty for none */
     bool after_from;
-    bool back;            /* the last record first */
-    uint32_t since_epoch; /* only what has changed after it; 0: all */
-    uint32_t epoch;       /* as it was then, or OVERLAY_NEWEST */
+    bool back;            /* descending order */
+    uint32_t since_epoch; /* only changes made after this epoch; 0 for all */
+    uint32_t epoch;       /* the epoch to read, or OVERLAY_NEWEST */
 };
-/* The first `limit` records of the range, in its order; fewer: there are no more. */
+/* Fetches the first `limit` records of the range and returns their number. A smaller number means
+ * that the range is exhausted. */
 size_t overlay_fetch(struct overlay *overlay, const struct overlay_range *range,
                      struct overlay_record *records, size_t limit);
-/* The same, but it passes no more than OVERLAY_PASSED entries that are of other epochs, for whoever
- * keeps others waiting meanwhile: then *range is what is left of it, and *more is set. */
+/* overlay_fetch_some is like overlay_fetch, but bounds the time for which the caller holds a lock.
+ * It stops after skipping OVERLAY_PASSED entries of other epochs. It then sets *more, and narrows
+ * *range to the remaining keys. */
 #define OVERLAY_PASSED 1024u
 size_t overlay_fetch_some(struct overlay *overlay, struct overlay_range *range,
                           struct overlay_record *records, size_t limit, bool *more);

@@ -1,5 +1,6 @@
 /*
- * overlay_entry.h - a changed record as an overlay keeps it: what overlay.c and its order share.
+ * overlay_entry.h - an overlay's representation of a changed record, shared by overlay.c and
+ * overlay_order.c.
  */
 #ifndef STORAGE_OVERLAY_ENTRY_H
 #define STORAGE_OVERLAY_ENTRY_H
@@ -8,7 +9,7 @@
 
 #include "base/bytes.h"
 
-/* What a record was before a later epoch changed it. */
+/* A record's value in one epoch, linked to its earlier versions. */
 struct overlay_version {
     const uint8_t *value;
     const struct overlay_version *older;
@@ -20,8 +21,8 @@ struct overlay_version {
 struct overlay_entry {
     struct overlay_version now;
     uint64_t hash;
-    uint32_t value_capacity; /* of the memory that now.value views */
-    uint32_t key_len;        /* with the kind */
+    uint32_t value_capacity; /* size of the buffer at now.value */
+    uint32_t key_len;        /* includes the kind byte */
     uint8_t kind_and_key[];
 };
 
@@ -30,7 +31,7 @@ static inline struct bytes overlay_entry_key(const struct overlay_entry *entry)
     return bytes_of(entry->kind_and_key + 1, entry->key_len - 1);
 }
 
-/* Has the processor fetch it, with as much of key and value as most have. */
+/* Prefetches three cache lines, which cover a typical entry with its key and value. */
 static inline void overlay_entry_expect(const struct overlay_entry *entry)
 {
     const size_t cache_line = 64;

@@ -1,10 +1,12 @@
 /*
- * overlay_order.c - runs of sorted entries, merged as they grow, and the walk over all of them.
+ * overlay_order.c - maintains sorted runs of entries, and iterates over all runs in key order.
  *
- * Invariants: each run is sorted, and no entry is in two of them. A merge takes as long as its runs
- * are, and a commit waits for it, so only small ones are merged, those that frequent scans leave.
- * Whoever walks over all of them merges on the way, and is mostly the flusher. Where there is no
- * room for another run the last two are merged whatever their size.
+ * Invariants: each run is sorted, and no entry is in two runs.
+ *
+ * A merge delays a commit in proportion to the size of the runs. Only small runs are therefore
+ * merged, such as those that frequent scans create. Larger runs are merged on the fly during a
+ * walk, which usually runs on the flusher thread. If the array of runs is full, the last two are
+ * merged regardless of their size.
  */
 #include "overlay_order.h"
 
@@ -13,14 +15,15 @@
 
 #include "overlay_entry.h"
 
-/* Entries that are sorted at once, and those of two runs that are merged. */
+/* Maximum number of unsorted entries, and maximum combined size of two runs in a regular merge. */
 #define SORTED_MOST 4096u
 #define FIRST_ITEMS 64u
 #define FEW         256u
-/* A walk has the entry fetched that comes so many later in its run. */
+/* A walk prefetches the entry this many positions ahead in the same run. */
 #define WALK_AHEAD 4
 
-/* Keys that begin with something else come before all numbers, or after them. */
+/* Returns the key's sort prefix. A key that lacks the common prefix gets 0 or UINT64_MAX, depending
+ * on whether it sorts before or after that prefix. */
 static uint64_t prefix_of(const struct overlay_order *order, struct bytes key)
 {
     size_t len = key.len < order->common_len ? key.len : order->common_len;
@@ -46,7 +49,8 @@ static size_t common_length(struct bytes a, struct bytes b)
     return len;
 }
 
-/* Any will do; this one leaves the most for the prefixes. */
+/* Chooses the longest common prefix of the unsorted keys. Any prefix would be correct, but the
+ * longest makes the sort prefixes most selective. */
 static void choose_common(struct overlay_order *order)
 {
     const struct order_run *fresh = &order->fresh;
@@ -76,7 +80,8 @@ static inline bool is_below(const struct order_item *a, const struct order_item 
 
 /* ---- sorting ---- */
 
-/* The first `half` of the items are sorted, and so are the others. `room` takes the first ones. */
+/* Merges the sorted ranges items[0, half) and items[half, count). `room` is scratch space for
+ * `half` items. */
 static void merge_halves(struct order_item *items, size_t half, size_t count,
                          struct order_item *room)
 {
@@ -95,7 +100,8 @@ static void merge_halves(struct order_item *items, size_t half, size_t count,
     memcpy(items + left + right - half, room + left, (half - left) * sizeof *items);
 }
 
-/* qsort would call for each comparison, and take as long for what is nearly in order. */
+/* A merge sort. qsort would make a function call for each comparison, and would be no faster on
+ * nearly sorted input. */
 static void sort_items(struct order_item *items, size_t count, struct order_item *room)
 {
     if (count > 1) {
@@ -132,7 +138,7 @@ static void run_free(struct order_run *run)
     *run = (struct order_run){0};
 }
 
-/* The second one's items go into the first. */
+/* Merges the second run into the first, and frees the second. */
 static void merge_runs(struct order_run *first, struct order_run *second)
 {
     size_t half = first->count;
@@ -156,7 +162,8 @@ static bool is_merge_due(const struct overlay_order *order)
            is_below(&before->items[before->count - 1], &last->items[0]);
 }
 
-/* A few items are sorted anew: what their keys have in common says little of those to come. */
+/* If the runs hold only a few items, moves them back to the unsorted list so that the common prefix
+ * is chosen again. A prefix taken from a few keys predicts later keys poorly. */
 static void take_back_few(struct overlay_order *order)
 {
     size_t count = 0;
@@ -172,7 +179,6 @@ static void take_back_few(struct overlay_order *order)
     }
 }
 
-/* The fresh ones become a run. */
 void order_settle(struct overlay_order *order)
 {
     struct order_run *fresh = &order->fresh;
@@ -224,14 +230,15 @@ void order_add(struct overlay_order *order, const struct overlay_entry *entry)
         order_settle(order);
     }
     run_reserve(fresh, fresh->count + 1);
-    /* Now the key is in the processor's cache. */
+    /* Compute the prefix now, while the key is in the CPU cache. */
     uint64_t prefix = order->run_count > 0 ? prefix_of(order, overlay_entry_key(entry)) : 0;
     fresh->items[fresh->count++] = (struct order_item){prefix, entry};
 }
 
 /* ---- walks ---- */
 
-/* How many items of the run come before the key; with `equal`, it as well. */
+/* Returns the number of items in the run that are less than the key, or less than or equal to it if
+ * `equal` is set. */
 static size_t count_below(const struct order_run *run, uint64_t prefix, struct bytes key,
                           bool equal)
 {
@@ -249,14 +256,14 @@ static size_t count_below(const struct order_run *run, uint64_t prefix, struct b
     return low;
 }
 
-/* Does the next entry of a come before that of b? */
+/* Returns true if the walk visits the next entry of `a` before that of `b`. */
 static bool is_before(const struct order_walk *walk, const struct order_rest *a,
                       const struct order_rest *b)
 {
     return walk->back ? is_below(b->end - 1, a->end - 1) : is_below(a->first, b->first);
 }
 
-/* The rest at this place may come after those below it, which are in order. */
+/* Restores the heap order by moving the element at `place` down. */
 static void sift_down(struct order_walk *walk, size_t place)
 {
     struct order_rest moved = walk->rests[place];

@@ -1,13 +1,15 @@
 /*
- * overlay_order.h - the entries of one kind in the order of their keys, for an overlay.
+ * overlay_order.h - a sorted index of an overlay's entries of one kind, designed to make insertion
+ * nearly free.
  *
- * Purpose: an order that costs a put next to nothing. Entries gather unsorted; each few thousand of
- * them, or whoever wants to read in order, have them sorted into a run of their own. Small runs of
- * like size are merged, and one that follows its neighbour altogether, as keys that begin with a
- * time do, is just appended to it.
+ * New entries are appended to an unsorted list. The list is sorted into a run when it has a few
+ * thousand entries, or when a scan begins. Small runs of similar size are merged. A run whose keys
+ * all follow those of the previous run is simply appended to it, which is typical for keys that
+ * begin with a timestamp.
  *
- * Ownership: entries are the overlay's, and outlive the order. Threads: one at a time, also for a
- * walk, which ends with the next change.
+ * Ownership: the entries belong to the overlay, and must outlive the index.
+ *
+ * Threads: one at a time, including walks. Any change invalidates a walk.
  */
 #ifndef STORAGE_OVERLAY_ORDER_H
 #define STORAGE_OVERLAY_ORDER_H
@@ -18,8 +20,8 @@
 
 struct overlay_entry;
 
-/* The bytes after those that most keys have in common, as a number that compares as they do: most
- * comparisons end there, without a look at the entry. */
+/* An entry with its sort key. `prefix` holds the eight key bytes after the common prefix, as a
+ * big-endian number. It decides most comparisons without reading the entry. */
 struct order_item {
     uint64_t prefix;
     const struct overlay_entry *entry;
@@ -36,9 +38,9 @@ struct order_run {
 #define ORDER_COMMON 48u
 
 struct overlay_order {
-    uint8_t common[ORDER_COMMON]; /* what the first run's keys begin with */
+    uint8_t common[ORDER_COMMON]; /* common prefix of the first run's keys */
     size_t common_len;
-    struct order_run fresh; /* not sorted yet; without prefixes while there is no run */
+    struct order_run fresh; /* unsorted; `prefix` is not set until the first run exists */
     struct order_run runs[ORDER_RUNS];
     size_t run_count;
 };
@@ -46,19 +48,20 @@ struct overlay_order {
 struct overlay_order *order_new(void);
 void order_free(struct overlay_order *order);
 void order_clear(struct overlay_order *order);
-/* Sorts what is not sorted yet; until the next change walks only read. */
+/* Sorts the unsorted entries. Until the next change, walks then modify nothing. */
 void order_settle(struct overlay_order *order);
 void order_add(struct overlay_order *order, const struct overlay_entry *entry);
 
-/* A walk over the entries with from <= key, or from < key, and key < to unless `to` is empty. */
+/* The key range of a walk. `from` is inclusive unless after_from is set. `to` is exclusive, and an
+ * empty `to` means no upper bound. */
 struct order_range {
     struct bytes from;
     struct bytes to;
     bool after_from;
-    bool back; /* the last one first */
+    bool back; /* descending order */
 };
 
-/* What is left of a run. */
+/* The part of a run that a walk has yet to visit. */
 struct order_rest {
     const struct order_item *first;
     const struct order_item *end;
@@ -67,12 +70,12 @@ struct order_rest {
 struct order_walk {
     bool back;
     size_t rest_count;
-    struct order_rest rests[ORDER_RUNS]; /* a heap: the one with the next entry is the first */
+    struct order_rest rests[ORDER_RUNS]; /* a heap; rests[0] has the next entry */
 };
 
 void order_walk_begin(struct order_walk *walk, struct overlay_order *order,
                       const struct order_range *range);
-/* NULL at the end. */
+/* Returns the next entry, or NULL at the end. */
 const struct overlay_entry *order_walk_next(struct order_walk *walk);
 
 #endif

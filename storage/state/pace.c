@@ -1,6 +1,6 @@
 /*
- * pace.c - a rate of bytes that is halved with every second file. Whoever commits less than that
- * never waits.
+ * pace.c - limits commits to a byte rate that halves with every two additional level-0 files.
+ * Commits below that rate are never delayed.
  */
 #include "pace.h"
 
@@ -8,15 +8,16 @@
 #include <stdlib.h>
 #include <time.h>
 
-/* A second, with PACE_SLOW_FILES: more than a node applies. Two files before the most it is 4 MiB,
- * some 7,000 orders. So a merge has half a minute before the flusher waits for it. */
+/* Bytes per second allowed at PACE_SLOW_FILES, which is more than a node can apply. Two files below
+ * PACE_MOST_FILES, the rate is 4 MiB, or about 7,000 orders, per second. A compaction thus has half
+ * a minute to finish before the flusher must wait for it. */
 #define FIRST_RATE (UINT64_C(128) << 20)
-/* RocksDB is asked for its files once in so many bytes. */
+/* The number of files is queried once per this many committed bytes. */
 #define STEP_BYTES (64u << 10)
-/* RocksDB does not call when a merge is done. */
+/* Polling interval. RocksDB has no callback for a finished compaction. */
 #define ASK_AGAIN_US 10000u
 
-/* Those that overlap. RocksDB tells this number as text only. */
+/* Returns the number of level-0 files. RocksDB provides this property only as text. */
 static unsigned long young_files(rocksdb_t *db)
 {
     char *text = rocksdb_property_value(db, "rocksdb.num-files-at-level0");
@@ -33,7 +34,7 @@ static uint64_t now_us(void)
     return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
 }
 
-/* Less than a second. A signal may end it sooner, which does no harm. */
+/* `us` must be less than a second. A signal may end the sleep early, which is harmless. */
 static void sleep_us(uint64_t us)
 {
     const struct timespec pause = {.tv_nsec = (long)us * 1000};

@@ -1,12 +1,12 @@
 /*
- * pace.h - keeps those who write the state to the speed at which its files are merged.
+ * pace.h - write throttling: slows commits to the rate that compaction can sustain.
  *
- * RocksDB slows down a write when too many files overlap, but never who hands it whole files. So
- * that is done here, in two steps. Commits get slower the more files there are, each by some
- * milliseconds, and the loop goes on between them. Only if merging lags even so, the
- * flusher waits, and then a commit does until there is room.
+ * RocksDB throttles ordinary writes when there are too many level-0 files, but it does not throttle
+ * ingestion. This module does so in two stages. First, each commit is delayed by some milliseconds,
+ * increasing with the number of files. The event loop keeps running between commits. If compaction
+ * still falls behind, the flusher waits, and commits block once the memtables are full.
  *
- * Threads: a pace is the committer's; `slowed_us` is read by any.
+ * Threads: only the committing thread uses this state, except that any thread may read slowed_us.
  */
 #ifndef STORAGE_PACE_H
 #define STORAGE_PACE_H
@@ -16,29 +16,32 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Files that overlap: from so many on commits are slowed; with so many no other one is added. */
+/* Numbers of level-0 files. Commits are throttled from PACE_SLOW_FILES on. At PACE_MOST_FILES, the
+ * flusher adds no more files. */
 #define PACE_SLOW_FILES 24u
 #define PACE_MOST_FILES 36u
-/* One commit waits so long at most: far less than an election's timeout is by default. */
+/* Maximum delay of one commit. It is far below the default election timeout. */
 #define PACE_MOST_WAIT_US 50000u
 
-/* All zero at first, but for `free_bytes`. */
+/* Zero-initialize, except for free_bytes. */
 struct pace {
-    /* So much more is committed without a wait: what a start applies again, while nobody is served.
-     */
+    /* Bytes that may still be committed without throttling. This allowance covers the log replay at
+     * startup, when no clients are served. */
     size_t free_bytes;
-    size_t bytes; /* committed since: */
+    size_t bytes; /* bytes committed since the time since_us */
     uint64_t since_us;
-    unsigned long young_files;  /* at that time */
-    _Atomic uint64_t slowed_us; /* all waits together */
+    unsigned long young_files;  /* number of level-0 files at since_us */
+    _Atomic uint64_t slowed_us; /* total of all delays */
 };
 
-/* After each commit, with what it has added. May wait. */
+/* Accounts for the bytes that a commit has added, and sleeps if throttling is needed. Call it after
+ * each commit. */
 void pace_commit(struct pace *pace, rocksdb_t *db, size_t bytes);
-/* For how long, with so many files, after so many bytes have come in so much time. */
+/* Returns the delay for this number of level-0 files, after `bytes` were committed within
+ * took_us. */
 uint64_t pace_wait_us(unsigned long files, size_t bytes, uint64_t took_us);
 
-/* Waits until there is room for one more file, or merging has failed. */
+/* Waits until there are fewer than PACE_MOST_FILES level-0 files, or compaction has failed. */
 void pace_await_room(rocksdb_t *db);
 
 #endif

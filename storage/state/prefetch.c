@@ -16,10 +16,10 @@ struct prefetch {
     rocksdb_readoptions_t *options;
     pthread_mutex_t mutex;
     pthread_cond_t idle;
-    size_t running; /* parts; guarded by the mutex */
+    size_t running; /* number of unfinished parts; guarded by the mutex */
     size_t parts;
     size_t count;
-    struct buffer key_bytes; /* all keys, each after its kind */
+    struct buffer key_bytes; /* all keys, each preceded by its kind byte */
     const char *keys[LIMIT_PREFETCH_KEYS];
     size_t key_lens[LIMIT_PREFETCH_KEYS];
     char *values[LIMIT_PREFETCH_KEYS];

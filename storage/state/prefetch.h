@@ -1,9 +1,13 @@
 /*
- * prefetch.h - a batch of records that other threads read from the files, in a few parts at once.
+ * prefetch.h - reads a batch of records from the files on other threads, split into a few
+ * concurrent parts.
  *
- * Life: add... -> begin -> run, once for each part -> take. Threads: `run` is called by any thread,
- * everything else by the owner. Errors: a record that cannot be read is left out; the get that
- * needs it reports the error.
+ * Call prefetch_add for each key, then prefetch_begin, then prefetch_run once for each part, and
+ * finally prefetch_take.
+ *
+ * Threads: any thread may call prefetch_run. Only the owner calls the other functions.
+ *
+ * Errors: a record that cannot be read is skipped. The get that needs it reports the error.
  */
 #ifndef STORAGE_PREFETCH_H
 #define STORAGE_PREFETCH_H
@@ -15,16 +19,17 @@
 struct prefetch;
 
 struct prefetch *prefetch_new(rocksdb_t *db);
-/* Waits for the parts that were begun. */
+/* Waits for all parts of a batch in progress, and frees the object. */
 void prefetch_free(struct prefetch *prefetch);
 
 /* Ignores keys beyond LIMIT_PREFETCH_KEYS. */
 void prefetch_add(struct prefetch *prefetch, uint8_t kind, struct bytes key);
-/* Returns the number of parts, or 0 and drops the keys if they are too few to be worth it. */
+/* Returns the number of parts. If there are too few keys to be worth prefetching, drops them and
+ * returns 0. */
 size_t prefetch_begin(struct prefetch *prefetch);
 void prefetch_run(struct prefetch *prefetch, size_t part);
-/* Ends the batch, all of whose parts have run. Moves the results into `hot` unless that is NULL,
- * and returns how many records existed. */
+/* Waits for all parts and ends the batch. Unless `hot` is NULL, moves the results into that cache.
+ * Returns the number of existing records that were cached. */
 size_t prefetch_take(struct prefetch *prefetch, struct hot_records *hot);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * read_ahead.c - a few windows, each with all records of one kind from a key up to its last record.
- * A seek that no window covers replaces the one that was used least recently.
+ * read_ahead.c - the cache, as a few windows. Each window holds consecutive records of one kind,
+ * starting at some key. A seek outside all windows replaces the least recently used one.
  */
 #include "read_ahead.h"
 
@@ -18,8 +18,8 @@
 #define WINDOW_EXPIRY_RECORDS 32u
 
 struct read_ahead_window {
-    struct buffer from;    /* empty: the window is unused */
-    struct buffer records; /* keys and values, each after its length */
+    struct buffer from;    /* start key; empty if the window is unused */
+    struct buffer records; /* length-prefixed keys and values */
     uint32_t starts[WINDOW_RECORDS];
     size_t count;
     bool is_last; /* the files have no later record of this kind */
@@ -95,7 +95,8 @@ static void copy_record(struct read_ahead_window *window, const rocksdb_iterator
     write_bytes32(&window->records, bytes_of(data, len));
 }
 
-/* Reads the cursor's window from its `from` on. After a failure it is unused and empty. */
+/* Fills the cursor's window, starting at window->from. After a failure, the window is empty and
+ * marked unused. */
 static void fill(struct read_ahead_cursor *cursor)
 {
     struct read_ahead *ahead = cursor->owner;
@@ -182,7 +183,7 @@ void read_ahead_next(struct read_ahead_cursor *cursor)
         show(cursor, cursor->place + 1);
         return;
     }
-    /* The next window begins with the current key, where the next scan may begin as well. */
+    /* Refill the window starting at the current key, because the next scan may start there too. */
     buffer_clear(&window->from);
     buffer_append_bytes(&window->from, cursor->key);
     fill(cursor);

@@ -1,11 +1,11 @@
 /*
- * recent.c - the list of tables, under one mutex.
+ * recent.c - the list of memtables, guarded by one mutex.
  *
- * Only the owner's commits change the list and what is in its first table, and they hold the mutex
- * meanwhile. So the owner finds without it, and everybody else with it.
+ * Only the owner's commits change the list and the contents of its first table, and they hold the
+ * mutex. The owner can therefore look up keys without the mutex, while other threads must take it.
  *
- * A table that the database has, and that no view holds, is used up: the flusher empties it, for
- * that takes milliseconds, and the next table to be begun is that one, with its memory.
+ * A table is retired once it has been flushed and no view holds it. Emptying it takes milliseconds,
+ * so the flusher does that. The table and its memory are then reused for the next memtable.
  */
 #include "recent.h"
 
@@ -16,35 +16,36 @@
 
 #include "turn.h"
 
-/* Flushing is urgent from this part of the next table on: it is to be done before that is full. */
+/* Flushing becomes urgent when the next table is 1/URGENT_PART full, so that the flush finishes
+ * before that table fills. */
 #define URGENT_PART 3u
 
 struct recent_table {
     struct overlay *changes;
     uint64_t applied_index;
-    uint64_t flushed_index; /* the database has what was committed up to here, */
-    uint32_t flushed_epoch; /* and up to this epoch */
+    uint64_t flushed_index; /* applied index up to which this table has been flushed */
+    uint32_t flushed_epoch; /* last epoch of this table that has been flushed */
     bool is_sealed;
     bool is_flushed;
     uint32_t views;
-    struct recent_table *next; /* among those that are used up */
+    struct recent_table *next; /* link in the list of retired tables */
 };
 
 struct recent {
     size_t table_bytes;
-    size_t full_bytes;   /* of the table that is being filled */
-    size_t urgent_bytes; /* of the same */
+    size_t full_bytes;   /* size at which the newest table is sealed */
+    size_t urgent_bytes; /* size of the newest table at which flushing becomes urgent */
     atomic_bool is_urgent;
     struct recent_view newest;
-    size_t added_bytes; /* by the last commit */
-    bool has_dropped;   /* the same */
+    size_t added_bytes; /* bytes added by the last commit */
+    bool has_dropped;   /* true if the last commit dropped a table */
 
     pthread_mutex_t mutex;
-    pthread_cond_t work;    /* for the flusher */
-    pthread_cond_t flushed; /* for whoever waits for it */
+    pthread_cond_t work;    /* wakes the flusher */
+    pthread_cond_t flushed; /* wakes threads that wait for a flush */
     struct recent_table *used_up;
     struct recent_table *spare;
-    uint64_t wanted_index; /* the flusher is to reach it without waiting for a full table */
+    uint64_t wanted_index; /* flush up to this index even if the table is not full */
     uint64_t flushed_index;
     bool stopping;
     bool failed;
@@ -92,7 +93,7 @@ static void use_up(struct recent *recent, struct recent_table *table)
     pthread_cond_signal(&recent->work);
 }
 
-/* The oldest tables leave the list once the database has them. */
+/* Removes the oldest tables from the list if they have been flushed. */
 static void drop_flushed(struct recent *recent)
 {
     struct recent_view *newest = &recent->newest;
@@ -105,7 +106,8 @@ static void drop_flushed(struct recent *recent)
     }
 }
 
-/* With the mutex, which is free while it empties them. */
+/* Empties one retired table for reuse, and frees the others. The caller holds the mutex, which is
+ * released during that work. */
 static void empty_used_up(struct recent *recent)
 {
     while (recent->used_up != NULL) {
@@ -122,7 +124,7 @@ static void empty_used_up(struct recent *recent)
         }
         pthread_mutex_lock(&recent->mutex);
         if (wanted) {
-            recent->spare = table; /* nobody else puts one there */
+            recent->spare = table; /* only this thread provides a spare */
         }
     }
 }
@@ -172,7 +174,7 @@ static bool tell_failure(const struct recent *recent, struct error *error)
     return !recent->failed;
 }
 
-/* With the mutex. */
+/* Updates is_urgent. The caller holds the mutex. */
 static void note_urgency(struct recent *recent)
 {
     const struct recent_view *newest = &recent->newest;
@@ -294,7 +296,8 @@ void recent_expect(const struct recent *recent, const struct overlay_key *key)
     }
 }
 
-/* In pieces: a commit waits for one at most. */
+/* Fetches records in pieces and releases the mutex in between, so that a commit waits for at most
+ * one piece. */
 static size_t fetch(struct recent *recent, const struct recent_table *table,
                     const struct overlay_range *range, struct overlay_record *records, size_t limit)
 {
@@ -318,8 +321,9 @@ size_t recent_fetch(struct recent *recent, const struct recent_view *view, size_
 
 /* ---- flushing ---- */
 
-/* The oldest table that is not in the database: all of it, or if it is still being filled, what it
- * has now, but only if somebody waits for that. */
+/* Selects the changes to flush next, from the oldest unflushed table. A table that is still being
+ * filled is flushed only if recent_flush is waiting for it. Returns false if there is nothing to
+ * flush. */
 static bool next_part(struct recent *recent, struct recent_part *part)
 {
     struct recent_table *table = recent->newest.tables[0];
@@ -353,7 +357,7 @@ bool recent_await_part(struct recent *recent, struct recent_part *part)
         if (found) {
             break;
         }
-        if (!recent->stopping) { /* perhaps since the mutex was free */
+        if (!recent->stopping) { /* may have been set while the mutex was released */
             pthread_cond_wait(&recent->work, &recent->mutex);
         }
     }
@@ -366,7 +370,8 @@ size_t recent_fetch_part(struct recent *recent, const struct recent_part *part,
 {
     range->since_epoch = part->since_epoch;
     range->epoch = part->epoch;
-    /* With the mutex a commit would wait for this thread's turn at the processor. */
+    /* Avoid the mutex if possible. If this thread were preempted while holding it, commits would
+     * have to wait. */
     return part->is_settled ? overlay_fetch(part->table->changes, range, records, limit)
                             : fetch(recent, part->table, range, records, limit);
 }
@@ -382,7 +387,7 @@ void recent_part_flushed(struct recent *recent, const struct recent_part *part)
     pthread_mutex_lock(&recent->mutex);
     table->flushed_epoch = part->epoch;
     table->flushed_index = part->applied_index;
-    /* It may have been sealed meanwhile, and with more in it. */
+    /* During the flush, the table may have received more changes and been sealed. */
     table->is_flushed = table->is_sealed && table->applied_index == part->applied_index;
     recent->flushed_index = part->applied_index;
     pthread_cond_broadcast(&recent->flushed);

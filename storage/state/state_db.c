@@ -1,17 +1,17 @@
 /*
- * state_db.c - the state machine's records: committing, views, checkpoints.
+ * state_db.c - opens the state database, and implements commits, views and checkpoints.
  *
- * Invariant: the database always stands exactly after some applied index, the one it holds. There
- * is no write-ahead log, so a crash goes back to the last file that was flushed; each holds all
- * changes up to an index, and the index (flusher.h).
+ * Invariant: the database on disk always corresponds exactly to the applied index that it stores.
+ * There is no write-ahead log, so a crash reverts to the last flushed file. Each such file holds an
+ * applied index and the changes up to that index (flusher.h).
  *
- * The happy path: puts and removes gather in an overlay, commit hands them to the recent changes,
- * and some seconds later they are written. What can fail: any disk operation, also of a flush or a
- * compaction in the background, which a later call tells. Then nothing is written any more; the
- * node must stop, and the log has everything.
+ * Puts and removals collect in an overlay. A commit moves them to the memtables, which are flushed
+ * some seconds later. Any disk operation can fail, and the failure of a background flush or
+ * compaction is reported by a later call. Nothing is written after a failure. The node must stop,
+ * and the log still has all changes.
  *
- * Keys: a kind byte, then the key. The ledger's kinds are its own (ledger/store.h); ours is in
- * applied_record.h.
+ * Each key begins with a kind byte. ledger/store.h defines the ledger's kinds, and applied_record.h
+ * defines the one that this module uses.
  */
 #include "storage/state_db.h"
 
@@ -34,12 +34,12 @@
 #include "state_options.h"
 #include "state_read.h"
 
-/* In RocksDB's words where the disk is to blame (its Status::IOError): at the beginning, or after
- * "Corruption: " where a table can't be opened. */
+/* Marks a disk failure in RocksDB's messages (Status::IOError). It appears at the beginning, or
+ * after "Corruption: " if a table cannot be opened. */
 #define IO_ERROR "IO error: "
 
-/* Prefetching is on while more stock levels than this came from the files in about as many commits.
- */
+/* Prefetching is enabled while more than MISS_WINDOW stock levels were read from the files in
+ * roughly the last MISS_WINDOW commits. */
 #define MISS_WINDOW 256
 
 struct state_db {
@@ -47,22 +47,22 @@ struct state_db {
     rocksdb_t *db;
     rocksdb_options_t *options;
     struct overlay *pending; /* changes since the last commit */
-    struct hot_records *hot; /* NULL: read-only, as those below */
-    struct recent *recent;   /* commits that are not flushed */
-    struct id_filter *ids;   /* NULL: there is none */
+    struct hot_records *hot; /* NULL if the database is read-only, as are the next three */
+    struct recent *recent;   /* the memtables */
+    struct id_filter *ids;   /* also NULL if its thread could not be started */
     struct flusher *flusher;
     struct merging *merging;
     struct prefetch *prefetch;
-    uint64_t prefetch_index;       /* the applied index at which it began */
-    uint64_t recent_misses;        /* decays with each commit */
-    _Atomic uint64_t stock_misses; /* totals, for any thread */
+    uint64_t prefetch_index;       /* the applied index when the current prefetch began */
+    uint64_t recent_misses;        /* count of stock cache misses; decays with each commit */
+    _Atomic uint64_t stock_misses; /* this total and the next are readable by any thread */
     _Atomic uint64_t stock_prefetched;
     struct pace pace;
     struct state_reader reader;
     uint64_t applied_index;
     bool is_read_only;
     bool failed;
-    atomic_uint views; /* and checkpoints under way */
+    atomic_uint views; /* open views, plus checkpoints in progress */
 };
 
 struct state_db_view {
@@ -86,7 +86,7 @@ static bool is_empty(const struct state_reader *reader, bool *empty, struct erro
     return words == NULL || state_fail(error, reader->path, "read", words);
 }
 
-/* 0 of a new database. */
+/* Reads the stored applied index, which is 0 for a new database. */
 static bool read_applied_index(struct state_reader *reader, uint64_t *applied_index,
                                bool *is_foreign, struct error *error)
 {
@@ -127,14 +127,14 @@ static bool read_applied_index(struct state_reader *reader, uint64_t *applied_in
     return true;
 }
 
-/* RocksDB begins a text log wherever it opens a database, also one that it only reads. In files
- * that are copied, or are a copy, it has no business. */
+/* Removes RocksDB's info log. RocksDB creates one whenever it opens a database, even read-only, but
+ * the file does not belong in a checkpoint or a copy. */
 static void remove_text_log(const char *path)
 {
     struct buffer log = {0};
     buffer_printf(&log, "%s/LOG", path);
     buffer_append(&log, "", 1);
-    unlink((const char *)log.data); /* where nothing may be written there is none */
+    unlink((const char *)log.data); /* fails harmlessly in a read-only directory */
     buffer_free(&log);
 }
 
@@ -166,11 +166,12 @@ static void free_db(struct state_db *db)
     free(db);
 }
 
-/* For the same reason a start on a full disk must be refused before RocksDB writes its first line.
- * A start has to flush a write buffer before long anyway. */
+/* Checks that the disk has space for one write buffer, which the node will soon need for a flush.
+ * This must happen before RocksDB opens the database, because a failed write to its info log can
+ * abort the process (see INFO_LOG_FATAL in state_options.c). */
 static bool check_space(const char *path, size_t write_buffer_bytes, struct error *error)
 {
-    /* The directory may be RocksDB's to make: then its parent counts. */
+    /* If RocksDB has yet to create the directory, check its parent. */
     struct buffer parent = {0};
     buffer_printf(&parent, "%s", path);
     buffer_append(&parent, "", 1);
@@ -192,7 +193,8 @@ static bool check_space(const char *path, size_t write_buffer_bytes, struct erro
                      path, available, write_buffer_bytes);
 }
 
-/* Takes the words. Of what came from elsewhere they are all: our own state is as good as before. */
+/* Sets the error for a failed open, and frees `words`. If an unusable state came from elsewhere,
+ * the error gives no recovery advice, because the node's own state is unaffected. */
 static void tell_unopened(const struct state_db_options *options, bool is_foreign, char *words,
                           struct error *error)
 {
@@ -206,13 +208,15 @@ static void tell_unopened(const struct state_db_options *options, bool is_foreig
 
 void state_db_enter_thread(void)
 {
-    /* RocksDB counts what it does, each comparison of two keys, in variables of the calling thread,
-     * and in a shared library each of these is found by a call. Nobody reads them. */
+    /* By default, RocksDB counts every operation, even key comparisons, in thread-local variables.
+     * In a shared library, each access to them costs a function call. We never read the
+     * counters. */
     rocksdb_set_perf_level(rocksdb_disable);
 }
 
-/* RocksDB begins a write-ahead log at each start, and keeps it until a later write is flushed.
- * There are no writes, so this is one: the removal of a key that nobody has. */
+/* Makes RocksDB delete its empty write-ahead logs. It creates one at each start and keeps it until
+ * a later write has been flushed. We make no ordinary writes, so this function deletes a
+ * nonexistent key and flushes that. */
 static bool drop_empty_logs(const struct state_db *db, struct error *error)
 {
     const char nobodys = OWN_KIND;
@@ -222,7 +226,7 @@ static bool drop_empty_logs(const struct state_db *db, struct error *error)
     rocksdb_writeoptions_disable_WAL(write, 1);
     rocksdb_delete(db->db, write, &nobodys, 1, &words);
     if (words == NULL) {
-        rocksdb_flush(db->db, flush, &words); /* waits for it */
+        rocksdb_flush(db->db, flush, &words); /* blocks until the flush is done */
     }
     rocksdb_flushoptions_destroy(flush);
     rocksdb_writeoptions_destroy(write);
@@ -301,7 +305,7 @@ struct state_db *state_db_open(const struct state_db_options *options, struct er
 bool state_db_close(struct state_db *db, struct error *error)
 {
     assert(atomic_load(&db->views) == 0);
-    /* What has failed is not tried again: the log has it all. */
+    /* Do not try to flush after a failure. The log has all the changes. */
     bool flushed = !db->failed && (db->is_read_only || recent_flush(db->recent, error));
     if (db->failed) {
         error_set(error, "the state database %s was not flushed because of an earlier failure",
@@ -314,7 +318,8 @@ bool state_db_close(struct state_db *db, struct error *error)
 uint64_t state_db_file_bytes(const struct state_db *db)
 {
     uint64_t bytes = 0;
-    (void)rocksdb_property_int(db->db, "rocksdb.total-sst-files-size", &bytes); /* it has that */
+    /* This property always exists. */
+    (void)rocksdb_property_int(db->db, "rocksdb.total-sst-files-size", &bytes);
     return bytes;
 }
 
@@ -371,7 +376,9 @@ static bool db_put(void *store, enum ledger_kind kind, struct bytes key, struct 
     assert((uint8_t)kind != OWN_KIND);
     const struct overlay_key hashed = overlay_key_of((uint8_t)kind, key);
     overlay_put(db->pending, &hashed, value);
-    state_reader_release(&db->reader); /* after it: key and value may be views of what was shown */
+    /* Release only after the put, because `key` and `value` may point into the last get's
+     * result. */
+    state_reader_release(&db->reader);
     return true;
 }
 
@@ -440,7 +447,7 @@ static void count_misses(struct state_db *db)
 
 bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *error)
 {
-    assert(applied_index > db->applied_index); /* an entry is applied once */
+    assert(applied_index > db->applied_index); /* each entry is applied only once */
     if (db->failed) {
         return refuse_failed(db, error);
     }
@@ -463,8 +470,9 @@ bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *
     return !db->failed;
 }
 
-/* What has failed, is told to whoever writes, be it nothing; but of a full disk RocksDB recovers by
- * itself, as soon as there is room, and then says nothing any more: NULL. */
+/* Returns the message of RocksDB's background error, which any write reports, even an empty one.
+ * Returns NULL if the error has been cleared: RocksDB recovers from a full disk by itself once
+ * space is available. */
 static char *background_words(const struct state_db *db)
 {
     char *words = NULL;
@@ -540,7 +548,8 @@ void state_db_prefetch_run(struct state_db *db, size_t part)
     prefetch_run(db->prefetch, part);
 }
 
-/* A record that was not in memory is in the files as last committed, until the next commit. */
+/* Only records that were not in memory were prefetched, so the files held their latest values. A
+ * commit since then may have changed them, in which case the results are discarded. */
 void state_db_prefetch_end(struct state_db *db)
 {
     size_t found =
@@ -566,7 +575,8 @@ struct state_db_view *state_db_view_open(struct state_db *db)
     struct state_db_view *view = memory_zalloc(sizeof *view);
     view->owner = db;
     view->applied_index = db->applied_index;
-    /* Before the recent changes: what is flushed in between is in both, and theirs counts. */
+    /* Take the snapshot before freezing the memtables. Changes that are flushed in between are
+     * still visible through the memtables, which take precedence. */
     view->snapshot = rocksdb_create_snapshot(db->db);
     struct state_front front = {0};
     if (db->recent != NULL) {
@@ -575,7 +585,7 @@ struct state_db_view *state_db_view_open(struct state_db *db)
     }
     state_reader_open(&view->reader, db->db, db->path, &front);
     rocksdb_readoptions_set_snapshot(view->reader.options, view->snapshot);
-    /* A view is read from end to end: it would push what the node needs out of the cache. */
+    /* Views are used for long scans, which would evict useful blocks from the cache. */
     rocksdb_readoptions_set_fill_cache(view->reader.options, 0);
     atomic_fetch_add(&db->views, 1);
     return view;
@@ -657,13 +667,14 @@ static bool make_checkpoint(struct state_db *db, const char *path, struct error 
     if (words != NULL) {
         return state_fail(error, db->path, "copied", words);
     }
-    /* 0: whatever the log's size - there is none. */
+    /* The log size threshold (0) is irrelevant, because there is no write-ahead log. */
     rocksdb_checkpoint_create(checkpoint, path, 0, &words);
     rocksdb_checkpoint_object_destroy(checkpoint);
     return words == NULL || state_fail(error, path, "created", words);
 }
 
-/* What the checkpoint holds is told by itself: commits went on while it was made. */
+/* Reads the applied index from the checkpoint itself, because commits continued while it was
+ * created. */
 static bool ask_checkpoint(const struct state_db *db, const char *path, uint64_t *applied_index,
                            struct error *error)
 {

@@ -1,8 +1,6 @@
 /*
- * state_db_interface.c - the state database as a node takes it: state_store.h over state_db.h.
- *
- * Nothing is decided here: each operation is one call of state_db.h, with its types, and fails as
- * that one does.
+ * state_db_interface.c - implements the state_store.h interface by forwarding each operation to
+ * state_db.h.
  */
 #include "storage/state_db.h"
 

@@ -1,6 +1,4 @@
-/*
- * state_options.c - RocksDB as the state database wants it, and why.
- */
+/* state_options.c - the RocksDB options of the state database, with the reason for each. */
 #include "state_options.h"
 
 #include <assert.h>
@@ -10,47 +8,51 @@
 #include "pace.h"
 #include "turn.h"
 
-/* RocksDB's numbers, which its C header leaves unnamed. */
+/* Table parameters. storage/check/table.c can parse only this table format. */
 #define BLOOM_BITS   10
 #define TABLE_FORMAT 5
 #define BLOCK_BYTES  (8u << 10)
-/* Files that overlap are merged into the first level when they are as large as it may be: two to
- * three write buffers, depending on the node. A buffer of checkouts makes a file of a fifth of its
- * size, so that is ten to fifteen files. */
+/* Level-0 files are compacted when their total size reaches the size limit of the base level. That
+ * limit is two to three write buffers, depending on the node id. A write buffer full of checkouts
+ * gives a file of a fifth of its size, so this amounts to ten to fifteen files. */
 #define FIRST_LEVEL_BUFFERS 2
-/* Or when they are many, for each costs a read another look. With fewer, RocksDB under load merges
- * them again and again into a first level that it never gets round to emptying. */
+/* Level-0 files are also compacted when there are this many, because each one costs a read another
+ * lookup. With a lower trigger, RocksDB under load keeps compacting into the base level, and never
+ * gets to move that data further down. */
 #define YOUNG_FILES 16
-/* From so many on RocksDB would have a start and a checkpoint wait for a merge: never. */
+/* At this number of level-0 files, RocksDB would make opening and checkpoints wait for a
+ * compaction. Write throttling ensures that it is never reached. */
 #define STALLING_FILES (2 * (int)PACE_MOST_FILES)
-/* Each level is so many times the one before, up to a state of 40 GiB. A record is rewritten about
- * half as often in each, and what is outdated takes a third more room. */
+/* Size ratio between levels, for states of up to 40 GiB. In each level, a record is rewritten about
+ * LEVEL_TIMES / 2 times. Obsolete records add a third to the disk usage. */
 #define LEVEL_TIMES 4
 #define LEVELS      7
-#define READ_BYTES  (256u << 10) /* of a file that is merged, at once */
-/* What the C interface has no calls for. A file holds one kind, so that records whose keys grow
- * with time meet no older ones, and go down the levels without being rewritten. And no file is
- * rewritten just because there is a compaction filter (merging.c). */
+#define READ_BYTES  (256u << 10) /* read-ahead size for compaction */
+/* Options that the C API has no setters for. The first puts only one kind of record in each file.
+ * Records whose keys grow with time then overlap no older files, and move down the levels without
+ * being rewritten. The second prevents the periodic compactions that a compaction filter
+ * (merging.c) would otherwise enable. */
 #define OPTIONS_IN_WORDS                                                                           \
     "sst_partitioner_factory={id=SstPartitionerFixedPrefixFactory;length=1};"                      \
     "periodic_compaction_seconds=0"
-/* Open files are kept in 2^n parts, and a full part closes one, however empty the others are. */
+/* The cache of open files has 2^n shards. Keep n small, because a full shard closes a file even if
+ * the other shards are empty. */
 #define OPEN_FILE_PART_BITS 1
-/* RocksDB's text log holds only what it says on opening. As Debian builds it (7.8.3, assertions
- * on), the first line after one that could not be written ends the process by an assertion: a full
- * disk would kill the node without a word. What matters comes back through the calls. */
+/* Limits RocksDB's info log to the lines that it writes on opening. In Debian's build (7.8.3, with
+ * assertions), logging another line after a failed write aborts the process, so a full disk would
+ * kill the node without a message. The API calls return all important errors. */
 #define INFO_LOG_FATAL 4
 #define INFO_LOG_FILES 2
-/* RocksDB's own write buffer: nothing is written but whole files. */
+/* Size of RocksDB's own memtable. It stays unused, because data arrives only as ingested files. */
 #define UNUSED_BUFFER_BYTES (1u << 20)
 
 _Static_assert(YOUNG_FILES < PACE_SLOW_FILES, "nobody is slowed before merging has begun");
 
-/* ---- which keys are in the filters ---- */
+/* ---- Bloom filter keys ---- */
 
-/* Those of records that are asked for by their key, and are often not there: a filter says so for
- * less than a search. A history row is asked for in each file that is younger than its own. The
- * others are few, or only ever read in their order. */
+/* Selects the keys for the Bloom filters: those that are looked up individually and are often
+ * absent from a file. History rows qualify because a lookup checks every file that is newer than
+ * the row's own. The other kinds have few records, or are only scanned. */
 static unsigned char is_asked_for(void *context, const char *key, size_t len)
 {
     (void)context;
@@ -79,9 +81,9 @@ static void nothing_to_free(void *context)
     (void)context;
 }
 
-/* RocksDB writes it down in each file, and asks no filter that was made by another rule. The name
- * must change if a kind is added that a released program has stored; imports are newer than that.
- */
+/* RocksDB stores this name in each file, and ignores filters that were built under another name.
+ * The name must change if a kind is added to the filter after a release has stored records of that
+ * kind. Imports needed no change, because they were in the filter from their first release. */
 static const char *filter_rule_name(void *context)
 {
     (void)context;
@@ -96,8 +98,9 @@ static void set_table_options(rocksdb_options_t *options, size_t block_cache_byt
     rocksdb_block_based_table_options_t *table = rocksdb_block_based_options_create();
     rocksdb_block_based_options_set_block_cache(table, cache);
     rocksdb_block_based_options_set_block_size(table, BLOCK_BYTES);
-    /* A file's index and filter stay in memory while it is open, and STATE_OPEN_FILES bounds them:
-     * some 5 bytes for each order. In the cache they cost a get more than the search. */
+    /* Keep each open file's index and filter in memory, outside the block cache. They take about 5
+     * bytes per order, and STATE_OPEN_FILES bounds them. Fetching them from the cache would cost a
+     * get more than the search itself. */
     rocksdb_block_based_options_set_cache_index_and_filter_blocks(table, 0);
     rocksdb_block_based_options_set_filter_policy(
         table, rocksdb_filterpolicy_create_bloom_full(BLOOM_BITS));
@@ -106,9 +109,9 @@ static void set_table_options(rocksdb_options_t *options, size_t block_cache_byt
         options, rocksdb_slicetransform_create(NULL, nothing_to_free, whole_key, is_asked_for,
                                                is_in_range, filter_rule_name));
     rocksdb_block_based_options_set_format_version(table, TABLE_FORMAT);
-    rocksdb_options_set_block_based_table_factory(options, table); /* copies */
+    rocksdb_options_set_block_based_table_factory(options, table); /* copies `table` */
     rocksdb_block_based_options_destroy(table);
-    rocksdb_cache_destroy(cache); /* the tables have it */
+    rocksdb_cache_destroy(cache); /* the table factory keeps a reference */
 }
 
 static rocksdb_options_t *new_options_of_words(void)
@@ -135,8 +138,9 @@ static void set_levels(rocksdb_options_t *options, uint64_t node_id, size_t writ
                                                               turn_part(buffer, node_id));
     rocksdb_options_set_max_bytes_for_level_multiplier(options, LEVEL_TIMES);
     rocksdb_options_compaction_readahead_size(options, READ_BYTES);
-    /* All alike, or a file could not move to the next level as it is. It leaves a quarter to a half
-     * of the bytes, which the log's disk need not write. */
+    /* All levels use the same compression, so that a file can move to the next level without being
+     * rewritten. LZ4 shrinks the data to between a quarter and a half, which reduces writes to the
+     * disk that also holds the log. */
     rocksdb_options_set_compression(options, rocksdb_lz4_compression);
 }
 

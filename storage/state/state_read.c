@@ -1,18 +1,19 @@
 /*
  * state_read.c - point reads and ordered scans.
  *
- * A get looks into the changes first, the newest ones before the others, then asks RocksDB for a
- * pinned value: no copy. A scan merges sorted sequences, up or down: RocksDB's iterator, and the
- * changes of that kind in each overlay; where several have a key, the newest one counts. What can
- * fail: reading the disk, and a block whose checksum is wrong.
+ * A get searches the in-memory changes, newest first, and then asks RocksDB for a pinned value,
+ * which avoids a copy. A scan merges RocksDB's iterator with the sorted changes of each overlay, in
+ * either direction. If several sources have a key, the newest one wins. Reads can fail on a disk
+ * error or a wrong block checksum.
  */
 #include "state_read.h"
 
 #include <assert.h>
 #include <errno.h>
 
-/* RocksDB's words are all that the C interface gives of a failure. A table that is gone is a state
- * that is lost, like a damaged one; but a failing disk comes first, whatever it has led to. */
+/* Derives the advice and the error kind from RocksDB's message, which is all that the C API
+ * provides. A missing table counts as damage. Disk errors are checked first, because they can also
+ * cause reports of corruption. */
 static const char *advice_of(const char *words, enum error_kind *kind)
 {
     *kind = ERROR_OTHER;
@@ -50,7 +51,7 @@ void state_reader_open(struct state_reader *reader, rocksdb_t *db, const char *p
         .path = path,
         .front = *front,
     };
-    /* A scan goes over keys that no filter knows. */
+    /* Scans must bypass the prefix Bloom filters, which only know whole keys. */
     rocksdb_readoptions_set_total_order_seek(reader->options, 1);
 }
 
@@ -111,7 +112,8 @@ enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, st
     if (reader->front.ids != NULL && id_filter_is_absent(reader->front.ids, &hashed)) {
         return STORE_ABSENT;
     }
-    set_key(&reader->key, kind, key); /* before the last value goes: the key may be a view of it */
+    /* Copy the key before releasing the last value, because the key may point into that value. */
+    set_key(&reader->key, kind, key);
     state_reader_release(reader);
     char *words = NULL;
     reader->pinned = rocksdb_get_pinned(reader->db, reader->options, (char *)reader->key.data,
@@ -137,29 +139,29 @@ enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, st
 
 /* ---- scans ---- */
 
-/* Changes are fetched in pieces: as many at first as a scan that wants little takes. */
+/* Changes are fetched in batches. The first batch is small, because many scans need few records. */
 #define FIRST_FETCH 8u
 #define MOST_FETCH  64u
 #define SOURCES     (1 + STATE_WRITE_BUFFERS)
 
-/* The changes of one overlay, from where the scan is. */
+/* A scan's position in one overlay, with the current batch of changes. */
 struct source {
     struct overlay_range range;
     size_t at;
     size_t count;
-    size_t fetched; /* at once; fewer came: there are no more */
+    size_t fetched; /* requested batch size; a smaller `count` means the end */
     struct overlay_record records[MOST_FETCH];
 };
 
 struct walk {
     const struct state_front *front;
-    rocksdb_iterator_t *iterator; /* NULL: the files' records come from the cursor */
+    rocksdb_iterator_t *iterator; /* NULL if records from the files come from `cursor` */
     struct read_ahead_cursor cursor;
     bool back;
     bool has_change;
-    struct overlay_record change; /* the next one */
+    struct overlay_record change; /* the next change, if has_change is set */
     size_t source_count;
-    struct source sources[SOURCES]; /* the newest first */
+    struct source sources[SOURCES]; /* newest first */
 };
 
 static struct bytes record_key(const struct overlay_record *record)
@@ -179,14 +181,15 @@ static void fetch(const struct walk *walk, size_t index, struct source *source, 
                                        &source->range, source->records, limit);
 }
 
-/* NULL at the end. */
+/* Returns the next change of a source, fetching another batch if necessary. Returns NULL at the
+ * end. */
 static const struct overlay_record *first_of(struct walk *walk, size_t index)
 {
     struct source *source = &walk->sources[index];
     if (source->at == source->count && source->count == source->fetched) {
         struct bytes last = record_key(&source->records[source->count - 1]);
         if (walk->back && last.len == 0) {
-            return NULL; /* no key is below it */
+            return NULL; /* no key sorts before the empty key */
         }
         *(walk->back ? &source->range.to : &source->range.from) = last;
         source->range.after_from = !walk->back;
@@ -195,7 +198,7 @@ static const struct overlay_record *first_of(struct walk *walk, size_t index)
     return source->at < source->count ? &source->records[source->at] : NULL;
 }
 
-/* The next key's newest change is what counts; older ones are passed. */
+/* Sets walk->change to the newest change of the next key, and skips older changes of that key. */
 static void take_change(struct walk *walk)
 {
     const struct overlay_record *best = NULL;
@@ -246,7 +249,7 @@ static bool has_file_record(const struct walk *walk)
     return walk->iterator != NULL ? rocksdb_iter_valid(walk->iterator) : walk->cursor.is_valid;
 }
 
-/* Without its kind byte. */
+/* Returns the key of the current record from the files, without its kind byte. */
 static struct bytes file_key(const struct walk *walk)
 {
     struct bytes key = walk->cursor.key;
@@ -275,7 +278,8 @@ static void pass_record(struct walk *walk)
     }
 }
 
-/* < 0: the change comes first; 0: it replaces the record; > 0: the record comes first */
+/* Compares the next change with the next record from the files. The result is negative if the
+ * change comes first, 0 if it replaces the record, and positive if the record comes first. */
 static int compare_next(const struct walk *walk)
 {
     if (!walk->has_change) {
@@ -288,7 +292,8 @@ static int compare_next(const struct walk *walk)
     return walk->back ? -order : order;
 }
 
-/* Both, side by side, until the end or until the visitor has enough. */
+/* Visits the changes and the records from the files in key order, until both are exhausted or the
+ * visitor returns false. */
 static void merge(struct walk *walk, store_visit visit, void *context)
 {
     bool wanted = true;
@@ -296,7 +301,7 @@ static void merge(struct walk *walk, store_visit visit, void *context)
         int order = compare_next(walk);
         if (order > 0) {
             if (!visit(context, file_key(walk), file_value(walk))) {
-                return; /* the next record may lie behind many tombstones */
+                return; /* do not advance: that could mean skipping many tombstones */
             }
             pass_record(walk);
             continue;
@@ -311,7 +316,8 @@ static void merge(struct walk *walk, store_visit visit, void *context)
     }
 }
 
-/* The range is in reader->key and reader->bound. Returns RocksDB's message after a failure. */
+/* Scans from reader->key to reader->bound with a RocksDB iterator. Returns RocksDB's error message,
+ * or NULL on success. */
 static char *merge_with_iterator(const struct state_reader *reader, struct walk *walk,
                                  store_visit visit, void *context)
 {
@@ -322,7 +328,7 @@ static char *merge_with_iterator(const struct state_reader *reader, struct walk 
     walk->cursor = (struct read_ahead_cursor){0};
     walk->iterator = rocksdb_create_iterator(reader->db, options);
     if (walk->back) {
-        rocksdb_iter_seek_to_last(walk->iterator); /* below the upper bound */
+        rocksdb_iter_seek_to_last(walk->iterator); /* the last key below the upper bound */
     } else {
         rocksdb_iter_seek(walk->iterator, (char *)reader->key.data, reader->key.len);
     }
@@ -335,7 +341,7 @@ static char *merge_with_iterator(const struct state_reader *reader, struct walk 
     return words;
 }
 
-/* The same, from the records that were read ahead. */
+/* Like merge_with_iterator, but uses the read-ahead cache. */
 static char *merge_with_cursor(const struct state_reader *reader, struct walk *walk,
                                store_visit visit, void *context)
 {
@@ -356,7 +362,8 @@ bool state_reader_scan(struct state_reader *reader, const struct state_range *ra
     } else {
         set_key(&reader->bound, (uint8_t)(range->kind + 1), bytes_of(NULL, 0));
     }
-    /* Bounds may be views of what the last get has shown. */
+    /* Use the copied bounds, because the caller's may point into the value that is released
+     * below. */
     struct state_range own = *range;
     own.from = bytes_of(reader->key.data + 1, reader->key.len - 1);
     own.to =

@@ -1,11 +1,12 @@
 /*
- * state_read.h - getting and scanning records of the state: the database, in front of it what it
- * does not have yet, and in front of that what is about to be committed. The store and its views
- * have this in common.
+ * state_read.h - gets and scans for the state database and its views. Uncommitted changes take
+ * precedence over the memtables, which take precedence over RocksDB.
  *
- * Ownership: what a get shows is valid until the next call on the same reader, what a scan shows
- * during the visit. Threads: one at a time per reader; several readers of one database beside each
- * other.
+ * Ownership: a value from a get is valid until the next call on the same reader. A record from a
+ * scan is valid only during the visitor's call.
+ *
+ * Threads: each reader is used by one thread at a time. Several readers may use one database
+ * concurrently.
  */
 #ifndef STORAGE_STATE_READ_H
 #define STORAGE_STATE_READ_H
@@ -18,14 +19,14 @@
 #include "read_ahead.h"
 #include "recent.h"
 
-/* Changes that stand in front of the database; those that are NULL do not. */
+/* The in-memory layers that are consulted before RocksDB. NULL layers are skipped. */
 struct state_front {
     struct overlay *pending;
-    struct hot_records *hot; /* newest committed ones, as everything after them would show */
+    struct hot_records *hot; /* cache of the latest committed stock levels */
     struct recent *recent;
-    const struct recent_view *view; /* of `recent` */
-    const struct id_filter *ids;    /* of the files: asked last */
-    struct read_ahead *ahead;       /* stands in for the files in forward scans of its kinds */
+    const struct recent_view *view; /* the view of `recent` to read */
+    const struct id_filter *ids;    /* filter of the ids in the files; consulted last */
+    struct read_ahead *ahead;       /* replaces RocksDB's iterator in forward scans of queues */
 };
 
 struct state_reader {
@@ -36,31 +37,32 @@ struct state_reader {
     rocksdb_pinnableslice_t *pinned;
     struct buffer key;
     struct buffer bound;
-    uint64_t stock_misses; /* stock levels that were found only in the files; its owner resets it */
+    uint64_t stock_misses; /* stock levels that were read from the files; reset by the owner */
 };
 
-/* `path`, and what stands in front, must outlive the reader. */
+/* `path` and the layers in `front` must outlive the reader. */
 void state_reader_open(struct state_reader *reader, rocksdb_t *db, const char *path,
                        const struct state_front *front);
-/* Lets go of what the last get has shown. */
+/* Releases the value returned by the last get. */
 void state_reader_release(struct state_reader *reader);
 void state_reader_close(struct state_reader *reader);
 
-/* True if a get of this key would not ask RocksDB. */
+/* Returns true if a get of this key would be answered from memory. */
 bool state_reader_has_in_memory(const struct state_reader *reader, uint8_t kind, struct bytes key);
 enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, struct bytes key,
                                    struct bytes *value, struct error *error);
-/* As a scan of ledger/store.h takes them. */
+/* The range of a scan, with bounds as defined in ledger/store.h. */
 struct state_range {
     uint8_t kind;
     struct bytes from;
     struct bytes to;
-    bool back; /* the last record first */
+    bool back; /* descending order */
 };
 bool state_reader_scan(struct state_reader *reader, const struct state_range *range,
                        store_visit visit, void *context, struct error *error);
 
-/* Puts RocksDB's words, the directory and the way back into the error; frees the words. False. */
+/* Sets an error with the directory, RocksDB's message and the remedy. Frees `words` and returns
+ * false. */
 bool state_fail(struct error *error, const char *path, const char *what, char *words);
 
 #endif

@@ -1,6 +1,8 @@
 /*
- * turn.h - a node's own moments. All nodes commit the same, and would write and merge their files
- * at the same time: on shared processors or disks, calls would wait for all of it at once.
+ * turn.h - staggers background work between nodes.
+ *
+ * All nodes commit the same changes, so they would otherwise flush and compact at the same time. If
+ * they share processors or disks, requests would then wait for all of that work at once.
  */
 #ifndef STORAGE_TURN_H
 #define STORAGE_TURN_H
@@ -8,8 +10,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* The node's part of `whole`; none for id 0. Multiples of the golden ratio, here in 256ths, lie
- * well apart however many nodes there are. */
+/* Returns a fraction of `whole` that depends on the node id, or 0 for id 0. The fractions are
+ * multiples of the golden ratio (158/256) modulo 1, which are well spread for any number of
+ * nodes. */
 static inline size_t turn_part(size_t whole, uint64_t node_id)
 {
     return whole / 256 * (node_id * 158 % 256);

@@ -1,22 +1,23 @@
 /*
- * checkpoint.h - carrying a checkpoint of the state from one node to another: what files it has,
- * reading them in ranges, and gathering them on the other side.
+ * checkpoint.h - transfers a checkpoint of the state database from one node to another.
  *
- *   sender      state_store's checkpoint -> checkpoint_list_make -> checkpoint_reader, a range at a
- *               time
- *   receiver    the list -> checkpoint_receiver in the staging path -> take, range by range ->
- *               finish -> data_directory_install
+ * The sender creates a checkpoint (state_store.h), lists its files with checkpoint_list_make, and
+ * serves byte ranges through a checkpoint_reader. The receiver opens a checkpoint_receiver on its
+ * staging path, passes it each range, and then calls checkpoint_receiver_finish and
+ * data_directory_install.
  *
- * The files are bytes here, whatever they mean: all goes through storage/file.h, so that a
- * simulation runs this very code. What the receiver holds for right has the size and the sum that
- * the sender's disk had when the list was made, and is synced. Files that are there already are not
- * fetched again: not after a lost connection, and not when another checkpoint of the same state has
- * them too.
+ * The files are treated as opaque bytes. All I/O goes through storage/file.h, so the simulator runs
+ * the same code. A received file is accepted only if its size and checksum match the list, and it
+ * has been synced. Files that the receiver already has are not fetched again, whether they remain
+ * from an interrupted transfer or from another checkpoint of the same state.
  *
- * Threads: one at a time per list, reader and receiver; making a list and opening a receiver read
- * whole files and belong into the pool. Memory: a list's, and one file's buffer while it is summed
- * up. Errors: what the other node sent is judged, never trusted (WRONG: ask again, or another
- * node); a failed disk is final.
+ * Threads: each list, reader and receiver is used by one thread at a time. Making a list and
+ * opening a receiver read whole files, so they should run in the thread pool.
+ *
+ * Memory: the list, and one read buffer while a file's checksum is computed.
+ *
+ * Errors: data from the other node is always validated. After CHECKPOINT_WRONG, request the data
+ * again or try another node. A disk failure is fatal.
  */
 #ifndef STORAGE_CHECKPOINT_H
 #define STORAGE_CHECKPOINT_H
@@ -30,27 +31,27 @@
 struct checkpoint_file {
     char name[LIMIT_CHECKPOINT_NAME_BYTES + 1];
     uint64_t size;
-    uint32_t crc; /* CRC-32C of all of it */
+    uint32_t crc; /* CRC-32C of the whole file */
 };
 
 struct checkpoint_list {
-    struct checkpoint_file *files; /* by name; none twice */
+    struct checkpoint_file *files; /* sorted by name, without duplicates */
     size_t count;
-    uint64_t bytes;         /* of all files */
-    struct lineage lineage; /* what the state stems from where it was made; the maker's to set */
+    uint64_t bytes;         /* total size of the files */
+    struct lineage lineage; /* lineage of the sender's state; set by the caller */
 };
 
-/* Lists the directory, in which nothing changes any more, and reads all of it. The caller frees the
- * list, also after a failure. */
+/* Lists the files in the directory and computes their checksums. The directory must not change any
+ * more. The caller frees the list, even after a failure. */
 bool checkpoint_list_make(const struct file_system *files, const char *directory,
                           struct checkpoint_list *list, struct error *error);
-/* The same without reading the files: names and sizes. Every checksum is 0. */
+/* Like checkpoint_list_make, but collects only names and sizes. Every checksum is 0. */
 bool checkpoint_list_measure(const struct file_system *files, const char *directory,
                              struct checkpoint_list *list, struct error *error);
 void checkpoint_list_free(struct checkpoint_list *list);
-/* As it travels. */
+/* Appends the list in its wire format. */
 void checkpoint_list_encode(const struct checkpoint_list *list, struct buffer *out);
-/* False: no list that a node would send, and why. The caller frees it, also then. */
+/* Decodes and validates a list. The caller frees the list, even after a failure. */
 bool checkpoint_list_decode(struct bytes encoded, struct checkpoint_list *list,
                             struct error *error);
 
@@ -58,13 +59,13 @@ bool checkpoint_list_decode(struct bytes encoded, struct checkpoint_list *list,
 
 struct checkpoint_reader;
 
-/* `list` is read until close; one list may have many readers. */
+/* `list` must outlive the reader. Several readers may share one list. */
 struct checkpoint_reader *checkpoint_reader_open(const struct file_system *files,
                                                  const char *directory,
                                                  const struct checkpoint_list *list);
 void checkpoint_reader_close(struct checkpoint_reader *reader);
-/* Appends up to max_bytes of the file at this place of the list, from offset on. False: there is no
- * such range (what a peer may ask for), or the disk did not give it. */
+/* Appends up to max_bytes of list->files[file], starting at `offset`. Returns false if the read
+ * fails or the range does not exist. A peer may request such a range. */
 bool checkpoint_reader_read(struct checkpoint_reader *reader, size_t file, uint64_t offset,
                             size_t max_bytes, struct buffer *out, struct error *error);
 
@@ -72,37 +73,37 @@ bool checkpoint_reader_read(struct checkpoint_reader *reader, size_t file, uint6
 
 struct checkpoint_receiver;
 
-/* Makes the directory, or takes over what an earlier receiver left in it: what the list has too
- * stays, if it is whole and right; everything else is removed. Copies the list. NULL: the disk. */
+/* Creates the directory, or resumes an earlier transfer into it. Complete files that match the list
+ * are kept, and all other files are removed. Copies the list. Returns NULL on a disk error. */
 struct checkpoint_receiver *checkpoint_receiver_open(const struct file_system *files,
                                                      const char *directory,
                                                      const struct checkpoint_list *list,
                                                      struct error *error);
-/* What was received stays, for the next one. */
+/* Leaves the received files in place, so that a later receiver can resume. */
 void checkpoint_receiver_close(struct checkpoint_receiver *receiver);
 
-/* What is to come next: bytes of one file, from its beginning to its end, in order. False: all
- * files are there. */
+/* The range to request next. Each file is received in order, from beginning to end.
+ * checkpoint_receiver_wants returns false once all files are complete. */
 struct checkpoint_range {
-    size_t file; /* place in the list */
+    size_t file; /* index in the list */
     uint64_t offset;
-    uint64_t left; /* of this file; never 0 */
+    uint64_t left; /* bytes remaining in this file; never 0 */
 };
 bool checkpoint_receiver_wants(const struct checkpoint_receiver *receiver,
                                struct checkpoint_range *range);
-/* Of all files, how much is there. */
+/* Returns the number of bytes received so far, over all files. */
 uint64_t checkpoint_receiver_bytes(const struct checkpoint_receiver *receiver);
 
 enum checkpoint_taken {
     CHECKPOINT_TAKEN,
-    CHECKPOINT_WRONG,  /* not what was announced, or asked for: ask again for what is wanted now */
-    CHECKPOINT_FAILED, /* the disk */
+    CHECKPOINT_WRONG,  /* wrong checksum or length; get the next range and request it again */
+    CHECKPOINT_FAILED, /* disk error */
 };
-/* The bytes at the place that is wanted; some, or all that are left of the file. The last ones of a
- * file are checked against its sum and synced before this returns. */
+/* Writes `data` at the start of the wanted range. The data may be shorter than the range. If it
+ * completes a file, the file is verified against its checksum and synced before this returns. */
 enum checkpoint_taken checkpoint_receiver_take(struct checkpoint_receiver *receiver,
                                                struct bytes data, struct error *error);
-/* All files are there: makes their names durable. After this the directory may be installed. */
+/* Syncs the directory, which may then be installed. All files must be complete. */
 bool checkpoint_receiver_finish(struct checkpoint_receiver *receiver, struct error *error);
 
 #endif

@@ -12,19 +12,21 @@
 struct copied_file {
     const char *name;
     uint64_t size;
-    /* Reads a range that lies within the file. The kind ERROR_DAMAGED makes the file damaged. */
+    /* Reads a range that lies within the file. If it fails with ERROR_DAMAGED, the file is reported
+     * as damaged. */
     bool (*read)(void *context, uint64_t offset, uint8_t *out, size_t len, struct error *error);
     void *context;
 };
 
-/* What the state's MANIFEST says about its tables. Zero-initialize. */
+/* The tables listed in the state's MANIFEST. Zero-initialize. */
 struct copy_check {
     struct buffer tables;
 };
 
 bool copy_check_is_manifest(const char *name);
-/* Check the MANIFEST first: it has the eight bytes of each table that no checksum covers. A file
- * without checksums is sound, and is not read. Never returns CHECK_MORE. */
+/* Verifies one file. Check the MANIFEST first, because it holds each table's sequence number, which
+ * no checksum in the table covers. A file that has no checksums is reported as sound without being
+ * read. Never returns CHECK_MORE. */
 enum check_result copy_check_file(struct copy_check *check, const struct copied_file *file,
                                   struct error *error);
 void copy_check_free(struct copy_check *check);

@@ -1,21 +1,23 @@
 /*
- * data_directory.h - what a node owns on disk: a lock, a manifest kept twice (who this is; term and
- * vote; the snapshot; which state generation, and whose states it stems from), the log's segments,
- * the state database of that generation, and for a while a checkpoint of it, or the next generation
- * while it is received.
+ * data_directory.h - opens a node's data directory and maintains its manifest.
  *
- *   DIR/lock   DIR/manifest   DIR/log/<number>.log   DIR/state.<generation>/
- *   DIR/checkpoint.<index>/
+ *   DIR/lock                  locked while the directory is open
+ *   DIR/manifest              identity, term, vote, snapshot, state generation and lineage
+ *   DIR/log/<number>.log      segments of the Raft log
+ *   DIR/state.<generation>/   the state database, and the next generation while it is received
+ *   DIR/checkpoint.<index>/   a temporary checkpoint of the state
  *
- * The manifest names the state generation, and naming another one is how a snapshot is installed;
- * opening removes other generations, and all checkpoints. DIR is made where it is absent, its
- * parents are not.
+ * The manifest names the current state generation. A snapshot is installed by naming the next one.
+ * Opening the directory removes all other generations and all checkpoints. It creates DIR if
+ * necessary, but not DIR's parents.
  *
- * Threads: open and close alone; everything else from any thread (what is stored is stored in
- * turns). Errors: a directory that another process has, or of another cluster, node or format, or
- * that is damaged, is refused by name and with what to do, and nothing in it is changed; a failed
- * write or sync is final. The incarnation is not compared here: the log registers it, and the peers
- * refuse a wrong one.
+ * Threads: open and close must not overlap with other calls. All other functions may be called from
+ * any thread. Manifest updates are serialized.
+ *
+ * Errors: opening fails if another process has locked the directory, if the directory is damaged,
+ * or if it has another cluster id, node id or format. The error names the problem and the fix, and
+ * the directory is left unchanged. A failed write or sync is fatal. The incarnation is not checked
+ * here: it is registered in the log, and the peers reject a wrong one.
  */
 #ifndef STORAGE_DATA_DIRECTORY_H
 #define STORAGE_DATA_DIRECTORY_H
@@ -33,18 +35,19 @@ struct data_directory;
 struct data_directory_options {
     const struct file_system *files;
     const char *path;
-    uint64_t cluster_id; /* 0: whichever it has; it must not be new then */
+    uint64_t cluster_id; /* 0 accepts any cluster, but requires an existing directory */
     uint64_t node_id;
     uint64_t new_incarnation; /* random, from the caller; used when the directory is new */
 };
 
-/* options->path and ->files are read during the call, the file system's context and functions
- * until close. */
+/* options->path and options->files are copied. The file system's context must stay valid until the
+ * directory is closed. */
 struct data_directory *data_directory_open(const struct data_directory_options *options,
                                            struct error *error);
 void data_directory_close(struct data_directory *directory);
 
-/* Whose directory it is, by its manifest, which must be there: nothing is locked or changed. */
+/* The cluster and node that a directory belongs to. data_directory_owner reads them from the
+ * manifest, which must exist, without locking or changing anything. */
 struct data_owner {
     uint64_t cluster_id;
     uint64_t node_id;
@@ -52,93 +55,104 @@ struct data_owner {
 bool data_directory_owner(const struct file_system *files, const char *path,
                           struct data_owner *owner, struct error *error);
 
-/* Made by this open. */
+/* Returns true if data_directory_open created the manifest. */
 bool data_directory_is_new(const struct data_directory *directory);
-/* Did this open find the state's directory? */
+/* Returns true if the state's directory existed when the data directory was opened. */
 bool data_directory_has_state(const struct data_directory *directory);
 uint64_t data_directory_cluster_id(const struct data_directory *directory);
-/* The cluster that this one was restored or forced from; 0: none, or not known yet. */
+/* Returns the id of the cluster that this one replaced through a restore or --force-new-cluster.
+ * Returns 0 if there is none, or if it is not known yet. */
 uint64_t data_directory_predecessor(const struct data_directory *directory);
 uint64_t data_directory_incarnation(const struct data_directory *directory);
 uint64_t data_directory_term(const struct data_directory *directory);
 uint64_t data_directory_voted_for(const struct data_directory *directory);
 uint64_t data_directory_generation(const struct data_directory *directory);
-/* index 0: none. */
+/* Copies the latest snapshot. Its index is 0 if there is none. */
 void data_directory_snapshot(const struct data_directory *directory, struct snapshot *snapshot);
-/* Whose states the state stems from, as long as nothing has shown it to be right. */
+/* Copies the state's lineage: the nodes that the state was copied from. The lineage is cleared once
+ * the state has been verified. */
 void data_directory_lineage(const struct data_directory *directory, struct lineage *lineage);
-/* Has the log held an entry since the node, or the state generation it has now, began? */
+/* Returns true if the log has held an entry since the node was created or the last snapshot was
+ * installed. */
 bool data_directory_log_begun(const struct data_directory *directory);
-/* Paths, owned by the directory; the state's until the next install. The log's is there; the
- * state's is the state database's to make. */
+/* The directory owns these paths. The state path is valid until the next install. The log directory
+ * always exists, whereas the state database creates its own directory. */
 const char *data_directory_log_path(const struct data_directory *directory);
 const char *data_directory_state_path(const struct data_directory *directory);
 
-/* Each of these is atomic, and synced when it returns true. Two writes, two syncs. */
+/* Each function below updates the manifest atomically, using two writes and two syncs. The update
+ * is durable when the function returns true. */
 
-/* Term and vote (Raft rule 3). */
+/* Stores the term and the vote (Raft rule 3). */
 bool data_directory_store_hard_state(struct data_directory *directory, uint64_t term,
                                      uint64_t voted_for, struct error *error);
 bool data_directory_store_predecessor(struct data_directory *directory, uint64_t cluster_id,
                                       struct error *error);
-/* A snapshot of the state there is: newer than the last one, and reached by what the database has
- * flushed. After it the log may be trimmed. */
+/* Records a snapshot of the current state. The snapshot must be newer than the previous one, and
+ * the database must have flushed up to its index. The log may be trimmed afterwards. */
 bool data_directory_store_snapshot(struct data_directory *directory,
                                    const struct snapshot *snapshot, struct error *error);
-/* The log holds its first entry, durably, and nobody has been told of it yet. Does nothing the
- * second time. */
+/* Records that the log holds an entry. Call it after the first entry is durable and before that
+ * entry is acknowledged. Later calls do nothing. */
 bool data_directory_begin_log(struct data_directory *directory, struct error *error);
-/* The state of this generation is as good as any: whose it stems from does not matter any more.
- * Does nothing if there is another by now, or nothing to forget. */
+/* Clears the lineage after the state of `generation` has been verified. Does nothing if that
+ * generation has been replaced, or if the lineage is already empty. */
 bool data_directory_forget_lineage(struct data_directory *directory, uint64_t generation,
                                    struct error *error);
 
-/* Writes the current record to both slots again, the damaged one (0 or 1) first, so that a crash
- * cannot break both. The record in memory is the newest there is, so no vote is lost. */
+/* Rewrites the current record to both slots. The damaged slot (0 or 1) is written first, so that a
+ * crash cannot break both. The record in memory is the newest, so no vote is lost. */
 bool data_directory_repair_manifest(struct data_directory *directory, uint64_t damaged_slot,
                                     struct error *error);
 
 /* ---- notes ---- */
 
-/* A note is a small checksummed file, DIR/<name>, that the node can do without: earlier releases
- * ignore it. One thread at a time per name. */
+/* A note is a small, optional, checksummed file, DIR/<name>. Earlier releases ignore notes. Each
+ * note may be used by one thread at a time. */
 #define DATA_NOTE_MAX_BYTES (1u << 20)
 
 /* Replaces the note atomically; it is synced when this returns true. */
 bool data_directory_store_note(const struct data_directory *directory, const char *name,
                                struct bytes content, struct error *error);
-/* Appends the note's content to `content`. *found is false if the note is missing, damaged or
- * another directory's. Returns false only if the disk fails. */
+/* Appends the note's content to `content`. *found is false if the note is missing, is damaged or
+ * belongs to another directory. Returns false only if the disk fails. */
 bool data_directory_load_note(const struct data_directory *directory, const char *name,
                               struct buffer *content, bool *found, struct error *error);
 
-/* ---- a state from another node ---- */
+/* ---- installing a state from another node ---- */
 
-/* Where the next generation is gathered, owned by the directory until the next install. There is
- * nothing until the receiver makes it (checkpoint.h); what the manifest does not name is removed by
- * the next open. */
+/* Returns the path where the next state generation is received. The string is valid until the next
+ * install. The receiver (checkpoint.h) creates the staging directory. Unless it has been installed,
+ * the next data_directory_open removes it. */
 const char *data_directory_staging_path(const struct data_directory *directory);
-/* The switch: what is in the staging path, whole and synced, is the state from now on, and the log
- * begins after the snapshot, which is newer than the last one; `lineage` is whose states it stems
- * from. In this order: no append to the log is under way or waits; this; log_store_reset;
- * remove_old. A crash anywhere between is finished by the next start. Whoever has the old state's
- * database open closes it before remove_old. */
+/*
+ * Atomically makes the staged state the current one, and records its snapshot and lineage. The
+ * staged files must be complete and synced, and the snapshot must be newer than the previous one.
+ * The log then continues after the snapshot. The caller must keep this order:
+ * 1. Wait until no append to the log is running or queued.
+ * 2. Call this function.
+ * 3. Call log_store_reset.
+ * 4. Close the old state database, and call data_directory_remove_old.
+ *
+ * If the node crashes after step 2, the next start completes the remaining steps.
+ */
 bool data_directory_install(struct data_directory *directory, const struct snapshot *snapshot,
                             const struct lineage *lineage, struct error *error);
-/* The switch of a repair: the staging path becomes the state, and nothing else changes. The staged
- * state must stand at the snapshot or after it, at an entry that the log holds. Then remove_old. */
+/* Makes the staged state the current one for a repair, without changing the snapshot or the log.
+ * The staged state's applied index must be at least the snapshot's index, and the log must hold
+ * that entry. Call data_directory_remove_old afterwards. */
 bool data_directory_replace_state(struct data_directory *directory, const struct lineage *lineage,
                                   struct error *error);
-/* Removes the generations before this one. It may take long: a state's files are large. */
+/* Removes all earlier generations. This can be slow, because a state's files are large. */
 bool data_directory_remove_old(struct data_directory *directory, struct error *error);
 
-/* ---- a state for other nodes ---- */
+/* ---- checkpoints for other nodes ---- */
 
-/* Where a checkpoint of the state at this index goes: beside the state, because it shares its
- * files. The caller frees it. Whoever made a checkpoint removes it; the next open does in any case.
- */
+/* Returns the path for a checkpoint at `index`. It is next to the state, because the two share
+ * files through hard links. The caller frees the string and removes the checkpoint after use. The
+ * next data_directory_open removes any leftover checkpoint. */
 char *data_directory_checkpoint_path(const struct data_directory *directory, uint64_t index);
-/* The same for the one checkpoint that a backup may be taken from, whatever its index. */
+/* Returns the path of the single checkpoint that backups are read from. The caller frees it. */
 char *data_directory_backup_path(const struct data_directory *directory);
 
 #endif

@@ -1,14 +1,15 @@
 /*
- * empty_directory.h - a data directory that has no manifest yet. It may hold one file, the plan:
- * the identity that its node has agreed to take. The plan is a note without an owner; like any note
- * it is replaced atomically, and counts as absent if it is damaged.
+ * empty_directory.h - a data directory that has no manifest yet. It may hold one file, the
+ * enrollment plan, which records the identity that the node has agreed to take. The plan is stored
+ * as a note (data_directory.h) without a cluster id or incarnation. Like any note, it is replaced
+ * atomically and counts as absent if it is damaged.
  */
 #ifndef STORAGE_EMPTY_DIRECTORY_H
 #define STORAGE_EMPTY_DIRECTORY_H
 
 #include "storage/file.h"
 
-/* Fails unless the directory is absent, or holds nothing that would stop a new node. */
+/* Succeeds if the directory is absent, or contains neither a node's data nor foreign files. */
 bool empty_directory_check(const char *path, struct error *error);
 
 /* Creates the directory if it is absent. */

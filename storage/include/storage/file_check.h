@@ -30,22 +30,23 @@ enum check_result {
     CHECK_MORE,    /* sound so far; call again */
     CHECK_SOUND,   /* sound to its end */
     CHECK_DAMAGED, /* wrong bytes, an I/O error, or a missing file */
-    CHECK_FAILED,  /* nothing is known, for example because no file descriptor was available */
+    CHECK_FAILED,  /* the check could not run, for example for lack of file descriptors */
 };
 
 struct file_check {
     enum file_kind kind;
     const char *path; /* for FILE_KIND_STATE_MANIFEST, the state's directory */
-    /* Log segments only: batches fill this many bytes, and more may be appended concurrently. */
+    /* For log segments only. Batches occupy the first written_bytes of the file. is_growing is true
+     * if more batches may be appended during the check. */
     uint64_t written_bytes;
     bool is_growing;
-    /* Tables of an open state only: as state_db_list_tables gives it. An ingested table repeats it
-     * in the only eight bytes that no checksum covers. */
+    /* For tables of an open state only: the table's sequence number, from state_db_list_tables. An
+     * ingested table stores this number in eight bytes that no checksum covers. */
     bool has_last_sequence;
     uint64_t last_sequence;
 
-    uint64_t offset;     /* where the next step begins: 0, or the value that a step left here */
-    uint64_t read_bytes; /* increased by each step */
+    uint64_t offset;     /* start of the next step; 0 at first, then advanced by each step */
+    uint64_t read_bytes; /* total bytes read by all steps */
 };
 
 /* Checks about max_bytes more of the file. The error is set for CHECK_DAMAGED and CHECK_FAILED, and

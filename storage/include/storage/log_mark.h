@@ -1,20 +1,22 @@
 /*
- * log_mark.h - a small file that records how far the log reached a moment ago.
+ * log_mark.h - a small file that records a recent end of the Raft log.
  *
- * The log cannot show that its own end is missing: batches that now read as zeros look like space
- * that was never written. The mark can. It is written after the entries that it names are durable,
- * so it is never ahead of a sound log, and a commit never waits for it.
+ * The log alone cannot show that its end is missing, because batches that have been zeroed look
+ * like space that was never written. Comparing the log with the mark detects this loss. The mark is
+ * written after the entries that it names are durable, so it is never ahead of an intact log.
+ * Commits never wait for it.
  *
- * The file has two slots of 4 KiB, which are overwritten in turn. That needs no change to the file
- * system's metadata, and a torn write leaves the previous mark. A slot, little-endian:
+ * The file has two slots of 4 KiB, which are overwritten alternately. An update therefore changes
+ * no file system metadata, and a torn write leaves the previous mark intact. The layout of a slot,
+ * with byte offsets, is little-endian:
  *
  *   0 crc u32, 4 format u32, 8 incarnation u64, 16 sequence u64, 24 index u64, 32 term u64,
  *   40 batch u64
  *
- * crc is the CRC-32C of bytes 4 to 47. The valid slot with the higher sequence counts. Earlier
- * releases ignore the file.
+ * crc is the CRC-32C of bytes 4 to 47. The valid slot with the higher sequence is the current one.
+ * Earlier releases ignore the file.
  *
- * Threads: one at a time. Errors: a failed write or sync is final, and the node must stop.
+ * Threads: one at a time. Errors: after a failed write or sync, the node must stop.
  */
 #ifndef STORAGE_LOG_MARK_H
 #define STORAGE_LOG_MARK_H
@@ -29,7 +31,7 @@ struct log_mark *log_mark_open(const struct file_system *files, const char *dire
                                uint64_t incarnation, struct log_end *found, struct error *error);
 void log_mark_close(struct log_mark *mark); /* NULL is allowed */
 
-/* Replaces the mark, also by a lower one. It is synced when this returns true. */
+/* Replaces the mark, even with a lower one. The mark is durable when this returns true. */
 bool log_mark_store(struct log_mark *mark, struct log_end end, struct error *error);
 
 /* True if a log that ends at `end` has lost entries since it reached `marked`. */

@@ -1,25 +1,31 @@
 /*
- * log_store.h - the Raft log on disk: preallocated segments of batches, each batch one write and
- * one sync, chained by CRC-32C.
+ * log_store.h - the Raft log on disk. The log consists of preallocated segment files that hold
+ * batches of entries. Each batch takes one write and one sync, and its CRC-32C is chained to that
+ * of the previous batch.
  *
- * A batch is written only after the one before it is synced. Hence: an invalid batch that is
- * followed by a later one is corruption (refused, with file and offset and the way back); an
- * invalid last batch that can be a torn write is dropped and reported (but see log_mark.h);
- * one that had arrived wholly is damage, and refused as well (log_batch.h says what can be told
- * apart).
+ * A batch is written only after the previous one has been synced. Recovery relies on this:
+ * - An invalid batch that is followed by a later one is corruption. Opening fails, and the error
+ *   names the file, the offset and the remedy.
+ * - An invalid last batch that could be a torn write is dropped and reported (see also log_mark.h).
+ * - An invalid last batch that was written completely is corruption as well. log_batch.h explains
+ *   how the last two cases are distinguished.
  *
- * Truncation is implicit, as in Raft: a batch that begins at or before the last index replaces
- * everything from there. Nothing is overwritten on disk for it.
+ * Truncation is implicit, as in Raft: a batch that begins at or before the last index supersedes
+ * all entries from its first index on. Nothing is overwritten on disk.
  *
- * The log may begin after 1: what the manifest's snapshot covers (data_directory.h) is trimmed, a
- * segment at a time; and where a snapshot from another node replaced the state, the log begins anew
- * after it. `begun` tells a log that has not begun from one that was lost.
+ * The log need not begin at index 1. Segments that the manifest's snapshot covers
+ * (data_directory.h) are trimmed. After a snapshot from another node is installed, the log restarts
+ * right after it. The flag `begun` distinguishes a new log from one whose files were lost.
  *
- * Ownership: entries passed in are copied to disk before the call returns. Threads: append and
- * reset from one thread, close when no other call is under way, everything else, trim included,
- * from any; a read beside a trim gives what was there, or says that it was trimmed. Memory: 32
- * bytes per batch kept. Errors: a failed write, sync or removal is final; the store refuses
- * everything after it, reads too.
+ * Ownership: appended entries are written to disk before the call returns.
+ *
+ * Threads: only one thread may append and reset. Closing must not overlap with any other call. All
+ * other functions, including log_store_trim, may be called from any thread. A read that races with
+ * a trim either returns the entries or reports that they were trimmed.
+ *
+ * Memory: 32 bytes for each batch in the log.
+ *
+ * Errors: after a failed write, sync or removal, all later operations fail, including reads.
  */
 #ifndef STORAGE_LOG_STORE_H
 #define STORAGE_LOG_STORE_H
@@ -41,80 +47,93 @@ struct log_store_options {
     const struct file_system *files;
     const char *directory;
     uint64_t cluster_id;
-    uint64_t segment_bytes; /* of new segments; 0: LOG_SEGMENT_BYTES */
+    uint64_t segment_bytes; /* size of new segments; 0 selects LOG_SEGMENT_BYTES */
 
-    /* What the manifest says: where its snapshot ends (0: there is none), and whether the log has
-     * held an entry since the state's generation began. */
+    /* Values from the manifest: the last entry of the snapshot (0 if there is no snapshot), and
+     * data_directory_log_begun. */
     uint64_t snapshot_index;
     uint64_t snapshot_term;
     bool begun;
-    /* Called when the log holds its first entry durably and `begun` is false, before the entry
-     * counts: by open, or by the thread that appends. It makes `begun` durable; false is final. May
-     * be NULL: then a log that was lost looks like a new one. */
+    /* Stores `begun` durably. Called if `begun` is false, once the log's first entry is durable and
+     * before that entry becomes visible. It runs in log_store_open or on the appending thread.
+     * Returning false is fatal. If this is NULL, a lost log cannot be distinguished from a new
+     * one. */
     bool (*begin)(void *context, struct error *error);
     void *begin_context;
 };
 
-/* Called for each record in the order in which they were written, so that the log is read once. One
- * at or before an index that was shown takes the place of that record and of all after it; one at
- * or before the first takes the place of all. What counts in the end lies between the first index
- * and the last one of the log that was opened. data is valid during the call. */
+/* Called for each record in the order of writing, so that startup reads the log only once. A record
+ * whose index is not above that of an earlier record supersedes all earlier records from that index
+ * on. In the end, only the records between the opened log's first and last index are valid.
+ * record->data is valid only during the call. */
 typedef bool (*log_store_visit)(void *context, const struct log_record *record,
                                 struct error *error);
 
-/* Opens and verifies the whole log, in a directory that is there, and shows what it holds (visit
- * may be NULL). What it then holds is durable, and follows the snapshot: the first index is at most
- * the snapshot's + 1, the last at least the snapshot's. *dropped (may be NULL) gets a line about a
- * torn batch that was dropped, or about a log that a snapshot replaced, or "". */
+/*
+ * Opens and verifies the whole log, and passes its records to `visit`, which may be NULL. The
+ * directory must exist.
+ *
+ * On success, the log is durable and continues the snapshot: its first index is at most
+ * snapshot_index + 1, and its last index is at least snapshot_index. If a torn batch, or a log that
+ * a snapshot superseded, was discarded, *dropped gets a message about it. Otherwise that message is
+ * empty. `dropped` may be NULL.
+ */
 struct log_store *log_store_open(const struct log_store_options *options, log_store_visit visit,
                                  void *context, struct error *dropped, struct error *error);
 void log_store_close(struct log_store *store);
 
-/* Drops everything from records[0].index on, then appends the records (at least one, consecutive,
- * beginning at the last index + 1 or before, but not before the first index; each at most
- * LIMIT_ENTRY_BYTES), and syncs. Durable when it returns true. One write and one sync, unless the
- * records exceed LIMIT_LOG_BATCH_BYTES: then one of each per batch. */
+/*
+ * Truncates the log at records[0].index, appends the records and syncs them. They are durable when
+ * this returns true.
+ *
+ * There must be at least one record. The indexes must be consecutive, and start between the log's
+ * first index and its last index + 1. Each record may have up to LIMIT_ENTRY_BYTES. Records that
+ * exceed LIMIT_LOG_BATCH_BYTES together are split into batches, each with its own write and sync.
+ */
 bool log_store_append(struct log_store *store, const struct log_record *records, size_t count,
                       struct error *error);
-/* Reads from first_index: up to max_count records and max_bytes of data, at least one record; it
- * may be fewer than there are, so go on with the next index. The records' data stand in `memory`,
- * which grows to max_bytes and one batch at most. Returns how many, or 0 and an error: the index is
- * not in the log - if log_store_is_trimmed, not any more - or the disk gave back something else
- * than what was written. */
+/*
+ * Reads records starting at first_index, up to max_count records and max_bytes of data. It reads at
+ * least one record, but may stop before those limits, so continue with the next index. The records'
+ * data is stored in `memory`, which grows to at most max_bytes plus one batch.
+ *
+ * Returns the number of records. Returns 0 and sets the error if the index is not in the log (see
+ * log_store_is_trimmed), or if the disk does not return the data that was written.
+ */
 size_t log_store_read(struct log_store *store, uint64_t first_index, size_t max_count,
                       size_t max_bytes, struct log_record *records, struct buffer *memory,
                       struct error *error);
-/* Is the index after what the log begins with? Once it is, it stays so. */
+/* Returns true if `index` is below the log's first index. Once true, this stays true. */
 bool log_store_is_trimmed(const struct log_store *store, uint64_t index);
 
-/* Removes the segments that lie wholly at or below the index, which a stored snapshot covers. What
- * is left begins at or below index + 1; the segment that holds the last entry always stays. May
- * take long: each removal is synced, and the disk gets pauses (log_segments.h). */
+/* Removes the segments whose entries are all at or below up_to_index, which a stored snapshot must
+ * cover. The remaining log begins at or below up_to_index + 1. The segment with the last entry is
+ * always kept. This can be slow, because each removal is synced and throttled (log_segments.h). */
 bool log_store_trim(struct log_store *store, uint64_t up_to_index, struct error *error);
-/* Removes everything; the log goes on at index + 1, after the snapshot that has just been
- * installed (data_directory_install). `begun` is false again. */
+/* Removes all segments after a snapshot has been installed (data_directory_install). The log
+ * continues at index + 1, and `begun` becomes false again. */
 bool log_store_reset(struct log_store *store, uint64_t index, struct error *error);
 
-/* A segment file, for a check of its bytes (file_check.h). */
+/* Describes a segment file for verification (file_check.h). */
 struct log_segment_extent {
     uint64_t number;
-    uint64_t written_bytes; /* up to the end of its last batch that has not been superseded */
+    uint64_t written_bytes; /* end of the last batch that has not been superseded */
     bool is_last;           /* more batches may be appended to it */
 };
 /* Finds the first segment in use whose number is at least `from`. False if there is none. */
 bool log_store_next_segment(struct log_store *store, uint64_t from,
                             struct log_segment_extent *extent);
-/* The caller frees it. */
+/* Returns the path of a segment file. The caller frees it. */
 char *log_store_segment_path(const struct log_store *store, uint64_t number);
 
 /* ---- damaged segments ---- */
 
-/* For a log that log_store_open has refused with ERROR_DAMAGED. If the damage lies only in segments
- * that the snapshot covers, removes those, and the log can be opened. Otherwise *trimmed is false
- * and nothing has changed. Returns false if the disk fails. */
+/* Tries to repair a log after log_store_open has failed with ERROR_DAMAGED. If all damage is in
+ * segments that the snapshot covers, removes those segments and sets *trimmed, and the log can be
+ * opened. Otherwise *trimmed is false and nothing changes. Returns false if the disk fails. */
 bool log_store_trim_damaged(const struct log_store_options *options, bool *trimmed,
                             struct error *error);
-/* Appends no more to this segment, so that a trim can remove it after the next append. */
+/* Stops appending to this segment, so that a trim can remove it after the next append. */
 void log_store_seal(struct log_store *store, uint64_t segment);
 /* Returns false if the log does not have this segment. Otherwise *next_index is the first entry in
  * a later segment, or 0 if there is none yet. */
@@ -126,15 +145,17 @@ struct log_damage {
 };
 struct log_damage log_store_damage(struct log_store *store);
 
-uint64_t log_store_first_index(const struct log_store *store); /* or of what comes next */
-uint64_t log_store_last_index(const struct log_store *store);  /* empty: first index - 1 */
+uint64_t
+log_store_first_index(const struct log_store *store); /* the next index if the log is empty */
+uint64_t
+log_store_last_index(const struct log_store *store); /* first index - 1 if the log is empty */
 uint64_t log_store_disk_bytes(const struct log_store *store);
 
 /* The last durable entry; all zeros if the log is empty. */
 struct log_end {
     uint64_t index;
     uint64_t term;
-    uint64_t batch; /* the number of its batch, which even a truncation increases */
+    uint64_t batch; /* batch number; keeps increasing even after a truncation */
 };
 struct log_end log_store_end(struct log_store *store);
 

@@ -1,10 +1,11 @@
 /*
- * snapshot.h - the point of the log that the state on disk has reached for certain: everything up
- * to it may be taken out of the log.
+ * snapshot.h - describes a snapshot: a log position that the state on disk is known to have
+ * reached. Entries up to that position may be removed from the log.
  *
- * Purpose: one record of the manifest (data_directory.h). It names no file: the state is the
- * database of the manifest's generation, which stands at this index or after it. Ownership: a
- * plain value, copied. Source: Ongaro, Consensus: Bridging Theory and Practice (2014), chapter 5.
+ * A snapshot is a plain value that is stored in the manifest (data_directory.h). It has no file of
+ * its own. Its data is the current state database, whose applied index is at least the snapshot's.
+ *
+ * Source: Ongaro, Consensus: Bridging Theory and Practice (2014), chapter 5.
  */
 #ifndef STORAGE_SNAPSHOT_H
 #define STORAGE_SNAPSHOT_H
@@ -14,10 +15,10 @@
 #include "base/limits.h"
 
 struct snapshot {
-    uint64_t index; /* 0: none */
-    uint64_t term;  /* of the entry at index */
-    /* The members as of that index, in bytes that only raft/ reads, and the entry that made them
-     * so. */
+    uint64_t index; /* 0 if there is no snapshot */
+    uint64_t term;  /* term of the entry at `index` */
+    /* The cluster membership as of `index`, and the index of the entry that established it. Only
+     * raft/ decodes these bytes. */
     uint64_t configuration_index;
     uint32_t configuration_len;
     uint8_t configuration[LIMIT_CONFIGURATION_BYTES];

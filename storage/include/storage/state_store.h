@@ -1,14 +1,17 @@
 /*
- * state_store.h - the state machine's database as a node sees it, whatever keeps the records:
- * state_db.h with RocksDB, or a simulator's, in memory (tests/lib/sim_state.h).
+ * state_store.h - the interface through which a node uses its state database. It is implemented
+ * with RocksDB (state_db.h), and in memory for the simulator (tests/lib/sim_state.h).
  *
- * Contract: changes made through `records` are seen at once and written by `commit`, all together
- * with the applied index, or none of them. After a crash the store stands at the index of some
- * commit it once made - not of the last one, and never between two.
+ * Changes made through `records` are visible immediately. `commit` stores them atomically, together
+ * with the applied index. After a crash, the store is at exactly one of its earlier commits, but
+ * not necessarily the last.
  *
- * Ownership: whoever opened a store closes it, and its views before it. Threads: one at a time for
- * everything but a checkpoint and a view, which another thread may read and close. Errors: a failed
- * commit is final.
+ * Ownership: the code that opened a store closes it, after closing its views.
+ *
+ * Threads: one at a time, except that another thread may create a checkpoint, or read and close a
+ * view.
+ *
+ * Errors: a failed commit is fatal.
  */
 #ifndef STORAGE_STATE_STORE_H
 #define STORAGE_STATE_STORE_H
@@ -18,30 +21,31 @@
 
 struct state_store_ops {
     struct ledger_store (*records)(void *state);
-    /* The index grows with each commit. */
+    /* Commits the pending changes. The applied index must increase with each commit. */
     bool (*commit)(void *state, uint64_t applied_index, struct error *error);
-    /* Drops what was changed since the last commit. */
+    /* Discards the changes since the last commit. */
     void (*rollback)(void *state);
-    /* Of the last commit found or made; 0: a new store. */
+    /* Returns the applied index of the last commit, or 0 for a new store. */
     uint64_t (*applied_index)(const void *state);
-    /* A frozen, read-only view of the last committed state. */
+    /* Opens a frozen, read-only view of the last committed state. */
     void *(*view_open)(void *state);
     struct ledger_store (*view_records)(void *view);
     uint64_t (*view_applied_index)(const void *view);
     void (*view_close)(void *view);
-    /* Makes `path` a store of its own, at an applied index between the call and its return, and
-     * makes this one's flushed state reach that index as well: after it the log may be trimmed.
-     * From any thread. */
+    /* Creates an independent store at `path`, at an applied index that was current during the call.
+     * Also flushes this store up to that index, so the log may then be trimmed. May be called from
+     * any thread. */
     bool (*checkpoint)(void *state, const char *path, uint64_t *applied_index, struct error *error);
-    /* False: something has failed in the background that no call has told yet; final, like a failed
-     * commit. Cheap. */
+    /* Returns false if background work has failed. That is fatal, like a failed commit. This call
+     * is cheap. */
     bool (*check)(void *state, struct error *error);
-    /* Frees in any case; false: what is in memory could not be written, and the log has it. */
+    /* Flushes and frees the store. Returns false if the flush failed. The store is still freed, and
+     * the log still has the changes. */
     bool (*close)(void *state, struct error *error);
 };
 
 struct state_store {
-    const struct state_store_ops *ops; /* NULL: none is open */
+    const struct state_store_ops *ops; /* NULL if no store is open */
     void *state;
 };
 
