@@ -1,10 +1,9 @@
 /*
- * address.c - cuts "host:port" at its last colon and checks both halves.
+ * address.c - splits "host:port" and validates both parts.
  *
- * Happy path: split (brackets or last colon) -> port -> host: IPv6, IPv4 or name. Each failure
- * says which part of the text is wrong and how it should look. A host whose last label is a number
- * can only be meant as IPv4, so it is held to that form and never handed to a resolver, some of
- * which read "10.1" as 10.0.0.1.
+ * Each error names the invalid part and the expected form. A host whose last label is a number must
+ * be a complete IPv4 address. It is never treated as a name, because some resolvers would read
+ * "10.1" as 10.0.0.1.
  */
 #include "base/address.h"
 
@@ -22,7 +21,7 @@ static bool is_label_character(char c)
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || is_digit(c) || c == '-' || c == '_';
 }
 
-/* At most five digits, so that no count can overflow on the way. */
+/* Parses the port. At most five digits are accepted, so the number cannot overflow. */
 static bool parse_port(const char *text, const char *port, enum address_use use, uint16_t *value,
                        struct error *error)
 {

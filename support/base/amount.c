@@ -1,6 +1,4 @@
-/*
- * amount.c - numbers with units. Pure; nothing can fail but the form.
- */
+/* amount.c - parses and prints numbers with units (amount.h). */
 #include "base/amount.h"
 
 #include <inttypes.h>

@@ -1,7 +1,4 @@
-/*
- * bytes.c - comparing and checking views, growing buffers, memory that is there or ends the
- * process.
- */
+/* bytes.c - memory allocation, comparison, UTF-8 validation and buffer growth (bytes.h). */
 #include "base/bytes.h"
 
 #include <assert.h>
@@ -67,7 +64,7 @@ size_t bytes_character_len(struct bytes text)
     size_t tail;
     uint8_t low = 0x80;
     uint8_t high = 0xbf;
-    /* RFC 3629, section 4: the first continuation byte is narrower after four of the leads. */
+    /* RFC 3629, section 4: four lead bytes restrict the range of the first continuation byte. */
     if (lead >= 0xc2 && lead <= 0xdf) {
         tail = 1;
     } else if (lead >= 0xe0 && lead <= 0xef) {
@@ -124,8 +121,9 @@ bool character_is_hidden(uint32_t character)
     return false;
 }
 
-/* Nothing but ASCII, and no NUL, as most texts are: then of no byte, and of none less one, the
- * highest bit is set. Eight bytes are looked at as one number, the last ones twice. */
+/* Returns true if the text is ASCII without NUL, which is the common case. For such text, neither a
+ * byte nor that byte minus one has its top bit set. Eight bytes are tested at a time, and the last
+ * group may overlap the previous one. */
 static inline bool is_plain(struct bytes text)
 {
     const uint64_t ones = 0x0101010101010101;
@@ -161,11 +159,11 @@ bool bytes_is_text(struct bytes text)
     return is_plain(text) || (memchr(text.data, 0, text.len) == NULL && bytes_is_utf8(text));
 }
 
-/* The length of the blank that `text` begins with; 0: none. */
+/* Returns the length of the white-space character at the start of `text`, or 0 if there is none. */
 static size_t blank_at(struct bytes text)
 {
-    /* No-break space, that of Ogham, line and paragraph separators, narrow and mathematical space,
-     * ideographic space, byte order mark. */
+    /* No-break space, Ogham space, line separator, paragraph separator, narrow no-break space,
+     * medium mathematical space, ideographic space and byte order mark. */
     static const char *const wide[] = {"\xc2\xa0",     "\xe1\x9a\x80", "\xe2\x80\xa8",
                                        "\xe2\x80\xa9", "\xe2\x80\xaf", "\xe2\x81\x9f",
                                        "\xe3\x80\x80", "\xef\xbb\xbf"};
@@ -173,7 +171,7 @@ static size_t blank_at(struct bytes text)
         return text.len > 0 && isspace(text.data[0]) ? 1 : 0;
     }
     if (text.len >= 3 && memcmp(text.data, "\xe2\x80", 2) == 0 && text.data[2] <= 0x8b) {
-        return 3; /* U+2000 to U+200B, the spaces of typography */
+        return 3; /* U+2000 to U+200B, the typographic spaces */
     }
     for (size_t i = 0; i < sizeof wide / sizeof *wide; i++) {
         size_t len = strlen(wide[i]);
@@ -184,12 +182,12 @@ static size_t blank_at(struct bytes text)
     return 0;
 }
 
-/* The length of the blank that `text` ends with; 0: none. */
+/* Returns the length of the white-space character at the end of `text`, or 0 if there is none. */
 static size_t blank_before_end(struct bytes text)
 {
     size_t len = 1;
     while (len < 3 && len < text.len && (text.data[text.len - len] & 0xc0) == 0x80) {
-        len++; /* to the first byte of the last character */
+        len++; /* step back to the first byte of the last character */
     }
     return len <= text.len && blank_at(bytes_of(text.data + text.len - len, len)) == len ? len : 0;
 }
@@ -231,7 +229,7 @@ uint8_t *buffer_grow(struct buffer *buffer, size_t more)
 
 void buffer_printf(struct buffer *buffer, const char *format, ...)
 {
-    assert(format != NULL); /* said aloud for gcc, which warns in builds with sanitizers */
+    assert(format != NULL); /* avoids a gcc warning in builds with sanitizers */
     va_list arguments;
     va_start(arguments, format);
     int len = vsnprintf(NULL, 0, format, arguments);

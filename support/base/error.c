@@ -1,6 +1,6 @@
 /*
- * error.c - texts of failures; too long a text is cut, never refused. What they quote may be
- * anybody's, and hold what would tell a terminal to do something.
+ * error.c - formats error messages. Long messages are truncated. Messages may quote untrusted
+ * input, so characters that could control a terminal are replaced.
  */
 #include "base/error.h"
 
@@ -11,7 +11,8 @@
 
 #include "base/bytes.h"
 
-/* Returns false, as all that set an error do. */
+/* Replaces control characters and other invisible characters with '?'. Always returns false, for
+ * use in a return statement. */
 static bool make_one_line(struct error *error)
 {
     size_t len;

@@ -1,12 +1,10 @@
-/*
- * first_bytes.c - see the header. Nothing here can fail: any bytes are something.
- */
+/* first_bytes.c - protocol detection and rejection messages (first_bytes.h). */
 #include "base/first_bytes.h"
 
 #include <assert.h>
 
 #define TLS_HANDSHAKE 0x16
-/* Longer than any method that HTTP/1.1 knows. */
+/* Longer than any HTTP/1.1 method name. */
 #define METHOD_BYTES 20
 
 static bool begins_with(struct bytes input, struct bytes beginning)
@@ -46,8 +44,8 @@ static void refuse_http1(struct buffer *out, struct bytes input, const char *wor
     }
 }
 
-/* Its SETTINGS, which must come first, and GOAWAY: no stream was taken, PROTOCOL_ERROR, the words.
- */
+/* Appends an empty SETTINGS frame, which must come first, and a GOAWAY frame. The GOAWAY has the
+ * last stream id 0, the code PROTOCOL_ERROR, and the message as its debug data. */
 static void refuse_http2(struct buffer *out, const char *words)
 {
     static const uint8_t settings[] = {0, 0, 0, 4, 0, 0, 0, 0, 0};

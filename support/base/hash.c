@@ -1,10 +1,8 @@
-/*
- * hash.c - libxxhash and ISA-L behind our own types.
- */
+/* hash.c - wrappers around libxxhash and ISA-L. */
 #include "base/hash.h"
 
 #include <isa-l/crc.h>
-/* Short keys are hashed at every put: a call would cost more than the hash. */
+/* Inline xxHash. Every put hashes a short key, and a library call would cost more than the hash. */
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
@@ -25,7 +23,7 @@ struct hash128 hash128_of(struct bytes data)
 
 struct hash128 hash128_of_pair(struct bytes a, struct bytes b)
 {
-    /* The first part seeds the second: no copy, and the boundary counts. */
+    /* Seeding the second hash with the first avoids a copy and makes the boundary significant. */
     XXH128_hash_t first = XXH3_128bits(a.data, a.len);
     XXH128_hash_t second = XXH3_128bits_withSeed(b.data, b.len, first.low64);
     return (struct hash128){second.low64 ^ first.high64, second.high64 + first.low64};
@@ -33,7 +31,7 @@ struct hash128 hash128_of_pair(struct bytes a, struct bytes b)
 
 uint32_t crc32c(uint32_t crc, const void *data, size_t len)
 {
-    /* ISA-L neither inverts for us nor takes more than an int. */
+    /* ISA-L does not invert the CRC before and after, and it takes the length as an int. */
     const uint8_t *next = data;
     uint32_t state = ~crc;
     while (len > 0) {

@@ -1,9 +1,9 @@
 /*
- * json_text.c - most texts have nothing to escape, and are copied in one piece.
+ * json_text.c - JSON string escaping. Most strings need none and are copied in one piece.
  *
- * Escaped are also characters that JSON would allow and nobody can see (character_is_hidden): what
- * is written goes to terminals and logs, line by line, and some of these move the cursor, end a
- * line or turn its order round. Whoever reads the JSON gets the same text.
+ * Invisible characters (character_is_hidden) are escaped even if JSON allows them. The output goes
+ * to terminals and line-based logs, where such characters could move the cursor, end a line or
+ * reverse its direction. A JSON parser still gets the original text.
  */
 #include "base/json_text.h"
 
@@ -12,7 +12,7 @@
 
 #define ESCAPE_BYTES 6 /* \u001f */
 
-/* The length of the character at the front if it stands in JSON as it is; else 0. */
+/* Returns the length of the first character if it needs no escaping, and 0 otherwise. */
 static size_t plain_character(struct bytes text)
 {
     uint8_t c = text.data[0];
@@ -24,7 +24,7 @@ static size_t plain_character(struct bytes text)
     return len > 1 && !character_is_hidden(character) ? len : 0;
 }
 
-/* How much of the text, from its beginning, does. */
+/* Returns the length of the longest prefix that needs no escaping. */
 static size_t plain_len(struct bytes text)
 {
     size_t len = 0;
@@ -38,7 +38,8 @@ static size_t plain_len(struct bytes text)
     return len;
 }
 
-/* What stands for the character at the front, which can't stand for itself, and its length. */
+/* Returns the escape sequence for the first character, and stores that character's length in
+ * *len. */
 static struct bytes escape_of(struct bytes text, size_t *len, char room[ESCAPE_BYTES + 1])
 {
     static const char letters[0x80] = {['\b'] = 'b', ['\f'] = 'f', ['\n'] = 'n', ['\r'] = 'r',
@@ -46,7 +47,7 @@ static struct bytes escape_of(struct bytes text, size_t *len, char room[ESCAPE_B
     uint32_t character = bytes_character(text, len);
     char letter = character < 0x80 ? letters[character] : 0;
     if (*len == 1 && text.data[0] >= 0x80) {
-        return BYTES_LITERAL("\xef\xbf\xbd"); /* it is no UTF-8 */
+        return BYTES_LITERAL("\xef\xbf\xbd"); /* U+FFFD replaces invalid UTF-8 */
     }
     if (letter == 0) {
         return bytes_of(room, (size_t)snprintf(room, ESCAPE_BYTES + 1, "\\u%04x",
@@ -57,7 +58,8 @@ static struct bytes escape_of(struct bytes text, size_t *len, char room[ESCAPE_B
     return bytes_of(room, 2);
 }
 
-/* The text's next piece, as JSON has it: all that is plain, or one escape. */
+/* Consumes and returns the next piece of output: either a run of plain characters or one escape
+ * sequence. */
 static struct bytes take_piece(struct bytes *text, char room[ESCAPE_BYTES + 1])
 {
     size_t taken = plain_len(*text);
@@ -72,7 +74,7 @@ static struct bytes take_piece(struct bytes *text, char room[ESCAPE_BYTES + 1])
 void json_append_text(struct buffer *out, struct bytes text)
 {
     char room[ESCAPE_BYTES + 1];
-    buffer_reserve(out, text.len + 2); /* mostly all that is needed */
+    buffer_reserve(out, text.len + 2); /* enough unless something must be escaped */
     out->data[out->len++] = '"';
     while (text.len > 0) {
         buffer_append_bytes(out, take_piece(&text, room));
@@ -108,7 +110,7 @@ size_t json_write_text(char *out, size_t size, struct bytes *text)
 
 void json_append_uint(struct buffer *out, uint64_t value)
 {
-    char digits[20]; /* of 2^64 */
+    char digits[20]; /* 2^64 has 20 decimal digits */
     size_t first = sizeof digits;
     do {
         digits[--first] = (char)('0' + value % 10);

@@ -1,9 +1,9 @@
 /*
- * listening.c - look up, then for each address: socket, bind, listen.
+ * listening.c - resolves an address, then creates, binds and listens on a socket for each result.
  *
- * The happy path: bind_all -> bind_one, ... -> listen. What can fail: the look-up; an address that
- * somebody else has, which ends it all, for half a name would leave some clients out; addresses
- * that are not this machine's, which matter only where there is no other.
+ * If any address is already in use, the whole operation fails, because clients that chose that
+ * address would not reach us. An address that does not belong to this machine is an error only if
+ * no other address could be bound.
  */
 #include "base/listening.h"
 
@@ -17,7 +17,8 @@
 
 #include "base/address.h"
 
-/* A port that the system chose for the first address may be taken at the next. */
+/* Attempts with port 0. The port that the system chose for the first address may be in use on
+ * another. */
 #define PORT_TRIES 16
 
 struct place {
@@ -45,8 +46,8 @@ static uint16_t port_of(int fd)
                      : ((struct sockaddr_in *)&place.address)->sin_port);
 }
 
-/* "can't listen on localhost:7070 ([::1]:7070): ...": the part in brackets where the text does not
- * say it already. */
+/* Sets an error such as "cannot listen on localhost:7070 ([::1]:7070): ...". The numeric address is
+ * omitted if `text` already contains it. */
 static bool tell(const char *text, const struct place *place, int reason, struct error *error)
 {
     char host[NI_MAXHOST];
@@ -65,7 +66,7 @@ static bool tell(const char *text, const struct place *place, int reason, struct
                                                : "");
 }
 
-/* The socket, or -1 and errno. */
+/* Returns the bound socket, or -1 with errno set. */
 static int bind_one(const struct place *place, bool alone)
 {
     int one = 1;
@@ -74,7 +75,7 @@ static int bind_one(const struct place *place, bool alone)
     if (fd < 0) {
         return -1;
     }
-    /* A port that was in use a moment ago is free. */
+    /* SO_REUSEADDR allows binding a port that was in use a moment ago. */
     if (setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &one, sizeof one) != 0 ||
         (place->address.ss_family == AF_INET6 &&
          setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &only_ipv6, sizeof only_ipv6) != 0) ||
@@ -129,7 +130,7 @@ static bool is_among(const struct place *place, const struct place *places, size
     return false;
 }
 
-/* What the text names, each address once. 0 and an error if it names none. */
+/* Resolves `text` to distinct socket addresses. Returns their number, or 0 with an error. */
 static size_t look_up(const char *text, struct place *places, struct error *error)
 {
     struct address address;
@@ -192,7 +193,7 @@ bool listening_check(const char *text, struct error *error)
     bool is_here = false;
     for (size_t i = 0; i < count; i++) {
         struct place place = places[i];
-        set_port(&place, 0); /* any that is free, for a moment */
+        set_port(&place, 0); /* briefly bind any free port */
         int fd = bind_one(&place, count == 1);
         if (fd < 0) {
             tell(text, &places[i], errno, error);
@@ -210,7 +211,7 @@ bool listening_open(struct listening *listening, const char *text, struct error 
         return false;
     }
     for (size_t i = 0; i < listening->count; i++) {
-        /* Two that are bound to one port find out here, and not before. */
+        /* If two sockets were bound to the same port, the conflict is detected only here. */
         if (listen(listening->sockets[i], LISTENING_BACKLOG) != 0) {
             int reason = errno;
             struct place place = {.len = sizeof place.address};

@@ -1,6 +1,6 @@
 /*
- * machine_memory.c - see machine_memory.h. A file that is missing or holds no number ("max") sets
- * no limit.
+ * machine_memory.c - reads the machine's memory size and cgroup limits. A cgroup file that is
+ * missing or holds no number ("max") sets no limit.
  */
 #include "base/machine_memory.h"
 
@@ -30,8 +30,8 @@ static uint64_t read_limit(const char *path)
     return end != text ? limit : UINT64_MAX;
 }
 
-/* Looks at the group and at each ancestor. A container may see its own group as the root of the
- * mount, although /proc names it by its path on the host. */
+/* Returns the lowest limit of the group and all of its ancestors. A container may see its own group
+ * as the root of the mount, although /proc names it by its path on the host. */
 static uint64_t lowest_limit(const char *root, const char *mount, const char *group,
                              const char *name)
 {

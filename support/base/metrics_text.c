@@ -1,6 +1,4 @@
-/*
- * metrics_text.c - lines of text, one after the other. What can fail is nothing.
- */
+/* metrics_text.c - formats the lines of the Prometheus text format (metrics_text.h). */
 #include "base/metrics_text.h"
 
 #include <inttypes.h>
@@ -55,7 +53,8 @@ void metric_label(struct metrics_text *text, const char *name, const char *value
     metric_label_bytes(text, name, bytes_of_string(value));
 }
 
-/* The part of a sample before its value. `suffix` and `more`: a histogram's, or "". */
+/* Writes a sample's name and labels. For a histogram, `suffix` is appended to the name and `more`
+ * is an additional label. Either may be "". */
 static void begin_sample(struct metrics_text *text, const char *suffix, const char *more)
 {
     const struct buffer *labels = &text->labels;

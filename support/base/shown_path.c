@@ -1,5 +1,6 @@
 /*
- * shown_path.c - see shown_path.h. A slash alone proves nothing, because base64 contains slashes.
+ * shown_path.c - decides whether a value is a path or may be a secret. A slash alone does not
+ * indicate a path, because base64 contains slashes.
  */
 #include "base/shown_path.h"
 
@@ -10,7 +11,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define MIN_SECRET_BYTES    16 /* of an admin token */
+#define MIN_SECRET_BYTES    16 /* minimum length of an admin token */
 #define MAX_EXTENSION_BYTES 5
 
 static bool has_extension(const char *path)
@@ -23,7 +24,8 @@ static bool has_extension(const char *path)
     return len > 0 && len <= MAX_EXTENSION_BYTES && dot[len + 1] == '\0';
 }
 
-/* Of a path without a directory, that is the file itself. */
+/* Returns true if the path's first component exists. For a bare file name, that is the file
+ * itself. */
 static bool first_component_exists(const char *path)
 {
     char first[NAME_MAX + 2];

@@ -1,6 +1,6 @@
 /*
- * srv.c - libc's resolver asks, and unpacks names; the records are read here (RFC 1035, section
- * 4.1). What can fail: the name, the server, and its answer, of which nothing is taken on trust.
+ * srv.c - SRV lookups. The libc resolver sends the query and decompresses names. This file parses
+ * the records (RFC 1035, section 4.1), and treats the response as untrusted.
  */
 #include "base/srv.h"
 
@@ -16,23 +16,23 @@
 
 #define PREFIX     "srv:"
 #define PREFIX_LEN (sizeof PREFIX - 1)
-/* A server that was named is asked so often, and has so long each time. */
+/* Number of attempts, and the timeout of each, when an explicit server is queried. */
 #define SERVER_TRIES     2
 #define SERVER_TIMEOUT_S 2
 
-/* ---- the answer ---- */
+/* ---- the response ---- */
 
 struct walk {
     struct bytes message;
     size_t at;
-    unsigned left; /* records */
+    unsigned left; /* number of records remaining */
     bool failed;
 };
 
 struct record {
     char name[NS_MAXDNAME];
     unsigned type;
-    size_t at; /* its data, in the message */
+    size_t at; /* offset of the record's data in the message */
     size_t len;
 };
 
@@ -42,7 +42,7 @@ struct node {
 };
 
 struct nodes {
-    struct node each[LIMIT_CLIENT_GIVEN_ENDPOINTS]; /* by priority */
+    struct node each[LIMIT_CLIENT_GIVEN_ENDPOINTS]; /* sorted by priority */
     size_t count;
 };
 
@@ -51,7 +51,7 @@ static unsigned number_at(struct bytes message, size_t at)
     return (unsigned)message.data[at] << 8 | message.data[at + 1];
 }
 
-/* How many bytes it takes there; 0: it is no name. */
+/* Decompresses the name at offset `at`. Returns its encoded length, or 0 if it is invalid. */
 static size_t name_at(struct bytes message, size_t at, char name[NS_MAXDNAME])
 {
     int len =
@@ -59,7 +59,7 @@ static size_t name_at(struct bytes message, size_t at, char name[NS_MAXDNAME])
     return len > 0 ? (size_t)len : 0;
 }
 
-/* Over a name and the fields after it. */
+/* Reads a name, and skips the fixed_len bytes after it. */
 static bool step(struct walk *walk, char name[NS_MAXDNAME], size_t fixed_len)
 {
     size_t len = name_at(walk->message, walk->at, name);
@@ -68,7 +68,8 @@ static bool step(struct walk *walk, char name[NS_MAXDNAME], size_t fixed_len)
     return !walk->failed;
 }
 
-/* At the first record. Those of all three sections follow each other. */
+/* Returns an iterator at the first record. It covers the answer, authority and additional
+ * sections. */
 static struct walk walk_begin(struct bytes message)
 {
     char name[NS_MAXDNAME];
@@ -97,7 +98,8 @@ static bool walk_next(struct walk *walk, struct record *record)
     return !walk->failed;
 }
 
-/* One that nobody could connect to is left out, as is ".", which says that there is none. */
+/* Parses an SRV record. Returns false for other records, for an unusable address, and for the
+ * target ".", which means that the service is unavailable. */
 static bool read_node(struct bytes message, const struct record *record, struct node *node)
 {
     const size_t numbers_len = 6; /* priority, weight, port */
@@ -140,7 +142,7 @@ static void take_address(struct bytes message, struct address *address)
         if ((is_ipv4 || is_ipv6) && strcasecmp(record.name, address->host) == 0) {
             address->kind = is_ipv4 ? ADDRESS_IPV4 : ADDRESS_IPV6;
             (void)inet_ntop(is_ipv4 ? AF_INET : AF_INET6, message.data + record.at, address->host,
-                            sizeof address->host); /* which has room for any */
+                            sizeof address->host); /* large enough for any address */
             return;
         }
     }
@@ -176,7 +178,7 @@ bool srv_read_answer(struct bytes answer, bool takes_addresses, struct srv_endpo
     return true;
 }
 
-/* ---- the question ---- */
+/* ---- the query ---- */
 
 struct question {
     char name[LIMIT_HOST_BYTES + 1];
@@ -193,7 +195,7 @@ bool srv_is_named(const char *endpoints)
     return strspn(rest, "0123456789") != strcspn(rest, ",");
 }
 
-/* With the DNS's own port, unless it may have another one and has. */
+/* Parses a host, and a port if may_have_port is set. The port defaults to 53. */
 static bool parse_address(const char *text, size_t len, bool may_have_port, struct address *address)
 {
     char whole[LIMIT_ADDRESS_BYTES + sizeof ":53"];
@@ -231,7 +233,8 @@ static bool parse_question(const char *text, struct question *question, struct e
     return true;
 }
 
-/* `answer` has NS_MAXMSG bytes. How many it has got; 0: none, and why. */
+/* Sends the query. `answer` must have NS_MAXMSG bytes. Returns the length of the response, or 0
+ * with an error. */
 static size_t ask(const struct question *question, uint8_t *answer, struct error *error)
 {
     struct __res_state resolver = {0};
@@ -251,7 +254,7 @@ static size_t ask(const struct question *question, uint8_t *answer, struct error
         len = res_nsearch(&resolver, question->name, ns_c_in, ns_t_srv, answer, NS_MAXMSG);
     }
     bool is_unknown = resolver.res_h_errno == HOST_NOT_FOUND || resolver.res_h_errno == NO_DATA;
-    resolver.nscount = own_servers; /* it frees as many */
+    resolver.nscount = own_servers; /* res_nclose uses the count to free its servers */
     res_nclose(&resolver);
     if (len <= 0) {
         error_set(error,

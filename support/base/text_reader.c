@@ -1,9 +1,6 @@
 /*
- * text_reader.c - recognises an encoding by the first bytes, and lets iconv do the rest.
- *
- * The happy path: the first bytes are looked at once; then blocks go through iconv, or straight to
- * the caller where there is nothing to convert.
- * What can fail: the source; an encoding that iconv does not know; bytes that are none of it.
+ * text_reader.c - detects the encoding from the first bytes, and then converts the input in blocks
+ * with iconv. Input that needs no conversion goes straight to the caller.
  */
 #include "base/text_reader.h"
 
@@ -20,10 +17,10 @@
 struct text_reader {
     text_source source;
     void *user;
-    const char *encoding; /* what `converter` reads */
-    iconv_t converter;    /* NO_ICONV: bytes pass through */
+    const char *encoding; /* the input encoding of `converter` */
+    iconv_t converter;    /* NO_ICONV if bytes pass through unchanged */
     bool begun;
-    uint64_t taken; /* bytes of the source before raw[0] */
+    uint64_t taken; /* offset of raw[0] in the source */
     char raw[BLOCK_BYTES];
     size_t raw_at;
     size_t raw_len;
@@ -32,10 +29,10 @@ struct text_reader {
     size_t text_len;
 };
 
-/* What a file begins with. The longer marks stand first: that of UTF-32 begins as that of UTF-16.
- */
+/* Byte order marks. The UTF-32 marks come before those of UTF-16, because the UTF-32LE mark begins
+ * with the UTF-16LE one. */
 static const struct {
-    const char *encoding; /* NULL: nothing to convert */
+    const char *encoding; /* NULL for UTF-8, which needs no conversion */
     struct bytes bytes;
 } marks[] = {
     {NULL, {(const uint8_t *)"\xef\xbb\xbf", 3}},
@@ -80,7 +77,8 @@ void text_reader_close(struct text_reader *reader)
     free(reader);
 }
 
-/* Keeps what is left, and reads on after it; 0 at the end, -1 on failure. */
+/* Moves the unconsumed bytes to the front of `raw`, and reads more. Returns the number read, 0 at
+ * the end, or -1 on failure. */
 static long fill_raw(struct text_reader *reader, struct error *error)
 {
     size_t left = reader->raw_len - reader->raw_at;
@@ -110,14 +108,14 @@ static bool recognise(struct text_reader *reader, struct error *error)
             return set_encoding(reader, marks[i].encoding, error);
         }
     }
-    /* ASCII has no zeros; as UTF-16 every second byte is one. */
+    /* In UTF-16, an ASCII character has exactly one zero byte. Ordinary text has none. */
     if (reader->raw_len >= 2 && (raw[0] == '\0') != (raw[1] == '\0')) {
         return set_encoding(reader, raw[0] == '\0' ? "UTF-16BE" : "UTF-16LE", error);
     }
     return true;
 }
 
-/* Converts the next block into `text`; nothing comes at the end. */
+/* Converts the next block into `text`, which stays empty at the end of the input. */
 static bool convert(struct text_reader *reader, struct error *error)
 {
     reader->text_at = 0;
@@ -132,7 +130,7 @@ static bool convert(struct text_reader *reader, struct error *error)
         reader->raw_at = reader->raw_len - in_left;
         reader->text_len = BLOCK_BYTES - out_left;
         if (reader->text_len > 0) {
-            return true; /* what stopped it shows the next time */
+            return true; /* any conversion error recurs in the next call */
         }
         long len = code == EILSEQ ? 1 : fill_raw(reader, error);
         if (len < 0) {

@@ -1,6 +1,4 @@
-/*
- * audit_log.c - each line is one write to the end of the file, as in the log.
- */
+/* audit_log.c - formats audit records, and appends each one to the file with a single write. */
 #include "daemon/audit_log.h"
 
 #include <errno.h>
@@ -39,7 +37,8 @@ static void close_file(struct audit_log *log)
     }
 }
 
-/* Until it can be opened again, which is tried now and then, the lines go to the log. */
+/* Reports a write error and closes the file. Records go to the main log until audit_log_look can
+ * reopen it. */
 static void give_up_file(struct audit_log *log, const char *why)
 {
     char words[600];
@@ -51,7 +50,7 @@ static void give_up_file(struct audit_log *log, const char *why)
     close_file(log);
 }
 
-/* ---- lines ---- */
+/* ---- records ---- */
 
 static void append_field(struct buffer *line, const char *name, const char *text)
 {
@@ -152,7 +151,7 @@ void audit_log_refusal(struct audit_log *log, const struct audit_event *event)
     write_line(log, LOG_WARNING, "refused", event);
 }
 
-/* ---- now and then ---- */
+/* ---- periodic maintenance ---- */
 
 static bool is_where_it_was(const struct audit_log *log)
 {
@@ -170,7 +169,7 @@ void audit_log_look(struct audit_log *log)
     }
     if (log->path != NULL && (log->fd < 0 || !is_where_it_was(log))) {
         close_file(log);
-        (void)open_file(log, &error); /* that it can't be is said already, or with the next line */
+        (void)open_file(log, &error); /* on failure, records go to the main log */
     }
 }
 

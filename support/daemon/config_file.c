@@ -1,8 +1,8 @@
 /*
- * config_file.c - reads the whole file, then hands out one line after the other.
+ * config_file.c - reads the whole configuration file into memory, and returns one line at a time.
  *
- * What can fail: the file can't be read, is too large or no text; a line has neither equals sign
- * nor colon; a section is not this program's.
+ * It fails if the file is unreadable, too large or not text, if a line has neither an equals sign
+ * nor a colon, or if a section belongs to another program.
  */
 #include "daemon/config_file.h"
 
@@ -14,7 +14,8 @@
 #include "base/text_reader.h"
 #include "daemon/option_value.h"
 
-/* No name is as long as a generated token, or a line of a key in PEM format. */
+/* A word of this length is treated as a secret and is not quoted in errors. Option names are
+ * shorter, whereas generated tokens and the lines of a PEM key are longer. */
 #define MIN_SECRET_BYTES 40
 
 static long read_stream(void *user, void *into, size_t size, struct error *error)
@@ -101,7 +102,7 @@ static bool is_own_section(const struct config_file *file, const char *line)
             strcmp(line + 1 + len, "]") == 0);
 }
 
-/* Cuts the line at its equals sign. */
+/* Splits the line into name and value at the first equals sign or colon. */
 static bool split(struct config_file *file, char *line, const char **name, char **value,
                   struct error *error)
 {

@@ -1,5 +1,6 @@
 /*
- * exposure.c - nothing here can fail: an address that is none was refused before.
+ * exposure.c - checks whether a listening address is a loopback address. The address has already
+ * been validated.
  */
 #include "daemon/exposure.h"
 

@@ -1,6 +1,6 @@
 /*
- * host_names.c - an address that names a host makes that name known; an IP address needs none. What
- * can fail is a name that no host can have.
+ * host_names.c - collects the accepted host names. IP addresses are left out, because they do not
+ * need to be listed.
  */
 #include "daemon/host_names.h"
 
@@ -26,7 +26,7 @@ static void add_of_address(struct buffer *names, const char *text)
     }
 }
 
-/* As in an address, whose port is left out. */
+/* Validates a configured name by parsing it with a dummy port, and adds it to the list. */
 static bool add_told(struct buffer *names, const char *name, struct error *error)
 {
     char text[LIMIT_ADDRESS_BYTES + 1];

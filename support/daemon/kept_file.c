@@ -1,6 +1,4 @@
-/*
- * kept_file.c - see the header. What can fail is reading it.
- */
+/* kept_file.c - detects changes to a file by its inode, size and modification time. */
 #include "daemon/kept_file.h"
 
 #include <errno.h>
@@ -18,7 +16,7 @@ static bool is_same(const struct stat *a, const struct stat *b)
            a->st_mtim.tv_sec == b->st_mtim.tv_sec && a->st_mtim.tv_nsec == b->st_mtim.tv_nsec;
 }
 
-/* All of it, or the first bytes beyond `most`. */
+/* Reads the whole file, but stops once it has read more than `most` bytes. */
 static bool read_all(int fd, size_t most, struct buffer *text)
 {
     ssize_t got = 1;
@@ -53,14 +51,14 @@ enum kept_news kept_file_look(struct kept_file *file, uint64_t now_ms, size_t mo
         return KEPT_AS_IT_WAS;
     }
     file->looked_ms = now_ms;
-    (void)stat(file->path, &now); /* one that is gone is a state of the file, too */
+    (void)stat(file->path, &now); /* a missing file leaves zeros, which count as a change */
     bool is_settled = is_same(&now, &file->seen);
     file->seen = now;
     if (!is_settled || is_same(&now, &file->used)) {
         return KEPT_AS_IT_WAS;
     }
     bool good = kept_file_read(file, most, text, error);
-    file->used = now; /* also where it is no good: said once */
+    file->used = now; /* even after a failure, so that it is reported only once */
     file->seen = now;
     return good ? KEPT_CHANGED : KEPT_LOST;
 }

@@ -1,6 +1,6 @@
 /*
- * log.c - builds a line in memory and hands it to the file, or to stderr in one write. A line that
- * is too long is cut inside a text, and stays JSON.
+ * log.c - builds each line in memory, and passes it to the log file or writes it to stderr. If a
+ * line is too long, its strings are truncated so that it remains valid JSON.
  */
 #include "daemon/log.h"
 
@@ -15,11 +15,11 @@
 #include "daemon/log_file.h"
 
 #define LINE_BYTES 2048
-#define TAIL_BYTES 2 /* what must always fit: brace, newline */
+#define TAIL_BYTES 2 /* reserved for the closing brace and the newline */
 
 static _Atomic enum log_level configured_level = LOG_INFO;
 static uint64_t configured_node;
-static _Thread_local const char *current_trace; /* NULL: none */
+static _Thread_local const char *current_trace; /* NULL if none */
 
 static const char *const level_names[] = {"debug", "info", "warning", "error"};
 
@@ -64,7 +64,7 @@ static void put_raw(struct line *line, const char *text)
     }
 }
 
-/* Where there is room for two quotes at least. */
+/* Appends a JSON string, truncated to fit. There must be space for at least the two quotes. */
 static void put_text(struct line *line, const char *text)
 {
     struct bytes left = bytes_of_string(text);
@@ -122,7 +122,7 @@ static void make_line(struct line *line, enum log_level level, const char *event
 static void write_to_stderr(const struct line *line)
 {
     ssize_t written = write(STDERR_FILENO, line->text, line->len);
-    (void)written; /* nobody left to tell */
+    (void)written; /* there is nowhere to report a failure */
 }
 
 static void write_line(enum log_level level, const char *event, const struct log_field *fields,

@@ -1,8 +1,9 @@
 /*
- * log_file.c - lines wait in one buffer while the thread writes another.
+ * log_file.c - the log file's writer thread. New lines collect in one buffer while the thread
+ * writes another.
  *
- * What can fail: the open, which is told; a write, after which the rest of that buffer is lost. The
- * next line then begins on a line of its own, so that one line at most is no JSON.
+ * After a failed write, the rest of that buffer is lost. The next write first ends any partial
+ * line, so that at most one line is invalid JSON.
  */
 #include "daemon/log_file.h"
 
@@ -24,16 +25,16 @@
 #define FLUSH_S 1
 
 static struct {
-    pthread_mutex_t mutex; /* guards all but what the thread has taken */
+    pthread_mutex_t mutex; /* guards all members */
     pthread_cond_t work;
     pthread_cond_t idle;
-    bool is_running; /* the thread is there; it never ends */
+    bool is_running; /* the thread has been started; it never exits */
     bool is_writing;
-    int fd;       /* -1: there is no file */
-    int given_up; /* the one before, which the thread closes; -1: none */
+    int fd;       /* the current file, or -1 */
+    int given_up; /* the previous file, which the thread will close; or -1 */
     struct buffer waiting;
-    struct buffer for_given_up; /* what waited when there was another */
-    uint64_t lost;              /* lines, since that was said */
+    struct buffer for_given_up; /* lines still queued for the previous file */
+    uint64_t lost;              /* lines dropped since the last report */
 } file = {.mutex = PTHREAD_MUTEX_INITIALIZER,
           .work = PTHREAD_COND_INITIALIZER,
           .idle = PTHREAD_COND_INITIALIZER,
@@ -51,7 +52,8 @@ static uint64_t count_lines(struct bytes text)
     return count;
 }
 
-/* How many lines are lost. `is_torn`: the file ends within one. */
+/* Writes the lines, and returns the number that could not be written. *is_torn tracks whether the
+ * file ends with a partial line. */
 static uint64_t write_lines(int fd, struct bytes text, bool *is_torn)
 {
     if (*is_torn && write(fd, "\n", 1) != 1) {
@@ -80,7 +82,8 @@ static void tell_lost(uint64_t lost)
                  "log lines were dropped because the disk of --log-file was full or too slow"));
 }
 
-/* The next lines, and where they go; with the mutex. The buffer that is given takes their place. */
+/* Swaps the empty buffer `lines` with the next queued lines, and returns their file descriptor.
+ * Sets *is_last if that file should be closed afterwards. The caller holds the mutex. */
 static int take_waiting(struct buffer *lines, bool *is_last)
 {
     *is_last = file.given_up >= 0;
@@ -131,7 +134,7 @@ static void *write_for_ever(void *argument)
     return NULL;
 }
 
-/* Signals are for the main thread. */
+/* Starts the thread with all signals blocked, so that they go to the main thread. */
 static bool start_thread(struct error *error)
 {
     pthread_t thread;
@@ -155,7 +158,8 @@ static bool refuse(const char *path, int code, struct error *error)
     return error_set(error, "cannot write the log to %s: %s", shown_path(path), strerror(code));
 }
 
-/* What waits for the present file still goes there; with the mutex. */
+/* Hands the current file and its queued lines to the thread, which writes them and closes the file.
+ * The caller holds the mutex. */
 static void give_up_present(void)
 {
     if (file.fd < 0) {
@@ -169,7 +173,7 @@ static void give_up_present(void)
     buffer_clear(&file.waiting);
     if (file.given_up < 0) {
         file.given_up = file.fd;
-    } else { /* twice in a moment: the file before takes it all */
+    } else { /* an older file is still pending, and gets these lines too */
         close(file.fd);
     }
     pthread_cond_signal(&file.work);
@@ -177,7 +181,7 @@ static void give_up_present(void)
 
 bool log_file_open(const char *path, struct error *error)
 {
-    /* Without O_NONBLOCK a pipe that nobody reads would hold up the start. */
+    /* Without O_NONBLOCK, opening a pipe that has no reader would block startup. */
     int fd = path == NULL
                  ? -1
                  : open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | O_NONBLOCK, 0640);

@@ -1,6 +1,4 @@
-/*
- * log_options.c - a level, and a file that is not looked at here.
- */
+/* log_options.c - parses the log options. The log file is not opened or checked here. */
 #include "daemon/log_options.h"
 
 bool log_options_take(struct told *told, int level_option, int file_option, enum log_level *level,

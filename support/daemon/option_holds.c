@@ -1,5 +1,6 @@
 /*
- * option_holds.c - a value is shown as people write it, so that 67108864 and 64MiB are the same.
+ * option_holds.c - prints and compares option values. Numbers are normalized first, so that
+ * 67108864 and 64MiB are equal.
  */
 #include "daemon/option_holds.h"
 
@@ -11,7 +12,8 @@
 
 #define NUMBER_BYTES 32
 
-/* The value that holds; "" where there is none. `number` is for the text of one. */
+/* Returns an option's effective value, or "" if it has none. `number` is the buffer for a numeric
+ * value. */
 static const char *shown(const struct told *told, int option, char number[NUMBER_BYTES])
 {
     const struct option_row *row = &told->list->rows[option];
@@ -28,9 +30,9 @@ static const char *shown(const struct told *told, int option, char number[NUMBER
     return value != NULL ? value : "";
 }
 
-/* ---- for people ---- */
+/* ---- printing ---- */
 
-/* As option_value reads it again: in quotes if something in it would end it. */
+/* Prints a value, quoted if option_value would otherwise parse it differently. */
 static void print_value(const char *value)
 {
     bool is_plain =
@@ -39,7 +41,8 @@ static void print_value(const char *value)
     printf("%s%s%s", quote, value, quote);
 }
 
-/* "node.conf:3: data" without the name, which stands in front. */
+/* Prints an option's source as a comment. For "node.conf:3: data", it omits the option's name,
+ * which the line already shows. */
 static void print_place(const struct told *told, int option)
 {
     const char *where = told->where[option];
@@ -51,7 +54,8 @@ static void print_place(const struct told *told, int option)
     printf("  # %.*s\n", where != NULL ? (int)len : 7, where != NULL ? where : "default");
 }
 
-/* The content of a file may have been given in place of its name. */
+/* Returns true if a value must not be shown. Besides secret options, this covers file options whose
+ * value may be the file's content rather than its name. */
 static bool is_hidden(const struct option_row *row, const char *value)
 {
     return row->secret || (row->kind == OPTION_PATH && strcmp(row->value, "FILE") == 0 &&
@@ -79,7 +83,7 @@ void told_print(const struct told *told)
     }
 }
 
-/* ---- a second reading ---- */
+/* ---- reloading ---- */
 
 static void add(struct buffer *list, const char *text)
 {

@@ -1,7 +1,4 @@
-/*
- * option_list.c - what follows from one row alone: finding it by its name, judging a number,
- * putting its bounds into words.
- */
+/* option_list.c - finds options by name, parses numeric values, and formats the help text. */
 #include "daemon/option_list.h"
 
 #include <ctype.h>
@@ -30,7 +27,7 @@ static bool is_name(const char *name, size_t len, const char *row)
     for (size_t i = 0; i < len; i++) {
         char letter = name[i] == '_' ? '-' : (char)tolower((unsigned char)name[i]);
         if (row[i] != letter) {
-            return false; /* where the row's name ends, too */
+            return false; /* also stops at the end of the row's name */
         }
     }
     return row[len] == '\0';
@@ -49,7 +46,7 @@ int option_find(const struct option_list *list, const char *name, size_t len)
 
 /* ---- numbers ---- */
 
-/* Beyond this a bound is none that anybody meets. */
+/* An upper bound of this size or more is effectively unlimited, and is not displayed. */
 #define OUT_OF_REACH (UINT64_C(1) << 40)
 
 void option_print_number(const struct option_row *row, uint64_t number, char *out, size_t size)

@@ -1,5 +1,6 @@
 /*
- * option_sources.c - flags, then the environment, then the file: what is found first stays.
+ * option_sources.c - reads the flags, then the environment, then the file. The first value found
+ * for an option is kept.
  */
 #include "daemon/option_sources.h"
 
@@ -49,7 +50,8 @@ void told_free(struct told *told)
     *told = (struct told){0};
 }
 
-/* `text` as it stands, on a line of the file or (line 0) elsewhere. */
+/* Parses the raw `text` and stores it, unless the option is already set. `line` is the line number
+ * in the file, or 0 for other sources. */
 static bool take(struct told *told, int option, const char *text, const char *where, unsigned line,
                  struct error *error)
 {
@@ -70,7 +72,7 @@ static bool take(struct told *told, int option, const char *text, const char *wh
 
 /* ---- flags ---- */
 
-/* Takes argv[*at], and the value that may follow it. */
+/* Parses the flag at argv[*at]. Advances *at if the value is the next argument. */
 static bool take_flag(struct told *told, int argc, char **argv, int *at, struct error *error)
 {
     const char *flag = argv[*at];

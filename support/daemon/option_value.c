@@ -1,7 +1,6 @@
 /*
- * option_value.c - takes blanks, quotes and comments off a value.
- *
- * What can fail: a quote that is not closed, or followed by text.
+ * option_value.c - strips white space, quotes and comments from a value. Parsing fails if a quote
+ * is unterminated, or if text follows the closing quote.
  */
 #include "daemon/option_value.h"
 
@@ -24,8 +23,8 @@ static char *to_string(struct bytes text)
     return string;
 }
 
-/* Where a comment begins; the length of the text where there is none. In a path a # may be part of
- * a name, and is one with text on both sides. */
+/* Returns the offset where a comment begins, or the length of the text if there is none. In a path,
+ * a # between two non-blank characters is part of the name. */
 static size_t comment_at(struct bytes text, enum option_kind kind)
 {
     for (size_t i = 0; i < text.len; i++) {

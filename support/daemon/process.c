@@ -1,6 +1,4 @@
-/*
- * process.c - signals by a descriptor (signalfd), the limit of open files by setrlimit.
- */
+/* process.c - receives signals through signalfd, and raises the open file limit with setrlimit. */
 #include "daemon/process.h"
 
 #include <signal.h>

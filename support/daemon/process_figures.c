@@ -1,5 +1,6 @@
 /*
- * process_figures.c - time and memory, as the system tells them. What it does not tell is 0.
+ * process_figures.c - gets CPU time and memory usage from the system. An unavailable value is
+ * reported as 0.
  */
 #include "daemon/process_figures.h"
 
@@ -11,7 +12,7 @@
 static int64_t cpu_ms(void)
 {
     struct timespec time = {0};
-    (void)clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time); /* which can't fail for one's own */
+    (void)clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time); /* cannot fail for our own process */
     return (int64_t)time.tv_sec * 1000 + time.tv_nsec / 1000000;
 }
 
@@ -24,7 +25,7 @@ static uint64_t resident_bytes(void)
     }
     const char *resident = fgets(text, sizeof text, file) != NULL ? strchr(text, ' ') : NULL;
     fclose(file);
-    uint64_t pages = resident != NULL ? strtoull(resident, NULL, 10) : 0; /* the second number */
+    uint64_t pages = resident != NULL ? strtoull(resident, NULL, 10) : 0; /* statm's second field */
     return pages * (uint64_t)sysconf(_SC_PAGESIZE);
 }
 

@@ -1,6 +1,4 @@
-/*
- * reload.c - the words.
- */
+/* reload.c - logs the outcome of a configuration reload. */
 #include "daemon/reload.h"
 
 #include "daemon/log.h"
@@ -10,7 +8,7 @@
 void reload_refuse(const char *log_file, const struct error *why)
 {
     struct error error = *why;
-    struct error ignored; /* the old file goes on, and is where this is said */
+    struct error ignored; /* if reopening fails, logging continues to the old file */
     (void)log_file_open(log_file, &ignored);
     error_wrap(&error, "invalid configuration; keeping the previous one");
     log_error("reload", LOG_TEXT("message", error.text));

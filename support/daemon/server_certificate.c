@@ -1,5 +1,6 @@
 /*
- * server_certificate.c - see the header. What can fail: new files, and then the old ones hold on.
+ * server_certificate.c - certificate warnings, reloading and metrics. If new files are invalid, the
+ * previous ones stay in use.
  */
 #include "daemon/server_certificate.h"
 
@@ -11,7 +12,7 @@
 #include "daemon/log.h"
 
 #define DAY_S INT64_C(86400)
-/* Before it ends, the operator hears of it daily. */
+/* A warning is logged daily from this many days before expiry. */
 #define WARNING_DAYS 30
 
 void certificate_doubt_key(const char *path)
@@ -59,7 +60,8 @@ static void look_at_end(const struct tls_context *context, int64_t *warned_day)
     struct tm tm;
     int64_t now_s = time(NULL);
     struct tls_validity validity;
-    (void)tls_context_validity(context, TLS_FILE_CERTIFICATE, &validity); /* a server has one */
+    /* This cannot fail, because a server always has a certificate. */
+    (void)tls_context_validity(context, TLS_FILE_CERTIFICATE, &validity);
     int64_t end_s = validity.expiry_s;
     if (end_s - now_s > WARNING_DAYS * DAY_S || *warned_day == now_s / DAY_S) {
         return;

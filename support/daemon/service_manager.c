@@ -1,8 +1,8 @@
 /*
- * service_manager.c - one datagram to the socket that NOTIFY_SOCKET names.
+ * service_manager.c - sends one datagram to the socket that NOTIFY_SOCKET names.
  *
- * What can fail: that name, and whoever should listen there. The service goes on, and says in the
- * log why it will be taken for one that does not start.
+ * If that fails, the service keeps running and logs a warning, because its manager may conclude
+ * that it failed to start.
  */
 #include "daemon/service_manager.h"
 
@@ -16,7 +16,7 @@
 
 #include "daemon/log.h"
 
-/* 0, or an errno. */
+/* Returns 0 on success, or an errno value. */
 static int send_to(const char *name, const char *text)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
@@ -25,7 +25,7 @@ static int send_to(const char *name, const char *text)
         return ENAMETOOLONG;
     }
     memcpy(address.sun_path, name, len);
-    if (name[0] == '@') { /* a name that is in no file system */
+    if (name[0] == '@') { /* an abstract socket name */
         address.sun_path[0] = '\0';
     }
     int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);

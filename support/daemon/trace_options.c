@@ -1,6 +1,4 @@
-/*
- * trace_options.c - an address to connect to, and a share.
- */
+/* trace_options.c - parses the collector's address and the sampling fraction. */
 #include "daemon/trace_options.h"
 
 #include <stdlib.h>
@@ -9,7 +7,7 @@
 #include "base/address.h"
 #include "base/bytes.h"
 
-/* "0.05": digits and a point, whatever the locale is. */
+/* Parses a decimal fraction from 0 to 1, such as "0.05", independently of the locale. */
 static bool parse_share(const char *text, double *share)
 {
     static const char digits[] = "0123456789";

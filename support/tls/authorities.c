@@ -1,6 +1,4 @@
-/*
- * authorities.c - loads files of CAs.
- */
+/* authorities.c - loads CA certificates from PEM files. */
 #include "authorities.h"
 
 #include <openssl/err.h>
@@ -23,7 +21,7 @@ static STACK_OF(X509) * read_certificates(const char *path)
         sk_X509_free(certificates);
         return NULL;
     }
-    ERR_clear_error(); /* the end of the file is reported as one */
+    ERR_clear_error(); /* OpenSSL reports the end of the file as an error */
     return certificates;
 }
 

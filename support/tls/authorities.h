@@ -1,6 +1,4 @@
-/*
- * authorities.h - the certificates in a file of CAs.
- */
+/* authorities.h - loads trusted CA certificates from a file. */
 #ifndef TLS_AUTHORITIES_H
 #define TLS_AUTHORITIES_H
 
@@ -9,11 +7,11 @@
 
 #include "base/error.h"
 
-/* Makes `ssl` trust the CAs in a PEM file, be they roots or intermediates. A server also names them
- * to its clients. Returns their certificates, or NULL and the reason. */
+/* Makes `ssl` trust the CAs in a PEM file, whether they are roots or intermediates. A server also
+ * sends their names to its clients. Returns the certificates, or NULL with an error. */
 STACK_OF(X509) *
     authorities_load(SSL_CTX *ssl, bool is_server, const char *path, struct error *error);
-void authorities_free(STACK_OF(X509) * authorities); /* NULL is fine */
+void authorities_free(STACK_OF(X509) * authorities); /* NULL is allowed */
 bool authorities_contain(const STACK_OF(X509) * authorities, const X509 *certificate);
 
 #endif

@@ -1,9 +1,8 @@
 /*
- * context.c - OpenSSL's context, made of files, and made anew when they change.
+ * context.c - builds an OpenSSL context from files, and rebuilds it when they change.
  *
- * The happy path: tls_context_open reads them; tls_context_look finds them as they were. What can
- * fail: reading them, at the start and whenever they have changed. A context is replaced whole or
- * not at all, and the old one lives on in the connections that have it.
+ * A reload replaces the OpenSSL context completely or not at all. Existing connections keep a
+ * reference to the old one.
  */
 #include "context.h"
 
@@ -22,7 +21,7 @@
 #include "verify.h"
 
 #define LOOK_EVERY_MS 1000
-/* A ticket is good for so long: whoever comes back later shows its certificate again. */
+/* Lifetime of a session ticket. After that, a client must present its certificate again. */
 #define TICKET_S 3600
 
 /* ---- files ---- */
@@ -74,7 +73,8 @@ static bool stamps_equal(const struct file_stamps *a, const struct file_stamps *
 
 /* ---- OpenSSL's context ---- */
 
-/* What it has to say of a file, or of nothing in particular; its queue is empty afterwards. */
+/* Sets the error to `what` plus OpenSSL's reason, if there is one. Clears OpenSSL's error queue and
+ * returns false. */
 static bool fail(struct error *error, const char *what)
 {
     const char *reason = ERR_reason_error_string(ERR_peek_error());
@@ -83,7 +83,7 @@ static bool fail(struct error *error, const char *what)
     return false;
 }
 
-/* OpenSSL would ask for it at the terminal. */
+/* Rejects an encrypted key. By default, OpenSSL would prompt for the passphrase on the terminal. */
 static int refuse_passphrase(char *buffer, int size, int writing, void *context)
 {
     (void)buffer;
@@ -166,15 +166,16 @@ static void trust_free(struct trust *trust)
     authorities_free(trust->other_authorities);
 }
 
-/* As ALPN has them, the one that is liked best first (RFC 7301, section 3.1). A client offers the
- * first alone. */
+/* Returns the ALPN protocol list, most preferred first (RFC 7301, section 3.1). A client offers
+ * only the first protocol. */
 static struct bytes protocols(const struct tls_context *context)
 {
     return context->is_between_nodes ? BYTES_LITERAL("\x0dholdfast-peer")
                                      : BYTES_LITERAL("\x02h2\x08http/1.1");
 }
 
-/* Ours first, whatever the client likes best. Who offers only others is told so. */
+/* Selects a protocol in the server's order of preference. If there is none in common, the handshake
+ * fails with an alert. */
 static int choose_protocol(SSL *ssl, const unsigned char **chosen, unsigned char *chosen_len,
                            const unsigned char *offered, unsigned offered_len, void *context)
 {
@@ -189,8 +190,8 @@ static int choose_protocol(SSL *ssl, const unsigned char **chosen, unsigned char
     return SSL_TLSEXT_ERR_OK;
 }
 
-/* Each return brings a new ticket, so that one who comes every hour would never show its
- * certificate again. */
+/* Ignores a session ticket if the client's certificate has expired. Each resumption issues a new
+ * ticket, so without this check a client that reconnects hourly would never be verified again. */
 static SSL_TICKET_RETURN judge_ticket(SSL *ssl, SSL_SESSION *ticket, const unsigned char *key_name,
                                       size_t key_name_len, SSL_TICKET_STATUS status, void *unused)
 {
@@ -205,16 +206,17 @@ static SSL_TICKET_RETURN judge_ticket(SSL *ssl, SSL_SESSION *ticket, const unsig
     return status == SSL_TICKET_SUCCESS ? SSL_TICKET_RETURN_USE : SSL_TICKET_RETURN_USE_RENEW;
 }
 
-/* For TLS 1.2: new keys for each connection, and records that are sealed as a whole. HTTP/2 takes
- * nothing less (RFC 9113, section 9.2.2), and TLS 1.3 has nothing less. */
+/* TLS 1.2 cipher suites with forward secrecy and authenticated encryption. HTTP/2 requires both
+ * (RFC 9113, section 9.2.2), and TLS 1.3 always provides them. */
 #define CIPHERS "ECDHE+AESGCM:ECDHE+CHACHA20"
 
 static void set_up_server(SSL_CTX *ssl, struct tls_context *context)
 {
     static const unsigned char name[] = "holdfast";
     SSL_CTX_set_alpn_select_cb(ssl, choose_protocol, context);
-    SSL_CTX_set_session_cache_mode(ssl, SSL_SESS_CACHE_OFF); /* the clients keep their tickets, */
-    SSL_CTX_set_num_tickets(ssl, context->is_between_nodes ? 0 : 1); /* each return brings one */
+    /* Clients store their own tickets, so the server needs no session cache. */
+    SSL_CTX_set_session_cache_mode(ssl, SSL_SESS_CACHE_OFF);
+    SSL_CTX_set_num_tickets(ssl, context->is_between_nodes ? 0 : 1); /* one per handshake */
     SSL_CTX_set_session_id_context(ssl, name, sizeof name - 1);
     SSL_CTX_set_timeout(ssl, TICKET_S);
     SSL_CTX_set_session_ticket_cb(ssl, NULL, judge_ticket, NULL);
@@ -235,7 +237,8 @@ static void set_up_client(SSL_CTX *ssl, const struct tls_context *context)
     SSL_CTX_set_verify(ssl, SSL_VERIFY_PEER, verify_certificate);
 }
 
-/* On success the context's trust is replaced, so the caller must use the result. */
+/* Builds an OpenSSL context from the files, or returns NULL. On success, it also replaces
+ * context->trust, so the caller must install the result as context->ssl. */
 static SSL_CTX *make(struct tls_context *context, struct error *error)
 {
     struct trust trust = {0};
@@ -308,14 +311,14 @@ enum tls_news tls_context_look(struct tls_context *context, uint64_t now_ms, str
     context->looked_ms = now_ms;
     bool found = files_look(context, &now, why);
     if (!found) {
-        now = (struct file_stamps){0}; /* as any state of the files, it may be gone in a moment */
+        now = (struct file_stamps){0}; /* missing files must settle like any other change */
     }
     bool is_settled = !context->is_server || stamps_equal(&now, &context->seen);
     context->seen = now;
     if (!is_settled || stamps_equal(&now, &context->used)) {
         return TLS_NO_NEWS;
     }
-    context->used = now; /* also where they are no good: said once */
+    context->used = now; /* even if the files are invalid, so that they are reported once */
     SSL_CTX *renewed = found ? make(context, why) : NULL;
     if (renewed == NULL) {
         return TLS_REFUSED;

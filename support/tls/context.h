@@ -1,6 +1,4 @@
-/*
- * context.h - what a context is, for the files of this folder.
- */
+/* context.h - the definition of struct tls_context, private to this folder. */
 #ifndef TLS_CONTEXT_PRIVATE_H
 #define TLS_CONTEXT_PRIVATE_H
 
@@ -8,7 +6,7 @@
 
 #include "tls/context.h"
 
-/* What tells one state of a file from another; all zero: there is none. */
+/* File metadata for detecting changes. It is all zeros if there is no file. */
 struct file_stamp {
     uint64_t device;
     uint64_t inode;
@@ -24,29 +22,29 @@ struct file_stamps {
     struct file_stamp other_authorities;
 };
 
-/* The certificates of the two files of CAs; NULL if there is no such file. */
+/* The certificates from the two CA files. Each list is NULL if its file is not configured. */
 struct trust {
     STACK_OF(X509) * authorities;
     STACK_OF(X509) * other_authorities;
 };
 
 struct tls_context {
-    SSL_CTX *ssl; /* never NULL once it is open */
+    SSL_CTX *ssl; /* never NULL in an open context */
     bool is_server;
     bool is_between_nodes;
     char *certificate;
     char *key;
     char *authorities;
     char *other_authorities;
-    struct trust trust; /* as `ssl` has it */
+    struct trust trust; /* the CAs that are loaded into `ssl` */
     bool takes_unnamed;
-    struct file_stamps used; /* what was taken last, or refused */
-    struct file_stamps seen; /* at the last look */
+    struct file_stamps used; /* the files as last loaded or rejected */
+    struct file_stamps seen; /* the files at the last check */
     uint64_t looked_ms;
-    uint32_t generation; /* tickets of an older one are not used */
+    uint32_t generation; /* incremented by each reload, which invalidates older tickets */
 };
 
-/* For a client's contexts: the server has given a ticket (session.c). */
+/* OpenSSL's callback for a client that has received a session ticket. Defined in session.c. */
 int keep_ticket(SSL *ssl, SSL_SESSION *ticket);
 
 #endif

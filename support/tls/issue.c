@@ -1,8 +1,6 @@
 /*
- * issue.c - certificates after RFC 5280, by OpenSSL.
- *
- * The happy path: a new key, a certificate for it, the CA's signature, both as text. What can fail:
- * a name that OpenSSL does not take, and a CA that can't be read or is none.
+ * issue.c - generates a key and an X.509 certificate (RFC 5280) with OpenSSL, and encodes both as
+ * PEM.
  */
 #include "tls/issue.h"
 
@@ -13,8 +11,8 @@
 #include <openssl/x509v3.h>
 
 #define DAY_S (24L * 60 * 60)
-/* Clocks differ, by hours where one shows another zone's time: a certificate is good from a day
- * before it was made. */
+/* Certificates are backdated by a day to tolerate wrong clocks, including those set to the wrong
+ * time zone. */
 #define EARLIER_S DAY_S
 
 void tls_pair_free(struct tls_pair *pair)
@@ -34,7 +32,7 @@ static bool fail(struct error *error, const char *what)
     return false;
 }
 
-/* ---- what stands in it ---- */
+/* ---- certificate contents ---- */
 
 static bool add_extension(X509 *certificate, X509 *issuer, int kind, const char *value)
 {
@@ -101,7 +99,7 @@ static bool add_extensions(X509 *certificate, X509 *issuer, const struct tls_wis
            (wish->host_count == 0 || add_hosts(certificate, wish));
 }
 
-/* 127 random bits: unique without a register of what was given out. */
+/* Sets a serial number with 126 random bits, which is unique without a record of earlier ones. */
 static bool set_serial(X509 *certificate)
 {
     uint8_t random[16];
@@ -125,7 +123,7 @@ static bool set_name(X509 *certificate, const char *name)
                                       (const unsigned char *)name, -1, -1, 0) == 1;
 }
 
-/* `issuer` NULL: it signs itself. */
+/* Builds and signs a certificate. It is self-signed if `issuer` is NULL. */
 static X509 *make(const struct tls_wish *wish, EVP_PKEY *key, X509 *issuer, EVP_PKEY *issuer_key)
 {
     X509 *certificate = X509_new();
@@ -145,7 +143,7 @@ static X509 *make(const struct tls_wish *wish, EVP_PKEY *key, X509 *issuer, EVP_
     return certificate;
 }
 
-/* ---- texts ---- */
+/* ---- PEM encoding ---- */
 
 static int refuse_passphrase(char *buffer, int size, int writing, void *context)
 {

@@ -1,6 +1,4 @@
-/*
- * secret.c - OpenSSL's, in our words. Nothing here can fail.
- */
+/* secret.c - wrappers around OpenSSL's constant-time comparison and memory wiping. */
 #include "tls/secret.h"
 
 #include <openssl/crypto.h>

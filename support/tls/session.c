@@ -1,10 +1,11 @@
 /*
- * session.c - OpenSSL's connection between two buffers.
+ * session.c - runs an OpenSSL connection over memory buffers.
  *
- * Its BIO keeps nothing: while one of the functions here runs, it reads from that call's input and
- * writes to that call's output. A record that is not whole waits inside of OpenSSL.
+ * The custom BIO has no buffer of its own. It reads from the input, and writes to the output, of
+ * the call that is in progress. OpenSSL buffers any incomplete record itself.
  *
- * What can fail: the other end, in the handshake or later. Memory ends the process, as everywhere.
+ * Errors come from the peer, during the handshake or later. Running out of memory aborts the
+ * process.
  */
 #include "session.h"
 
@@ -19,36 +20,37 @@
 #include "context.h"
 #include "verify.h"
 
-/* A client that changes its keys, and says nothing in between, costs more than it can need. */
+/* Maximum protocol responses, such as key updates, that a peer may trigger without sending data.
+ * This bounds the work that it can cause. */
 #define LIMIT_ASIDES 16
 
-/* How records begin (RFC 8446, section 5.1). */
+/* The content types in a record's first byte (RFC 8446, section 5.1). */
 #define TLS_ALERT     0x15
 #define TLS_HANDSHAKE 0x16
 
 struct tls_target {
     struct tls_context *context;
     char *host;
-    SSL_SESSION *ticket; /* NULL: none yet */
-    uint32_t generation; /* of the context that it belongs to */
+    SSL_SESSION *ticket; /* NULL until the server has sent one */
+    uint32_t generation; /* the context's generation that the ticket belongs to */
 };
 
 struct tls_session {
     SSL *ssl;
     struct tls_context *context;
-    struct tls_target *target; /* NULL: at a server */
-    struct bytes input;        /* of the call under way, and */
+    struct tls_target *target; /* NULL on a server */
+    struct bytes input;        /* `input` and `out` belong to the call in progress */
     struct buffer *out;
-    unsigned asides; /* answers of TLS's own since plain bytes came last */
+    unsigned asides; /* protocol responses sent since data was last received */
     bool is_reading;
-    bool has_heard; /* something has come */
+    bool has_heard; /* at least one byte has been received */
     bool is_open;
     bool has_failed;
     uint32_t generation;
     char *subject;
     bool is_node;
     struct buffer matched_host;
-    struct error refusal; /* of the other end's certificate */
+    struct error refusal; /* why the peer was rejected; empty otherwise */
 };
 
 /* ---- the BIO ---- */
@@ -89,7 +91,7 @@ static long bio_control(BIO *bio, int command, long number, void *pointer)
     return command == BIO_CTRL_FLUSH ? 1 : 0;
 }
 
-static BIO_METHOD *bio_method; /* for as long as the process lives */
+static BIO_METHOD *bio_method; /* never freed */
 
 static void make_bio_method(void)
 {
@@ -97,7 +99,7 @@ static void make_bio_method(void)
     bool made = bio_method != NULL && BIO_meth_set_read_ex(bio_method, bio_read) == 1 &&
                 BIO_meth_set_write_ex(bio_method, bio_write) == 1 &&
                 BIO_meth_set_ctrl(bio_method, bio_control) == 1;
-    assert(made); /* only memory can be missing */
+    assert(made); /* fails only if memory is exhausted */
 }
 
 /* ---- targets ---- */
@@ -126,10 +128,10 @@ int keep_ticket(SSL *ssl, SSL_SESSION *ticket)
     SSL_SESSION_free(session->target->ticket);
     session->target->ticket = ticket;
     session->target->generation = session->generation;
-    return 1; /* it is ours now */
+    return 1; /* tells OpenSSL that we have taken ownership */
 }
 
-/* The name or address must stand in the certificate; a name is told to the server, too. */
+/* Requires the server's certificate to match the name or IP address. A name is also sent as SNI. */
 static void expect_host(SSL *ssl, const char *host)
 {
     uint8_t address[sizeof(struct in6_addr)];
@@ -140,10 +142,10 @@ static void expect_host(SSL *ssl, const char *host)
         SSL_set_hostflags(ssl, X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
         expected = SSL_set1_host(ssl, host) == 1 && SSL_set_tlsext_host_name(ssl, host) == 1;
     }
-    assert(expected); /* only memory can be missing */
+    assert(expected); /* fails only if memory is exhausted */
 }
 
-/* ---- life ---- */
+/* ---- lifecycle ---- */
 
 static struct tls_session *session_new(struct tls_context *context)
 {
@@ -155,10 +157,10 @@ static struct tls_session *session_new(struct tls_context *context)
     session->generation = context->generation;
     session->ssl = SSL_new(context->ssl);
     BIO *bio = BIO_new(bio_method);
-    assert(session->ssl != NULL && bio != NULL); /* only memory can be missing */
+    assert(session->ssl != NULL && bio != NULL); /* fails only if memory is exhausted */
     BIO_set_data(bio, session);
     BIO_set_init(bio, 1);
-    SSL_set_bio(session->ssl, bio, bio); /* owns it */
+    SSL_set_bio(session->ssl, bio, bio); /* takes ownership of the BIO */
     SSL_set_app_data(session->ssl, session);
     return session;
 }
@@ -179,8 +181,7 @@ struct tls_session *tls_session_connect(struct tls_target *target, struct buffer
     expect_host(session->ssl, target->host);
     if (target->ticket != NULL && target->generation == session->generation &&
         !certificate_has_ended(SSL_SESSION_get0_peer(target->ticket))) {
-        SSL_set_session(session->ssl,
-                        target->ticket); /* if it is good no more: a whole handshake */
+        SSL_set_session(session->ssl, target->ticket); /* a stale ticket causes a full handshake */
     }
     session->out = out;
     ERR_clear_error();
@@ -193,8 +194,8 @@ struct tls_session *tls_session_connect(struct tls_target *target, struct buffer
 void tls_session_free(struct tls_session *session)
 {
     if (session != NULL) {
-        if (session
-                ->is_open) { /* or OpenSSL takes the end for a fault, and the ticket for spoilt */
+        if (session->is_open) {
+            /* Mark the shutdown as clean, or OpenSSL would invalidate the session's ticket. */
             SSL_set_shutdown(session->ssl, SSL_SENT_SHUTDOWN | SSL_RECEIVED_SHUTDOWN);
         }
         SSL_free(session->ssl);
@@ -204,7 +205,7 @@ void tls_session_free(struct tls_session *session)
     }
 }
 
-/* ---- bytes ---- */
+/* ---- sending and receiving ---- */
 
 static bool fail(struct tls_session *session, struct error *error)
 {
@@ -217,8 +218,8 @@ static bool fail(struct tls_session *session, struct error *error)
     return false;
 }
 
-/* What a certificate may be used for. It is stored in the session's ticket, because a resumed
- * session has no chain to look at. */
+/* The permitted uses of a certificate. They are stored in the session's ticket, because a resumed
+ * session has no certificate chain to inspect. */
 enum { MAY_NAME_CLIENT = 1, MAY_BE_NODE = 2 };
 
 static bool has_two_files(const struct tls_session *session)
@@ -254,7 +255,7 @@ static unsigned certificate_uses(const struct tls_session *session)
     return len == 1 ? *(const uint8_t *)uses : 0;
 }
 
-/* True: it goes on, now or when more has come. */
+/* Advances the handshake. Returns true if it has completed or needs more input. */
 static bool shake_hands(struct tls_session *session, struct error *error)
 {
     int result = SSL_do_handshake(session->ssl);
@@ -271,7 +272,8 @@ static bool shake_hands(struct tls_session *session, struct error *error)
     return true;
 }
 
-/* Record by record, until the input is used up; to ask once more would cost as much as a record. */
+/* Decrypts records until the input is consumed. It checks for remaining input itself, because an
+ * extra read would cost as much as reading a record. */
 static bool read_all(struct tls_session *session, struct buffer *plain, struct error *error)
 {
     do {
@@ -321,7 +323,7 @@ bool tls_session_send(struct tls_session *session, struct bytes plain, struct bu
     ERR_clear_error();
     bool is_good = SSL_write_ex(session->ssl, plain.data, plain.len, &written) == 1;
     session->out = NULL;
-    assert(!is_good || written == plain.len); /* a buffer takes everything */
+    assert(!is_good || written == plain.len); /* the output buffer accepts any length */
     return is_good || fail(session, error);
 }
 
@@ -329,13 +331,13 @@ void tls_session_end(struct tls_session *session, struct buffer *out)
 {
     session->out = out;
     if (session->is_open && !session->has_failed) {
-        (void)SSL_shutdown(session->ssl); /* what it says is all; an answer is not waited for */
+        (void)SSL_shutdown(session->ssl); /* do not wait for the peer's close_notify */
     }
     ERR_clear_error();
     session->out = NULL;
 }
 
-/* ---- questions ---- */
+/* ---- accessors ---- */
 
 bool tls_session_is_open(const struct tls_session *session)
 {

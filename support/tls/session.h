@@ -1,6 +1,4 @@
-/*
- * session.h - what verify.c asks of a session.
- */
+/* session.h - internal accessors of a TLS session, for verify.c and hosts.c. */
 #ifndef TLS_SESSION_PRIVATE_H
 #define TLS_SESSION_PRIVATE_H
 
@@ -8,22 +6,23 @@
 
 #include "tls/session.h"
 
-/* Where the words of a refused certificate go. */
+/* Returns the error that holds the reason for rejecting the peer's certificate. */
 struct error *session_refusal(struct tls_session *session);
-/* Whom a client means to reach; "" at a server. */
+/* Returns the host that a client is connecting to, or "" on a server. */
 const char *session_host(const struct tls_session *session);
-/* The other end must have a node's certificate. */
+/* Returns true if the peer must present a node certificate. */
 bool session_needs_node(const struct tls_session *session);
-/* The file of CAs that hold here, or words for those of the system. */
+/* Returns the path of the CA file, or a description of the system's trust store, for messages. */
 const char *session_authorities(const struct tls_session *session);
-/* Records what the other end's certificate may be used for, given the CA that it chains to. Returns
- * false if it may be used for nothing. */
+/* Records the permitted uses of the peer's certificate, given the CA that it chains to. Returns
+ * false if there are none. */
 bool session_note_issuer(struct tls_session *session, X509 *certificate, const X509 *authority);
-/* The second file of CAs; NULL if there is none. */
+/* Returns the path of the second CA file, or NULL if there is none. */
 const char *session_other_authorities(const struct tls_session *session);
-/* The other end's certificate; NULL if it showed none. */
+/* Returns the peer's certificate, or NULL if it presented none. */
 X509 *session_certificate(const struct tls_session *session);
-/* The host for which that certificate was last found valid (hosts.c); empty at first. */
+/* Returns the buffer that caches the last host that matched the peer's certificate (hosts.c). It is
+ * initially empty. */
 struct buffer *session_matched_host(struct tls_session *session);
 
 #endif

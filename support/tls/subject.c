@@ -1,12 +1,11 @@
-/*
- * subject.c - reads what RFC 4514, section 3, writes. What can fail: there is no such name.
- */
+/* subject.c - parses the string form of a distinguished name (RFC 4514, section 3). */
 #include "tls/subject.h"
 
 #include <ctype.h>
 #include <strings.h>
 
-/* The next character of a value, which may be escaped: by a character, or by two digits. */
+/* Consumes and returns the next character of a value. A backslash escapes one character, or
+ * introduces two hexadecimal digits. */
 static char take_character(const char **at)
 {
     if (**at != '\\') {
@@ -32,7 +31,7 @@ bool subject_common_name(const char *subject, char name[LIMIT_ID_BYTES + 1])
         while (*at != '\0' && *at != ',' && *at != '+') {
             char c = take_character(&at);
             if (is_name && (len == LIMIT_ID_BYTES || c == '\0')) {
-                return false; /* half a name is somebody else's */
+                return false; /* a truncated name could match another user */
             }
             if (is_name) {
                 name[len++] = c;

@@ -1,6 +1,6 @@
 /*
- * token.c - see token.h. What can fail is the library's want of memory or randomness, of which
- * neither is to be had again: the process ends.
+ * token.c - generates and hashes tokens. The process aborts if OpenSSL cannot get memory or random
+ * bytes, because it could not recover from either.
  */
 #include "tls/token.h"
 
@@ -15,7 +15,7 @@
 
 #define PREFIX       "hf_"
 #define RANDOM_BYTES 32
-#define LETTERS      43 /* of 32 bytes; a '=' fills it up to 44 */
+#define LETTERS      43 /* base64 length of 32 bytes, without the padding '=' */
 _Static_assert(TOKEN_TEXT_BYTES == sizeof PREFIX + LETTERS, "the prefix, the letters and a NUL");
 
 void token_make(char token[TOKEN_TEXT_BYTES])

@@ -1,5 +1,6 @@
 /*
- * verify.c - see the header. OpenSSL judges; here its verdicts get words that say what to do.
+ * verify.c - translates OpenSSL's verification results into messages that explain the fix, and adds
+ * the checks for node certificates.
  */
 #include "verify.h"
 
@@ -129,7 +130,7 @@ bool certificate_is_of_node(X509 *certificate)
 {
     const uint32_t both = XKU_SSL_SERVER | XKU_SSL_CLIENT;
     uint32_t uses = X509_get_extended_key_usage(certificate);
-    return uses != UINT32_MAX /* it says nothing */ && (uses & both) == both &&
+    return uses != UINT32_MAX /* no such extension */ && (uses & both) == both &&
            has_host(certificate);
 }
 
@@ -151,7 +152,7 @@ int verify_certificate(int is_good, X509_STORE_CTX *store)
                          session);
         return 0;
     }
-    bool is_own = X509_STORE_CTX_get_error_depth(store) == 0; /* and not that of a CA */
+    bool is_own = X509_STORE_CTX_get_error_depth(store) == 0; /* the leaf rather than a CA */
     if (is_own && session_needs_node(session) && !certificate_is_of_node(certificate)) {
         error_set(session_refusal(session), "the peer's certificate is not a node certificate; "
                                             "create one with `holdfast cert node HOST`");
@@ -189,7 +190,7 @@ char *format_subject(const X509 *certificate)
     return subject;
 }
 
-/* ---- what the other end says ---- */
+/* ---- protocol errors and alerts ---- */
 
 static const char *words_of(int reason)
 {
@@ -197,7 +198,7 @@ static const char *words_of(int reason)
     case SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE:
         return "the peer sent no certificate, but one is required";
     case SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED:
-    case SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE: /* so says TLS 1.2 */
+    case SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE: /* the equivalent alert in TLS 1.2 */
         return "the peer requires a valid client certificate";
     case SSL_R_TLSV1_ALERT_UNKNOWN_CA:
         return "the peer does not trust the CA of our certificate";

@@ -1,6 +1,4 @@
-/*
- * verify.h - what is wrong with the other end, in words: its certificate, or what it says.
- */
+/* verify.h - checks a peer's certificate, and turns TLS failures into readable messages. */
 #ifndef TLS_VERIFY_H
 #define TLS_VERIFY_H
 
@@ -11,25 +9,27 @@
 
 struct tls_session;
 
-/* OpenSSL's callback: leaves the words of a refusal with the session. */
+/* OpenSSL's verification callback. It stores the reason for a rejection in the session. */
 int verify_certificate(int is_good, X509_STORE_CTX *store);
 
-/* Why a handshake or a connection failed that verify_certificate has nothing to say about. Empties
- * OpenSSL's queue of errors. */
+/* Describes a handshake or connection failure that verify_certificate did not cause. Clears
+ * OpenSSL's error queue. */
 void describe_failure(struct error *error);
 
-/* For tickets, which OpenSSL takes without another look at whom they are of. NULL: false. */
+/* Returns true if the certificate has expired, and false if it is NULL. This is needed for session
+ * tickets, which OpenSSL accepts without rechecking the certificate. */
 bool certificate_has_ended(const X509 *certificate);
 
-/* tls_session_is_node; a certificate that a CA has confirmed. */
+/* Returns true if the certificate has the form of a node certificate (see tls_session_is_node). It
+ * does not verify the signature. */
 bool certificate_is_of_node(X509 *certificate);
 
-/* Returns whether it has the subject of the certificates that `holdfast cert node` makes. */
+/* Returns true if the certificate has the subject that `holdfast cert node` issues. */
 bool certificate_is_dedicated(const X509 *certificate);
 /* Writes the names and addresses that the certificate is valid for into an empty buffer. */
 void append_certificate_hosts(struct buffer *out, const X509 *certificate);
 
-/* "CN=orders,O=Shop", for the caller to free. */
+/* Returns the subject, such as "CN=orders,O=Shop". The caller frees it. */
 char *format_subject(const X509 *certificate);
 
 #endif

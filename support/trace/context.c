@@ -1,6 +1,6 @@
 /*
- * context.c - hexadecimal, and nothing else. Later versions of the standard may add parts after
- * those that we know; version ff is none.
+ * context.c - the hexadecimal codec for `traceparent`. Headers of later versions may have
+ * additional fields, which are ignored. Version ff is invalid.
  */
 #include "trace/context.h"
 
@@ -11,7 +11,7 @@ static int digit_of(uint8_t c)
     return c >= '0' && c <= '9' ? c - '0' : c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
 }
 
-/* False: not so many pairs of small hexadecimal digits. */
+/* Decodes `count` bytes. Returns false unless all digits are lowercase hexadecimal. */
 static bool read_hex(const uint8_t *text, uint8_t *out, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
@@ -40,7 +40,7 @@ static bool is_zero(const uint8_t *bytes, size_t count)
     return memcmp(bytes, zeros, count) == 0;
 }
 
-/* Where each part of the text begins. */
+/* Offsets of the header's fields. */
 enum { VERSION_AT = 0, TRACE_AT = 3, SPAN_AT = 36, FLAGS_AT = 53 };
 
 bool trace_context_parse(struct bytes text, struct trace_context *context)

@@ -1,4 +1,4 @@
-# Traces of calls: who belongs to which (W3C Trace Context), and the way to a collector (OTLP). Knows no stock.
+# Tracing: W3C Trace Context, and export to a collector with OTLP. It does not depend on the ledger.
 otlp = custom_target('trace-proto',
   input: 'proto/otlp.proto',
   output: ['otlp.pb-c.c', 'otlp.pb-c.h'],

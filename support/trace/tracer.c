@@ -1,9 +1,8 @@
 /*
- * tracer.c - spans are packed as they come, and wait in one buffer until they leave: once a second,
- * or as soon as there are TARGET_TRACE_BYTES. One request is on its way at a time.
+ * tracer.c - encodes spans into one buffer as they arrive. The buffer is exported once per second,
+ * or as soon as it reaches TARGET_TRACE_BYTES. At most one export request is in flight.
  *
- * The happy path: tracer_add -> pack -> export -> on_outcome. What can fail: the collector. What it
- * did not take is lost and counted, and its silence is told once.
+ * Spans that the collector does not accept are dropped and counted.
  */
 #include "trace/tracer.h"
 
@@ -24,24 +23,24 @@
 #define EXPORT_PATH       "/opentelemetry.proto.collector.trace.v1.TraceService/Export"
 #define EXPORT_TIMEOUT_MS 5000
 #define EXPORT_EVERY_MS   1000
-/* What is left when the process ends has so long to leave. */
+/* Timeout of the final export at shutdown. */
 #define LAST_EXPORT_MS 1000
 
 struct tracer {
     uv_loop_t *loop;
-    struct buffer resource; /* packed: of the process */
+    struct buffer resource; /* the encoded Resource that describes this process */
     struct buffer scope;
-    char *collector; /* NULL: off */
+    char *collector; /* NULL if tracing is disabled */
     uint64_t sampled_below;
     struct random random;
     struct random ids[2];
 
     struct rpc_client *client;
-    uv_timer_t timer;      /* runs while something waits */
-    struct buffer waiting; /* spans, each as a field of ScopeSpans */
+    uv_timer_t timer;      /* runs while spans are queued */
+    struct buffer waiting; /* queued spans, each encoded as a field of ScopeSpans */
     uint64_t waiting_count;
-    uint64_t exporting_count; /* of the request on its way; 0: there is none */
-    bool is_silent;           /* the collector; and it was told */
+    uint64_t exporting_count; /* spans in the request in flight; 0 if there is none */
+    bool is_silent;           /* the last export failed, and that has been logged */
     uint64_t sent;
     uint64_t dropped;
 
@@ -50,9 +49,9 @@ struct tracer {
     void *closed_context;
 };
 
-/* ---- packing ---- */
+/* ---- encoding ---- */
 
-/* The beginning of a field that has `len` bytes. */
+/* Appends the tag and length of a length-delimited protobuf field. */
 static void put_head(struct buffer *out, uint32_t id, size_t len)
 {
     uint8_t *at = buffer_reserve(out, (size_t)2 * VARINT_BYTES);
@@ -69,7 +68,7 @@ static void put_message(struct buffer *out, uint32_t id, const ProtobufCMessage 
 
 static char *text_of(const char *text)
 {
-    return (char *)(uintptr_t)text; /* protobuf-c's structs have no const; nobody writes there */
+    return (char *)(uintptr_t)text; /* protobuf-c's fields lack const, but it only reads them */
 }
 
 struct packed_attributes {
@@ -146,7 +145,7 @@ static void pack_span(struct buffer *out, const struct trace_span *span)
     put_message(out, 2, &message.base);
 }
 
-/* An ExportRequest with all that waits. */
+/* Builds an ExportRequest with all queued spans. */
 static struct buffer pack_request(const struct tracer *tracer)
 {
     struct buffer head = {0};
@@ -167,7 +166,7 @@ static struct buffer pack_request(const struct tracer *tracer)
 static void finish_closing(struct tracer *tracer);
 static void on_timer(uv_timer_t *timer);
 
-/* Once for each time that it comes or goes. */
+/* Logs a message when exports start to fail, and when they recover. */
 static void tell_of_collector(struct tracer *tracer, const struct rpc_outcome *outcome)
 {
     bool is_silent = outcome->status != RPC_OK;
@@ -188,7 +187,7 @@ static void tell_of_collector(struct tracer *tracer, const struct rpc_outcome *o
     }
 }
 
-/* Of the spans of a request, those that the collector says it has not taken. */
+/* Returns the number of spans that the collector reports as rejected, capped at `most`. */
 static uint64_t count_rejected(struct bytes reply, uint64_t most)
 {
     Otlp__ExportResponse *response = otlp__export_response__unpack(NULL, reply.len, reply.data);
@@ -219,11 +218,11 @@ static void on_outcome(void *context, const struct rpc_outcome *outcome)
     tracer->exporting_count = 0;
     tracer->sent += count - lost;
     tracer->dropped += lost;
-    if (outcome->status != RPC_CANCELLED) { /* which is our own doing */
+    if (outcome->status != RPC_CANCELLED) { /* we cancelled it ourselves */
         tell_of_collector(tracer, outcome);
     }
     wait_for_more(tracer);
-    if (tracer->is_closing) { /* the client can't be closed from within */
+    if (tracer->is_closing) { /* the RPC client cannot be closed from its own callback */
         uv_timer_start(&tracer->timer, on_timer, 0, 0);
     }
 }
@@ -271,7 +270,7 @@ void tracer_add(struct tracer *tracer, const struct trace_span *span)
 uint64_t trace_wall_offset_ns(void)
 {
     struct timespec now = {0};
-    (void)clock_gettime(CLOCK_REALTIME, &now); /* which can't fail */
+    (void)clock_gettime(CLOCK_REALTIME, &now); /* cannot fail */
     return (uint64_t)now.tv_sec * 1000000000 + (uint64_t)now.tv_nsec - uv_hrtime();
 }
 
@@ -280,13 +279,13 @@ void tracer_drop(struct tracer *tracer)
     tracer->dropped++;
 }
 
-/* ---- which calls ---- */
+/* ---- sampling ---- */
 
 static void make_id(struct tracer *tracer, uint8_t *out, size_t size)
 {
     for (size_t at = 0; at < size; at += sizeof(uint64_t)) {
         uint64_t part = 0;
-        while (part == 0) { /* 0 is no id */
+        while (part == 0) { /* an id must not be zero */
             part = random_next(&tracer->ids[at / sizeof part]);
         }
         memcpy(out + at, &part, sizeof part);
@@ -323,10 +322,10 @@ struct trace_context tracer_span(struct tracer *tracer, const struct trace_conte
     return context;
 }
 
-/* ---- life ---- */
+/* ---- lifecycle ---- */
 
-/* Ids are random and no secret: a seed of the system's is enough, and a span costs no system call.
- */
+/* Ids must be random but need not be secret. The generators are therefore seeded once from the
+ * system, and a span needs no system call. */
 struct tracer *tracer_open(uv_loop_t *loop, const char *service, const char *instance)
 {
     struct tracer *tracer = memory_zalloc(sizeof *tracer);

@@ -1,11 +1,11 @@
 /*
- * address.h - where a node listens or is reached: "host:port" in words and in parts. Pure parsing;
- * nothing is looked up.
+ * address.h - parses and formats "host:port" addresses. It does not resolve names.
  *
- * Forms: 10.0.0.7:7000, [2001:db8::7]:7000, stock-3.example.com:7000. An IPv6 address needs its
- * brackets (RFC 3986, section 3.2.2), since its colons can't be told from the port's. Host names
- * follow RFC 1123, section 2.1, and may contain underscores and end with a dot, as resolvers allow.
- * Zones (%eth0) are refused: they mean something on one machine only.
+ * The accepted forms are 10.0.0.7:7000, [2001:db8::7]:7000 and stock-3.example.com:7000. An IPv6
+ * address needs brackets (RFC 3986, section 3.2.2), which separate its colons from the one before
+ * the port. Host names follow RFC 1123, section 2.1, but may also contain underscores and end with
+ * a dot, as resolvers allow. IPv6 zones (%eth0) are rejected, because they are meaningful on only
+ * one machine.
  */
 #ifndef BASE_ADDRESS_H
 #define BASE_ADDRESS_H
@@ -22,13 +22,13 @@ enum address_kind {
     ADDRESS_NAME = 3,
 };
 
-/* Port 0 lets the system choose: good for listening, meaningless for connecting. 0.0.0.0 means
- * "every address" to a program that listens, and "this machine" to one that connects: others who
- * are told so would connect to themselves. */
+/* The purpose of an address, which determines what is valid. Port 0 lets the system choose a port,
+ * so it is valid only for listening. A wildcard such as 0.0.0.0 cannot be advertised, because other
+ * machines would then connect to themselves. */
 enum address_use {
     ADDRESS_TO_LISTEN = 1,
     ADDRESS_TO_CONNECT = 2,
-    ADDRESS_TO_TELL = 3, /* others shall connect there */
+    ADDRESS_TO_TELL = 3, /* advertised for others to connect to */
 };
 
 struct address {
@@ -37,21 +37,21 @@ struct address {
     uint16_t port;
 };
 
-/* False, and an error that names the bad part, if the text is no such address. */
+/* Parses an address. If it is invalid, returns false with an error that names the invalid part. */
 bool address_parse(const char *text, enum address_use use, struct address *address,
                    struct error *error);
 
-/* Why a host name leads nowhere, and what to do, in words that name it; `why` is the resolver's
- * word. One clause, for the end of a sentence. */
+/* Describes a failed lookup of `host`, with advice, as a clause that can end a longer message.
+ * is_unknown means that the name does not exist. `why` is the resolver's error message. */
 void address_explain_unfound(const char *host, bool is_unknown, const char *why,
                              struct error *words);
 
-/* How a connected host is shown: an IPv4 client of a socket that takes both protocols has the form
- * ::ffff:10.0.0.1. The part of it that people know. */
+/* Returns a peer's host for display, without the prefix of an IPv4-mapped address. A dual-stack
+ * socket reports the IPv4 client 10.0.0.1 as ::ffff:10.0.0.1. */
 const char *address_plain(const char *host);
 
-/* The text of the address, brackets included where they are needed. `out` has
- * LIMIT_ADDRESS_BYTES + 1 bytes. */
+/* Formats the address as "host:port", with brackets for IPv6. `out` must have LIMIT_ADDRESS_BYTES +
+ * 1 bytes. */
 void address_format(const struct address *address, char *out);
 
 #endif

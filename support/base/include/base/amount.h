@@ -1,6 +1,4 @@
-/*
- * amount.h - numbers with units, as people write sizes and durations: 64MiB, 500ms, 1h30m.
- */
+/* amount.h - parses and prints sizes and durations with units, such as 64MiB, 500ms and 1h30m. */
 #ifndef BASE_AMOUNT_H
 #define BASE_AMOUNT_H
 
@@ -8,7 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Tables run from the smallest unit to the largest, and end with a name that is NULL. */
+/* A table of units is sorted from smallest to largest, and ends with a NULL name. */
 struct amount_unit {
     const char *name;
     uint64_t size;
@@ -17,12 +15,14 @@ struct amount_unit {
 extern const struct amount_unit amount_bytes[]; /* B, KiB, MiB, GiB, TiB */
 extern const struct amount_unit amount_ms[];    /* ms, s, m, h, d */
 
-/* Numbers that each have a unit, summed, blanks between number and unit allowed; or one number
- * without a unit, which counts `bare` each. False: another form, or more than 2^64-1. */
+/* Parses one or more numbers with units, and adds them up. Spaces may separate a number from its
+ * unit. A single number without a unit is also accepted, and is multiplied by `bare`. Returns false
+ * if the text is malformed or the result exceeds 2^64-1. */
 bool amount_parse(const char *text, const struct amount_unit *units, uint64_t bare,
                   uint64_t *amount);
 
-/* "64MiB": in the largest unit that leaves no rest. Room for 32 characters is always enough. */
+/* Prints the amount in the largest unit that divides it evenly, such as "64MiB". A buffer of 32
+ * bytes is always enough. */
 void amount_print(uint64_t amount, const struct amount_unit *units, char *out, size_t size);
 
 #endif

@@ -1,9 +1,9 @@
 /*
- * backup_layout.h - what stands where in a backup: `holdfast backup` writes it, `holdfastd
- * --restore` reads it.
+ * backup_layout.h - the file names in a backup directory, which `holdfast backup` writes and
+ * `holdfastd --restore` reads.
  *
- *   BACKUP/backup   what it is, and the sum of each file; written last
- *   BACKUP/state/   the files of the state's database
+ *   BACKUP/backup   the description, with each file's checksum; written last
+ *   BACKUP/state/   the files of the state database
  */
 #ifndef BASE_BACKUP_LAYOUT_H
 #define BASE_BACKUP_LAYOUT_H

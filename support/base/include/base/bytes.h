@@ -1,10 +1,12 @@
 /*
- * bytes.h - a view of bytes that somebody else owns, and a growing buffer that owns its own.
+ * bytes.h - byte views, growable buffers, UTF-8 helpers and memory allocation.
  *
- * Ownership: struct bytes never owns. struct buffer owns data until buffer_free.
- * Threads: no shared state; one user at a time per object.
- * Errors: memory that can't be had aborts the process (there is nothing useful left to do, and
- * half-built state is worse); every size is bounded by its caller first, against base/limits.h.
+ * Ownership: a struct bytes never owns its data. A struct buffer owns its data until buffer_free.
+ *
+ * Threads: there is no shared state. Each object is used by one thread at a time.
+ *
+ * Errors: a failed allocation aborts the process, which is safer than continuing with half-built
+ * state. Callers must first check sizes against base/limits.h.
  */
 #ifndef BASE_BYTES_H
 #define BASE_BYTES_H
@@ -41,30 +43,33 @@ static inline bool bytes_begin_with(struct bytes text, struct bytes prefix)
     return text.len >= prefix.len && bytes_equal(bytes_of(text.data, prefix.len), prefix);
 }
 
-/* Byte for byte; a prefix sorts before what it begins. <0, 0, >0. */
+/* Compares like memcmp, and returns a negative number, 0 or a positive number. A prefix sorts
+ * before any longer string that begins with it. */
 int bytes_compare(struct bytes a, struct bytes b);
 
-/* The length of the character that the text begins with, if that is well-formed UTF-8; else 0. */
+/* Returns the length of the first character, or 0 if the text does not begin with valid UTF-8. */
 size_t bytes_character_len(struct bytes text);
 
-/* That character, and its length. A byte that is no UTF-8 is U+FFFD by itself. */
+/* Returns the first code point and stores its length in *len. An invalid byte gives U+FFFD with a
+ * length of 1. */
 uint32_t bytes_character(struct bytes text, size_t *len);
 
-/* Does it take no room, and change what stands around it, or nothing: the terminal's controls, ends
- * of lines, marks of direction, blanks without a width? Joiners, which words of some languages
- * need, do not count. All are below U+10000. */
+/* Returns true for invisible characters, which may alter how the surrounding text is displayed:
+ * control characters, line separators, directional marks and zero-width spaces. Joiners are not
+ * included, because some languages need them. All hidden characters are below U+10000. */
 bool character_is_hidden(uint32_t character);
 
-/* Is it well-formed UTF-8 (RFC 3629: no surrogates, no overlong forms, nothing above U+10FFFF)? NUL
- * counts as well-formed. */
+/* Returns true if the text is well-formed UTF-8 (RFC 3629), without surrogates, overlong forms or
+ * code points above U+10FFFF. NUL is allowed. */
 bool bytes_is_utf8(struct bytes text);
-/* The same without a NUL. */
+/* Returns true if the text is well-formed UTF-8 and contains no NUL. */
 bool bytes_is_text(struct bytes text);
 
-/* The text without the blanks around it, those of Unicode included. */
+/* Returns the text without leading and trailing white space, including Unicode spaces. */
 struct bytes bytes_trim(struct bytes text);
 
-/* What to show of a long text, for "%.*s": at most so many bytes, and no half character. */
+/* Returns the length of the longest prefix that fits in `most` bytes and does not split a
+ * character. Intended for "%.*s". */
 int bytes_shown_len(struct bytes text, size_t most);
 
 struct buffer {
@@ -73,10 +78,10 @@ struct buffer {
     size_t capacity;
 };
 
-/* What buffer_reserve does where it can't tell at a glance that there is room. */
+/* The slow path of buffer_reserve, which reallocates the buffer if necessary. */
 uint8_t *buffer_grow(struct buffer *buffer, size_t more);
 
-/* Grows so that `more` bytes can be appended, and returns where they go; len stays. */
+/* Makes space for `more` bytes at the end, and returns a pointer to it. Does not change `len`. */
 static inline uint8_t *buffer_reserve(struct buffer *buffer, size_t more)
 {
     return more < buffer->capacity - buffer->len ? buffer->data + buffer->len
@@ -96,12 +101,12 @@ static inline void buffer_append_bytes(struct buffer *buffer, struct bytes bytes
     buffer_append(buffer, bytes.data, bytes.len);
 }
 
-/* printf into the buffer, without the closing NUL. */
+/* Appends formatted text. `len` does not include a terminating NUL. */
 void buffer_printf(struct buffer *buffer, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-void buffer_free(struct buffer *buffer); /* and zeroed, so that it can be used again */
+void buffer_free(struct buffer *buffer); /* leaves an empty, reusable buffer */
 
-/* The memory is kept. */
+/* Empties the buffer but keeps its memory. */
 static inline void buffer_clear(struct buffer *buffer)
 {
     buffer->len = 0;
@@ -112,13 +117,14 @@ static inline struct bytes buffer_bytes(const struct buffer *buffer)
     return bytes_of(buffer->data, buffer->len);
 }
 
-/* malloc, calloc, realloc, strdup that abort with a message instead of returning NULL. */
+/* Variants of malloc, calloc, realloc and strdup that abort with a message instead of returning
+ * NULL. */
 void *memory_alloc(size_t size);
 void *memory_zalloc(size_t size);
 void *memory_realloc(void *memory, size_t size);
 char *memory_strdup(const char *text);
 void *memory_copy(const void *data, size_t len); /* len may be 0 */
-/* The same for memory from elsewhere: returns it, unless it is NULL. */
+/* Checks the result of another allocator. Aborts if `memory` is NULL, and returns it otherwise. */
 void *memory_require(void *memory, size_t size);
 
 #endif

@@ -1,15 +1,16 @@
 /*
- * codec.h - fixed-width integers and length-prefixed bytes, written and read with bounds checks:
- * the ground of every record, log entry and frame layout of the project.
+ * codec.h - writes and reads fixed-width integers and length-prefixed bytes, with bounds checks.
+ * All records, log entries and frames are built from these.
  *
- * Values are little-endian. Numbers in keys are big-endian, so that byte order is numeric order:
- * they are read with the _be calls, and written by who makes keys of fixed size
- * (ledger/records/key.c). Errors: a reader that runs past its end, or meets a length beyond what is
- * left, sets `failed` and from then on returns zeros; check it once at the end (reader_finished
- * also refuses bytes that are left over).
+ * Values are little-endian. Numbers in keys are big-endian, so that byte order matches numeric
+ * order. ledger/records/key.c writes those, and the _be functions read them.
  *
- * All of it is inline: a record has twenty numbers, and a call for each would cost more than the
- * rest of the work on it.
+ * Errors: a read past the end of the input sets the reader's `failed` flag, and all later reads
+ * return zeros. Check the flag once at the end, or call reader_finished, which also rejects
+ * leftover bytes.
+ *
+ * Everything is inline, because a record has about twenty numbers, and a function call for each
+ * would cost more than the rest of the work.
  */
 #ifndef BASE_CODEC_H
 #define BASE_CODEC_H
@@ -21,7 +22,8 @@
 
 /* ---- writing ---- */
 
-/* The last bytes of a number whose width the compiler knows: one move. */
+/* Appends the low `width` bytes of the value. With a constant width, the copy compiles to one
+ * move. */
 static inline void write_little(struct buffer *out, uint64_t value, size_t width)
 {
     uint64_t little = htole64(value);
@@ -54,7 +56,8 @@ static inline void write_i64(struct buffer *out, int64_t value)
     write_little(out, (uint64_t)value, 8);
 }
 
-/* A length of two or four bytes, then the bytes. The length must fit: asserted. */
+/* These append a 16-bit or 32-bit length, followed by the bytes. They assert that the length
+ * fits. */
 static inline void write_bytes16(struct buffer *out, struct bytes value)
 {
     assert(value.len <= UINT16_MAX);
@@ -87,13 +90,13 @@ static inline size_t reader_left(const struct reader *in)
     return in->failed ? 0 : (size_t)(in->end - in->next);
 }
 
-/* Everything read, nothing failed, nothing left. */
+/* Returns true if the whole input has been read without a failure. */
 static inline bool reader_finished(const struct reader *in)
 {
     return !in->failed && in->next == in->end;
 }
 
-/* A view into the input, not a copy. */
+/* Returns the next `len` bytes as a view into the input. */
 static inline struct bytes read_raw(struct reader *in, size_t len)
 {
     if (in->failed || (size_t)(in->end - in->next) < len) {

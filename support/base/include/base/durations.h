@@ -1,6 +1,6 @@
 /*
- * durations.h - how long something took, counted in fixed buckets: what a histogram of Prometheus
- * is made of (metrics_text.h). Adding one is a few comparisons.
+ * durations.h - a histogram of durations with fixed buckets, for export to Prometheus
+ * (metrics_text.h). Adding a sample takes only a few comparisons.
  */
 #ifndef BASE_DURATIONS_H
 #define BASE_DURATIONS_H
@@ -8,10 +8,10 @@
 #include <stdint.h>
 
 #define DURATION_ENDS 13
-/* Where each bucket ends, in microseconds; after the last one there is one without an end. */
+/* The inclusive upper bound of each bucket, in microseconds. A final, unbounded bucket follows. */
 extern const uint32_t duration_ends_us[DURATION_ENDS];
 
-/* Zero-initialise. */
+/* Zero-initialize. */
 struct durations {
     uint64_t counts[DURATION_ENDS + 1];
     uint64_t sum_us;

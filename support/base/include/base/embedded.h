@@ -1,7 +1,10 @@
 /*
- * embedded.h - files that a program carries in itself, so that they can't be missing, nor be of
- * another release. base/embed makes such a list; who uses it declares it: extern const struct
- * embedded_file console_files[];
+ * embedded.h - files that are compiled into a program, so that they are always present and match
+ * its release.
+ *
+ * The script base/embed generates an array of these. The code that uses an array declares it:
+ *
+ *   extern const struct embedded_file console_files[];
  */
 #ifndef BASE_EMBEDDED_H
 #define BASE_EMBEDDED_H
@@ -9,7 +12,8 @@
 #include "base/bytes.h"
 
 struct embedded_file {
-    /* "/console/index.html": / is the root of the sources. NULL: the list's end. */
+    /* The path from the root of the source tree, such as "/console/index.html". NULL ends the
+     * array. */
     const char *name;
     struct bytes content;
 };

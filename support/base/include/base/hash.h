@@ -1,7 +1,7 @@
 /*
- * hash.h - the two hashes of the project. XXH3-128 (libxxhash) where equality or a digest is
- * wanted; CRC-32C (ISA-L) where a disk or a wire must not lie. Neither resists an attacker who may
- * choose its input; nothing here relies on that.
+ * hash.h - the project's hash functions. XXH3-128 (libxxhash) is used for equality checks and
+ * digests. CRC-32C (ISA-L) detects corruption on disk and on the network. Neither is cryptographic,
+ * and no caller relies on resistance to chosen input.
  */
 #ifndef BASE_HASH_H
 #define BASE_HASH_H
@@ -16,9 +16,9 @@ struct hash128 {
 /* XXH3-64, for formats that prescribe it. */
 uint64_t hash64_of(struct bytes data);
 struct hash128 hash128_of(struct bytes data);
-/* The hash of a then b, with a boundary between them: ("a","bc") and ("ab","c") differ. */
+/* Hashes two strings. The boundary between them matters, so ("a", "bc") and ("ab", "c") differ. */
 struct hash128 hash128_of_pair(struct bytes a, struct bytes b);
-/* Sums modulo 2^128, for digests that must not depend on order. */
+/* Addition and subtraction modulo 2^128, for digests that must not depend on order. */
 static inline struct hash128 hash128_add(struct hash128 a, struct hash128 b)
 {
     uint64_t low = a.low + b.low;
@@ -35,7 +35,8 @@ static inline bool hash128_equal(struct hash128 a, struct hash128 b)
     return a.low == b.low && a.high == b.high;
 }
 
-/* CRC-32C (RFC 3720, Castagnoli). Chain by passing the last result; begin with 0. */
+/* Computes a CRC-32C (RFC 3720, Castagnoli). Pass 0 as `crc` to start, or an earlier result to
+ * continue. */
 uint32_t crc32c(uint32_t crc, const void *data, size_t len);
 
 #endif

@@ -1,275 +1,284 @@
 /*
- * limits.h - every bound of the project in one place, each with its reason. A new queue, buffer,
- * message or table takes its bound from here. The relations between them are checked by the
- * compiler at the end.
+ * limits.h - all limits of the project, each with its reason. Define the bound of any new queue,
+ * buffer, message or table here. Static assertions check the relations between the limits.
  */
 #ifndef BASE_LIMITS_H
 #define BASE_LIMITS_H
 
 #include <stdint.h>
 
-/* ---- the ledger's rules (docs: proto/holdfast/v1/ledger.proto) ---- */
+/* ---- ledger rules (documented in proto/holdfast/v1/ledger.proto) ---- */
 
-/* Longest SKU, order id, request id, in bytes of UTF-8: fits one length byte, and a VARCHAR(255) of
- * the systems we replace. */
+/* Maximum length of a SKU, order id or request id, in bytes of UTF-8. It fits in one length byte,
+ * and in a VARCHAR(255) column of the systems that Holdfast replaces. */
 #define LIMIT_ID_BYTES 255
-/* Longest actor, reason, remark, trace id. */
+/* Maximum length of an actor, reason, remark or trace id. */
 #define LIMIT_TEXT_BYTES 255
-/* Largest quantity or stock: exact in a double, so in JSON, jq and JavaScript. */
+/* Maximum quantity. A double represents it exactly, so it is safe in JSON, jq and JavaScript. */
 #define LIMIT_QUANTITY ((INT64_C(1) << 53) - 1)
-/* Lines of one order, and of all commands of one Execute together: 70 ms of every node's time. */
+/* Maximum lines in an order, or in all commands of an Execute. They take 70 ms on every node. */
 #define LIMIT_LINES 10000
-/* Warehouses that a command names to choose from. With each of them every line may be looked up:
- * the product is bounded by LIMIT_LINES. */
+/* Maximum source warehouses in a command. Each line may be looked up in each source, so the product
+ * of lines and sources is also limited to LIMIT_LINES. */
 #define LIMIT_SOURCES 16
-/* Users; what is granted to one, and tokens that one has: an old one beside its successor, on two
- * kinds of machines. With names and prefixes of full length a user takes 5 kB. */
+/* Maximum number of users, and of grants and tokens per user. Four tokens allow an old and a new
+ * one on each of two kinds of machine. With names and prefixes of full length, a user takes 5
+ * kB. */
 #define LIMIT_USERS       10000
 #define LIMIT_GRANTS      16
 #define LIMIT_USER_TOKENS 4
-/* How much a user may ask, by method: so many rows, and the largest number in them. */
+/* Maximum number of per-method rate limits for one user, and the highest rate in one. */
 #define LIMIT_CALL_LIMITS 8
 #define LIMIT_CALL_RATE   1000000
-/* How long a token lasts that ends, at most: beyond that somebody has mistaken the unit. */
+/* Maximum TTL of a token that expires. A larger value is probably in the wrong unit. */
 #define LIMIT_TOKEN_DAYS 3660
-/* How long an order is held that does not say, and the longest that it may say, unless the settings
- * have other numbers (ledger/settings.h); and the most that these can be. */
+/* Defaults for two settings (ledger/settings.h): the TTL of a hold that specifies none, and the
+ * longest TTL that a hold may request. LIMIT_TTL_DAYS is the upper bound for those settings. */
 #define DEFAULT_TTL_MINUTES      30
 #define DEFAULT_LONGEST_TTL_DAYS 7
 #define LIMIT_TTL_DAYS           366
-/* The same for how long an order may be held from when it was made, however often that is
- * prolonged: a quarter, as long as closed orders are kept. */
+/* Default for the longest total duration of a hold, including all extensions. It is a quarter of a
+ * year, the same as the retention of closed orders. */
 #define DEFAULT_LONGEST_HOLD_DAYS 90
-/* What one entry touches is counted in lines: those that its commands name, and those of the orders
- * that they read; each command counts as one more. A line takes about 8 us, half of them in the
- * database. The loop's thread applies an entry of up to so many; a heavier one goes to the pool,
- * and the loop goes on meanwhile (node/core/applier.h). */
+/* The work of a log entry is measured in lines: those in its commands, those of the orders that the
+ * commands read, and one more for each command. A line takes about 8 us, half of that in the
+ * database. An entry with up to this many lines is applied on the event loop. A larger one is
+ * applied in the thread pool while the loop keeps running (node/core/applier.h). */
 #define LIMIT_LIGHT_LINES 1000
-/* No further command of an entry is executed after so many: the rest goes into the next one. More
- * than a thousand orders of one line, or of three; a command alone may have more, up to
- * LIMIT_LINES. */
+/* Once an entry has touched this many lines, its remaining commands are deferred to the next entry.
+ * This allows at least a thousand orders of up to three lines. A single command may have more
+ * lines, up to LIMIT_LINES. */
 #define LIMIT_ENTRY_LINES 4000
-/* An atomic Execute can't be cut. It may touch as much as so many entries, and then its next
- * command is refused: 10,000 commands fit, each with a line of an order. Without this bound a few
- * hundred kB of commands for one long order would take every node's memory, and again after each
- * restart. */
+/* An atomic Execute cannot be split, so it may touch this multiple of an entry's lines. Its next
+ * command is then refused. This allows 10,000 commands with one order line each. Without the limit,
+ * a few hundred kB of commands for one large order could exhaust every node's memory, and do so
+ * again after each restart. */
 #define LIMIT_BATCH_ENTRIES 10
-/* The loop's thread begins no further entry when a turn has taken so long. */
+/* The event loop starts applying no further entry once an iteration has taken this long. */
 #define TURN_APPLY_MS 10
-/* Bytes of an Execute's reply up to which its results name all of their failing lines, and where an
- * order's lines are; after them each names one, or a place if it is the only one. So the whole
- * stays within what clients take. */
+/* Size of an Execute's reply up to which its results list all failed and placed lines. Each later
+ * result lists only its first failed line, and a placed line only if it has exactly one. This keeps
+ * the reply within the size that clients accept. */
 #define LIMIT_BATCH_REPLY_LINES_BYTES (2u << 20)
-/* Failing lines that the results of one entry name, all together; beyond it one for each command.
- */
+/* Maximum failed lines in all results of one entry. Beyond that, each command lists only one. */
 #define LIMIT_ENTRY_FAILED_LINES 20000
-/* Commands of one Execute. */
+/* Maximum commands in an Execute. */
 #define LIMIT_BATCH_COMMANDS 10000
-/* SKUs of one BatchGetStock or CheckStock; rows of one page of a list, and the page when none is
- * asked for. */
+/* Maximum SKUs in a BatchGetStock or CheckStock, and the maximum and default rows in a page. */
 #define LIMIT_QUERY_ITEMS 10000
 #define LIMIT_PAGE_ROWS   1000
 #define DEFAULT_PAGE_ROWS 100
-/* A page of users ends with the one by which it comes to so many bytes: a thousand with all that
- * they can have would be 5 MB. */
+/* A page of users ends with the user that reaches this size. A thousand users of maximum size would
+ * take 5 MB. */
 #define LIMIT_USERS_PAGE_BYTES (1u << 20)
-/* SKUs of one SumStock. Each takes two searches in the state; stocks and arrivals that are found
- * count against LIMIT_PAGE_RECORDS. */
+/* Maximum SKUs in a SumStock. Each takes two searches in the state. The stock levels and arrivals
+ * that are found count against LIMIT_PAGE_RECORDS. */
 #define LIMIT_SUMMED_SKUS 1000
-/* Lines that one page of ListOrders looks at, each order as one more, whether they belong to the
- * list or not: some 10 ms. */
+/* Maximum lines examined for one page of ListOrders, including those of orders that do not match.
+ * Each order counts as one more line. This takes about 10 ms. */
 #define LIMIT_LISTED_LINES 4000
-/* Records that are looked at for one page of a list that leaves some out: some 10 ms. */
+/* Maximum records examined for one page of a filtered list. This takes about 10 ms. */
 #define LIMIT_PAGE_RECORDS 10000
-/* Transfers on one page of history: the warehouse at the other end is looked up for each, which
- * takes some 20 us. */
+/* Maximum transfers in a page of history. Each needs a lookup of the other warehouse, which takes
+ * about 20 us. */
 #define LIMIT_PAGE_TRANSFERS 400
-/* Failing lines kept in a stored reply, for a repeated request; the first answer lists all. Of a
- * command that names no lines, one. */
+/* Maximum failed lines in the result that is stored for retries. The first reply lists all of them.
+ * A refused command that has no lines of its own stores only one. */
 #define LIMIT_STORED_FAILED_LINES 100
-/* History rows that one CHANGES record names: 67 kB at most, for who follows the changes reads a
- * record at a time. And so many get one at an entry's end; fewer are cheaper to write once more
- * with the clock's record than to give a place of their own. */
+/* Maximum and minimum number of history rows that a CHANGES record refers to. The maximum keeps a
+ * record within 67 kB, because the change feed reads one record at a time. At the end of an entry,
+ * a record is written only if the minimum has been reached. Fewer keys are cheaper to keep in the
+ * clock record, which is rewritten anyway. */
 #define LIMIT_CHANGES_PER_RECORD 256
 #define LEAST_CHANGES_PER_RECORD 16
-/* Lines of a stocktaking that one entry trims: a warehouse has a hundred thousand, and the entry is
- * to stay a light one. And what each counts as, among the bytes that an entry trims. */
+/* Maximum lines of a stock count that one entry trims. A count can have 100,000 lines, and the
+ * entry must stay within LIMIT_LIGHT_LINES. Each line counts as COUNT_LINE_BYTES toward the bytes
+ * that an entry may trim. */
 #define LIMIT_TRIMMED_COUNT_LINES 500
 #define COUNT_LINE_BYTES          400
-/* Adjustments that wait for a second person: so many that somebody can still look at each. */
+/* Maximum pending adjustments. The number is small enough for a person to review each one. */
 #define LIMIT_WAITING_ADJUSTMENTS 1000
-/* An as_of or occurred_at up to this far ahead of ledger time means now. */
+/* An as_of or occurred_at up to this far ahead of ledger time is treated as the current time. */
 #define LIMIT_TIME_AHEAD_MS 10000
-/* Backdated movements and corrections of one stock level that an observation may look back over. */
+/* Maximum backdated movements and corrections of one stock level that an observation may look back
+ * over. */
 #define LIMIT_DATED_ROWS 10000
-/* Bounds the quantity expected at a past time, in both directions. */
+/* Maximum absolute value of the quantity that is expected at a past time. */
 #define LIMIT_EXPECTED (INT64_C(1) << 60)
-/* Stock levels that one UndoImport handles, and that one entry purges of an import; what each
- * counts as among the bytes that an entry trims. */
+/* Maximum stock levels that one UndoImport handles, and maximum stock levels of an import that one
+ * entry purges. Each counts as IMPORTED_LEVEL_BYTES toward the bytes that an entry may trim. */
 #define LIMIT_UNDONE_LEVELS        1000
 #define LIMIT_PURGED_IMPORT_LEVELS 1000
 #define IMPORTED_LEVEL_BYTES       400
-/* Reads of a frozen view that a node runs at once, in the pool that also applies heavy entries and
- * writes snapshots. */
+/* Maximum concurrent reads of a frozen view. They share the thread pool with large entries and
+ * snapshots. */
 #define LIMIT_VIEW_READS 2
-/* Rows that one page of sums reads, but for those of its last stock: some seconds, in the pool. */
+/* A page of sums ends after this many rows, once its current stock level is complete. This takes
+ * some seconds in the thread pool. */
 #define LIMIT_SUMMED_ROWS 1000000
-/* Rows in a page of a report. Each page repeats the scan, so pages are larger than in lists. */
+/* Maximum rows in a page of a report. Each page repeats the scan, so pages are larger than in
+ * lists. */
 #define LIMIT_REPORT_ROWS 5000
-/* The period of a report, and the lead time of a reorder report. */
+/* Maximum period of a report, and maximum lead time in the reorder report. */
 #define LIMIT_REPORT_DAYS    3660
 #define LIMIT_LEAD_TIME_DAYS 366
-/* SKUs with sales in one ABC report, which keeps 8 bytes for each. */
+/* Maximum SKUs with sales in one ABC report, which keeps 8 bytes for each. */
 #define LIMIT_ABC_SKUS 4000000
-/* Times at which an order's lines have changed, beside those when it was made and when it was
- * closed, that its record notes; 800 bytes. What comes after them is found by looking at all
- * changes. */
+/* Maximum change times stored in an order's record (800 bytes), besides the times of creation and
+ * closing. Later changes to the order's lines are found by scanning all changes. */
 #define LIMIT_ORDER_TIMES 100
-/* Largest time, in Unix milliseconds: the end of the year 9999, where Timestamp ends. Sums of two
- * such times stay far from the ends of int64_t. */
+/* Latest valid time, in Unix milliseconds: the end of the year 9999, as for protobuf's Timestamp.
+ * The sum of two such times cannot overflow an int64_t. */
 #define LIMIT_TIME_MS INT64_C(253402300799999)
-/* Largest time at which something ends: a time, and what it may live from then on. */
+/* Latest expiry time, which is a time plus a lifetime. */
 #define LIMIT_DUE_MS (2 * LIMIT_TIME_MS)
-/* What one log entry may expire or trim at its head, so that one entry's work is bounded. To each
- * is added what the entry's own commands can have made (ledger/commands/orders/due.c): else a
- * backlog could grow for ever under entries that carry thousands of commands. */
+/* Maximum expiry and trimming work at the start of one log entry. Each limit is raised by the
+ * amount that the entry's own commands can create (ledger/commands/orders/due.c). Otherwise the
+ * backlog could grow without bound when entries carry thousands of commands. */
 #define LIMIT_EXPIRED_ORDERS_PER_ENTRY  200
 #define LIMIT_EXPIRED_LINES_PER_ENTRY   10000
 #define LIMIT_TRIMMED_RECORDS_PER_ENTRY 200
 #define LIMIT_TRIMMED_BYTES_PER_ENTRY   (4u << 20)
-/* Rows of history; a record of changes more, at most. Together they leave an entry a light one. */
+/* Maximum history rows that one entry trims. It may exceed this by the rows of one CHANGES record,
+ * and still stays within LIMIT_LIGHT_LINES. */
 #define LIMIT_TRIMMED_ROWS_PER_ENTRY 500
-/* Rows of ledger version 1 that get their places in the order of changes, some 25 us each, and how
- * long the next ones wait: a tenth of a core's time at most, for those who order come first, and
- * some million rows in a quarter of an hour. */
+/* History rows from ledger version 1 are added to the change feed in steps, at about 25 us per row.
+ * These are the rows per step and the pause between steps. The migration uses at most a tenth of a
+ * core, so that orders have priority, and handles a few million rows in 15 minutes. */
 #define LIMIT_OLD_CHANGES_PER_STEP 100
 #define OLD_CHANGES_PAUSE_MS       25
 
-/* A page token in hexadecimal: kind, two ids and two numbers at most. */
+/* Maximum length of a page token in hexadecimal. It holds a kind, two ids and two numbers at
+ * most. */
 #define LIMIT_PAGE_TOKEN_BYTES 1200
 
 /* ---- wire ---- */
 
-/* One gRPC message, either way: gRPC's own default. */
+/* Maximum size of a gRPC message in either direction. This is gRPC's own default. */
 #define LIMIT_MESSAGE_BYTES (4u << 20)
-/* What our own client accepts as a reply: a refusal repeats its lines, so it may outgrow the
- * request. */
+/* Maximum reply size that our own client accepts. A refusal repeats the request's lines, so it can
+ * be larger than the request. */
 #define LIMIT_REPLY_BYTES (16u << 20)
-/* Request headers of one call, and their text. */
+/* Maximum number and total size of a call's request headers. */
 #define LIMIT_HEADERS      64
 #define LIMIT_HEADER_BYTES (16u << 10)
-/* Connections of a node, calls at once on one connection and in all, bytes of requests and replies
- * held for all. */
+/* Maximum client connections of a node, concurrent calls per connection and in total, and total
+ * bytes of buffered requests and replies. */
 #define LIMIT_CONNECTIONS            4096
 #define LIMIT_STREAMS_PER_CONNECTION 1024
 #define LIMIT_CALLS                  16384
 #define LIMIT_CALL_BYTES             (128u << 20)
-/* Streams that a node feeds or listens to at once, and what each may hold for a reader that is
- * behind: 64 MiB if all readers are. A row of history has about 2 KiB at most; what a larger
- * message takes beyond this room counts as the bytes of a call. */
+/* Maximum open streams on a node, in both directions, and the buffer of each stream for a slow
+ * reader. The buffers take 64 MiB if all readers are slow. A history row has at most about 2 KiB.
+ * If a message exceeds the buffer, the excess counts against LIMIT_CALL_BYTES. */
 #define LIMIT_STREAMS              1024
 #define LIMIT_STREAM_BYTES         (64u << 10)
 #define LIMIT_STREAM_MESSAGE_BYTES (LIMIT_STREAM_BYTES - 5)
-/* How long the reader of a stream may take nothing of what is left when the node stops: it is to go
- * on elsewhere, and nobody should wait for it. */
+/* During shutdown, a stream is dropped if its reader makes no progress for this long. The reader
+ * should resume on another node rather than delay the shutdown. */
 #define STREAM_FAREWELL_MS 1000
-/* Bytes waiting to be written to one client before we stop reading from it. */
+/* We stop reading from a client while this many bytes are waiting to be written to it. */
 #define LIMIT_SEND_BYTES_PER_CONNECTION (8u << 20)
-/* HTTP/2 windows: what a client may send ahead of us. */
+/* HTTP/2 flow-control windows: the bytes that a client may send before we have consumed them. */
 #define LIMIT_WINDOW_BYTES_PER_STREAM     (1u << 20)
 #define LIMIT_WINDOW_BYTES_PER_CONNECTION (16u << 20)
-/* What a client of ours gives a call at most, and where nobody says. A node takes any deadline, and
- * none (PROTOCOL-HTTP2.md: then the time is not limited). */
+/* Maximum and default deadline of a call in our own clients. A node accepts any deadline. A call
+ * without one has no time limit, as gRPC's PROTOCOL-HTTP2.md specifies. */
 #define LIMIT_DEADLINE_MS   600000
 #define DEFAULT_DEADLINE_MS 10000
-/* A token that says who calls: a JWT has some hundred bytes, or some thousand with many roles. */
+/* Maximum size of an authentication token. A JWT has a few hundred bytes, or a few thousand with
+ * many roles. */
 #define LIMIT_TOKEN_BYTES 8192
-/* What a status other than OK says in words, before percent-encoding: it travels as one header. */
+/* Maximum size of an error status message before percent-encoding. It is sent as one header. */
 #define LIMIT_STATUS_MESSAGE_BYTES 1024
-/* What it says besides, for programs: a header, too, and clients take some kilobytes of these. */
+/* Maximum size of the machine-readable status details. They are also sent as a header, and clients
+ * accept only a few kilobytes of headers. */
 #define LIMIT_STATUS_DETAILS_BYTES 6000
-/* A message as JSON, when it is written: the keys of numbers that are 0 are there, too. Ten
- * thousand rows with ids of 255 bytes, each of them an escape, come to half of it. */
+/* Maximum size of a message written as JSON, which includes numeric fields that are 0. Ten thousand
+ * rows with fully escaped ids of 255 bytes take half of this. */
 #define LIMIT_JSON_BYTES (64u << 20)
-/* Messages in each other, as protobuf's own parsers have it; and fields of one type of message, for
- * each of which there is a place on the stack. */
+/* Maximum nesting depth, as in protobuf's own parsers, and maximum fields in a message type. Each
+ * field needs a slot on the stack. */
 #define LIMIT_JSON_DEPTH     100
 #define LIMIT_MESSAGE_FIELDS 128
-/* Messages up to this size become JSON, or are read from it, on the loop: some milliseconds. Larger
- * ones go to the pool, so many at once. */
+/* Messages up to LIMIT_LOOP_JSON_BYTES are converted to or from JSON on the event loop, which takes
+ * some milliseconds. Larger ones are converted in the thread pool, LIMIT_POOL_WORKS at a time. */
 #define LIMIT_LOOP_JSON_BYTES (64u << 10)
 #define LIMIT_POOL_WORKS      2
-/* Headers a handler adds to one answer, and services the health check tells apart. */
+/* Maximum headers that a handler adds to a reply, and maximum services in the health check. */
 #define LIMIT_REPLY_HEADERS   16
 #define LIMIT_HEALTH_SERVICES 32
-/* What is gathered for one write to one connection. */
+/* Maximum bytes collected for one write to a connection. */
 #define LIMIT_WRITE_BYTES (256u << 10)
-/* A connection must begin to speak within this time, take something of what waits for it, and send
- * something of a request that it has begun. */
+/* A new connection must send its first bytes within LIMIT_PREFACE_MS. LIMIT_STALL_MS is the longest
+ * that a client may stall while it has output to read or a request to finish sending. */
 #define LIMIT_PREFACE_MS 10000
 #define LIMIT_STALL_MS   30000
-/* A client that waits for an answer and says nothing for so long is asked for a sign of life, and
- * given as long again: a call without a deadline must not outlive its caller. */
+/* A client that is waiting for a reply is pinged after this much silence, and has the same time
+ * again to respond. This keeps a call without a deadline from outliving its caller. */
 #define CLIENT_SILENCE_MS 20000
-/* An HTTP/1.1 connection that asks for nothing is closed: later than browsers, libraries and
- * balancers close theirs (60 to 90 s mostly), so that no request crosses the end. */
+/* An idle HTTP/1.1 connection is closed after this time. Browsers, libraries and load balancers
+ * usually close theirs after 60 to 90 s, so our close does not race with a new request. */
 #define LIMIT_IDLE_MS 120000
-/* What an HTTP/1.1 client may send ahead while it is being answered, before it is not read from any
- * more. */
+/* Maximum bytes that an HTTP/1.1 client may pipeline during a response before we stop reading. */
 #define LIMIT_PIPELINED_BYTES (16u << 10)
-/* Streams a client may reset: every call of a node may expire at once and honestly; what stays
- * above it is the rapid-reset attack (CVE-2023-44487). */
+/* Rate limit for stream resets by a client. The burst allows all calls on a node to expire at once.
+ * A sustained higher rate indicates the rapid-reset attack (CVE-2023-44487). */
 #define LIMIT_STREAM_RESETS_BURST      16384
 #define LIMIT_STREAM_RESETS_PER_SECOND 4096
-/* Calls a client holds, waiting or in flight, and their bytes. */
+/* Maximum number and total size of a client's queued and in-flight calls. */
 #define LIMIT_CLIENT_CALLS      16384
 #define LIMIT_CLIENT_CALL_BYTES (64u << 20)
 
-/* A host name (RFC 1035: 255 on the wire, 253 as text), and host:port. An IPv6 address is shorter,
- * brackets included. */
+/* Maximum length of a host name (RFC 1035: 255 on the wire, 253 as text), and of host:port. An IPv6
+ * address is shorter, even with its brackets. */
 #define LIMIT_HOST_BYTES    253
 #define LIMIT_ADDRESS_BYTES (LIMIT_HOST_BYTES + 6)
-/* Addresses that one name may stand for where a node listens: localhost has two. */
+/* Maximum addresses that a listening host name may resolve to. localhost has two. */
 #define LIMIT_LISTEN_ADDRESSES 8
 
-/* Reading from clients stops for this turn of the loop when it has taken this long: heartbeats and
- * other nodes' messages must not wait behind a flood. */
+/* Time budget per event-loop iteration for reading from clients. A flood of requests must not delay
+ * heartbeats and messages from other nodes. */
 #define TURN_READ_MS 10
-/* So long TLS may shake hands in one turn: when a leader fails, thousands of clients come at once,
- * and each costs some tenths of a millisecond, or more. */
+/* Time budget per iteration for TLS handshakes. When a leader fails, thousands of clients reconnect
+ * at once, and each handshake takes some tenths of a millisecond or more. */
 #define TURN_HANDSHAKE_MS 5
-/* Reads of the state are answered for so long in one turn, for the same reason; and streams whose
- * readers have caught up are fed. */
+/* Time budget per iteration for answering reads, and for feeding streams whose readers have caught
+ * up. This work must not delay heartbeats either. */
 #define TURN_ANSWER_MS 10
-/* Descriptors that a node needs besides its clients': peers, log, database. */
+/* File descriptors that a node needs for its peers, log and database, in addition to its
+ * clients. */
 #define NODE_OWN_DESCRIPTORS 1024
 
 /* ---- admission ---- */
 
-/* Nested messages of one request, and the memory that decoding it may take. */
+/* Maximum nested messages in a request, and maximum memory for decoding it. */
 #define LIMIT_MESSAGE_PARTS 65536
 #define LIMIT_DECODE_BYTES  (32u << 20)
-/* What one answer is laid out in before it is packed. Nothing an answer holds comes near: the
- * largest has 10,000 rows of about 600 bytes, ids of 255 included. */
+/* Size limit of the arena in which a reply is built before it is encoded. The largest reply is far
+ * smaller: 10,000 rows of about 600 bytes, with ids of maximum length. */
 #define LIMIT_REPLY_ARENA_BYTES (32u << 20)
 
-/* Commands that wait for a place in the log, and their bytes; reads that have not been answered,
- * and theirs. While one of them is reached every request of the kind is refused at once, unread,
- * with RESOURCE_EXHAUSTED; one request may go beyond the number of commands. */
+/* Maximum number and total size of commands waiting to enter the log, and of unanswered reads.
+ * While a limit is reached, new requests of that kind fail with RESOURCE_EXHAUSTED before they are
+ * decoded. The last admitted request may exceed the number of commands. */
 #define LIMIT_WAITING_COMMANDS   16384
 #define LIMIT_WAITING_BYTES      (32u << 20)
 #define LIMIT_WAITING_READS      16384
 #define LIMIT_WAITING_READ_BYTES (32u << 20)
 
-/* Entries of its log that a follower may still have to apply and yet answer linearizable reads
- * itself: more than a leader has in flight, and about a turn's worth (LIMIT_APPLY_TURN_ENTRIES).
- * One that catches up after a restart takes them to the leader. */
+/* Maximum unapplied entries with which a follower still answers linearizable reads itself. This is
+ * more than a leader has in flight, and about one iteration's work (LIMIT_APPLY_TURN_ENTRIES). A
+ * follower that is catching up after a restart forwards reads to the leader. */
 #define LIMIT_READ_LAG 256
 
-/* Watch: what a request names of each kind; how long all readers together are fed in one turn of
- * the loop, which orders wait for; after how long without an event a reader hears where it stands;
- * how many election timeouts a node may not know whether its state is up to date before it sends
- * its readers elsewhere; and how often it looks for holds that end soon. */
+/* Limits for Watch:
+ * - LIMIT_WATCHED: maximum items of each kind in a request's filter.
+ * - TURN_WATCH_US: time budget per event-loop iteration for all watchers, during which orders wait.
+ * - WATCH_QUIET_MS: time without an event after which a watcher is sent its current position.
+ * - WATCH_PATIENCE_TIMEOUTS: election timeouts for which a node may be unsure that its state is
+ *   current, before it sends its watchers to other nodes.
+ * - WATCH_LOOK_MS: interval between checks for holds that expire soon. */
 #define LIMIT_WATCHED           100
 #define TURN_WATCH_US           1000
 #define WATCH_QUIET_MS          2000
@@ -279,311 +288,322 @@
 /* ---- replication ---- */
 
 #define LIMIT_NODES 9
-/* Nodes that a state which nobody has compared yet is known to stem from: more hands than members
- * it hardly goes through in that time. */
+/* Maximum nodes in a state's lineage (lineage.h). A state is unlikely to be copied through more
+ * nodes than a cluster has before it is verified. */
 #define LIMIT_LINEAGE 9
-/* Peers that a replica keeps in mind: members, and some that were or will be. */
+/* Maximum peers that a replica tracks: the members, plus some former and future ones. */
 #define LIMIT_PEERS_KNOWN 18
-/* Their addresses, ids and roles as one log entry and every snapshot carries them. */
+/* Maximum size of the encoded membership (addresses, ids and roles) in a log entry or snapshot. */
 #define LIMIT_CONFIGURATION_BYTES 2560u
-/* Entries that a standby may lack when it gets a vote: a moment's worth, for the others' majority
- * may have to wait for it. */
+/* Maximum entries that a standby may be behind when it is promoted to voter. The number is small,
+ * because the quorum may then have to wait for that node. */
 #define LIMIT_PROMOTION_LAG 1000
-/* The same of who is to take over the leadership: nothing is submitted until it has them. */
+/* Maximum entries that the target of a leadership transfer may be behind. Nothing is submitted
+ * until it has caught up. */
 #define LIMIT_TRANSFER_LAG 1000
-/* No word from the leader for this long: elect. And how many heartbeats must fit into it: a leader
- * may wait for one to hear from all at once, and some may be late
- * (docs/internals/replication.md, rule 14). */
+/* A follower starts an election after this time without a message from the leader. The timeout must
+ * span several heartbeats, because a leader may delay one to align the followers' timers, and
+ * others may be late (docs/internals/replication.md, rule 14). */
 #define DEFAULT_ELECTION_TIMEOUT_MS     300
 #define HEARTBEATS_PER_ELECTION_TIMEOUT 4
-/* One entry: a full Execute and its framing. Group commit stops gathering at the target, one
- * command alone may be larger. */
+/* Maximum size of an entry, enough for a full Execute and its framing. Group commit stops adding
+ * commands at either target, but a single command may be larger. */
 #define LIMIT_ENTRY_BYTES  (6u << 20)
 #define TARGET_ENTRY_BYTES (512u << 10)
 #define TARGET_ENTRY_LINES 1000
-/* Entries and bytes submitted and not yet applied on the leader. */
+/* Maximum entries and bytes that the leader has submitted but not yet applied. */
 #define LIMIT_INFLIGHT_ENTRIES 64
 #define LIMIT_INFLIGHT_BYTES   (32u << 20)
-/* Entries that the proposer keeps in flight: few, so that what comes meanwhile gathers into the
- * next one (group commit). */
+/* Entries that the proposer keeps in flight. The number is small so that commands that arrive
+ * meanwhile share the next entry (group commit). */
 #define TARGET_INFLIGHT_ENTRIES 4
-/* libraft's own pipeline to one follower, in entries. */
+/* Maximum entries in libraft's own pipeline to one follower. */
 #define LIMIT_RAFT_INFLIGHT_ENTRIES 2048
-/* The tail of the log kept in memory for followers; what is older is read from disk. */
+/* Size of the log's tail that is kept in memory for followers. Older entries are read from disk. */
 #define LIMIT_LOG_TAIL_BYTES   (64u << 20)
 #define LIMIT_LOG_TAIL_ENTRIES 16384
-/* Entries of one AppendEntries: both bounds, but always at least one entry. */
+/* Maximum size of one AppendEntries message. It always holds at least one entry, however large. */
 #define LIMIT_APPEND_BYTES   (1u << 20)
 #define LIMIT_APPEND_ENTRIES 1024
-/* Entries sent to one follower for one AppendEntries of libraft, in several frames: what is beyond
- * counts as lost and is asked for again. Bounds what one follower far behind may cost a turn. */
+/* Maximum bytes sent to a follower, in several frames, for one AppendEntries from libraft. The
+ * remaining entries are treated as lost and are sent again later. This bounds the work that a
+ * lagging follower can cause in one iteration. */
 #define LIMIT_APPEND_TURN_BYTES (4u << 20)
-/* Entries received and not yet synced here: beyond it a follower takes heartbeats only, so that a
- * slow disk can't fill the memory. */
+/* Maximum entries that a follower has received but not yet synced. Beyond this, it accepts only
+ * heartbeats, so that a slow disk cannot exhaust its memory. */
 #define LIMIT_UNSYNCED_BYTES   (32u << 20)
 #define LIMIT_UNSYNCED_ENTRIES 8192
-/* What one turn of the loop applies before it looks at the network again, if TURN_APPLY_MS does not
- * end it sooner: no entry is begun beyond it, but one always is. */
+/* Maximum entries and bytes applied in one event-loop iteration, unless TURN_APPLY_MS ends it
+ * sooner. At least one entry is always applied. */
 #define LIMIT_APPLY_TURN_ENTRIES 256
 #define LIMIT_APPLY_TURN_BYTES   (64u << 10)
-/* Terms and indexes above it are nobody's: arithmetic on them could overflow. */
+/* Larger terms and indexes are invalid, because arithmetic on them could overflow. */
 #define LIMIT_RAFT_NUMBER (UINT64_C(1) << 62)
-/* One frame between nodes, and what may wait for one peer; what does not fit is dropped (Raft sends
- * it again). */
+/* Maximum size of a frame between nodes, and of the send queue for one peer. Frames that do not fit
+ * are dropped, and Raft resends them. */
 #define LIMIT_PEER_FRAME_BYTES (8u << 20)
 #define LIMIT_PEER_SEND_BYTES  (32u << 20)
 #define LIMIT_PEER_SEND_FRAMES 4096
-/* Sockets that have connected to the peer port and have not said hello. */
+/* Maximum connections on the peer port that have not sent their hello yet. */
 #define LIMIT_PEER_STRANGERS 32
-/* A frame's header, which is everything but the bytes of its entries: LIMIT_APPEND_ENTRIES entries
- * of up to 32 bytes each, and a few fields. */
+/* Maximum size of a frame's header, which is everything except the entries' data. It must hold up
+ * to 32 bytes for each of LIMIT_APPEND_ENTRIES entries, plus a few fields. */
 #define LIMIT_PEER_HEADER_BYTES (64u << 10)
-/* The whole frame that a stranger may send: a hello. */
+/* Maximum size of a hello, the only frame that an unidentified peer may send. */
 #define LIMIT_PEER_HELLO_BYTES 4096u
-/* Why a node refuses another, in words. */
+/* Maximum length of the message with which a node rejects a peer. */
 #define LIMIT_PEER_REASON_BYTES 511
-/* What one write to a peer gathers: enough that a system call's cost vanishes, little enough that
- * frames are let go soon. 1024 parts is what writev takes. Both bounds, but at least one frame. */
+/* Maximum size of one write to a peer, which always includes at least one frame. The size is large
+ * enough to amortize the system call, and small enough that frames are freed promptly. writev
+ * accepts at most 1024 buffers. */
 #define LIMIT_PEER_WRITE_BYTES (1u << 20)
 #define LIMIT_PEER_WRITE_PARTS 1024
-/* The receive buffer a member's connection starts with, and what it may keep between frames: a full
- * AppendEntries. */
+/* Initial size of the receive buffer of a member's connection, and the size that it may keep
+ * between frames, which is enough for a full AppendEntries. */
 #define PEER_RECEIVE_BYTES            (64u << 10)
 #define LIMIT_PEER_RECEIVE_KEPT_BYTES (2u << 20)
-/* What a node says before TLS stands, its certificates most of all. */
+/* Maximum bytes that a peer may send during the TLS handshake, mostly certificates. */
 #define LIMIT_PEER_HANDSHAKE_BYTES (64u << 10)
-/* What a read in TLS may bring beyond the frame that it was for, and room for a record. */
+/* Extra receive buffer space with TLS, for data beyond the current frame and for one TLS record. */
 #define PEER_TLS_ROOM_BYTES (PEER_RECEIVE_BYTES + (32u << 10))
-/* Addresses of one host name that are tried before the next look-up. */
+/* Maximum addresses of a host name that are tried before it is resolved again. */
 #define LIMIT_PEER_CANDIDATES 8
-/* Connecting, and waiting for a hello or its answer: several round trips of any network that can
- * carry 300 ms elections. */
+/* Timeouts for connecting, and for a hello or its reply. They allow several round trips on any
+ * network that is fast enough for an election timeout of 300 ms. */
 #define PEER_CONNECT_TIMEOUT_MS 1000
 #define PEER_HELLO_TIMEOUT_MS   1000
-/* The same in TLS, whose handshake has twice the round trips, and waits for its turn. */
+/* The hello timeout with TLS. The handshake doubles the round trips, and may be queued behind other
+ * handshakes. */
 #define PEER_TLS_HELLO_TIMEOUT_MS 2500
-/* From one attempt to dial a peer to the next: doubles between these, minus a random part of up to
- * half. It starts anew after a connection that lasted at least the last. */
+/* The delay between attempts to connect to a peer doubles from the first value to the last, minus
+ * random jitter of up to half. It is reset after a connection has lasted PEER_STABLE_MS. */
 #define PEER_BACKOFF_FIRST_MS 100
 #define PEER_BACKOFF_LAST_MS  1000
 #define PEER_STABLE_MS        1000
-/* A peer whose machine has not acknowledged our bytes, or probes of a silent connection, for so
- * long has lost the connection. Short, since a connection that outlives a cut stays silent for
- * about as long again (TCP's retransmissions back off), while a new one works at once. */
+/* A connection is dropped if the peer's machine acknowledges neither data nor keepalive probes for
+ * this long. The timeout is short because TCP retransmissions back off. After a partition heals, an
+ * old connection stays silent for about as long as the partition lasted, whereas a new one works
+ * immediately. */
 #define PEER_SILENCE_MS 2000
-/* The connection that carries a checkpoint: closed when nothing has come or gone for so long; and
- * what may wait on it, a part and the next one. */
+/* Idle timeout of the connection that transfers a checkpoint, and the size of its queue, which
+ * holds two parts. */
 #define PEER_BULK_IDLE_MS     5000
 #define LIMIT_PEER_BULK_BYTES (2 * LIMIT_CHECKPOINT_PART_BYTES + LIMIT_PEER_HEADER_BYTES)
-/* Reports about connections that were turned away, so that a stranger can't flood the log: how many
- * within a window, and how soon the same words again. */
+/* Rate limit for log messages about rejected peer connections, so that an unauthenticated client
+ * cannot flood the log. These are the messages per window, the window's length, and the minimum
+ * interval between identical messages. */
 #define LIMIT_PEER_REPORTS    20
 #define PEER_REPORT_WINDOW_MS 10000
 #define PEER_REPORT_REPEAT_MS 60000
-/* So many are remembered for that: several nodes may come in turn, each with its own fault. */
+/* Recent messages remembered for detecting repeats. Several nodes may fail alternately, each for a
+ * different reason. */
 #define PEER_REPORTS_KEPT 8
-/* Writes waiting for the log's thread. */
+/* Maximum writes queued for the log writer thread. */
 #define LIMIT_LOG_WRITES 1024
 
 /* ---- clocks ---- */
 
-/* How often the others are asked for their wall clocks; while one is not known; how long an answer
- * may take to say anything, and how long it counts: clocks of machines drift by less than a
- * millisecond in that time. */
+/* A node polls its peers' wall clocks every CLOCK_ASK_MS, or every CLOCK_ASK_SOON_MS if it has no
+ * current sample. A reply is ignored if its round trip exceeds LIMIT_CLOCK_ROUND_MS. A sample is
+ * valid for LIMIT_CLOCK_AGE_MS, during which clocks drift by less than a millisecond. */
 #define CLOCK_ASK_MS         1000
 #define CLOCK_ASK_SOON_MS    100
 #define LIMIT_CLOCK_ROUND_MS 2000
 #define LIMIT_CLOCK_AGE_MS   10000
-/* How far a node's wall clock may be off the time that a majority of the voters bears out, and be
- * believed: NTP keeps machines within a tenth of that. */
+/* A node's wall clock is trusted if it is within this distance of the time that a majority of the
+ * voters agrees on. NTP keeps machines within a tenth of that. */
 #define LIMIT_CLOCK_SKEW_MS 1000
 /* A larger difference between the majority's time and ledger time is a step, which is followed only
- * after CLOCK_STEP_WAIT_MS. A smaller one is slewed, in ten minutes at most. */
+ * after CLOCK_STEP_WAIT_MS. A smaller one is slewed within ten minutes. */
 #define LIMIT_CLOCK_STEP_MS 60000
 #define CLOCK_STEP_WAIT_MS  900000
-/* The leader of a new cluster waits so long for the other founders to tell which version of the
- * ledger they know, before it says that it serves: they have long been asked. */
+/* The leader of a new cluster waits at most this long for the other initial members to report their
+ * supported ledger version. It then starts serving anyway. */
 #define FOUNDING_WAIT_MS 3000
-/* Warnings of one node's clock are at least so far apart. */
+/* Minimum interval between warnings about one node's clock. */
 #define CLOCK_WARN_GAP_MS 60000
-/* A leader that nobody writes to stamps an entry each so often while there are holds: after a
- * restart of all nodes, what lies after the last entry counts as an outage. */
+/* While holds exist, an idle leader writes a timestamped entry at this interval. After a restart of
+ * all nodes, the time since the last entry counts as an outage. */
 #define LEDGER_IDLE_STAMP_MS 10000
 
 /* ---- log files ---- */
 
 #define LOG_SEGMENT_BYTES (64u << 20)
-/* The largest segment that is read: starting holds one in memory. */
+/* Maximum size of a segment that can be read. Recovery loads a whole segment into memory. */
 #define LIMIT_LOG_SEGMENT_BYTES (256u << 20)
-/* A batch is one write and one sync. */
+/* Maximum size of a batch, which takes one write and one sync. */
 #define LIMIT_LOG_BATCH_BYTES (16u << 20)
-/* Batches that one read of the log looks at, whatever it asks for. */
+/* Maximum batches that one read of the log examines, however many entries it requests. */
 #define LIMIT_LOG_READ_BATCHES 256
 
 /* ---- memory ---- */
 
-/* The range of --memory, and the value from which buffers and queues have the sizes in this file.
- * Below it they shrink in proportion (node/config/memory_plan.h). */
+/* The range of --memory, and the value at which buffers and queues reach the sizes in this file.
+ * With less memory, they shrink in proportion (node/config/memory_plan.h). */
 #define MIN_MEMORY_BYTES          (UINT64_C(256) << 20)
 #define MAX_MEMORY_BYTES          (UINT64_C(1) << 40)
 #define FULL_BUFFERS_MEMORY_BYTES (UINT64_C(1) << 30)
 
 /* ---- state database ---- */
 
-/* The state's memory: this many write buffers at most (one being filled, the others being flushed),
- * the cache of stock levels, and RocksDB's cache of blocks. A running node sizes them by --memory.
- */
+/* Default size and maximum number of write buffers (memtables), of which one is being filled while
+ * the others are flushed. Then the default sizes of the stock level cache and of RocksDB's block
+ * cache. A running node derives the sizes from --memory. */
 #define STATE_WRITE_BUFFER_BYTES (32u << 20)
 #define STATE_WRITE_BUFFERS      3
 #define STATE_STOCK_CACHE_BYTES  (24u << 20)
 #define STATE_BLOCK_CACHE_BYTES  (32u << 20)
-/* Stock levels that are read from the files ahead of one entry, and the threads that share them. */
+/* Maximum stock levels prefetched for one entry, and maximum threads that read them. */
 #define LIMIT_PREFETCH_KEYS  10000
 #define LIMIT_PREFETCH_PARTS 4
-/* A filter of ids, ten bits for each: of 25 million. Its first part, for so many, is made at once.
- */
+/* Default memory limit of the id filter. At ten bits per id, it holds 25 million ids. The filter
+ * starts with a capacity of ID_FILTER_FIRST_KEYS. */
 #define LIMIT_ID_FILTER_BYTES (32u << 20)
 #define ID_FILTER_FIRST_KEYS  (1u << 22)
-/* Files open at once, out of the process's descriptors; index and filter of each are in memory. */
+/* Maximum open table files. Each uses a file descriptor, and keeps its index and filter in
+ * memory. */
 #define STATE_OPEN_FILES 256
-/* The size of the files that merging makes: it grows with the state. */
+/* Range of the target size of compaction's output files, which grows with the state. */
 #define STATE_LEAST_FILE_BYTES (UINT64_C(8) << 20)
 #define STATE_MOST_FILE_BYTES  (UINT64_C(64) << 20)
-/* Its threads: one that flushes, one that compacts. */
+/* RocksDB's background threads: one for flushes and one for compaction. */
 #define STATE_BACKGROUND_JOBS 2
-/* What it has written of a file before it asks the disk to begin: a sync of a whole write buffer at
- * its end would keep the log's sync waiting. */
+/* Table files are synced in pieces of this size. One large sync at the end would delay the log's
+ * syncs. */
 #define STATE_SYNC_BYTES (1u << 20)
-/* Changes of one commit stay in memory until it; one entry's work bounds them. This much of the
- * memory is kept for the next one. */
+/* Memory for uncommitted changes that is kept for reuse after a commit. The changes themselves are
+ * bounded by the work of one entry. */
 #define STATE_OVERLAY_KEPT_BYTES (8u << 20)
 
 /* ---- snapshots ---- */
 
-/* Entries that stay in the log after a snapshot: a follower whose acknowledgements are on their
- * way, as many as libraft sends ahead, and as many again, goes on with entries and needs no
- * snapshot. */
+/* Entries kept in the log after a snapshot, so that a follower whose acknowledgements are in flight
+ * does not need the snapshot. This is twice the length of libraft's pipeline. */
 #define SNAPSHOT_TRAILING_ENTRIES 4096
 
-/* Files of one checkpoint of the state, and all their bytes: a large state has files of 16 to
- * 64 MiB. Their names are far shorter. */
+/* Maximum number of files in a checkpoint, their total size, and the length of a file name. A large
+ * state has files of 16 to 64 MiB, and real names are far shorter than the limit. */
 #define LIMIT_CHECKPOINT_FILES      16384
 #define LIMIT_CHECKPOINT_BYTES      (UINT64_C(1) << 40)
 #define LIMIT_CHECKPOINT_NAME_BYTES 64
-/* What is received of a file between two syncs: little to wait for for who else syncs. */
+/* Bytes of a received file between two syncs. Small syncs do not hold up other writers for long. */
 #define CHECKPOINT_SYNC_BYTES (4u << 20)
-/* What is read at once to sum up a file. */
+/* Size of each read when a file's checksum is computed. */
 #define CHECKPOINT_READ_BYTES (1u << 20)
-/* What one message brings of a file: little enough that its checksums and copies are no pause on
- * the loop's thread. Nodes that are read for at once. */
+/* Maximum bytes of a file in one message, small enough that checksumming and copying it does not
+ * stall the event loop. Then the maximum number of peers whose reads are served concurrently. */
 #define LIMIT_CHECKPOINT_PART_BYTES (256u << 10)
 #define LIMIT_CHECKPOINT_READERS    4
-/* How fast parts leave a node, in bytes per second, for all that fetch together: half of a gigabit
- * network, so that what Raft says has the other half; and the least that can be set, at which every
- * reader gets its part while it still asks. */
+/* Default and minimum rate for sending snapshots, in bytes per second for all receivers together.
+ * The default is half of a gigabit network, which leaves the other half for Raft. The minimum
+ * ensures that every receiver gets its part before it gives up. */
 #define SNAPSHOT_RATE_BYTES       (UINT64_C(64) << 20)
 #define LEAST_SNAPSHOT_RATE_BYTES (UINT64_C(1) << 20)
-/* A question for a part without an answer is repeated after this time, so often; then the fetch is
- * given up, and begins anew with the leader's next offer: what has come stays this long. */
+/* An unanswered request for a part is repeated every CHECKPOINT_ASK_MS, up to LIMIT_CHECKPOINT_ASKS
+ * times. The transfer is then abandoned until the leader's next offer. The files received so far
+ * are kept for STAGING_KEPT_MS. */
 #define CHECKPOINT_ASK_MS     1000
 #define LIMIT_CHECKPOINT_ASKS 10
 #define STAGING_KEPT_MS       600000
-/* The log of a cluster that is made from a backup begins so far after it: at 100,000 entries a
- * second, more than the old log can have grown by in three months. */
+/* The log of a restored cluster begins this many entries after the backup's index. At 100,000
+ * entries per second, the old cluster's log cannot get that far within three months. */
 #define RESTORED_LOG_GAP UINT64_C(1000000000000)
-/* A checkpoint that nobody has asked for in this time is removed. */
+/* A checkpoint is removed if it has not been requested for this long. */
 #define CHECKPOINT_KEPT_MS 60000
-/* A snapshot is taken when the log has grown by so much since the last one. The bytes are what a
- * start reads, about a second of it; 100,000 orders a second write them in half a minute, and a
- * snapshot costs little more than a write buffer's flush. The entries are what a start may have to
- * keep in mind, about 150 bytes each. */
+/* A snapshot is taken when the log has grown by either amount since the last one. The bytes bound
+ * what a restart must read, which takes about a second. At 100,000 orders per second they are
+ * written in half a minute, and a snapshot costs little more than one flush. The entries bound the
+ * memory needed at startup, about 150 bytes each. */
 #define SNAPSHOT_LOG_ENTRIES 200000
 #define SNAPSHOT_LOG_BYTES   (UINT64_C(256) << 20)
-/* While another node fetches a checkpoint, its log must go on after it, and none is taken: but not
- * beyond this size of the log. At 100,000 orders a second it lasts for a minute and a half, in
- * which 6 GiB of state leave. */
+/* No snapshot is taken while another node is fetching a checkpoint, because that node needs the log
+ * entries after it. The delay ends when the log reaches either size. At 100,000 orders per second,
+ * that takes a minute and a half, which is enough to send 6 GiB of state. */
 #define HELD_LOG_BYTES         (UINT64_C(1) << 30)
 #define LIMIT_HELD_LOG_ENTRIES 1000000
-/* Archivers for which a node retains log at the same time, within the same bounds. */
+/* Maximum archivers for which a node retains log entries at once, within the two limits above. */
 #define LIMIT_LOG_HOLDS 8
 /* A ReadLog reply ends with the entry that reaches either of these. */
 #define LIMIT_READ_LOG_BYTES   (2u << 20)
 #define LIMIT_READ_LOG_ENTRIES 8192
-/* Calls that wait for a snapshot. */
+/* Maximum calls waiting for a snapshot. */
 #define LIMIT_SNAPSHOT_CALLS 16
 
 /* ---- the disk ---- */
 
-/* Free bytes below which the leader refuses commands: room for a log segment that is made ahead,
- * for all write buffers and what one compaction takes meanwhile, and for what comes in between two
- * looks. */
+/* Default and maximum disk reserve. The leader refuses commands while less space is free. The
+ * default covers a preallocated log segment, all write buffers, one compaction, and the data that
+ * arrives between two checks. */
 #define DISK_RESERVE_BYTES       (UINT64_C(512) << 20)
 #define LIMIT_DISK_RESERVE_BYTES (UINT64_C(1) << 60)
-/* From one look to the next, and from one hand-over of a leader without room to its next. */
+/* Interval between checks of the free space, and between rounds of leadership transfer attempts by
+ * a leader that is low on space. */
 #define DISK_LOOK_MS     500
 #define DISK_HANDOVER_MS 60000
 
-/* ---- the programs' own log ---- */
+/* ---- diagnostic log ---- */
 
-/* Lines that wait for a file, some thousand: a disk that takes no more meanwhile loses the next. */
+/* Maximum bytes queued for the log file, a few thousand lines. Further lines are dropped while the
+ * disk is stalled. */
 #define LIMIT_LOG_WAITING_BYTES (1u << 20)
 
 /* ---- traces ---- */
 
-/* Spans leave together when they have so many bytes, some hundred spans; while the collector has
- * not answered they wait, up to the limit. */
+/* Spans are exported when they reach the target size, a few hundred spans. While an export is in
+ * flight, new spans are queued up to the limit. */
 #define TARGET_TRACE_BYTES        (64u << 10)
 #define LIMIT_TRACE_WAITING_BYTES (2u << 20)
-/* Calls, and commands of an Execute, that are followed at a time; about 1 kB each. */
+/* Maximum calls and commands of an Execute that are traced at once. Each takes about 1 kB. */
 #define LIMIT_TRACED_CALLS 4096
-/* A command of an order is shown in a span up to so many bytes. */
+/* Maximum length of an order command's description in a span. */
 #define LIMIT_STATEMENT_BYTES 512
 
 /* ---- digests ---- */
 
-/* Every so many log indexes the nodes compare the digests of their states: a few times a second
- * under load, for one small message each. The last few stay noted, so that nodes which are not far
- * apart meet at one index. */
+/* Nodes compare the digests of their states at this interval of log indexes. Under load, that is a
+ * few small messages per second. Each node keeps its last DIGEST_NOTES digests, so that nodes that
+ * are slightly apart still have an index in common. */
 #define DIGEST_INTERVAL_ENTRIES 1000
 #define DIGEST_NOTES            16
-/* So many upkeeps (about a second) after the first report at an index nobody else is waited for;
- * and as often, so many times, a node whose digest differs is told again. */
+/* After the first digest for an index arrives, the others are awaited for DIGEST_UPKEEPS
+ * maintenance ticks (about a second). A node whose digest differs is notified again at the same
+ * interval, up to DIGEST_REPEATS times. */
 #define DIGEST_UPKEEPS 20
 #define DIGEST_REPEATS 10
-/* An audit at an index that is still to be applied waits for it so many upkeeps (30 s), and a
- * leader writes so many empty entries at most to get there. */
+/* An audit at an index that has not been applied yet waits this many maintenance ticks (30 s). A
+ * leader writes at most LIMIT_AUDIT_ENTRIES empty entries to reach that index. */
 #define AUDIT_WAIT_UPKEEPS  600
 #define LIMIT_AUDIT_ENTRIES 1024
 
 /* ---- the holdfast command ---- */
 
-/* A file of orders, as text, and one record of it: what a mistaken argument may cost. The rows are
- * held in memory, 32 bytes each. */
+/* Maximum size of a CSV file of orders, of one record, and maximum number of rows. They bound the
+ * cost of passing the wrong file. The rows are held in memory, at 32 bytes each. */
 #define LIMIT_CSV_BYTES        (UINT64_C(1) << 30)
 #define LIMIT_CSV_RECORD_BYTES (64u << 10)
 #define LIMIT_CSV_ROWS         (1u << 24)
-/* Callers at once of replay and bench, as many as a client takes calls; and commands that all of
- * them together may have under way (250 bytes each); SKUs of bench. */
+/* Limits for `replay` and `bench`: concurrent callers (equal to LIMIT_CLIENT_CALLS), commands in
+ * flight across all callers (250 bytes each), and SKUs in a benchmark. */
 #define LIMIT_LOAD_CALLERS  16384
 #define LIMIT_LOAD_COMMANDS (1 << 20)
 #define LIMIT_LOAD_SKUS     100000000
-#define LIMIT_LOAD_RATE     10000000 /* commands a second */
+#define LIMIT_LOAD_RATE     10000000 /* commands per second */
 
 /* ---- client library ---- */
 
-/* Where a node listens for clients, and where they look for one, while nobody says otherwise. */
+/* The default address on which a node listens for clients, and to which clients connect. */
 #define DEFAULT_CLIENT_ADDRESS "127.0.0.1:7070"
-/* Endpoints that a program may name, and all that a client keeps a connection for: those, leaders
- * that nodes named, and nodes that were asked for their status. */
+/* Maximum endpoints that a program may configure, and maximum endpoints with a connection. The
+ * latter also include leaders that nodes have named, and nodes that were asked for their status. */
 #define LIMIT_CLIENT_GIVEN_ENDPOINTS 16
 #define LIMIT_CLIENT_ENDPOINTS       32
-/* Streams of events that one client follows: they share a connection with its calls. */
+/* Maximum watches of one client. They share a connection with its calls. */
 #define LIMIT_CLIENT_WATCHES    256
 #define LIMIT_CLIENT_BACKOFF_MS 60000
 #define DEFAULT_BACKOFF_MIN_MS  10
 #define DEFAULT_BACKOFF_MAX_MS  500
-/* An endpoint that failed is left alone, while another can be tried, for this long at first,
- * doubled with each further failure. */
+/* A failed endpoint is avoided for this long if another is available. The time doubles with each
+ * further failure, up to the maximum. */
 #define CLIENT_SUSPECT_MIN_MS 100
 #define CLIENT_SUSPECT_MAX_MS 10000
 
@@ -651,44 +671,45 @@ _Static_assert(LIMIT_INFLIGHT_ENTRIES < LIMIT_LOG_WRITES, "a leader's writes mus
 /* ---- gateway ---- */
 
 #define DEFAULT_GATEWAY_ADDRESS "127.0.0.1:7060"
-/* Longer than this no shop waits; what a caller says may be less. */
+/* Maximum duration of a call, because no shop waits longer. A caller may set a shorter deadline. */
 #define GATEWAY_CALL_TIMEOUT_MS 10000
-/* Between two looks at whether the cluster answers, and as long as one may take. */
+/* Interval and timeout of the probe that checks whether the cluster responds. */
 #define GATEWAY_PROBE_MS 1000
-/* Calls that have begun when it is told to end may take so long, */
+/* Time that calls in progress may take to finish during shutdown. */
 #define GATEWAY_DRAIN_MS 10000
-/* and so many may wait for a thread that asks, of which there are */
+/* Maximum calls that are queued for, or running in, the thread pool, and the size of that pool. */
 #define LIMIT_GATEWAY_ASKING    1024
 #define GATEWAY_THREADS         "64"
 #define GATEWAY_OWN_DESCRIPTORS 64
 #define LIMIT_METHOD_PATH_BYTES 96
-/* Changes between the newest and the end of the page that a shop asks for. */
+/* Maximum distance, in changes, from the newest change to the end of a requested history page. */
 #define LIMIT_SHOP_HISTORY_ROWS 100000
-/* Stocks that are counted for a list in pages. */
+/* Maximum stock levels that are counted for a paginated list. */
 #define LIMIT_SHOP_LIST_ROWS 100000
-/* Who asks a gateway to clean up what has expired is told how much that was in this time; or among
- * the latest changes, so many parts of LIMIT_PAGE_ROWS. */
+/* A request to clean up expired holds returns the number that expired within this time. At most
+ * SHOP_EXPIRED_PARTS pages of LIMIT_PAGE_ROWS recent changes are examined. */
 #define SHOP_EXPIRED_LATELY_MS 3600000
 #define SHOP_EXPIRED_PARTS     20
 
-/* The gateway's own exchange; of Kafka what its topics begin with. */
+/* Default name of the gateway's exchange. With Kafka, it is the prefix of the topics. */
 #define DEFAULT_EXCHANGE "holdfast"
-/* Rows of a file that says what a shop's events mean. */
+/* Maximum rows in the file that defines a shop's events. */
 #define LIMIT_EVENT_ROWS 200
-/* Messages that become one request, and as soon as they have so many bytes no more are added. */
+/* Maximum messages combined into one request. No more are added once they reach
+ * EVENT_BATCH_BYTES. */
 #define EVENT_BATCH       1000
 #define EVENT_BATCH_BYTES (1u << 20)
-/* One attempt to have them executed; then the broker hears that the gateway lives. */
+/* Timeout of one attempt to execute a batch. Heartbeats go to the broker between attempts. */
 #define EVENT_CALL_TIMEOUT_MS 5000
-/* Changes between two positions that are kept. */
+/* Maximum changes published between two saved positions. */
 #define FEED_BATCH 1000
-/* How soon a thread that waits for the broker sees that it is to end. */
+/* Interval at which a thread that waits for the broker checks whether it should stop. */
 #define BROKER_LOOK_MS 200
-/* A broker that is there answers so soon. */
+/* Timeout for a response from the broker. */
 #define BROKER_PATIENCE_MS 10000
-/* Without a word for two such times, either side takes the other for dead. */
+/* Heartbeat interval. Each side considers the other dead after two intervals of silence. */
 #define BROKER_HEARTBEAT_S 20
-/* Between two attempts to connect. */
+/* Range of the delay between attempts to connect to the broker. */
 #define BROKER_PAUSE_MIN_MS 100
 #define BROKER_PAUSE_MAX_MS 5000
 

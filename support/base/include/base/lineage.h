@@ -1,13 +1,13 @@
 /*
- * lineage.h - whose states a node's state stems from, as long as nothing has shown it to be right:
- * the node that it was fetched from, and those that one's stemmed from in turn.
+ * lineage.h - records which nodes a state was copied from, until that state has been verified. A
+ * lineage consists of the node that sent the snapshot, plus that node's own lineage.
  *
- * What was wrong with the first is wrong with its copies, digest and all. So when states are
- * compared, two of which one stems from the other, or both from a third, bear witness once
+ * A copy inherits any error in the original, including its digest. When digests are compared, two
+ * states therefore count as one vote if one was copied from the other, or both from a third
  * (node/core/digests.h; docs/internals/decisions.md, 11).
  *
- * A plain value; ids each once, in the order in which they came. Where more are told than there is
- * room for, the state stems from LINEAGE_ANYBODY, and is taken for a copy of every other one.
+ * A lineage is a plain value, with distinct ids in insertion order. If it overflows, it becomes
+ * LINEAGE_ANYBODY, and the state is treated as a copy of every other state.
  */
 #ifndef BASE_LINEAGE_H
 #define BASE_LINEAGE_H
@@ -21,7 +21,7 @@
 #define LINEAGE_ANYBODY UINT64_C(0) /* no node has this id */
 
 struct lineage {
-    uint32_t count; /* 0: the state stems from nobody's, as far as it matters */
+    uint32_t count; /* 0 if the state is not a copy, or has been verified */
     uint64_t ids[LIMIT_LINEAGE];
 };
 
@@ -56,7 +56,7 @@ static inline bool lineage_is_equal(const struct lineage *a, const struct lineag
     return equal;
 }
 
-/* Has the state of node a anything that stems from where that of node b has it from? */
+/* Returns true if one node's state was copied from the other's, or if both have a common source. */
 static inline bool lineage_is_shared(uint64_t a_id, const struct lineage *a, uint64_t b_id,
                                      const struct lineage *b)
 {

@@ -1,12 +1,11 @@
 /*
- * listening.h - sockets on every address that "host:port" names. A name may stand for several:
- * localhost is ::1 and 127.0.0.1, and a client may try either.
+ * listening.h - opens listening sockets on every address that "host:port" resolves to. For example,
+ * localhost is both ::1 and 127.0.0.1, and a client may try either.
  *
- * [::] takes IPv4 connections too, whatever the system's default is; 0.0.0.0 takes IPv4 only.
- * Addresses that this machine does not have are left out where it has others of the name.
+ * [::] also accepts IPv4 connections, regardless of the system's default. 0.0.0.0 accepts only
+ * IPv4. Addresses that are not assigned to this machine are skipped, provided that at least one is.
  *
- * Ownership: sockets are the caller's from the moment they are open.
- * Errors: say which address could not be had, and why.
+ * The caller owns the opened sockets. An error names the address that failed, and the reason.
  */
 #ifndef BASE_LISTENING_H
 #define BASE_LISTENING_H
@@ -18,24 +17,26 @@
 #include "base/error.h"
 #include "base/limits.h"
 
-/* Connections that a socket keeps until they are accepted: as many as nginx and Redis have there.
- * uv_listen, which sets it anew, is given the same. */
+/* The listen backlog, as in nginx and Redis. Pass the same value to uv_listen, which sets it
+ * again. */
 #define LISTENING_BACKLOG 511
 
 struct listening {
     int sockets[LIMIT_LISTEN_ADDRESSES];
     size_t count;
-    uint16_t port; /* the same for all; chosen by the system where the text says 0 */
+    uint16_t port; /* shared by all sockets; chosen by the system if 0 was requested */
 };
 
-/* Binds; nobody can connect yet. A name is looked up, which may block: this is for start-up. */
+/* Binds the sockets without listening on them. Resolving the name may block, so call this only at
+ * startup. */
 bool listening_bind(struct listening *listening, const char *text, struct error *error);
-/* Binds and lets clients connect: they wait until they are accepted. */
+/* Binds the sockets and starts listening. Connections are queued until they are accepted. */
 bool listening_open(struct listening *listening, const char *text, struct error *error);
 void listening_close(struct listening *listening);
-/* Does this machine have an address that the text names? Takes no port of it. */
+/* Returns true if at least one of the addresses belongs to this machine. Does not bind the
+ * requested port. */
 bool listening_check(const char *text, struct error *error);
-/* Do the two have an address and port in common? */
+/* Returns true if the two have a socket with the same address and port. */
 bool listening_overlap(const struct listening *a, const struct listening *b);
 
 #endif

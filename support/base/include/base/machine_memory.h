@@ -1,20 +1,19 @@
-/*
- * machine_memory.h - how much memory the nodes on this machine take unless they are told otherwise.
- */
+/* machine_memory.h - computes the default memory budget of the nodes on this machine. */
 #ifndef BASE_MACHINE_MEMORY_H
 #define BASE_MACHINE_MEMORY_H
 
 #include <stdint.h>
 
-/* The lowest memory limit of this process's cgroup and its ancestors, in cgroup v1 or v2;
- * UINT64_MAX if there is none. `root` precedes /proc and /sys: "" except in tests. */
+/* Returns the lowest memory limit of this process's cgroup and its ancestors, in cgroup v1 or v2,
+ * or UINT64_MAX if there is none. `root` is a prefix for /proc and /sys, and is "" except in
+ * tests. */
 uint64_t machine_cgroup_limit(const char *root);
 
-/* The budget of each of `nodes` nodes. Together they get a quarter of the machine's memory or half
- * of the cgroup's limit, whichever is less: the page cache needs memory too. Whole MiB, and at
- * least MIN_MEMORY_BYTES. */
+/* Returns the budget of each of `nodes` nodes, in whole MiB and at least MIN_MEMORY_BYTES. Together
+ * they get a quarter of the machine's memory or half of the cgroup's limit, whichever is less. The
+ * rest is left for the page cache, among other uses. */
 uint64_t machine_memory_share(uint64_t machine_bytes, uint64_t cgroup_bytes, unsigned nodes);
-/* The same, for this machine and this process. */
+/* Returns machine_memory_share for this machine and this process's cgroup. */
 uint64_t machine_default_memory(unsigned nodes);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * metrics_text.h - figures in the text that Prometheus reads: its exposition format, 0.0.4.
+ * metrics_text.h - writes metrics in the Prometheus text exposition format, version 0.0.4.
  *
  *     struct metrics_text text = metrics_text_begin(out);
  *     metric_gauge(&text, "holdfast_raft_term", "The latest term.", status.term);
@@ -10,10 +10,12 @@
  *     }
  *     metrics_text_end(&text);
  *
- * All samples of a metric stand together, and each metric once. Names are as Prometheus has them:
- * what is measured in seconds or bytes says so, and a counter ends with _total.
+ * Write each metric once, with all of its samples together. Follow the Prometheus naming
+ * conventions: include the unit (seconds or bytes) in the name, and end a counter's name with
+ * _total.
  *
- * Ownership: `out` is the caller's; names and helps must outlive the text. Threads: one at a time.
+ * Ownership: the caller owns `out`. Names and help strings must outlive the writer. Threads: one at
+ * a time.
  */
 #ifndef BASE_METRICS_TEXT_H
 #define BASE_METRICS_TEXT_H
@@ -27,27 +29,28 @@ enum metric_type { METRIC_GAUGE, METRIC_COUNTER, METRIC_HISTOGRAM };
 
 struct metrics_text {
     struct buffer *out;
-    const char *name;     /* of the metric that has begun */
-    struct buffer labels; /* of the next sample */
+    const char *name;     /* name of the current metric */
+    struct buffer labels; /* labels for the next sample */
 };
 
 struct metrics_text metrics_text_begin(struct buffer *out);
 void metrics_text_end(struct metrics_text *text);
 
-/* The samples that follow are this metric's. The help is one line. */
+/* Starts a metric, to which the following samples belong. `help` must be a single line. */
 void metric_begin(struct metrics_text *text, enum metric_type type, const char *name,
                   const char *help);
-/* Of the next sample alone. An empty value is none. */
+/* Adds a label to the next sample only. A label with an empty value is omitted. */
 void metric_label(struct metrics_text *text, const char *name, const char *value);
 void metric_label_bytes(struct metrics_text *text, const char *name, struct bytes value);
 
 void metric_number(struct metrics_text *text, uint64_t value);
-/* Told in seconds. */
+/* Writes a sample, converted from milliseconds to seconds. */
 void metric_ms(struct metrics_text *text, int64_t ms);
-/* All samples of a METRIC_HISTOGRAM with the same labels, told in seconds. */
+/* Writes the buckets, sum and count of a METRIC_HISTOGRAM, in seconds, all with the current
+ * labels. */
 void metric_durations(struct metrics_text *text, const struct durations *durations);
 
-/* A metric of one sample. */
+/* These write a complete metric with a single sample. */
 void metric_gauge(struct metrics_text *text, const char *name, const char *help, uint64_t value);
 void metric_gauge_ms(struct metrics_text *text, const char *name, const char *help, int64_t ms);
 void metric_counter(struct metrics_text *text, const char *name, const char *help, uint64_t value);

@@ -1,26 +1,26 @@
 /*
- * planted.h - bugs that are planted into the production code on purpose, to prove that the checks
- * of the simulator and of the chaos suite would find them: a check that nothing has ever turned red
- * proves nothing.
+ * planted.h - bugs that are deliberately planted in the production code, to prove that the
+ * simulator and the chaos suite detect them.
  *
- * In every normal build PLANTED(BUG) is the constant false and leaves nothing in the binary
- * (tests/link looks). In the two programs that are made with -DHOLDFAST_PLANT_BUGS, a simulator
- * (tests/sim, sim-planted) and a node (jepsen/planted, holdfastd-planted), it asks whether this bug
- * was chosen at run time; one at a time, none at first. Which check must catch which bug, and how
- * soon: docs/internals/simulator.md.
+ * In a normal build, PLANTED(BUG) is the constant false and leaves no trace in the binary, which
+ * tests/link verifies. Two programs are built with -DHOLDFAST_PLANT_BUGS: sim-planted (tests/sim)
+ * and holdfastd-planted (jepsen/planted). In those, PLANTED(BUG) is true if that bug was selected
+ * at run time. At most one bug is active, and none by default. docs/internals/simulator.md
+ * describes which check must catch each bug, and how quickly.
  *
- * To plant one: a line below, and one `if (PLANTED(IT))` at the place in the production code where
- * the rule is kept, reading as if the rule had been forgotten there. No #ifdef anywhere else.
+ * To plant a bug, add a row below. Then add one `if (PLANTED(BUG))` where the production code
+ * enforces the rule, so that the code behaves as if the rule had been forgotten. Do not add an
+ * #ifdef anywhere else.
  */
 #ifndef BASE_PLANTED_H
 #define BASE_PLANTED_H
 
 #include "base/bytes.h"
 
-/* Name, as it is chosen by; what is broken, a number being a rule of docs/internals/replication.md;
- * what the node does instead. */
+/* Each row has the bug's identifier, the name that selects it, the guarantee that it breaks, and
+ * the faulty behavior. Rule numbers refer to docs/internals/replication.md. */
 #define PLANTED_BUGS(X)                                                                            \
-    /* ---- the log and its promises ---- */                                                       \
+    /* ---- log durability ---- */                                                                 \
     X(ACK_BEFORE_QUORUM, "ack-before-quorum", "rule 9",                                            \
       "a leader applies and answers what is durable on itself alone")                              \
     X(APPLY_BEFORE_DURABLE, "apply-before-durable", "rule 9",                                      \
@@ -41,7 +41,7 @@
       "the log goes on after a write or a sync that failed")                                       \
     X(OLD_GENERATION_COMPLETION, "old-generation-completion", "rule 4",                            \
       "the completion of a write that was truncated since counts")                                 \
-    /* ---- the filters before libraft's core ---- */                                              \
+    /* ---- filters in front of libraft's core ---- */                                             \
     X(WIPED_NODE_ADMITTED, "wiped-node-admitted", "rule 0",                                        \
       "a node that has lost its disk takes part as if it had not")                                 \
     X(WIPED_NODE_HEARD, "wiped-node-heard", "rule 0",                                              \
@@ -85,7 +85,7 @@
       "a start tells libraft of the last snapshot, and not of what the state has applied since")   \
     X(READ_ANSWER_UNTOLD, "read-answer-untold", "rule 12",                                         \
       "a follower applies what a read's answer says to be committed, and does not tell libraft")   \
-    /* ---- snapshots and hand-overs ---- */                                                       \
+    /* ---- snapshots and leadership transfers ---- */                                             \
     X(SNAPSHOT_AHEAD, "snapshot-ahead", "rule 12",                                                 \
       "the manifest names what is applied, and not what the state has flushed")                    \
     X(TRIM_PAST_SNAPSHOT, "trim-past-snapshot", "rule 12",                                         \
@@ -104,7 +104,7 @@
     X(EARLY_TIMEOUT, "early-timeout", "rule 14", "libraft's timer is fired whenever we look")      \
     X(HEARTBEATS_NOT_ALIGNED, "heartbeats-not-aligned", "rule 14",                                 \
       "a leader's timer fires for each follower on its own")                                       \
-    /* ---- disks without room ---- */                                                             \
+    /* ---- low disk space ---- */                                                                 \
     X(LOW_DISK_IGNORED, "low-disk-ignored", "disk reserve",                                        \
       "a leader takes commands whatever its disk has left")                                        \
     X(LOW_DISK_LEADS_ON, "low-disk-leads-on", "disk reserve",                                      \
@@ -149,7 +149,7 @@
     X(LOST_TAIL_KEEPS_TERM, "lost-tail-keeps-term", "rule 16",                                     \
       "it stays in the term of a leader that believes it to have them")                            \
     X(MARK_NOT_SYNCED, "mark-not-synced", "rule 16", "the log's mark is not synced")               \
-    /* ---- answers ---- */                                                                        \
+    /* ---- reads and replies ---- */                                                              \
     X(STALE_READ, "stale-read", "linearizable reads",                                              \
       "a read is answered at once, from whatever has been applied here")                           \
     X(READ_UNCONFIRMED, "read-unconfirmed", "linearizable reads",                                  \
@@ -172,7 +172,7 @@
       "a leader takes itself to be confirmed as of now")                                           \
     X(UNKNOWN_AS_FAILED, "unknown-as-failed", "honest answers",                                    \
       "commands that were in the log when the lead was lost are said not to be executed")          \
-    /* ---- states compared ---- */                                                                \
+    /* ---- digest comparison ---- */                                                              \
     X(DIGEST_OF_ANOTHER_INDEX, "digest-of-another-index", "digests",                               \
       "a report counts at the index after the one that it names")                                  \
     X(ONE_VOTE_STOPS, "one-vote-stops", "digests",                                                 \
@@ -246,21 +246,22 @@ enum planted_bug {
 #ifdef HOLDFAST_PLANT_BUGS
 #define PLANTED(bug) (planted_chosen == PLANTED_##bug)
 #else
-#define PLANTED(bug) (PLANTED_##bug == PLANTED_NONE) /* a misspelt bug does not compile */
+#define PLANTED(bug) (PLANTED_##bug == PLANTED_NONE) /* rejects a misspelled name */
 #endif
 
-/* Only tests' programs have these: tests/lib/planted.c. */
+/* The following are defined only in test programs (tests/lib/planted.c). */
 extern enum planted_bug planted_chosen;
 
-/* Chooses the bug with this name; NULL: none. False: there is no such bug, or this is a normal
- * build and can have none. */
+/* Selects the bug with this name, or no bug if `name` is NULL. Returns false if there is no such
+ * bug, or if this build has no planted bugs. */
 bool planted_choose(const char *name);
 
-/* For rule 5: fills the stack below the caller's frame with numbers that look like indexes, for
- * what libraft leaves uninitialised there usually reads 0 and does no harm. */
+/* Fills the stack below the caller's frame with values that look like log indexes (rule 5).
+ * Otherwise libraft's uninitialized variables would usually be 0, which would hide the bug. */
 void planted_poison_stack(void);
 
-/* A log entry with another time in its header; valid until the next call. */
+/* Returns a copy of a log entry with a different time in its header. The copy is valid until the
+ * next call. */
 struct bytes planted_restamp(struct bytes entry, int64_t time_ms);
 
 #endif

@@ -1,10 +1,13 @@
 /*
- * random.h - numbers that spread retries, fill tests and draw loads: small, seeded, the same on
- * every machine. Not for secrets, nor for what must be unique: those ask the system.
+ * random.h - a small, seeded pseudorandom generator for retry jitter, tests and load generation. It
+ * gives the same sequence on every machine. For secrets and unique ids, use the operating system's
+ * generator instead.
  *
- * splitmix64 (Steele, Lea, Flood: Fast Splittable Pseudorandom Number Generators, 2014): a counter
- * through a mixer; two seeds that are close give unrelated sequences. Whoever wants many sequences
- * of one seed takes random_sequence. Threads: one user at a time.
+ * The algorithm is splitmix64 (Steele, Lea, Flood: Fast Splittable Pseudorandom Number Generators,
+ * 2014), which passes a counter through a mixing function. Similar seeds give unrelated sequences.
+ * To derive several sequences from one seed, use random_sequence.
+ *
+ * Threads: one at a time per generator.
  */
 #ifndef BASE_RANDOM_H
 #define BASE_RANDOM_H
@@ -12,7 +15,7 @@
 #include <stdint.h>
 
 struct random {
-    uint64_t state; /* any seed */
+    uint64_t state; /* initialize with any seed */
 };
 
 static inline uint64_t random_next(struct random *random)
@@ -23,9 +26,9 @@ static inline uint64_t random_next(struct random *random)
     return z ^ z >> 31;
 }
 
-/* Sequence `n` of this seed. Not the one of seed + n, which neighbouring seeds would share, nor one
- * some steps of the counter away, which would be the same some draws later: seed and number go
- * through the mixer, one after the other. */
+/* Returns the independent generator number `n` for this seed. Both the seed and `n` go through the
+ * mixing function. Using seed + n would make neighboring seeds share sequences, and advancing the
+ * counter would only give a shifted copy of the same sequence. */
 static inline struct random random_sequence(uint64_t seed, uint64_t n)
 {
     struct random mixed = {seed};

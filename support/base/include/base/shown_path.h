@@ -1,16 +1,16 @@
-/*
- * shown_path.h - keeps a secret out of messages if it was given in place of the name of its file.
- */
+/* shown_path.h - keeps a secret out of messages if a user passed it instead of a file name. */
 #ifndef BASE_SHOWN_PATH_H
 #define BASE_SHOWN_PATH_H
 
 #include <stdbool.h>
 
-/* False unless the value is clearly a path: the file or the path's first directory exists, the name
- * has an extension, or it is an absolute path that is too short for a token. Keeps errno. */
+/* Returns true only if the value is clearly a path: the file or the path's first directory exists,
+ * the name has an extension, or it is an absolute path that is too short for a token. Preserves
+ * errno. */
 bool path_may_be_shown(const char *path);
 
-/* `path` if it may be shown; otherwise a text that explains why it is hidden. Keeps errno. */
+/* Returns `path` if it may be shown, and otherwise a text that explains why it is hidden. Preserves
+ * errno. */
 const char *shown_path(const char *path);
 
 #endif

@@ -1,14 +1,15 @@
 /*
- * srv.h - endpoints that the DNS knows: SRV records (RFC 2782), as Consul and Kubernetes serve
- * them.
+ * srv.h - discovers endpoints through DNS SRV records (RFC 2782), as served by Consul and
+ * Kubernetes.
  *
- *     srv:_holdfast._tcp.shop.example               this machine's resolver is asked
- *     srv:holdfast.service.consul@127.0.0.1:8600    this server is asked: IPv4, port 53 by default
+ *     srv:_holdfast._tcp.shop.example               queries the system's resolver
+ *     srv:holdfast.service.consul@127.0.0.1:8600    queries this IPv4 server (default port: 53)
  *
- * Records name hosts. A server that was named may know hosts that this machine does not, so there a
- * host's address takes the place of its name if the answer has it.
+ * SRV records contain host names. An explicit server may know names that the system's resolver does
+ * not. In that case, each name is replaced by its IP address if the response includes one.
  *
- * Threads: any. Bounds: the first LIMIT_CLIENT_GIVEN_ENDPOINTS by priority; weights don't count.
+ * At most LIMIT_CLIENT_GIVEN_ENDPOINTS endpoints are returned, in order of priority. Weights are
+ * ignored. These functions may be called from any thread.
  */
 #ifndef BASE_SRV_H
 #define BASE_SRV_H
@@ -17,19 +18,22 @@
 #include "base/error.h"
 #include "base/limits.h"
 
-/* "host:port,host:port" */
+/* A list of the form "host:port,host:port". */
 struct srv_endpoints {
     char text[LIMIT_CLIENT_GIVEN_ENDPOINTS * (LIMIT_ADDRESS_BYTES + 1)];
 };
 
-/* Do these endpoints have to be looked up? "srv:7070" is a port of a host with that name. */
+/* Returns true if `endpoints` is an SRV name. "srv:7070" is not one: it is port 7070 of a host
+ * named "srv". */
 bool srv_is_named(const char *endpoints);
 
-/* Waits for the answer, some seconds at most. False with ERROR_ARGUMENT: `endpoints` has none of
- * the forms above; otherwise: nobody answers, or no node is listed. */
+/* Resolves an SRV name, blocking for up to a few seconds. Fails with ERROR_ARGUMENT if `endpoints`
+ * has neither of the forms above. Also fails if no server responds, or if the response lists no
+ * node. */
 bool srv_look_up(const char *endpoints, struct srv_endpoints *found, struct error *error);
 
-/* What a server has sent. False: it is no message of the DNS, or lists no node. */
+/* Parses a DNS response. If takes_addresses is set, replaces host names by the addresses in the
+ * response. Returns false if the response is malformed or lists no node. */
 bool srv_read_answer(struct bytes answer, bool takes_addresses, struct srv_endpoints *found,
                      struct error *error);
 

@@ -1,13 +1,14 @@
 /*
- * text_reader.h - the text of a file as people and their programs save it, handed out as UTF-8.
+ * text_reader.h - reads a text file and converts it to UTF-8.
  *
- * Recognised by what the file says itself: a byte order mark of UTF-8, UTF-16 or UTF-32, which is
- * taken away, and UTF-16 without one that begins with an ASCII character. Everything else is in the
- * encoding that the caller names. Where it names none, bytes pass through as they are: the caller,
- * who knows lines and columns, tells what is not UTF-8.
+ * UTF-8, UTF-16 and UTF-32 are detected by their byte order mark, which is removed. UTF-16 without
+ * a mark is detected if it begins with an ASCII character. Any other file is decoded with the
+ * encoding that the caller specifies. If the caller specifies none, the bytes pass through
+ * unchanged. The caller then reports invalid UTF-8 itself, because it knows the line and column.
  *
- * Ownership: the source is the caller's, and must outlive the reader.
- * Errors: one line that names the encoding and the byte.
+ * Ownership: the caller owns the source, which must outlive the reader.
+ *
+ * Errors: the message names the encoding and the position of the invalid byte.
  */
 #ifndef BASE_TEXT_READER_H
 #define BASE_TEXT_READER_H
@@ -17,17 +18,17 @@
 
 #include "base/error.h"
 
-/* Up to `size` bytes: how many came, 0 at the end, -1 and `error` on failure. */
+/* Reads up to `size` bytes. Returns their number, 0 at the end, or -1 with an error. */
 typedef long (*text_source)(void *user, void *into, size_t size, struct error *error);
 
 struct text_reader;
 
-/* `encoding` is a name that iconv knows, such as "cp1252"; NULL: none. NULL and `error` where iconv
- * does not know it. */
+/* `encoding` is an iconv name such as "cp1252", or NULL. Returns NULL with an error if iconv does
+ * not know the encoding. */
 struct text_reader *text_reader_open(text_source source, void *user, const char *encoding,
                                      struct error *error);
-/* A text_source whose `user` is the reader. */
+/* Reads converted text. This function is itself a text_source, with the reader as its `user`. */
 long text_reader_read(void *reader, void *into, size_t size, struct error *error);
-void text_reader_close(struct text_reader *reader); /* NULL is fine */
+void text_reader_close(struct text_reader *reader); /* NULL is allowed */
 
 #endif

@@ -1,7 +1,7 @@
 /*
- * verdicts.h - every answer that the ledger can give, in one table: name, number (as in
- * proto/holdfast/v1/ledger.proto, forever), the HTTP status of the JSON face, and the words for
- * people. The ledger and the client library both make their enum, names and words of it.
+ * verdicts.h - the table of all verdicts that the ledger can return. Each row has the name, the
+ * permanent number from proto/holdfast/v1/ledger.proto, the HTTP status in the JSON API, and the
+ * message. The ledger and the client library both generate their enums, names and messages from it.
  */
 #ifndef BASE_VERDICTS_H
 #define BASE_VERDICTS_H

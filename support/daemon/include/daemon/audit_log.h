@@ -1,16 +1,18 @@
 /*
- * audit_log.h - who was refused, and what admins have done: a line each, in a file of its own or
- * among the others of the log.
+ * audit_log.h - records refused calls and administrative actions, one per line, in a separate file
+ * or in the main log.
  *
  *   {"time":"2026-11-20T08:00:00.123Z","node":1,"event":"refused","who":"bob","from":"10.0.0.9",
  *    "what":"/holdfast.v1.Ledger/SetStock","outcome":"PERMISSION_DENIED: ..."}
  *
- * Strangers can cause refusals as fast as they like. Beyond REFUSALS_PER_S a second they are
- * counted, and the count is a line of its own: nothing is lost without a word. Acts of admins are
- * always told. A file that is moved away or removed begins anew, so that it can be rotated.
+ * Unauthenticated clients can cause refusals at any rate. Refusals beyond REFUSALS_PER_S per second
+ * are therefore only counted, and the count is logged later. Administrative actions are always
+ * logged. If the file is moved or removed, it is created again, which allows log rotation.
  *
- * Threads: the loop's. Errors: a file that can't be written is said in the log, and its lines go
- * there.
+ * Threads: the event loop only.
+ *
+ * Errors: if the file cannot be written, that is reported in the main log, which then also receives
+ * the audit records.
  */
 #ifndef DAEMON_AUDIT_LOG_H
 #define DAEMON_AUDIT_LOG_H
@@ -23,21 +25,21 @@
 #define REFUSALS_PER_S 20
 
 struct audit_log {
-    const char *path; /* the owner's; NULL: the log's lines */
-    uint64_t node_id; /* 0: it is no node's */
+    const char *path; /* owned by the caller; NULL to use the main log */
+    uint64_t node_id; /* 0 if the program is not a node */
     int fd;
-    uint64_t second; /* that is counted */
-    unsigned told;   /* refusals in it */
-    uint64_t untold; /* since the last line that says how many */
+    uint64_t second; /* the current one-second window, on the monotonic clock */
+    unsigned told;   /* refusals logged in that window */
+    uint64_t untold; /* refusals suppressed since their count was last logged */
 };
 
 struct audit_event {
     const char *who;
-    const char *from;    /* an address */
-    const char *behalf;  /* where the call was made first, as says who has handed it on; or NULL */
-    const char *via;     /* who has said that to the follower that has handed it on; or NULL */
-    const char *what;    /* a path */
-    const char *outcome; /* a status or verdict, and words */
+    const char *from;    /* the address of the connection */
+    const char *behalf;  /* the original caller, as reported by a forwarder; or NULL */
+    const char *via;     /* the client that named `behalf` to a forwarding follower; or NULL */
+    const char *what;    /* the request's path */
+    const char *outcome; /* a status or verdict, and a message */
 };
 
 bool audit_log_open(struct audit_log *log, const char *path, uint64_t node_id, struct error *error);
@@ -45,7 +47,8 @@ void audit_log_close(struct audit_log *log);
 
 void audit_log_refusal(struct audit_log *log, const struct audit_event *event);
 void audit_log_act(struct audit_log *log, const struct audit_event *event);
-/* Now and then: what was only counted; and is the file still there? */
+/* Logs the count of suppressed refusals, and reopens the file if it was moved or has failed. Call
+ * it periodically. */
 void audit_log_look(struct audit_log *log);
 
 #endif

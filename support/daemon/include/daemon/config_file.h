@@ -1,12 +1,15 @@
 /*
- * config_file.h - the lines of a configuration file: `name = value`.
+ * config_file.h - splits a configuration file into `name = value` lines. It does not interpret the
+ * values.
  *
- * Also read: a colon for the equals sign, as in YAML; a section of the program's name; `export` in
- * front, as in a shell's file; every encoding that text_reader.h knows. Empty lines and those that
- * begin with # or ; are skipped. What a value means is not judged here.
+ * It also accepts a colon instead of the equals sign (as in YAML), a section header with the
+ * program's name, and a leading `export` (as in a shell script). The file may have any encoding
+ * that text_reader.h detects, and up to CONFIG_FILE_BYTES. Empty lines and lines that begin with #
+ * or ; are skipped.
  *
- * Ownership: a line's strings live until config_file_close. Bounds: CONFIG_FILE_BYTES.
- * Errors: one line that names file, line, what was found and the right form.
+ * Ownership: returned strings are valid until config_file_close.
+ *
+ * Errors: the message names the file, the line, the text that was found and the expected form.
  */
 #ifndef DAEMON_CONFIG_FILE_H
 #define DAEMON_CONFIG_FILE_H
@@ -19,7 +22,7 @@
 struct config_file {
     const char *path;
     const char *program;
-    unsigned line; /* of what config_file_next gave last; from 1 */
+    unsigned line; /* number of the line returned last, starting at 1 */
     /* private */
     struct buffer text;
     char *rest;
@@ -27,11 +30,12 @@ struct config_file {
 
 enum config_outcome { CONFIG_LINE, CONFIG_END, CONFIG_FAILED };
 
-/* `path` and `program`, who reads it, must outlive the file. False: nothing is left to close. */
+/* Reads the file. `program` is the name of the calling program. It and `path` must outlive the
+ * struct. After a failure, there is nothing to close. */
 bool config_file_open(struct config_file *file, const char *path, const char *program,
                       struct error *error);
-/* The value is what follows the equals sign to the end of the line, comments and quotes included.
- */
+/* Returns the next setting. *value is the whole rest of the line after the equals sign, including
+ * any quotes and comment. */
 enum config_outcome config_file_next(struct config_file *file, const char **name, char **value,
                                      struct error *error);
 void config_file_close(struct config_file *file);

@@ -1,10 +1,9 @@
-/*
- * exposure.h - what an operator should know of a server that other machines reach.
- */
+/* exposure.h - warns the operator when a server is reachable from other machines. */
 #ifndef DAEMON_EXPOSURE_H
 #define DAEMON_EXPOSURE_H
 
-/* Warns in these words if it listens to more than this machine; NULL: there is nothing to say. */
+/* Logs the message `words` as a warning unless `address` is a loopback address. Does nothing if the
+ * message is NULL. */
 void exposure_warn(const char *address, const char *words);
 
 #endif

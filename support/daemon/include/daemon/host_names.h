@@ -1,14 +1,15 @@
 /*
- * host_names.h - the names under which browsers and scripts may reach this server, for the guard of
- * its web side (rpc/server.h, host_names).
+ * host_names.h - builds the list of host names that the server accepts in HTTP requests from
+ * browsers and scripts (host_names in rpc/server.h).
  */
 #ifndef DAEMON_HOST_NAMES_H
 #define DAEMON_HOST_NAMES_H
 
 #include "base/error.h"
 
-/* Those that were told, with commas between, or NULL; and those in the two addresses. The caller
- * frees the text, which may be empty. NULL: one of them is no name. */
+/* Returns a comma-separated list of the names in `told`, plus any host names in the two addresses.
+ * `told` is itself a comma-separated list, or NULL. The caller frees the result, which may be
+ * empty. Returns NULL if a name in `told` is invalid. */
 char *host_names_of(const char *told, const char *client_address, const char *advertised,
                     struct error *error);
 

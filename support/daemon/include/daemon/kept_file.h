@@ -1,6 +1,5 @@
 /*
- * kept_file.h - a small file whose text counts as it is now: looked at now and then, and read anew
- * when it has changed.
+ * kept_file.h - polls a small file and rereads it when it has changed.
  *
  * Threads: one at a time.
  */
@@ -13,23 +12,24 @@
 #include "base/error.h"
 
 struct kept_file {
-    const char *path; /* set by the owner; NULL: there is none, and never news */
+    const char *path; /* set by the caller; NULL disables polling */
     struct stat seen;
     struct stat used;
     uint64_t looked_ms;
 };
 
-/* At the start. False: why it can't be read, or that it has more bytes than it may. */
+/* Reads the file into `text`. Call it at startup. Fails if the file is unreadable or has more than
+ * `most` bytes. */
 bool kept_file_read(struct kept_file *file, size_t most, struct buffer *text, struct error *error);
 
 enum kept_news {
     KEPT_AS_IT_WAS,
-    KEPT_CHANGED, /* and this is what it says */
-    KEPT_LOST,    /* it can't be read any more, and why: said once */
+    KEPT_CHANGED, /* `text` has the new content */
+    KEPT_LOST,    /* the changed file cannot be read; reported once per change */
 };
 
-/* At most once a second. A file that is being written is taken when it has not changed since the
- * last look. */
+/* Checks the file, at most once per second. A changed file is read only when two consecutive checks
+ * find it the same, so that it is not read while it is being written. */
 enum kept_news kept_file_look(struct kept_file *file, uint64_t now_ms, size_t most,
                               struct buffer *text, struct error *error);
 

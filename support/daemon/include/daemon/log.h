@@ -1,13 +1,15 @@
 /*
- * log.h - a program's log: one JSON object a line, on stderr or in a file (log_file.h), for people
- * and for collectors.
+ * log.h - structured logging. Each line is a JSON object, written to stderr or to a file
+ * (log_file.h).
  *
  *   {"time":"2026-11-20T08:00:00.123Z","level":"info","node":1,"event":"leader","term":7}
  *
- * `event` is a fixed word that can be searched for; the fields after it are given as pairs. A line
- * that is written while a traced call is looked after ends with its trace_id. Each line leaves in
- * one write, so that lines of several nodes in one file do not mix. Threads: any.
- * Errors: a log that can't be written is no reason to stop; the line is lost.
+ * `event` is a fixed, searchable name, and is followed by the caller's fields. A line that is
+ * written while a traced call is being handled ends with the trace_id. Each line is output with a
+ * single write, so that lines from several nodes in one file do not interleave.
+ *
+ * These functions may be called from any thread. If a line cannot be written, it is lost and the
+ * program continues.
  */
 #ifndef DAEMON_LOG_H
 #define DAEMON_LOG_H
@@ -19,22 +21,22 @@ enum log_level { LOG_DEBUG, LOG_INFO, LOG_WARNING, LOG_ERROR };
 
 struct log_field {
     const char *name;
-    const char *text; /* NULL: the number counts */
+    const char *text; /* NULL if the value is `number` */
     uint64_t number;
 };
 
 #define LOG_TEXT(name, value)   ((struct log_field){(name), (value), 0})
 #define LOG_NUMBER(name, value) ((struct log_field){(name), NULL, (uint64_t)(value)})
 
-/* Lines below the level are dropped, from now on: it may be called at any time. The id stands in
- * each line; 0: left out (not known yet). */
+/* Sets the minimum level and the node id, and may be called at any time. The id is included in
+ * every line, unless it is 0 because it is not known yet. */
 void log_configure(enum log_level level, uint64_t node_id);
-/* Whether lines of this level are written: for those that cost something to make. */
+/* Returns true if this level is enabled. Use it to avoid building expensive lines. */
 bool log_has(enum log_level level);
-/* This thread works for a call of this trace, 32 hexadecimal digits, until it says NULL. The text
- * must stay till then. */
+/* Sets the trace id (32 hexadecimal digits) for this thread's lines, or clears it if NULL. The
+ * string must stay valid until it is cleared. */
 void log_set_trace(const char *trace_id);
-/* "info", in any case. */
+/* Parses a level name such as "info", ignoring case. */
 bool log_level_parse(const char *text, enum log_level *level);
 
 void log_write(enum log_level level, const char *event, const struct log_field *fields, int count);
@@ -47,15 +49,15 @@ void log_write(enum log_level level, const char *event, const struct log_field *
 #define log_warning(event, ...) LOG_LINE(LOG_WARNING, event, __VA_ARGS__)
 #define log_error(event, ...)   LOG_LINE(LOG_ERROR, event, __VA_ARGS__)
 
-/* The answer to what an operator has just asked for: an info, which no level drops. */
+/* Logs the response to an operator's request, at info level, regardless of the configured level. */
 void log_write_answer(const char *event, const struct log_field *fields, int count);
 #define log_answer(event, ...)                                                                     \
     log_write_answer(                                                                              \
         (event), (const struct log_field[]){__VA_ARGS__},                                          \
         (int)(sizeof((const struct log_field[]){__VA_ARGS__}) / sizeof(struct log_field)))
 
-/* Says why, on stderr too, and ends the process at once without touching its data again: for faults
- * after which nothing may be acknowledged. */
+/* Logs the message to stderr and to the log file, and exits immediately without any cleanup. Use it
+ * for faults after which nothing may be acknowledged. */
 _Noreturn void log_fatal(const char *event, const char *message);
 
 #endif

@@ -1,9 +1,11 @@
 /*
- * log_file.h - the file that the log goes to, where it does not go to stderr.
+ * log_file.h - writes the log to a file instead of stderr.
  *
- * A thread of its own writes it: a disk that is slow, full or gone holds nobody up. What waits is
- * bounded; lines beyond that, and those that can't be written, are dropped and counted, and a line
- * says how many as soon as there is room again. Threads: any, but log_file_open: the main one.
+ * A dedicated thread does the writing, so a slow, full or failed disk blocks no other thread. The
+ * queue is bounded. Lines that do not fit or cannot be written are dropped, and their number is
+ * logged once writing succeeds again.
+ *
+ * Threads: only the main thread may call log_file_open. Any thread may call the other functions.
  */
 #ifndef DAEMON_LOG_FILE_H
 #define DAEMON_LOG_FILE_H
@@ -13,16 +15,16 @@
 
 #include "base/error.h"
 
-/* Appends to this file from now on, and makes it if it is not there; NULL: to none. Called again
- * with the same path it opens the file anew, which may have been renamed meanwhile (logrotate).
- * False, and all stays as it was: it can't be opened. */
+/* Starts appending to this file, and creates it if necessary. NULL stops logging to a file. Calling
+ * it again with the same path reopens the file, as logrotate requires. If the file cannot be
+ * opened, returns false and keeps the current one. */
 bool log_file_open(const char *path, struct error *error);
-/* Could it be opened? Makes nothing. */
+/* Checks that the file could be opened, without creating it. */
 bool log_file_check(const char *path, struct error *error);
 
-/* For log.c. False: there is no file. */
+/* Queues a line from log.c. Returns false if no log file is open. */
 bool log_file_take(const char *line, size_t len);
-/* Until all is written, for a second at most: before the process ends. */
+/* Waits up to a second for all queued lines to be written. Call it before the process exits. */
 void log_file_flush(void);
 
 #endif

@@ -1,17 +1,15 @@
-/*
- * log_options.h - what --log-level and --log-file say, the same for every program that serves.
- */
+/* log_options.h - the options --log-level and --log-file, which all servers share. */
 #ifndef DAEMON_LOG_OPTIONS_H
 #define DAEMON_LOG_OPTIONS_H
 
 #include "daemon/log.h"
 #include "daemon/option_sources.h"
 
-/* `file` is the caller's to free; NULL: stderr. */
+/* Parses the two options. The caller frees *file, which is NULL for stderr. */
 bool log_options_take(struct told *told, int level_option, int file_option, enum log_level *level,
                       char **file, struct error *error);
 
-/* The rows of a program's table, the same for every one that serves. */
+/* Rows for a server's option table. */
 #define LOG_LEVEL_OPTION_ROW                                                                       \
     {.name = "log-level",                                                                          \
      .value = "LEVEL",                                                                             \

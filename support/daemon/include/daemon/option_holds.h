@@ -1,6 +1,6 @@
 /*
- * option_holds.h - what holds of all options, each with the place that it comes from: for people
- * who check a configuration (--check-config), and for a program that reads it again (SIGHUP).
+ * option_holds.h - prints the effective options for --check-config, and compares them with a new
+ * configuration after SIGHUP.
  */
 #ifndef DAEMON_OPTION_HOLDS_H
 #define DAEMON_OPTION_HOLDS_H
@@ -8,18 +8,19 @@
 #include "base/bytes.h"
 #include "daemon/option_sources.h"
 
-/* Prints them to stdout, in the form of a configuration file. What follows from something else is
- * there if told_set has filled it in. */
+/* Prints all options to stdout in configuration file format, each with its source. Derived values
+ * are included if they were filled in with told_set. */
 void told_print(const struct told *told);
 
-/* What a second reading brings. */
+/* The differences that a reload found. Both strings are NUL-terminated, and may be empty. */
 struct option_news {
-    struct buffer changed; /* "log-level: info -> debug, ..."; "" for none, as the next */
-    struct buffer waiting; /* "data, tls": they have changed, and need a restart */
+    struct buffer changed; /* applied changes: "log-level: info -> debug, ..." */
+    struct buffer waiting; /* changed options that need a restart: "data, tls" */
 };
 
-/* Holds a new reading against what runs: rows that reload go over, the others stay as they are, and
- * are told again the next time. */
+/* Compares the newly read options with the running ones, and moves the reloadable values into
+ * `running`. Other options keep their running values, so their changes are reported again on the
+ * next reload. */
 void told_renew(struct told *running, struct told *fresh, struct option_news *news);
 void option_news_free(struct option_news *news);
 

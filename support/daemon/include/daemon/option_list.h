@@ -1,6 +1,6 @@
 /*
- * option_list.h - the options of a program, a row for each: its name, what it takes, its bounds and
- * default, and what it is for. Help, errors and defaults follow from the row.
+ * option_list.h - the table of a program's options. Each row has an option's name, type, range,
+ * default and description. The help text, error messages and defaults are derived from the table.
  */
 #ifndef DAEMON_OPTION_LIST_H
 #define DAEMON_OPTION_LIST_H
@@ -14,53 +14,55 @@
 #define OPTIONS_MOST 64
 
 enum option_kind {
-    OPTION_TEXT,   /* judged by who takes it */
-    OPTION_PATH,   /* of a file or directory: may hold any character */
-    OPTION_NUMBER, /* low to high */
-    OPTION_BYTES,  /* likewise: 67108864, 64MiB */
-    OPTION_MS,     /* likewise: 300, 300ms, 1s */
+    OPTION_TEXT,   /* validated by the code that uses it */
+    OPTION_PATH,   /* a file or directory; may contain any character */
+    OPTION_NUMBER, /* an integer from `low` to `high` */
+    OPTION_BYTES,  /* a size in that range: 67108864, 64MiB */
+    OPTION_MS,     /* a duration in that range: 300, 300ms, 1s */
 };
 
 struct option_row {
     const char *name;
-    const char *value; /* what it takes, for the help */
+    const char *value; /* placeholder in the help text, such as "FILE" */
     enum option_kind kind;
-    bool or_zero; /* 0 is allowed, and lies outside of the bounds */
+    bool or_zero; /* 0 is allowed in addition to the range */
     uint64_t low;
     uint64_t high;
-    uint64_t initial;          /* a number's default; 0 where the row has none */
-    const char *default_words; /* in words, where it is no number; NULL: none */
+    uint64_t initial;          /* numeric default; 0 if there is none */
+    const char *default_words; /* description of a non-numeric default, or NULL */
     const char *help;
-    bool reloads; /* it can change while the program runs: SIGHUP; the others need a restart */
-    bool secret;  /* never shown, for there is a password in it */
+    bool reloads; /* SIGHUP applies changes; otherwise they need a restart */
+    bool secret;  /* never displayed, because it contains a password */
 };
 
 struct option_list {
-    const char *program;     /* "holdfastd", as errors and sections of files have it */
-    const char *environment; /* what its variables begin with: "HOLDFAST_" */
+    const char *program;     /* name for errors and section headers, such as "holdfastd" */
+    const char *environment; /* prefix of the environment variables, such as "HOLDFAST_" */
     const struct option_row *rows;
-    int count;  /* OPTIONS_MOST at most */
-    int config; /* the one that names a file of others */
+    int count;  /* at most OPTIONS_MOST */
+    int config; /* index of the option that names the configuration file */
 };
 
-/* The option of this name: case does not count, nor whether dashes or underscores stand in it,
- * dashes in front, or what the variables begin with. -1: there is none. */
+/* Returns the index of the option with this name, or -1. Ignores case, leading dashes and the
+ * environment prefix, and treats underscores as dashes. */
 int option_find(const struct option_list *list, const char *name, size_t len);
 
-/* The number that `text` says, within the row's bounds; else why not: "'x' is not ...". */
+/* Parses a number and checks it against the row's range. The error has the form "'x' is ...". */
 bool option_number(const struct option_row *row, const char *text, uint64_t *number,
                    struct error *why);
 
-/* As people write it: 64MiB, 300. */
+/* Formats a number for display, such as 64MiB or 300. */
 void option_print_number(const struct option_row *row, uint64_t number, char *out, size_t size);
 
-/* "default: 300; 50 to 60000"; "" where the row has neither. */
+/* Formats the default and the range, as in "default: 300; 50 to 60000". The result is "" if the row
+ * has neither. */
 void option_print_bounds(const struct option_row *row, char *out, size_t size);
 
-/* A line for each, as --help shows them, and where else they may stand. */
+/* Prints the options for --help, and explains the environment variables, the configuration file and
+ * reloading. */
 void option_list_print(const struct option_list *list);
 
-/* The row of a program's table, the same for every one that serves. */
+/* The row for --config, which all servers share. */
 #define CONFIG_OPTION_ROW                                                                          \
     {.name = "config",                                                                             \
      .value = "FILE",                                                                              \

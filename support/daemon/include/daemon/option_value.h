@@ -1,13 +1,13 @@
 /*
- * option_value.h - what is meant by the text of an option, the same wherever it stands: on the
- * command line, in the environment, in a file.
+ * option_value.h - parses the raw text of an option from the command line, the environment or a
+ * file.
  *
- * Blanks around a value are no part of it, and neither are the quotes that it stands in. In a file
- * a comment may follow it, from a # on. In quotes a # is text, and in a path, too, if text stands
- * on both sides of it.
+ * Surrounding white space and quotes are removed. In a file, # starts a comment, except inside
+ * quotes. In a path, a # is also literal if it has non-blank characters on both sides.
  *
- * The first release took quotes for a part of a path, and # for its end, wherever it stood. Nodes
- * have run so: data_path.h finds their data.
+ * The first release kept quotes as part of a path, and always treated # in a file as a comment.
+ * Existing nodes may therefore have their data under such a path, which node/config/data_path.h
+ * finds.
  */
 #ifndef DAEMON_OPTION_VALUE_H
 #define DAEMON_OPTION_VALUE_H
@@ -16,13 +16,14 @@
 #include "base/error.h"
 #include "daemon/option_list.h"
 
-/* The text without the blanks around it, in its place. */
+/* Trims white space in place, and returns the start of the remaining text. */
 char *option_trim(char *text);
 
-/* The value; the caller frees it. NULL: `why` has the words. */
+/* Returns the parsed value, which the caller frees. Returns NULL and sets `why` if the text is
+ * malformed. */
 char *option_value(const char *text, enum option_kind kind, bool in_file, struct error *why);
 
-/* What the first release would have taken it for; the caller frees it. */
+/* Returns the value as the first release would have parsed it. The caller frees it. */
 char *option_value_released(const char *text, bool in_file);
 
 #endif

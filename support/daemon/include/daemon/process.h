@@ -1,14 +1,11 @@
-/*
- * process.h - how a process that serves is told to end, or to read its options again; and how many
- * connections it may have.
- */
+/* process.h - signal handling and the file descriptor limit for server processes. */
 #ifndef DAEMON_PROCESS_H
 #define DAEMON_PROCESS_H
 
 #include <stdbool.h>
 #include <uv.h>
 
-/* What a process is told by signals, as events of a loop. */
+/* Delivers signals as callbacks on an event loop. */
 struct signals {
     uv_poll_t poll;
     int fd;
@@ -17,16 +14,16 @@ struct signals {
     void *context;
 };
 
-/* The two are called for each signal, from now on and as soon as the loop runs. Before any thread
- * is made: the signals are blocked for good, and threads inherit that. One that comes when the
- * process has just stopped must not end it with another status. */
+/* Starts calling the two callbacks from the loop for each signal. Call it before creating any
+ * thread, because threads inherit the signal mask. The signals stay blocked permanently, so that
+ * one that arrives at the end of a shutdown cannot change the exit status. */
 bool signals_watch(struct signals *signals, uv_loop_t *loop, void (*asked_to_end)(void *context),
                    void (*asked_to_reload)(void *context), void *context);
-/* Lets go of the loop. */
+/* Stops watching for signals, and closes the loop's handle. */
 void signals_close(struct signals *signals);
 
-/* A login shell usually gives 1,024 descriptors. Takes what is allowed, and says so in the log if
- * it is less than `wanted`. */
+/* Raises the limit on open files toward `wanted`, because a login shell usually allows only 1,024.
+ * Logs a warning if the hard limit is lower than `wanted`. */
 void process_allow_descriptors(uint64_t wanted);
 
 #endif

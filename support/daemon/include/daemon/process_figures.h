@@ -1,12 +1,10 @@
-/*
- * process_figures.h - what every program that serves tells Prometheus of its process.
- */
+/* process_figures.h - the standard process metrics that every server exports to Prometheus. */
 #ifndef DAEMON_PROCESS_FIGURES_H
 #define DAEMON_PROCESS_FIGURES_H
 
 #include "base/metrics_text.h"
 
-/* started_ms: Unix time. */
+/* Writes the process's start time, CPU time and resident memory. started_ms is in Unix time. */
 void process_tell(struct metrics_text *text, int64_t started_ms);
 
 #endif

@@ -1,16 +1,17 @@
 /*
- * reload.h - what every program that serves does and says when it reads its options again (SIGHUP).
+ * reload.h - the steps and log messages that all servers share when they reload their options on
+ * SIGHUP.
  */
 #ifndef DAEMON_RELOAD_H
 #define DAEMON_RELOAD_H
 
 #include "daemon/option_sources.h"
 
-/* Nothing is changed: the log says why, and its file is opened anew all the same, for it may have
- * been renamed. NULL: stderr. */
+/* Logs why the new configuration was rejected. Still reopens log_file, which may have been rotated.
+ * log_file is NULL for stderr. */
 void reload_refuse(const char *log_file, const struct error *why);
-/* One line: what has changed, and what needs a restart; and a warning for each doubt. `running`
- * takes over what has changed (option_holds.h). */
+/* Moves the reloadable options from `fresh` into `running` (option_holds.h). Logs each warning in
+ * `doubts`, and then one line that lists the applied changes and those that need a restart. */
 void reload_tell(struct told *running, struct told *fresh, const struct option_doubts *doubts);
 
 #endif

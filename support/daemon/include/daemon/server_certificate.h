@@ -1,7 +1,7 @@
 /*
- * server_certificate.h - what the operator hears of a server's certificate, in the log: that others
- * can read its key, that it is for another host, or is a node's, that it ends soon, and what became
- * of new files.
+ * server_certificate.h - reloads a server's certificate and exports its validity as metrics. Also
+ * logs warnings if the key is world-readable, or if the certificate is for the wrong host, could
+ * impersonate a node, or expires soon.
  */
 #ifndef DAEMON_SERVER_CERTIFICATE_H
 #define DAEMON_SERVER_CERTIFICATE_H
@@ -9,24 +9,26 @@
 #include "base/metrics_text.h"
 #include "tls/context.h"
 
+/* Warns if the key file is world-readable. */
 void certificate_doubt_key(const char *path);
-/* `who` reaches the server at that host, as `option` says. */
+/* Warns if the certificate is not valid for `host`. For the message, `who` describes the clients
+ * that connect to that host, and `option` names the option that configures it. */
 void certificate_doubt_host(const struct tls_context *context, const char *host, const char *who,
                             const char *option);
-/* Of a server that is no node: nodes, who believe these CAs, would take its certificate for one of
- * theirs. NULL: nobody knows whom they believe. */
+/* For a server that is not a node, warns if its certificate would be accepted as a node's.
+ * `authorities` is the CA file that the nodes trust, or NULL if it is unknown. */
 void certificate_doubt_node(const struct tls_context *context, const char *authorities);
-/* To be called now and then: takes files that have changed. True: new ones are in use. *warned_day:
- * 0 before the first call. */
+/* Reloads the TLS files if they have changed, and warns daily if the certificate expires soon. Call
+ * it periodically, with *warned_day initially 0. Returns true if new files were loaded. */
 bool certificate_look(struct tls_context *context, uint64_t now_ms, int64_t *warned_day);
 
 struct certificate_file {
-    const char *option;                /* that names the file; the metrics' label */
-    const struct tls_context *context; /* NULL: the file is not in use */
+    const char *option; /* the option that names the file; used as the metric's label */
+    const struct tls_context *context; /* NULL if the file is not in use */
     enum tls_file file;
 };
 
-/* Writes the metrics of these files' validity. */
+/* Writes metrics with the validity periods of these files. */
 void certificate_tell(const struct certificate_file *files, size_t count,
                       struct metrics_text *text);
 

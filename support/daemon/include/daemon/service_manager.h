@@ -1,6 +1,6 @@
 /*
- * service_manager.h - tells whoever started this process as a service how it stands: the protocol
- * of sd_notify(3), which systemd speaks, and container managers, too.
+ * service_manager.h - reports the process's state to its service manager. It uses the sd_notify(3)
+ * protocol, which systemd and some container managers support.
  */
 #ifndef DAEMON_SERVICE_MANAGER_H
 #define DAEMON_SERVICE_MANAGER_H
@@ -8,7 +8,7 @@
 #define SERVICE_READY    "READY=1"
 #define SERVICE_STOPPING "STOPPING=1"
 
-/* Does nothing where nobody has asked to be told. */
+/* Sends a state such as SERVICE_READY. Does nothing if NOTIFY_SOCKET is not set. */
 void service_manager_tell(const char *state);
 
 #endif

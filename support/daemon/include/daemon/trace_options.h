@@ -1,6 +1,4 @@
-/*
- * trace_options.h - what --trace-to and --trace-sample say, the same for every program that serves.
- */
+/* trace_options.h - the options --trace-to and --trace-sample, which all servers share. */
 #ifndef DAEMON_TRACE_OPTIONS_H
 #define DAEMON_TRACE_OPTIONS_H
 
@@ -8,11 +6,12 @@
 
 #define DEFAULT_TRACE_SAMPLE "0.01"
 
-/* `to` is the caller's to free; NULL: no traces. */
+/* Parses the two options. If a collector is configured, *to gets its address, which the caller
+ * frees. Otherwise *to is left unchanged. */
 bool trace_options_take(struct told *told, int to_option, int sample_option, char **to,
                         double *sample, struct error *error);
 
-/* The rows of a program's table, the same for every one that serves. */
+/* Rows for a server's option table. */
 #define TRACE_TO_OPTION_ROW                                                                        \
     {.name = "trace-to",                                                                           \
      .value = "HOST:PORT",                                                                         \

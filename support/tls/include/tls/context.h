@@ -1,15 +1,19 @@
 /*
- * context.h - what this end of TLS connections is: its certificate and key, and whom it believes,
- * from files that may change while it serves.
+ * context.h - the TLS configuration of a client or server: its certificate, its key and its trusted
+ * CAs. They are loaded from files, and can be reloaded while the program runs.
  *
- * TLS 1.2 and 1.3 alone. For HTTP/2 and HTTP/1.1 (ALPN); a server gives tickets then, by which a
- * client that comes back spares both ends most of the handshake. Or between nodes, where each end
- * must show a node's certificate (tls_session_is_node).
+ * Only TLS 1.2 and 1.3 are supported. A context serves one of two purposes:
+ * - HTTP/2 and HTTP/1.1, negotiated with ALPN. The server issues session tickets, which let a
+ *   returning client skip most of the handshake.
+ * - Connections between nodes, where both ends must present a node certificate
+ *   (tls_session_is_node).
  *
- * Ownership: configurations are copied. A context outlives its targets and sessions.
- * Threads: one at a time, as for all that is made of it.
- * Errors: a file that is missing, is none, or does not fit the others, with its name. A context
- * that is there stays as it is then.
+ * Ownership: the configuration is copied. A context must outlive its targets and sessions.
+ *
+ * Threads: a context and all of its targets and sessions are used by one thread at a time.
+ *
+ * Errors: the message names the file that is missing, is invalid or does not match the others. A
+ * failed reload leaves the context unchanged.
  */
 #ifndef TLS_CONTEXT_H
 #define TLS_CONTEXT_H
@@ -23,48 +27,55 @@ struct tls_context;
 
 struct tls_config {
     bool is_server;
-    bool is_between_nodes; /* else for HTTP; all three files are needed */
-    /* PEM. A server must have a certificate, and a client may. The certificates that lead from it
-     * to its CA, if there are any between, stand behind it in the same file. */
+    bool is_between_nodes; /* false for HTTP; true requires a certificate, a key and CAs */
+    /* PEM files, required for a server and optional for a client. Any intermediate certificates
+     * follow the leaf certificate in the same file. */
     const char *certificate;
     const char *key;
-    /* PEM: the CAs that the other end's certificate must be of. NULL: a client believes those that
-     * this system trusts, and a server asks for no certificate. */
+    /* A PEM file with the CAs that may sign the peer's certificate. If it is NULL, a client uses
+     * the system's trust store, and a server does not request client certificates. */
     const char *authorities;
-    /* PEM, or NULL: further CAs, which do not issue nodes' certificates. If a server has them, only
-     * they name clients, and a certificate of `authorities` counts only as a node's. */
+    /* An optional PEM file with further CAs, which do not issue node certificates. If a server has
+     * this file, only certificates from these CAs identify clients. A certificate from
+     * `authorities` is then accepted only as a node certificate. */
     const char *other_authorities;
-    /* A server asks, and takes who has none. One that is no good is refused all the same. */
+    /* Makes client certificates optional on a server. An invalid certificate is still rejected. */
     bool takes_unnamed;
 };
 
 struct tls_context *tls_context_open(const struct tls_config *config, struct error *error);
-void tls_context_free(struct tls_context *context); /* NULL is fine */
+void tls_context_free(struct tls_context *context); /* NULL is allowed */
 
 enum tls_news {
     TLS_NO_NEWS,
-    TLS_RENEWED, /* new connections have what the files say now */
-    TLS_REFUSED, /* the files have changed and are no good: the old ones hold; said once */
+    TLS_RENEWED, /* reloaded; new connections use the new files */
+    TLS_REFUSED, /* the new files are invalid and not used; reported once per change */
 };
 
-/* Has one of the files changed? To be called now and then; it looks once a second at most.
- * Connections that are there keep what they began with. A server's files are taken when they have
- * not changed since the last look, for they are written one by one. Of a client's, which may
- * connect once a day, what does not fit together yet is refused, and taken a second later. */
+/*
+ * Reloads the files if they have changed. Call it periodically; it checks at most once per second.
+ * Existing connections are not affected.
+ *
+ * A server waits until two consecutive checks find the same files, because they are replaced one at
+ * a time. A client reloads immediately, because it may connect only once a day. If its files do not
+ * match yet, they are rejected, and a later check loads them.
+ */
 enum tls_news tls_context_look(struct tls_context *context, uint64_t now_ms, struct error *why);
 
-/* Is its own certificate for this name or address? Only where it has one. */
+/* Returns true if the context's own certificate is valid for this name or IP address. The context
+ * must have a certificate. */
 bool tls_context_is_for(const struct tls_context *context, const char *host);
-/* Would nodes that believe these CAs, a file in PEM, take its own certificate for a node's? Only
- * where it has one. */
+/* Returns true if nodes that trust the CAs in this PEM file would accept the context's own
+ * certificate as a node certificate. The context must have a certificate. */
 bool tls_context_passes_for_node(const struct tls_context *context, const char *authorities);
-/* Returns whether a client with this context would trust the server's certificate, whatever its
- * host and dates. */
+/* Returns true if a client with this context would trust the server's certificate, ignoring its
+ * hosts and validity period. */
 bool tls_context_trusts(const struct tls_context *client, const struct tls_context *server);
-/* Returns whether its own certificate was made by `holdfast cert node`. It must have one. */
+/* Returns true if the context's own certificate was made by `holdfast cert node`. The context must
+ * have a certificate. */
 bool tls_context_is_dedicated_node(const struct tls_context *context);
 
-/* In seconds since 1970. */
+/* A validity period, in seconds of Unix time. */
 struct tls_validity {
     int64_t start_s;
     int64_t expiry_s;
@@ -72,7 +83,7 @@ struct tls_validity {
 
 enum tls_file { TLS_FILE_CERTIFICATE, TLS_FILE_AUTHORITIES, TLS_FILE_OTHER_AUTHORITIES };
 
-/* Of the certificates that are in use from this file, finds the one that expires first. Returns
+/* Gets the validity period of the loaded certificate from this file that expires first. Returns
  * false if the context has no such file. */
 bool tls_context_validity(const struct tls_context *context, enum tls_file file,
                           struct tls_validity *validity);

@@ -1,9 +1,10 @@
 /*
- * issue.h - makes certificates: a CA of one's own, and what it signs for nodes and clients. Keys
- * are on the curve P-256.
+ * issue.h - creates a private CA, and issues certificates for nodes, servers and clients. Keys use
+ * the curve P-256.
  *
- * All in PEM, appended to buffers without a closing NUL; keys are to be wiped and kept to the
- * owner. Pure but for the clock and random bytes.
+ * Certificates and keys are appended to buffers in PEM format, without a terminating NUL. The
+ * caller must keep keys private and wipe them after use. This module does no I/O, apart from
+ * reading the clock and random bytes.
  */
 #ifndef TLS_ISSUE_H
 #define TLS_ISSUE_H
@@ -21,25 +22,26 @@ struct tls_pair {
 void tls_pair_free(struct tls_pair *pair); /* wipes the key */
 
 enum tls_holder {
-    TLS_AUTHORITY, /* signs others, and is signed by itself */
-    TLS_NODE,      /* is connected to, and connects to other nodes */
-    TLS_SERVER,    /* is connected to, and passes for no node */
-    TLS_CLIENT,    /* connects */
+    TLS_AUTHORITY, /* a self-signed CA */
+    TLS_NODE,      /* both a server and a client of other nodes */
+    TLS_SERVER,    /* a server only, which cannot act as a node */
+    TLS_CLIENT,    /* a client only */
 };
 
+/* The contents of a certificate to issue. */
 struct tls_wish {
     enum tls_holder holder;
-    const char *name;         /* the subject's common name, UTF-8: LIMIT_COMMON_NAME at most */
-    const char *const *hosts; /* names and addresses of a node or server */
+    const char *name;         /* common name in UTF-8, up to LIMIT_COMMON_NAME characters */
+    const char *const *hosts; /* DNS names and IP addresses of a node or server */
     size_t host_count;
-    int days; /* that it is good for, from now on */
+    int days; /* validity period, counted from now */
 };
 
-/* As X.520 has it, in characters. */
+/* Maximum length of a common name in characters, according to X.520. */
 #define LIMIT_COMMON_NAME 64
 
-/* `authority` signs it; NULL: for a TLS_AUTHORITY. False: a name that is none, or a CA that is no
- * CA. */
+/* Creates a key and a certificate that is signed by `authority`. Pass NULL as the authority for a
+ * TLS_AUTHORITY. Fails if a name is invalid, or if `authority` is not a usable CA. */
 bool tls_issue(const struct tls_wish *wish, const struct tls_pair *authority, struct tls_pair *made,
                struct error *error);
 

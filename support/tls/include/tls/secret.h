@@ -1,14 +1,11 @@
-/*
- * secret.h - texts that somebody is known by: compared in constant time, and wiped when they are
- * done with.
- */
+/* secret.h - compares secrets in constant time, and wipes them after use. */
 #ifndef TLS_SECRET_H
 #define TLS_SECRET_H
 
 #include "base/bytes.h"
 
 bool secret_equal(struct bytes a, struct bytes b);
-/* buffer_free, and nothing of it stays in memory. */
+/* Wipes the buffer's memory and frees it. */
 void secret_free(struct buffer *secret);
 
 #endif

@@ -1,14 +1,15 @@
 /*
- * session.h - one TLS connection, without the connection: bytes in, bytes out.
+ * session.h - one TLS connection. It works on buffers, and the caller does the socket I/O.
  *
- *     socket -> tls_session_receive -> plain bytes
- *     plain bytes -> tls_session_send -> socket
+ *     socket -> tls_session_receive -> plaintext
+ *     plaintext -> tls_session_send -> socket
  *
- * Both append what is to be sent, be it an answer to the other end's handshake.
+ * Both functions append bytes for the socket to `out`. Receiving can produce output too, such as
+ * handshake messages.
  *
- * Errors: false, and what is wrong in words for people, beginning with the other end: "its
- * certificate expired on ...". What was appended should be sent all the same, for it tells the
- * other end. After that nothing is received or sent any more.
+ * Errors: a function returns false with a message such as "the peer's certificate expired on ...".
+ * The caller should still send `out`, which may hold an alert for the peer. The session must not be
+ * used to send or receive after that.
  */
 #ifndef TLS_SESSION_H
 #define TLS_SESSION_H
@@ -18,43 +19,46 @@
 
 struct tls_session;
 
-/* A server that a client connects to, again and again: `host`, a name or an address, which its
- * certificate must have, and the ticket that it gave last. */
+/* A server that a client connects to repeatedly. The target holds the host name or IP address that
+ * the server's certificate must match, and the latest session ticket. */
 struct tls_target;
 struct tls_target *tls_target_new(struct tls_context *context, const char *host);
-void tls_target_free(struct tls_target *target); /* NULL is fine; outlives its sessions */
+void tls_target_free(struct tls_target *target); /* accepts NULL; free its sessions first */
 
 struct tls_session *tls_session_accept(struct tls_context *context);
-/* Begins to speak: to be sent at once. */
+/* Starts a client handshake. The caller must send `out` immediately. */
 struct tls_session *tls_session_connect(struct tls_target *target, struct buffer *out);
-void tls_session_free(struct tls_session *session); /* NULL is fine */
+void tls_session_free(struct tls_session *session); /* NULL is allowed */
 
-/* Takes all of what came. The other end may have said its end, after which nothing comes: sockets
- * tell the same. */
+/* Consumes all of `input`, and appends any decrypted data to `plain`. A close_notify from the peer
+ * is not reported, because the caller will see the socket close. */
 bool tls_session_receive(struct tls_session *session, struct bytes input, struct buffer *plain,
                          struct buffer *out, struct error *error);
-/* The handshake is done: there may be something to read, and something may be sent. */
+/* Returns true once the handshake is complete, so that data can be sent and received. */
 bool tls_session_is_open(const struct tls_session *session);
-/* Only when it is open. */
+/* Encrypts `plain` and appends it to `out`. The session must be open. */
 bool tls_session_send(struct tls_session *session, struct bytes plain, struct buffer *out,
                       struct error *error);
-/* Nothing more is sent; after a failure there is nothing to say. */
+/* Appends a close_notify alert, after which nothing more may be sent. Appends nothing if the
+ * session has failed or is not open. */
 void tls_session_end(struct tls_session *session, struct buffer *out);
 
-/* Whom the other end's certificate names, and a CA has confirmed: "CN=orders,O=Shop" (RFC 4514).
- * NULL: it has shown none, or one of a CA that is for nodes only. Lives as long as the session. */
+/* Returns the subject of the peer's verified certificate, such as "CN=orders,O=Shop" (RFC 4514).
+ * Returns NULL if the peer presented no certificate, or one from a CA that is trusted only for
+ * nodes. The string is valid for the lifetime of the session. */
 const char *tls_session_subject(const struct tls_session *session);
-/* The other end has shown a certificate that a node could have: one with the extended key usages
- * serverAuth and clientAuth, and with a host. Many CAs issue those to ordinary clients too, so this
- * alone does not make it a node: see tls_session_is_node_at (tls/hosts.h). */
+/* Returns true if the peer's certificate has the form of a node certificate: it has the extended
+ * key usages serverAuth and clientAuth, and names a host. Many CAs issue such certificates to
+ * ordinary clients too, so this alone does not prove that the peer is a node. See
+ * tls_session_is_node_at (tls/hosts.h). */
 bool tls_session_is_node(const struct tls_session *session);
-/* The certificate also has the subject that only `holdfast cert node` and `cluster prepare` give.
- */
+/* Returns true if the peer has a node certificate with the subject that only `holdfast cert node`
+ * and `cluster prepare` issue. */
 bool tls_session_is_dedicated_node(const struct tls_session *session);
-/* Writes the hosts of the other end's certificate into an empty buffer, for messages. The other end
- * must have shown a certificate. */
+/* Writes the hosts in the peer's certificate into an empty buffer, for use in messages. The peer
+ * must have presented a certificate. */
 void tls_session_describe_hosts(const struct tls_session *session, struct buffer *out);
-/* It came back with a ticket. */
+/* Returns true if the session was resumed from a ticket. */
 bool tls_session_is_resumed(const struct tls_session *session);
 
 #endif

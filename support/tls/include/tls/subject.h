@@ -1,6 +1,4 @@
-/*
- * subject.h - whom a certificate names, in the form that tls_session_subject gives.
- */
+/* subject.h - parses a certificate's subject, in the form that tls_session_subject returns. */
 #ifndef TLS_SUBJECT_H
 #define TLS_SUBJECT_H
 
@@ -8,8 +6,8 @@
 
 #include "base/limits.h"
 
-/* The common name of a subject as "CN=orders,O=Shop" (RFC 4514). False: it has none, or a longer
- * one. */
+/* Extracts the common name from a subject such as "CN=orders,O=Shop" (RFC 4514). Returns false if
+ * there is none, or if it is longer than LIMIT_ID_BYTES or contains a NUL. */
 bool subject_common_name(const char *subject, char name[LIMIT_ID_BYTES + 1]);
 
 #endif

@@ -1,10 +1,11 @@
 /*
- * context.h - which trace a call belongs to, as callers say it in the header `traceparent`:
+ * context.h - parses and formats the `traceparent` header of W3C Trace Context, which identifies
+ * the trace that a call belongs to.
  *
  *     00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01
- *        the trace                        the caller's span 01: it is sampled
+ *        trace id                         caller's span id flags (01: sampled)
  *
- * W3C, "Trace Context". What is no such text counts as none, as the standard has it.
+ * A malformed header is treated as absent, as the standard requires.
  */
 #ifndef TRACE_CONTEXT_H
 #define TRACE_CONTEXT_H
@@ -15,7 +16,7 @@
 #include "base/bytes.h"
 
 #define TRACE_PARENT        "traceparent"
-#define TRACE_STATE         "tracestate" /* what others have to say of the trace: handed on as it is */
+#define TRACE_STATE         "tracestate" /* vendor data, forwarded unchanged */
 #define TRACE_PARENT_BYTES  55
 #define TRACE_ID_BYTES      16
 #define TRACE_SPAN_BYTES    8
@@ -29,7 +30,7 @@ struct trace_context {
 
 bool trace_context_parse(struct bytes text, struct trace_context *context);
 void trace_context_format(const struct trace_context *context, char out[TRACE_PARENT_BYTES + 1]);
-/* The trace alone, as logs have it. */
+/* Formats only the trace id, as it appears in logs. */
 void trace_id_format(const struct trace_context *context, char out[TRACE_ID_TEXT_BYTES + 1]);
 
 #endif
