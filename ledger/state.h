@@ -175,7 +175,8 @@ static inline int64_t ledger_hold_now_ms(const struct ledger *ledger)
 /* What purge times are kept in (records/time_record.h). */
 static inline int64_t ledger_retention_now_ms(const struct ledger *ledger)
 {
-    return ledger->clock.time_ms + ledger->times.rewound_ms - ledger->times.uncounted_ms;
+    return ledger->clock.time_ms + ledger->times.rewound_ms - ledger->times.uncounted_ms -
+           ledger->times.delayed_ms;
 }
 
 /* The ledger time at which retention time will be reached, if there is no further jump. */

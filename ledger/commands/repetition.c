@@ -326,6 +326,9 @@ bool ledger_request_is_kept(const struct ledger *ledger, const struct ledger_com
         ledger_refusal_is_told(ledger, command, result)) {
         return true;
     }
+    if (result->verdict == LEDGER_OK && ledger_request_outlasts_order(ledger, command)) {
+        return true;
+    }
     if (ledger_is_feed_row(command) && result->verdict == LEDGER_OK && result->correction == 0) {
         return false; /* most rows of a feed; the import's own record recognizes a retry */
     }

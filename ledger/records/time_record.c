@@ -1,8 +1,9 @@
 /*
  * time_record.c - see time_record.h.
  *
- *   time  uncounted, born, oldest request, accepted lead i64; jump count u8, and of each from i64,
- *         to i64, confirmed u8; rewind count u8, and of each pivot, by, to i64
+ *   time  uncounted, delayed, delayed at, delayed from, born, oldest request, accepted lead i64;
+ *         jump count u8, and of each from i64, to i64, confirmed u8;
+ *         rewind count u8, and of each pivot, by, to i64
  */
 #include "records/time_record.h"
 
@@ -12,6 +13,9 @@ void time_record_encode(struct buffer *out, const struct time_record *record)
 {
     write_u8(out, RECORD_FORMAT);
     write_i64(out, record->uncounted_ms);
+    write_i64(out, record->delayed_ms);
+    write_i64(out, record->delayed_at_ms);
+    write_i64(out, record->delayed_from_ms);
     write_i64(out, record->born_ms);
     write_i64(out, record->oldest_request_ms);
     write_i64(out, record->accepted_lead_ms);
@@ -65,6 +69,9 @@ bool time_record_decode(struct bytes value, struct time_record *record, struct e
         return false;
     }
     record->uncounted_ms = read_within(&in, LIMIT_TIME_MS);
+    record->delayed_ms = read_within(&in, LIMIT_TIME_MS);
+    record->delayed_at_ms = read_within(&in, LIMIT_TIME_MS);
+    record->delayed_from_ms = read_within(&in, LIMIT_TIME_MS);
     record->born_ms = read_within(&in, LIMIT_TIME_MS);
     record->oldest_request_ms = read_time(&in);
     record->accepted_lead_ms = read_within(&in, LIMIT_TIME_MS);

@@ -6,8 +6,9 @@
  * which never decreases, and the rewinds define its mapping to ledger time. Until the first rewind
  * both are equal. The mapping is monotonic, so the history stays sorted by time.
  *
- * Retention time is stored time without the jumps that no operator confirmed. Every purge_ms is in
- * retention time.
+ * Retention time is stored time without the jumps that no operator confirmed, and without delays.
+ * Every purge_ms is in retention time, so a delay postpones the purge of all existing records and
+ * of no later one.
  */
 #ifndef LEDGER_RECORDS_TIME_RECORD_H
 #define LEDGER_RECORDS_TIME_RECORD_H
@@ -35,8 +36,12 @@ struct time_rewind {
 
 /* All 0 if the record does not exist. */
 struct time_record {
-    int64_t uncounted_ms; /* stored time minus retention time */
-    int64_t born_ms;      /* retention time at which an empty ledger got version 5; otherwise 0 */
+    int64_t uncounted_ms;    /* the sum of the unconfirmed jumps */
+    int64_t delayed_ms;      /* the sum of the delays */
+    int64_t delayed_at_ms;   /* the ledger time of the last delay */
+    int64_t delayed_from_ms; /* the highest retention time before any delay */
+    /* When an empty ledger got version 5, in retention time without delays; otherwise 0. */
+    int64_t born_ms;
     int64_t oldest_request_ms; /* a request from before this time may have been purged */
     int64_t accepted_lead_ms;  /* how far ledger time may be ahead of clients whose time is right */
     int64_t rewound_ms;        /* the sum of all by_ms; not stored */

@@ -37,6 +37,7 @@ static void rules_raise_version(struct model *model, const struct ledger_command
         }
         if (now < 5 && command->version >= 5 && model->stocks.count == 0) {
             model->born_ms = model->retention_ms;
+            model->is_born_empty = true;
         }
         model->version = command->version;
     }
@@ -256,12 +257,13 @@ static void judge(struct model *model, const struct ledger_command *command,
     if (result->verdict == LEDGER_IDEMPOTENCY_MISMATCH) {
         return; /* whoever uses the id of the request that made an order must not take its place */
     }
+    bool is_far_ahead = result->verdict == LEDGER_OK && times_outlasts_order(model, command);
     if (command->as_of_ms != 0 && command->import_id.len != 0 && result->verdict == LEDGER_OK &&
-        result->correction == 0) {
+        result->correction == 0 && !is_far_ahead) {
         return; /* an unchanged feed row is remembered by its import */
     }
     if ((model->is_to_be_kept && !by_id) || (by_id && result->verdict != LEDGER_REQUEST_EXPIRED) ||
-        (command->resent && result->verdict != LEDGER_OK) ||
+        (command->resent && result->verdict != LEDGER_OK) || is_far_ahead ||
         refusals_line(model, command->kind, model->failed.items, model->failed.count) != NULL) {
         wants_take(&model->wants, command->lines, command->line_count); /* a rule may change them */
         requests_remember(model, command, result);

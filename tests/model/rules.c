@@ -276,7 +276,7 @@ void rules_settle(struct model *model, struct order_version *version, enum order
     order->state = act;
     order->closed_ms = model->time_ms;
     order->purge_ms = order->tombstone ? times_request_purge_ms(model, model->sent)
-                                       : model->retention_ms + model->settings.order_retention;
+                                       : times_order_purge_ms(model, order->created_ms);
     if (order->purge_ms < model->no_trimming_before_ms) {
         model->no_trimming_before_ms = order->purge_ms;
     }

@@ -295,6 +295,9 @@ struct model {
     /* Wrong clocks (times.c). */
     int64_t retention_ms; /* the time by which records are purged */
     int64_t born_ms;
+    int64_t delayed_at_ms;   /* when retention_ms was last set back */
+    int64_t delayed_from_ms; /* the highest value from which it was set back */
+    bool is_born_empty;
     int64_t rewound_ms;
     int64_t wall_offset_ms;
     int64_t accepted_lead_ms;
@@ -812,6 +815,8 @@ void requests_free(struct wish *asked);
 void times_move(struct model *model, const struct ledger_entry_header *header);
 int64_t times_elapsed(const struct model *model, int64_t since_ms);
 bool times_request_is_new(const struct model *model, int64_t requested_at_ms);
+bool times_outlasts_order(const struct model *model, const struct ledger_command *command);
+int64_t times_order_purge_ms(const struct model *model, int64_t created_ms);
 int64_t times_request_purge_ms(const struct model *model, const struct ledger_command *command);
 /* The command with its times converted to ledger time. */
 struct ledger_command times_converted(const struct model *model,

@@ -31,7 +31,7 @@ int64_t times_elapsed(const struct model *model, int64_t since_ms)
 
 static bool is_young(const struct model *model, int64_t age_ms)
 {
-    return model->born_ms != 0 && model->retention_ms <= model->born_ms + age_ms;
+    return model->is_born_empty && model->retention_ms <= model->born_ms + age_ms;
 }
 
 static int64_t wrong_since(const struct model *model, int64_t lead_ms)
@@ -93,7 +93,34 @@ int64_t times_request_purge_ms(const struct model *model, const struct ledger_co
         purge_ms +=
             clamp(command->requested_at_ms - hour_ms - model->time_ms, 0, model->wall_offset_ms);
     }
+    if (goes_by_clocks(model)) {
+        int64_t wall_ms = model->time_ms + model->wall_offset_ms;
+        purge_ms += clamp(command->requested_at_ms - hour_ms - wall_ms, 0, -model->wall_offset_ms);
+    }
     return purge_ms;
+}
+
+bool times_outlasts_order(const struct model *model, const struct ledger_command *command)
+{
+    int64_t kept_ms = times_request_purge_ms(model, command) - model->retention_ms;
+    return kept_ms > model->settings.order_retention && kept_ms > model->settings.request_retention;
+}
+
+int64_t times_order_purge_ms(const struct model *model, int64_t created_ms)
+{
+    bool is_delayed =
+        created_ms <= model->delayed_at_ms && model->retention_ms < model->delayed_from_ms;
+    return (is_delayed ? model->delayed_from_ms : model->retention_ms) +
+           model->settings.order_retention;
+}
+
+static void delay(struct model *model, int64_t by_ms)
+{
+    by_ms = model->retention_ms > 2 ? clamp(by_ms, 0, model->retention_ms - 2) : 0;
+    model->delayed_at_ms = model->time_ms;
+    model->delayed_from_ms = clamp(model->retention_ms, model->delayed_from_ms, INT64_MAX);
+    model->retention_ms -= by_ms;
+    model->born_ms -= by_ms;
 }
 
 static void refuse_before(struct model *model, int64_t time_ms)
@@ -114,6 +141,9 @@ static void take_offset(struct model *model, int64_t offset_ms)
     } else if (is_still_kept(model, wall_ms, life_ms) && wrong_since(model, -offset_ms) != 0) {
         model->accepted_lead_ms = -offset_ms;
         refuse_before(model, oldest_kept(model, life_ms));
+    }
+    if (goes_by_clocks(model)) {
+        delay(model, -offset_ms);
     }
 }
 
@@ -301,7 +331,11 @@ static void set_back(struct model *model, int64_t by_ms)
     int64_t by_clocks_ms = goes_by_clocks(model) ? to_ms - life_ms + hour_ms : INT64_MAX;
     refuse_before(model, clamp(oldest_kept(model, life_ms), INT64_MIN, by_clocks_ms));
     model->oldest_request_ms = clamp(model->oldest_request_ms, 0, to_ms);
+    if (!goes_by_clocks(model)) {
+        delay(model, by_ms);
+    }
     model->accepted_lead_ms = 0;
+    fix(&rewind, &model->delayed_at_ms);
     sum_blur(model, -1);
     fix_stocks(model, &rewind);
     sum_blur(model, 1);

@@ -44,10 +44,16 @@ static void save_times(struct ledger *ledger)
     ledger_overwrite(ledger, ledger_key_meta(&key, LEDGER_META_TIME), buffer_bytes(value));
 }
 
+/* Retention time without delays, which never decreases. */
+static int64_t counted_ms(const struct ledger *ledger)
+{
+    return ledger_retention_now_ms(ledger) + ledger->times.delayed_ms;
+}
+
 void ledger_begin_times(struct ledger *ledger)
 {
     if (!ledger_has_any(ledger, LEDGER_KIND_STOCK)) {
-        ledger->times.born_ms = ledger_retention_now_ms(ledger);
+        ledger->times.born_ms = counted_ms(ledger);
         save_times(ledger);
     }
 }
@@ -96,8 +102,7 @@ static int64_t time_before(const struct ledger *ledger, int64_t elapsed_ms)
 
 static bool is_younger_than(const struct ledger *ledger, int64_t age_ms)
 {
-    return ledger->times.born_ms != 0 &&
-           ledger_retention_now_ms(ledger) - ledger->times.born_ms <= age_ms;
+    return ledger->times.born_ms != 0 && counted_ms(ledger) - ledger->times.born_ms <= age_ms;
 }
 
 /* If ledger time is lead_ms ahead, from which time on it has been wrong: since the last jump that
@@ -149,12 +154,45 @@ bool ledger_accepts_request_time(const struct ledger *ledger, int64_t requested_
             requested_at_ms <= latest_ms - accepted_lead_ms(ledger));
 }
 
+/* How far the request is ahead of the slower of ledger time and the accepted clocks. It stays valid
+ * for that much longer. */
+static int64_t request_lead_ms(const struct ledger *ledger, const struct ledger_command *command)
+{
+    int64_t lead_ms = accepted_lead_ms(ledger);
+    int64_t slower_ms = ledger_now_ms(ledger) - lead_ms;
+    int64_t ahead_ms = command->requested_at_ms - LEDGER_REQUEST_MARGIN_MS - slower_ms;
+    return larger(smaller(ahead_ms, larger(ledger->wall_offset_ms, lead_ms)), 0);
+}
+
 int64_t ledger_request_purge_ms(const struct ledger *ledger, const struct ledger_command *command)
 {
-    /* The record of a request from ahead of ledger time must outlast the request's validity. */
-    int64_t ahead_ms = command->requested_at_ms - LEDGER_REQUEST_MARGIN_MS - ledger_now_ms(ledger);
     return ledger_retention_now_ms(ledger) + ledger->settings.request_retention +
-           larger(smaller(ahead_ms, ledger->wall_offset_ms), 0);
+           request_lead_ms(ledger, command);
+}
+
+bool ledger_request_outlasts_order(const struct ledger *ledger,
+                                   const struct ledger_command *command)
+{
+    int64_t spare_ms = ledger->settings.order_retention - ledger->settings.request_retention;
+    return request_lead_ms(ledger, command) > larger(spare_ms, 0);
+}
+
+int64_t ledger_order_purge_ms(const struct ledger *ledger, int64_t created_ms)
+{
+    /* An order that was open during a delay had no purge time that the delay could postpone. */
+    int64_t from_ms = created_ms <= ledger->times.delayed_at_ms ? ledger->times.delayed_from_ms : 0;
+    return larger(ledger_retention_now_ms(ledger), from_ms) + ledger->settings.order_retention;
+}
+
+/* Ledger time has turned out to be lead_ms ahead. Any request so far may have been as far ahead, so
+ * all existing records are kept for that much longer. */
+static void delay_purges(struct ledger *ledger, int64_t lead_ms)
+{
+    struct time_record *times = &ledger->times;
+    int64_t now_ms = ledger_retention_now_ms(ledger);
+    times->delayed_at_ms = ledger_now_ms(ledger);
+    times->delayed_from_ms = larger(times->delayed_from_ms, now_ms);
+    times->delayed_ms += larger(smaller(lead_ms, now_ms - EARLIEST_MS), 0);
 }
 
 static void refuse_requests_before(struct ledger *ledger, int64_t time_ms)
@@ -184,6 +222,7 @@ static void set_wall_offset(struct ledger *ledger, int64_t offset_ms, bool is_kn
         refuse_requests_before(ledger, oldest_ms);
     }
     ledger->times.accepted_lead_ms = -offset_ms;
+    delay_purges(ledger, -offset_ms);
     save_times(ledger);
 }
 
@@ -269,6 +308,7 @@ static void correct_times(struct ledger *ledger, const struct time_rewind *rewin
         jump->from_ms = time_after_rewind(rewind, jump->from_ms);
         jump->to_ms = time_after_rewind(rewind, jump->to_ms);
     }
+    ledger->times.delayed_at_ms = time_after_rewind(rewind, ledger->times.delayed_at_ms);
     trimmed->last_ms = time_after_rewind(rewind, trimmed->last_ms);
     trimmed->old_end_ms = time_after_rewind(rewind, trimmed->old_end_ms);
     trimmed->old_step_ms = time_after_rewind(rewind, trimmed->old_step_ms);
@@ -293,6 +333,9 @@ static void set_back(struct ledger *ledger, int64_t by_ms)
     refuse_requests_before(ledger, smaller(oldest_kept_request_ms(ledger, life_ms),
                                            oldest_by_clocks_ms(ledger, life_ms)));
     times->oldest_request_ms = smaller(times->oldest_request_ms, to_ms);
+    if (accepted_lead_ms(ledger) == 0) { /* accepting a lead has delayed them already */
+        delay_purges(ledger, by_ms);
+    }
     times->accepted_lead_ms = 0;
 
     correct_times(ledger, &rewind);

@@ -8,6 +8,8 @@
  * - While the voters' clocks differ from ledger time, either may be right, and clients of both
  *   kinds are served.
  * - An entry's header can set ledger time back.
+ * - A client's clock may have been ahead together with ledger time. Its requests become valid again
+ *   when the right clocks reach their time, so their records are kept until then.
  *
  * Below version 5 there are no jumps, rewinds or offsets, and these functions reduce to
  * differences of ledger time.
@@ -33,6 +35,11 @@ bool ledger_accepts_request_time(const struct ledger *ledger, int64_t requested_
                                  int64_t life_ms);
 /* The retention time after which the command's request id may be purged. */
 int64_t ledger_request_purge_ms(const struct ledger *ledger, const struct ledger_command *command);
+/* Whether the request is so far ahead that it stays valid for longer than an order is kept. */
+bool ledger_request_outlasts_order(const struct ledger *ledger,
+                                   const struct ledger_command *command);
+/* The retention time after which an order that is closed now may be purged. */
+int64_t ledger_order_purge_ms(const struct ledger *ledger, int64_t created_ms);
 
 /* Converts as_of, counted_at and occurred_at to ledger time if the sender's clock agrees with the
  * voters' clocks, and those differ from ledger time. */

@@ -338,7 +338,7 @@ static void close_order(struct ledger *ledger, struct order_slot *order, enum or
     }
     record->state = act;
     record->closed_ms = ledger_now_ms(ledger);
-    record->purge_ms = ledger_retention_now_ms(ledger) + ledger->settings.order_retention;
+    record->purge_ms = ledger_order_purge_ms(ledger, record->created_ms);
     ledger_save_closed_order(ledger, order);
 }
 

@@ -30,7 +30,8 @@ static const struct fixture_case cases[] = {
      OLD_LEDGER "clocks 365d\n"
                 "sell o A=1 id=r at=8759h => OK DEDUCTED\n"
                 "clocks 0s\n" CONFIRM("365d") "order o => absent\n"
-                                              "sell o A=1 id=r at=-1h => REQUEST_EXPIRED\n"
+                                              "sell o A=1 id=r at=-1h => OK replayed DEDUCTED\n"
+                                              "sell o A=1 id=t at=-1h => REQUEST_EXPIRED\n"
                                               "sell p A=1 id=s at=0s => OK DEDUCTED\n"},
     {"a credit of a minute is elapsed time",
      OLD_LEDGER "adjust A -1 => OK 9/0 v2\n" JUMP("1m") "due => 86340001\n"},
@@ -65,7 +66,8 @@ static const struct fixture_case cases[] = {
      OLD_LEDGER JUMP("3h") "wait 2d\n"
                            "adjust A -1 id=r at=1h => OK 9/0 v2\n"
                            "wait 1441m\nclocks -2h\n"
-                           "adjust A -1 id=r at=-1381m => REQUEST_EXPIRED\n"},
+                           "adjust A -1 id=r at=-1381m => OK replayed 9/0 v2\n"
+                           "adjust A -1 id=s at=-1381m => REQUEST_EXPIRED\n"},
     {"the id of a request from ahead is kept until the request is too old",
      OLD_LEDGER "adjust A -1 at=5d => REQUEST_EXPIRED\n"
                 "clocks 5d\n"
@@ -93,7 +95,48 @@ static const struct fixture_case cases[] = {
                            "sell o A=1 => OK DEDUCTED\n"
                            "set A 20 at=0s as-of=-2885m => COUNT_STALE 29/0 v3\n"
                            "set A 20 at=-2d as-of=-2885m => OK 19/0 v4\n"},
-    {"a rewind keeps the remaining time of holds and of retention",
+    {"a request that was ahead with ledger time is not repeated when the clocks reach its time",
+     OLD_LEDGER JUMP("2d") "adjust A -1 id=r at=0s => OK 9/0 v2\n"
+                           "rewind 2d\ntick\n"
+                           "adjust A -1 id=s at=0s => OK 8/0 v3\n"
+                           "wait 25h\n"
+                           "adjust A -1 id=s at=-25h => REQUEST_EXPIRED\n"
+                           "wait 46h\n"
+                           "adjust A -1 id=r at=-23h => OK replayed 9/0 v2\n"
+                           "wait 2h\n"
+                           "adjust A -1 id=r at=-25h => REQUEST_EXPIRED\n"},
+    {"the same without a rewind, before and after the clocks were corrected",
+     OLD_LEDGER JUMP("3d") "adjust A -1 id=r at=0s => OK 9/0 v2\n"
+                           "clocks -3d\n"
+                           "adjust A -1 id=s at=0s => OK 8/0 v3\n"
+                           "wait 95h\n"
+                           "adjust A -1 id=r at=-95h => OK replayed 9/0 v2\n"
+                           "adjust A -1 id=s at=-95h => OK replayed 8/0 v3\n"
+                           "wait 2h\n"
+                           "adjust A -1 id=s at=-97h => REQUEST_EXPIRED\n"},
+    {"the same if no jump explains the rewind",
+     OLD_LEDGER "adjust A -1 id=r at=0s => OK 9/0 v2\n"
+                "rewind 2d\ntick\nwait 2d\n"
+                "adjust A -1 id=r at=0s => OK replayed 9/0 v2\n"},
+    {"orders that were a year ahead with ledger time are kept for that year, and later ones are "
+     "not",
+     OLD_LEDGER JUMP("365d") "sell o A=1 id=r at=0s => OK DEDUCTED\n"
+                             "reserve p A=1 id=s at=0s => OK ACTIVE\n"
+                             "rewind 365d\ntick\nwait 1m\n"
+                             "deduct p => OK DEDUCTED\n"
+                             "sell q A=1 => OK DEDUCTED\n"
+                             "wait 365d\ntick\n"
+                             "order q => absent\n"
+                             "sell o A=1 id=r at=-1m => OK replayed DEDUCTED\n"
+                             "reserve p A=1 id=s at=-1m => OK replayed DEDUCTED\n"},
+    {"a sale from a year ahead of ledger time is recognized after its order is purged",
+     OLD_LEDGER "clocks 365d\n"
+                "sell o A=1 id=r at=365d => OK DEDUCTED\n"
+                "clocks 0s\nwait 365d\ntick\n"
+                "order o => absent\n"
+                "sell o A=1 id=r at=0s => OK replayed DEDUCTED\n"
+                "stock A => 9/0 v2\n"},
+    {"a rewind keeps the remaining time of holds, and delays the purge of request ids",
      OLD_LEDGER "reserve o A=1 ttl=1h => OK ACTIVE\n" JUMP(
          "2d") "reserve p A=1 ttl=2h => OK ACTIVE\n"
                "adjust A -1 id=r at=-2d => OK 9/2 v2\n"
@@ -103,10 +146,10 @@ static const struct fixture_case cases[] = {
                "wait 51m\ntick\n"
                "order o => EXPIRED A=1:0/0/1\n"
                "order p => ACTIVE A=1:0/0/0\n"
-               "wait 1379m\n"
-               "adjust A -1 id=r at=-24h => OK replayed 9/2 v2\n"
+               "wait 1379m\nwait 2d\n"
+               "adjust A -1 id=r at=-3d => OK replayed 9/2 v2\n"
                "wait 1ms\n"
-               "adjust A -1 id=r at=-24h => REQUEST_EXPIRED\n"},
+               "adjust A -1 id=r at=-3d => REQUEST_EXPIRED\n"},
     {"after a rewind, a feed supersedes what was observed before it",
      OLD_LEDGER JUMP("2d") "set A 30 => OK 30/0 v2\nwait 10m\n"
                            "sell o A=1 => OK DEDUCTED\nwait 10m\n"
