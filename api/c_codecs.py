@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator
 import c_client
 import descriptors
 import methods
-from c_types import HEADERS, Member, Messages, c_name, protobuf_c_type, struct_members
+from c_types import Member, Messages, all_headers, c_name, protobuf_c_type, struct_members
 from tables import table
 
 # The released structs, which no longer change, and the message that fills each. Members are copied by name, or by the
@@ -148,7 +148,7 @@ def fill_member(name: str, c_type: str, source: str, available: dict[str, str]) 
 
 def fillers(out: Output) -> None:
     """From the hf_v1_* structs to the released ones."""
-    header = "".join(path.read_text(encoding="utf-8") for path in sorted(HEADERS.glob("*.h")))
+    header = all_headers()
     for struct, (message, renamed) in RELEASED.items():
         source = f"hf_v1_{c_name(message)}"
         available = struct_members(header, source)

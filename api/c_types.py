@@ -44,6 +44,11 @@ RESPONSE_HEAD = {
 }
 
 
+def all_headers() -> str:
+    """The text of all public headers."""
+    return "".join(path.read_text(encoding="utf-8") for path in sorted(HEADERS.glob("*.h")))
+
+
 def short(type_name: str) -> str:
     """.holdfast.v1.User.Token -> User.Token"""
     return type_name.lstrip(".").removeprefix(PACKAGE)

@@ -14,7 +14,7 @@ from collections.abc import Iterable, Iterator
 
 import descriptors
 import methods
-from c_types import HEADERS, PACKAGE, Member, Messages, c_name, short, struct_members
+from c_types import PACKAGE, Member, Messages, all_headers, c_name, short, struct_members
 from google.protobuf.descriptor_pb2 import FieldDescriptorProto as Field
 
 # In these messages, the fields from this number on apply only to some kinds, and are omitted if they are 0 or empty.
@@ -132,7 +132,7 @@ def main() -> None:
     api = descriptors.read(descriptor_set.read_bytes(), json_names=False)
     messages = Messages(api, methods.load(api))
     printed = [(c_name(name), f"hf_v1_{c_name(name)}", name, messages.members(name)) for name in messages.replies]
-    released = (HEADERS / "holdfast.h").read_text(encoding="utf-8")
+    released = all_headers()
     for struct, (name, by_hand) in RELEASED.items():
         known = struct_members(released, f"hf_{struct}")
         members = [each for each in messages.members(name) if each.name in known and each.name not in by_hand]

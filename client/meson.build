@@ -1,7 +1,29 @@
 # libholdfast. client_dep is for the project's own programs. What is installed is one shared and one static library that hold
 # everything of ours they need, and show nothing but hf_*.
-client_headers = files('include/holdfast/explicit.h', 'include/holdfast/holdfast.h', 'include/holdfast/iterators.h',
-  'include/holdfast/messages.h', 'include/holdfast/testing.h')
+client_headers = files(
+  'include/holdfast/backup.h',
+  'include/holdfast/base.h',
+  'include/holdfast/client.h',
+  'include/holdfast/commands.h',
+  'include/holdfast/counts.h',
+  'include/holdfast/enrollment.h',
+  'include/holdfast/explicit.h',
+  'include/holdfast/history.h',
+  'include/holdfast/holdfast.h',
+  'include/holdfast/iterators.h',
+  'include/holdfast/membership.h',
+  'include/holdfast/messages.h',
+  'include/holdfast/node.h',
+  'include/holdfast/orders.h',
+  'include/holdfast/requests.h',
+  'include/holdfast/settings.h',
+  'include/holdfast/stock.h',
+  'include/holdfast/testing.h',
+  'include/holdfast/transfers.h',
+  'include/holdfast/users.h',
+  'include/holdfast/verdicts.h',
+  'include/holdfast/warehouses.h',
+  'include/holdfast/watch.h')
 client_codecs = custom_target('client_codecs', input: descriptors, output: ['codecs.h', 'codecs.c'],
   command: [find_program('/usr/bin/python3'), '-B', files('../api/c_codecs.py'), '@INPUT@', '@OUTPUT@'],
   depend_files: method_table + client_headers + files('../api/c_client.py', '../api/c_types.py'))

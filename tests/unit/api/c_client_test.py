@@ -47,7 +47,7 @@ class Headers(unittest.TestCase):
 
     def test_a_field_of_a_command_goes_to_the_end_of_the_request(self):
         self.insert_first("SetStockRequest", name="shelf", type=Field.TYPE_UINT32, oneof_index=0)
-        old, new = self.members("holdfast.h", "hf_request")
+        old, new = self.members("requests.h", "hf_request")
         self.assertEqual(new, [*old, ("has_shelf", "bool"), ("shelf", "uint32_t")])
 
     def test_a_field_that_another_command_has_shares_its_member(self):
@@ -56,13 +56,13 @@ class Headers(unittest.TestCase):
             dataclasses.replace(each, fields=each.fields | {9: ["force"]}) if each.name == "Cancel" else each
             for each in self.methods
         ]
-        old, new = self.members("holdfast.h", "hf_request")
+        old, new = self.members("requests.h", "hf_request")
         self.assertEqual(new, old)
 
     def test_a_field_that_the_request_cannot_hold_is_refused(self):
         self.insert_first("CancelRequest", name="tags", type=Field.TYPE_STRING, label=Field.LABEL_REPEATED)
         with self.assertRaisesRegex(SystemExit, "CancelRequest.tags: hf_request cannot hold this type"):
-            self.members("holdfast.h", "hf_request")
+            self.members("requests.h", "hf_request")
 
 
 if __name__ == "__main__":

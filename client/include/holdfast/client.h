@@ -1,0 +1,165 @@
+/*
+ * client.h - opening, configuring and closing a client; call options; delegated clients. Include
+ * holdfast.h instead; its rules for values, ownership and errors apply here too.
+ */
+#ifndef HF_CLIENT_H
+#define HF_CLIENT_H
+
+#include "verdicts.h"
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+typedef struct hf_client hf_client;
+
+typedef struct hf_options {
+    /* 1 to 16 node addresses as "host:port,host:port"; IPv6 as "[::1]:7070". The list need not
+     * include the leader. Default: "127.0.0.1:7070".
+     * "srv:NAME" uses the SRV records of NAME, and "srv:NAME@SERVER[:PORT]" queries the name server
+     * at that IPv4 address. hf_client_open then blocks for up to a few seconds, and fails if it
+     * finds no records. */
+    const char *endpoints;
+    /* The timeout of a call, including retries: 1 to 600,000. Default: 10,000. */
+    uint32_t timeout_ms;
+    /* The timeout of one attempt, after which the call is retried on another node. Default (0): a
+     * quarter of the call's timeout, but at least 500. */
+    uint32_t attempt_timeout_ms;
+    /* The initial and maximum retry delay: 1 to 60,000, min <= max. The delay doubles after each
+     * attempt, with random jitter between 50% and 100%. Defaults: 10 and 500. With both defaults,
+     * the first ten delays are capped at 200, for a fast failover, unless the cluster is
+     * overloaded. */
+    uint32_t backoff_min_ms;
+    uint32_t backoff_max_ms;
+    /* The maximum number of calls in flight: 1 to 16,384 (the default). */
+    uint32_t max_waiting;
+    /* The actor for commands that have none. Default: NULL. */
+    const char *actor;
+    /* If true, a call that the cluster refuses for overload fails immediately with HF_OVERLOADED.
+     * By default it is retried until its deadline. */
+    bool fail_when_overloaded;
+    /* If true, a command or cluster change is not retried after an attempt that may have been
+     * executed: the call fails immediately with HF_OUTCOME_UNKNOWN. Attempts that were definitely
+     * not executed (no connection, refused, redirected) are still retried. Use this to handle
+     * unknown outcomes yourself, or in tests that count attempts. */
+    bool no_resend;
+} hf_options;
+
+/* Sets every field to its default. */
+HF_API void hf_options_init(hf_options *options);
+
+/* Creates a client and starts its background thread. Does not wait for a connection, so it succeeds
+ * while the cluster is down. `options` may be NULL for the defaults. Returns NULL if an option is
+ * invalid or resources are exhausted; see hf_last_error. */
+HF_API HF_MUST_CHECK hf_client *hf_client_open(const hf_options *options);
+
+/* TLS settings. Initialize with HF_TLS:
+ *
+ *     hf_tls tls = HF_TLS;
+ *     tls.ca_file = "certs/ca.crt";
+ *     hf_client *client = hf_client_open_tls(&options, &tls);
+ *
+ * A node's certificate must match the host in its endpoint and in its advertised address. The files
+ * are PEM. They are reloaded when they change, and apply to new connections. */
+typedef struct hf_tls {
+    size_t size;                  /* sizeof this struct, set by the initializer */
+    const char *ca_file;          /* trusted CAs; NULL: the system's trust store */
+    const char *certificate_file; /* the client certificate; NULL: none */
+    const char *key_file;         /* its private key */
+} hf_tls;
+
+#define HF_TLS {sizeof(hf_tls), NULL, NULL, NULL}
+
+/* Like hf_client_open, but connects with TLS 1.2 or 1.3. If `tls` is NULL, uses plaintext. */
+HF_API HF_MUST_CHECK hf_client *hf_client_open_tls(const hf_options *options, const hf_tls *tls);
+
+/* Sets the token for all later attempts: one from `holdfast user token add`, or a JWT. NULL clears
+ * it. May be called at any time. Returns HF_OK, or HF_INVALID_ARGUMENT if the token exceeds 8,192
+ * bytes or has invalid characters; the previous token is then kept. See hf_last_error. */
+HF_API HF_MUST_CHECK hf_verdict hf_client_set_token(hf_client *client, const char *token);
+
+/* Turns leader hints on (the default) or off, for all calls that begin afterwards.
+ *
+ * A follower forwards a command and reports the leader's address. With hints on, the client checks
+ * in the background that this address is reachable and leads to that leader, and then calls it
+ * directly. With hints off, it calls only its configured endpoints. Membership changes, leadership
+ * transfers and ledger upgrades are not forwarded, so they then need the leader among the
+ * endpoints.
+ *
+ * The setting is shared with the clients that hf_client_for has made from this one. */
+HF_API void hf_client_set_leader_hints(hf_client *client, bool follow);
+
+/* Ends all calls in flight with HF_CLOSED, waits for their callbacks and blocking calls to return,
+ * and frees the client. Do not start calls afterwards, or call this from a callback. Accepts
+ * NULL. */
+HF_API void hf_client_close(hf_client *client);
+
+/* Returns why this thread's last hf_client_open, hf_submit*, iterator or hf_test_node_start call
+ * failed, or "". The string is valid until the thread's next call. */
+HF_API const char *hf_last_error(void);
+
+/* Frees any object returned by the library. Accepts NULL. */
+HF_API void hf_free(void *object);
+
+/* Returns the library version, such as "0.1.0". */
+HF_API const char *hf_version(void);
+
+/* The consistency of a read. The values match Consistency in ledger.proto. */
+typedef enum hf_consistency {
+    /* Includes every write acknowledged before the call. Sent to the leader if it is known. */
+    HF_LINEARIZABLE = 0,
+    /* Reads a node's local state; `age_ms` is the maximum staleness. These reads are spread across
+     * the nodes and do not need a quorum. */
+    HF_STALE = 1
+} hf_consistency;
+
+typedef struct hf_call_options {
+    uint32_t timeout_ms;         /* 0: the client's setting */
+    uint32_t attempt_timeout_ms; /* 0: the client's setting */
+    /* For reads only; must be 0 for other calls. */
+    hf_consistency consistency;
+    /* The node waits until it has applied this index. With HF_STALE, pass the log_index of an
+     * earlier reply to read your own writes and to keep reads and pages monotonic. */
+    uint64_t min_log_index;
+} hf_call_options;
+/* Any `const hf_call_options *` argument may be NULL for the defaults. */
+
+/* ---- delegated calls ---- */
+
+/* A caller on whose behalf the program calls the cluster. Initialize with HF_GUEST. */
+typedef struct hf_guest {
+    size_t size;         /* sizeof this struct, set by the initializer */
+    const char *token;   /* the caller's token or JWT; NULL: anonymous */
+    const char *address; /* the caller's address, for the audit log; may be NULL */
+} hf_guest;
+
+#define HF_GUEST {sizeof(hf_guest), NULL, NULL}
+
+/* Creates a lightweight delegated client that shares this client's connections, limits and options.
+ * Nodes authorize its calls as the guest, ignoring the parent's token and certificate, and record
+ * the guest in the history. Denials carry the node's message.
+ *
+ * Close it with hf_client_close before its parent; calls in flight continue. Returns NULL if
+ * `guest` is invalid; see hf_last_error. */
+HF_API HF_MUST_CHECK hf_client *hf_client_for(hf_client *client, const hf_guest *guest);
+
+typedef struct hf_identity {
+    hf_verdict verdict; /* HF_OK: has at least read access. HF_DENIED: authenticated, but has no
+                           access. HF_UNAUTHENTICATED: authentication failed */
+    const char *message;
+    uint32_t attempts;
+    const char *user; /* the user name; "" if access control is off or access was refused */
+} hf_identity;
+
+typedef void (*hf_identity_callback)(void *user, hf_identity *identity);
+
+/* Asynchronously checks the client's identity and access. Returns 0, or a negative verdict, in
+ * which case the callback is not called. */
+HF_API HF_MUST_CHECK int hf_submit_identify(hf_client *client, const hf_call_options *options,
+                                            hf_identity_callback callback, void *user);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif

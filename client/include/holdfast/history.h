@@ -1,0 +1,208 @@
+/*
+ * history.h - reads of the history, its sums and past stock levels. Reads are linearizable unless
+ * options->consistency says otherwise. Include holdfast.h instead; its rules for values, ownership
+ * and errors apply here too.
+ */
+#ifndef HF_HISTORY_H
+#define HF_HISTORY_H
+
+#include "client.h"
+#include "stock.h"
+#include "verdicts.h"
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* The values match HistoryRow.Op in ledger.proto. */
+typedef enum hf_history_op {
+    HF_OP_SET = 1,
+    HF_OP_ADJUST = 2,
+    HF_OP_RESERVE = 3,
+    HF_OP_DEDUCT = 4,
+    HF_OP_RELEASE = 5,
+    HF_OP_EXPIRE = 6,
+    HF_OP_RETURN = 7,
+    HF_OP_TRANSFER_OUT = 8,
+    HF_OP_TRANSFER_IN = 9,
+    HF_OP_COUNT = 10,
+    HF_OP_LOW_STOCK = 20, /* alerts: rows that change nothing */
+    HF_OP_RECOVERED = 21,
+    HF_OP_OVERCOMMITTED = 22,  /* reserved exceeds on_hand */
+    HF_OP_MADE_GOOD = 23,      /* no longer overcommitted */
+    HF_OP_RESERVE_FAILED = 24, /* an order lacked stock: with the setting reserve_failed_events */
+    HF_OP_REJECTED = 25,       /* a pending adjustment was rejected */
+    HF_OP_EXPIRING = 30 /* events only: a hold expires soon */,
+    HF_OP_CONFIRM = 15,   /* reserved units were confirmed */
+    HF_OP_MARK = 17,      /* units became damaged, in inspection or sellable */
+    HF_OP_WRITE_OFF = 18, /* units were discarded */
+    HF_OP_POLICY = 26,
+    HF_OP_RETIRE = 27,
+    HF_OP_REVIVE = 28,
+    HF_OP_CREATE = 29,        /* a shipment created the stock level at its destination */
+    HF_OP_SOLD_OUT = 31,      /* events only: `available` fell to 0 */
+    HF_OP_BACK_IN_STOCK = 32, /* events only */
+    /* Only for hf_watch_options.ops. These events have `op` 0 and no `change`; see
+     * hf_event_message(event)->warehouse_change. */
+    HF_OP_WAREHOUSE_DISABLED = 33,
+    HF_OP_WAREHOUSE_ENABLED = 34,
+    HF_OP_LOST = 35,       /* units in transit were written off */
+    HF_OP_CORRECTION = 13, /* offsets a late movement, or undoes an import */
+    HF_OP_BACKORDER = 11,  /* units were backordered */
+    HF_OP_COVER = 12       /* backordered units arrived and were reserved */
+} hf_history_op;
+
+/* Returns a static name such as "RESERVE", or "UNRECOGNISED" for an unlisted value. */
+HF_API const char *hf_history_op_name(hf_history_op op);
+
+typedef struct hf_history_row {
+    uint64_t log_index;
+    uint32_t sub; /* order within the log entry */
+    hf_history_op op;
+    int64_t on_hand_change;
+    int64_t on_hand_before;
+    int64_t on_hand_after;
+    int64_t reserved_change;
+    int64_t reserved_before;
+    int64_t reserved_after;
+    const char *order_id;   /* unset strings are "" */
+    const char *request_id; /* for commands that require one */
+    int64_t time_ms;
+    const char *actor;
+    const char *reason;
+    const char *remark;
+    const char *trace_id;
+} hf_history_row;
+
+/* Additional fields of a history row. */
+typedef struct hf_history_details {
+    int64_t backordered_before; /* backordered units */
+    int64_t backordered_after;
+    int64_t low_stock_threshold; /* alerts: the value at that time */
+    int64_t safety_stock;
+    int64_t overcommitted;    /* HF_OP_OVERCOMMITTED: units that are missing */
+    int64_t requested;        /* HF_OP_RESERVE_FAILED: the quantity requested; HF_OP_REJECTED: the
+                                 signed change */
+    int64_t available;        /* alerts, HF_OP_RESERVE_FAILED: the quantity available then */
+    uint32_t other_warehouse; /* immediate transfers: the source or destination */
+    const char *approved_by;  /* the approver, or "" */
+    const char *asked_by;     /* HF_OP_REJECTED: the requester; otherwise "" */
+} hf_history_details;
+
+typedef struct hf_history {
+    hf_verdict verdict; /* HF_OK or HF_SKU_NOT_FOUND */
+    const char *message;
+    uint32_t attempts;
+    uint64_t log_index;
+    int64_t age_ms; /* as in hf_stock_list */
+    size_t count;
+    const hf_history_row *rows; /* oldest first, unless newest_first was set */
+    const char *next_page_token;
+    const hf_stock_key *stocks;  /* the stock level of each row */
+    int64_t incomplete_until_ms; /* hf_find_history: changes up to this time may be missing; 0:
+                                    complete */
+    const hf_history_details *details; /* one for each row */
+} hf_history;
+
+/* Lists the changes of one SKU in one warehouse. Paginated like hf_list_stock. */
+HF_API HF_MUST_CHECK hf_verdict hf_list_history(hf_client *client, const char *sku,
+                                                uint32_t warehouse, uint32_t page_size,
+                                                const char *page_token,
+                                                const hf_call_options *options, hf_history **out);
+
+/* Initialize with HF_HISTORY_FILTER. Fields that are 0 or NULL do not filter. */
+typedef struct hf_history_filter {
+    size_t size;          /* sizeof this struct, set by the initializer */
+    const char *sku;      /* NULL: all SKUs, in log order */
+    uint32_t warehouse;   /* 0 means 1 with a SKU, otherwise all */
+    const char *order_id; /* only this order's changes, until it is purged */
+    const char *actor;
+    int64_t since_ms; /* inclusive */
+    int64_t until_ms; /* exclusive */
+    bool newest_first;
+} hf_history_filter;
+
+#define HF_HISTORY_FILTER {sizeof(hf_history_filter), NULL, 0, NULL, NULL, 0, 0, false}
+
+/* Lists changes by SKU, order, time and actor; all of them if `filter` is NULL. Returns HF_OK,
+ * HF_SKU_NOT_FOUND or HF_ORDER_NOT_FOUND. Paginated like hf_list_stock. For a few minutes after the
+ * upgrade to ledger version 2, queries without a SKU miss earlier changes; see
+ * incomplete_until_ms. */
+HF_API HF_MUST_CHECK hf_verdict hf_find_history(hf_client *client, const hf_history_filter *filter,
+                                                uint32_t page_size, const char *page_token,
+                                                const hf_call_options *options, hf_history **out);
+
+/* Totals for one operation. `units` is unsigned, and counts requested units for
+ * HF_OP_RESERVE_FAILED. The two `change` sums are signed. */
+typedef struct hf_kind_sum {
+    hf_history_op op;
+    uint64_t count;
+    int64_t units;
+    int64_t smallest; /* units in one change */
+    int64_t largest;
+    double mean;
+    int64_t on_hand_change;
+    int64_t reserved_change;
+} hf_kind_sum;
+
+typedef struct hf_stock_movements {
+    const char *sku;
+    uint32_t warehouse;
+    size_t kind_count; /* only operations that occurred */
+    const hf_kind_sum *kinds;
+} hf_stock_movements;
+
+typedef struct hf_history_sums {
+    hf_verdict verdict; /* HF_OK or HF_SKU_NOT_FOUND */
+    const char *message;
+    uint32_t attempts;
+    uint64_t log_index;
+    int64_t age_ms; /* as in hf_stock_list */
+    size_t count;
+    const hf_stock_movements *items; /* by SKU, then warehouse; only those with changes */
+    const char *next_page_token;
+    int64_t incomplete_until_ms; /* as in hf_history */
+} hf_history_sums;
+
+/* Totals the changes by operation, for one SKU or each. The filter must not set order_id or
+ * newest_first. May take seconds, and nodes limit how many run at once (HF_OVERLOADED). Paginated
+ * like hf_list_stock; an until_ms in the past makes all pages consistent. */
+HF_API HF_MUST_CHECK hf_verdict hf_sum_history(hf_client *client, const hf_history_filter *filter,
+                                               uint32_t page_size, const char *page_token,
+                                               const hf_call_options *options,
+                                               hf_history_sums **out);
+
+typedef struct hf_past_stock {
+    hf_verdict verdict; /* HF_OK, or HF_SKU_NOT_FOUND if it did not exist yet */
+    const char *sku;
+    uint32_t warehouse;
+    int64_t on_hand;
+    int64_t reserved;
+    int64_t created_at_ms; /* may be later than at_ms; 0: never created */
+} hf_past_stock;
+
+typedef struct hf_past_stock_list {
+    hf_verdict verdict;
+    const char *message;
+    uint32_t attempts;
+    uint64_t log_index;
+    int64_t age_ms; /* as in hf_stock_list */
+    size_t count;
+    const hf_past_stock *items;
+    const char *next_page_token;
+} hf_past_stock_list;
+
+/* Returns stock levels as of at_ms (inclusive): one item for each of 1 to 1,000 keys, in order. If
+ * `keys` is NULL, lists all that existed, paginated like hf_list_stock. Returns HF_INVALID_ARGUMENT
+ * if the history of that time has been purged. */
+HF_API HF_MUST_CHECK hf_verdict hf_list_past_stock(hf_client *client, int64_t at_ms,
+                                                   const hf_stock_key *keys, size_t key_count,
+                                                   uint32_t page_size, const char *page_token,
+                                                   const hf_call_options *options,
+                                                   hf_past_stock_list **out);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif

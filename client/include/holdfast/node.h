@@ -1,0 +1,190 @@
+/*
+ * node.h - the status and maintenance of a single node, for operators. Include holdfast.h instead;
+ * its rules for values, ownership and errors apply here too.
+ *
+ * Each call makes one attempt at the given "host:port", which need not be among the client's
+ * endpoints. If the node refuses the connection, the call returns HF_UNREACHABLE immediately.
+ */
+#ifndef HF_NODE_H
+#define HF_NODE_H
+
+#include "client.h"
+#include "verdicts.h"
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+typedef enum hf_server_state {
+    HF_SERVER_UNSPECIFIED = 0,
+    HF_SERVER_FOLLOWER = 1,
+    HF_SERVER_CANDIDATE = 2,
+    HF_SERVER_LEADER = 3
+} hf_server_state;
+
+typedef enum hf_member_role {
+    HF_ROLE_UNSPECIFIED = 0,
+    HF_ROLE_VOTER = 1,
+    HF_ROLE_STANDBY = 2
+} hf_member_role;
+
+/* Return static names such as "LEADER" and "VOTER". */
+HF_API const char *hf_server_state_name(hf_server_state state);
+HF_API const char *hf_member_role_name(hf_member_role role);
+
+typedef struct hf_member {
+    uint64_t node_id;
+    hf_member_role role;
+    const char *peer_address;
+    const char *client_address; /* "" if unknown */
+    bool connected;             /* to the responding node */
+    uint64_t match_index;       /* leader only: the last entry known to be replicated */
+    bool heard;                 /* leader only: there has been contact since it started */
+    uint64_t last_contact_ms;   /* if `heard`: time since the last contact; 0 for the leader */
+    bool clock_is_known;        /* clock_offset_ms is valid */
+    int64_t clock_offset_ms;    /* how far its clock is ahead of the responding node's */
+} hf_member;
+
+/* A snapshot that a node is receiving. */
+typedef struct hf_fetching {
+    uint64_t from_node_id;
+    uint64_t snapshot_index;
+    uint64_t bytes_done;
+    uint64_t bytes_total; /* 0: not known yet */
+    bool installing;      /* fully received, and about to replace the node's state */
+} hf_fetching;
+
+/* A damaged file in a node's data directory. */
+typedef struct hf_damage {
+    const char *kind; /* "state", "log", "log-tail" or "manifest" */
+    const char *file;
+    const char *message;
+    int64_t found_time_ms;
+} hf_damage;
+
+typedef struct hf_status {
+    hf_verdict verdict;
+    const char *message;
+    uint32_t attempts;
+    /* with HF_OK */
+    const char *cluster_id;
+    uint64_t node_id;
+    const char *incarnation;
+    const char *version;
+    hf_server_state state;
+    uint64_t term;
+    uint64_t leader_id; /* 0 if unknown */
+    const char *leader_client_address;
+    uint64_t commit_index;
+    uint64_t applied_index;
+    uint64_t last_index;
+    uint64_t transferring_to; /* the target of a leadership transfer in progress, or 0 */
+    uint64_t removed_index;   /* the node was removed at or before this index, or 0 */
+    const char *digest;       /* of the state at applied_index, 32 hexadecimal digits */
+    int64_t ledger_time_ms;
+    size_t member_count;
+    const hf_member *members;
+    uint64_t disk_free_bytes;
+    uint64_t disk_reserve_bytes; /* a leader with less free space refuses commands; 0: none */
+    const char *refuses;         /* why it refuses commands, or would as leader; otherwise "" */
+    uint64_t log_first_index;    /* the first index in its log files */
+    uint64_t log_bytes;          /* total size of the log files */
+    uint64_t snapshot_index;     /* the last entry in its latest snapshot; 0: none */
+    int64_t snapshot_time_ms;    /* 0: none taken or installed since the node started */
+    const hf_fetching *fetching; /* NULL unless it is receiving a snapshot */
+    /* Leader only: the last log index at which the members' digests were compared (0: none),
+     * whether they were equal, and an alarm message if they differ and none has a majority
+     * (otherwise ""). */
+    uint64_t digest_compared_index;
+    bool digests_agree;
+    const char *digest_alarm;
+    uint32_t ledger_version;       /* as applied by this node */
+    uint32_t ledger_version_known; /* the highest that this node supports */
+    const char *clock_warning;     /* describes a clock problem; "": none */
+    /* The highest ledger version that all members support; 0 if one has not reported recently. If
+     * it exceeds ledger_version, hf_raise_ledger_version can raise it. */
+    uint32_t ledger_version_ready;
+    /* Expired history is kept until it is exported (history_awaits_export), so disk usage grows. */
+    bool history_waits;
+    /* In read-only mode, where commands fail with HF_REFUSED: who enabled it, when, and how to end
+     * it. Otherwise "". */
+    const char *read_only;
+    /* Damage in the node's data directory that is not repaired yet, and what the repair is doing or
+     * what an operator can do ("" if there is nothing to report). */
+    size_t damage_count;
+    const hf_damage *damage;
+    const char *repair;
+    /* The cluster that this one was restored or forced from; "": none. */
+    const char *predecessor_cluster_id;
+    /* The last log index of the predecessor that the ledger contains, and the index after which
+     * this cluster's own entries begin; both 0 if there is no predecessor or they are unknown. */
+    uint64_t branch_index;
+    uint64_t timeline_start_index;
+    bool remote;             /* the node is a standby at another site */
+    const char *split_brain; /* describes another running cluster with the same history; "": none */
+    bool fenced;             /* a recovery has replaced the cluster; see hf_lift_fence */
+} hf_status;
+
+HF_API HF_MUST_CHECK hf_verdict hf_get_status(hf_client *client, const char *endpoint,
+                                              const hf_call_options *options, hf_status **out);
+
+typedef struct hf_verification {
+    hf_verdict verdict; /* HF_OK: the node responded; check `sound` */
+    const char *message;
+    uint32_t attempts;
+    /* with HF_OK */
+    bool sound; /* no violation, and the digests are equal */
+    uint64_t applied_index;
+    const char *digest;            /* maintained incrementally */
+    const char *recomputed_digest; /* from the records */
+    uint64_t stocks;
+    uint64_t orders;
+    uint64_t history_rows;
+    uint64_t violation_count;
+    size_t violation_text_count;
+    const char *const *violations; /* the first 100 */
+} hf_verification;
+
+/* Verifies a node's state at one log index: recomputes the digest and checks all invariants. Choose
+ * a timeout that suits the size of the ledger; the single attempt may use all of it. */
+HF_API HF_MUST_CHECK hf_verdict hf_verify(hf_client *client, const char *endpoint,
+                                          const hf_call_options *options, hf_verification **out);
+/* Like hf_verify, but at the given log index, so that nodes can be compared; 0 means the current
+ * index. The node waits up to 30 s to apply it, then returns HF_UNREACHABLE. The leader writes up
+ * to 1,024 empty entries to reach it. Returns HF_INVALID_ARGUMENT if the node is already past
+ * it. */
+HF_API HF_MUST_CHECK hf_verdict hf_verify_at(hf_client *client, const char *endpoint,
+                                             uint64_t at_index, const hf_call_options *options,
+                                             hf_verification **out);
+
+typedef struct hf_snapshot {
+    hf_verdict verdict;
+    const char *message;
+    uint32_t attempts;
+    /* with HF_OK */
+    uint64_t node_id;
+    uint64_t snapshot_index; /* the last entry in the snapshot */
+} hf_snapshot;
+
+/* Takes a snapshot on a node and trims its log. Refused while it is sending a snapshot. */
+HF_API HF_MUST_CHECK hf_verdict hf_take_snapshot(hf_client *client, const char *endpoint,
+                                                 const hf_call_options *options, hf_snapshot **out);
+
+typedef struct hf_fence {
+    hf_verdict verdict;
+    const char *message;
+    uint32_t attempts;
+    /* with HF_OK */
+    uint64_t node_id;
+    bool unchanged; /* the node was not fenced */
+} hf_fence;
+
+/* Lets a node serve again after a recovery has fenced it. Safe to retry. */
+HF_API HF_MUST_CHECK hf_verdict hf_lift_fence(hf_client *client, const char *endpoint,
+                                              const hf_call_options *options, hf_fence **out);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif
