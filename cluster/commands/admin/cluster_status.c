@@ -207,9 +207,9 @@ static void suggest_upgrade(const struct nodes *nodes)
     }
 }
 
-static void print_status(struct verb *verb, const struct endpoints *endpoints,
-                         const struct nodes *nodes)
+static void print_status(struct verb *verb, const struct endpoints *endpoints, struct nodes *nodes)
 {
+    nodes_find_waiting(nodes, verb->client, (uint32_t)verb->timeout_ms);
     bool any = nodes_authority(nodes) != NULL;
     bool any_waits = false;
     for (size_t i = 0; i < nodes->count; i++) {
@@ -236,18 +236,7 @@ static void print_status(struct verb *verb, const struct endpoints *endpoints,
 
 static void run_status(struct verb *verb)
 {
-    struct endpoints endpoints;
-    if (!verb_split_endpoints(verb, &endpoints)) {
-        return;
-    }
-    if (verb_open(verb)) {
-        struct nodes nodes;
-        nodes_ask(&nodes, verb->client, &endpoints, (uint32_t)verb->timeout_ms);
-        nodes_find_waiting(&nodes, verb->client, (uint32_t)verb->timeout_ms);
-        print_status(verb, &endpoints, &nodes);
-        nodes_free(&nodes);
-    }
-    endpoints_free(&endpoints);
+    nodes_run(verb, print_status);
 }
 
 const struct subcommand cluster_status_subcommand = {

@@ -26,8 +26,14 @@ static void lift(struct verb *verb, const struct node_answer *node)
     hf_free(fence);
 }
 
-static void lift_all(struct verb *verb, const struct nodes *nodes)
+static void lift_all(struct verb *verb, const struct endpoints *endpoints, struct nodes *nodes)
 {
+    (void)endpoints;
+    if (split_brain_print_other_clusters(nodes, "holdfast cluster unfence: ")) {
+        verb_fail(verb, EXIT_CODE_REFUSED,
+                  "nothing was changed. Name only the fenced cluster's nodes in --endpoints");
+        return;
+    }
     for (size_t i = 0; i < nodes->count; i++) {
         const struct node_answer *node = &nodes->items[i];
         if (node_answered(node)) {
@@ -46,22 +52,7 @@ static void lift_all(struct verb *verb, const struct nodes *nodes)
 
 static void run_unfence(struct verb *verb)
 {
-    struct endpoints endpoints;
-    if (!verb_split_endpoints(verb, &endpoints)) {
-        return;
-    }
-    if (verb_open(verb)) {
-        struct nodes nodes;
-        nodes_ask(&nodes, verb->client, &endpoints, (uint32_t)verb->timeout_ms);
-        if (!split_brain_print_other_clusters(&nodes, "holdfast cluster unfence: ")) {
-            lift_all(verb, &nodes);
-        } else {
-            verb_fail(verb, EXIT_CODE_REFUSED,
-                      "nothing was changed. Name only the fenced cluster's nodes in --endpoints");
-        }
-        nodes_free(&nodes);
-    }
-    endpoints_free(&endpoints);
+    nodes_run(verb, lift_all);
 }
 
 const struct subcommand cluster_unfence_subcommand = {

@@ -212,6 +212,22 @@ void nodes_ask(struct nodes *nodes, hf_client *client, const struct endpoints *e
     }
 }
 
+void nodes_run(struct verb *verb, void (*use)(struct verb *verb, const struct endpoints *endpoints,
+                                              struct nodes *nodes))
+{
+    struct endpoints endpoints;
+    if (!verb_split_endpoints(verb, &endpoints)) {
+        return;
+    }
+    if (verb_open(verb)) {
+        struct nodes nodes;
+        nodes_ask(&nodes, verb->client, &endpoints, (uint32_t)verb->timeout_ms);
+        use(verb, &endpoints, &nodes);
+        nodes_free(&nodes);
+    }
+    endpoints_free(&endpoints);
+}
+
 void nodes_free(struct nodes *nodes)
 {
     for (size_t i = 0; i < nodes->count; i++) {

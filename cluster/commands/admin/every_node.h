@@ -28,6 +28,10 @@ struct nodes {
 /* Asks. The client is open. Fills what nodes_free frees. */
 void nodes_ask(struct nodes *nodes, hf_client *client, const struct endpoints *endpoints,
                uint32_t timeout_ms);
+/* Runs a subcommand that needs the status of every node: opens the client, queries the nodes and
+ * calls `use`. If the endpoints or options are invalid, the subcommand fails without that call. */
+void nodes_run(struct verb *verb, void (*use)(struct verb *verb, const struct endpoints *endpoints,
+                                              struct nodes *nodes));
 /* Finds the nodes that gave no status because they are empty. */
 void nodes_find_waiting(struct nodes *nodes, hf_client *client, uint32_t timeout_ms);
 void nodes_free(struct nodes *nodes);
