@@ -20,7 +20,6 @@
 #include "dispatch.h"
 #include "guest.h"
 #include "tls_files.h"
-#include "watch.h"
 
 /* Where everything is that clients for guests share with the one that they are of. */
 struct background {
@@ -54,7 +53,7 @@ struct background {
     /* the loop's thread only */
     uv_loop_t loop;
     struct dispatch dispatch;
-    struct watch_streams streams;
+    struct background_streams streams;
 };
 
 /* A thread that waits for its call; lives on that thread's stack. */
@@ -81,10 +80,10 @@ static struct call *take_queue(struct background *client, struct errand **errand
     client->queue = NULL;
     client->queue_end = &client->queue;
     *closing = client->closing;
-    hints_ignore(&client->dispatch, client->ignores_hints);
+    hints_ignore(&client->dispatch.hints, client->ignores_hints);
     if (client->has_new_authorization) { /* before the calls that were given after it */
-        free(client->dispatch.authorization);
-        client->dispatch.authorization = client->authorization;
+        free(client->dispatch.connections.authorization);
+        client->dispatch.connections.authorization = client->authorization;
         client->authorization = NULL;
         client->has_new_authorization = false;
     }
@@ -116,7 +115,10 @@ static void on_wake(uv_async_t *wake)
         errand = next;
     }
     if (closing) {
-        watch_streams_end(&client->streams);
+        while (!TAILQ_EMPTY(&client->streams)) {
+            struct background_stream *stream = TAILQ_FIRST(&client->streams);
+            stream->close(stream->context);
+        }
         dispatch_close(&client->dispatch);
         uv_close((uv_handle_t *)wake, NULL);
     }
@@ -177,7 +179,7 @@ bool background_send(struct background *client, struct errand *errand)
     return !closing;
 }
 
-struct watch_streams *background_streams(struct background *client)
+struct background_streams *background_streams(struct background *client)
 {
     return &client->streams;
 }
@@ -527,7 +529,7 @@ static void free_client(struct background *client)
     pthread_mutex_destroy(&client->lock);
     tls_context_free(client->tls);
     free(client->authorization);
-    free(client->dispatch.authorization);
+    free(client->dispatch.connections.authorization);
     free(client->actor);
     free(client);
 }

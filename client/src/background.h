@@ -33,9 +33,15 @@ struct errand {
 /* False: the client closes, and it is not run. */
 bool background_send(struct background *client, struct errand *errand);
 
-/* The streams of a client; the loop's thread only. */
-TAILQ_HEAD(watch_streams, hf_watch);
-struct watch_streams *background_streams(struct background *client);
+/* An open stream of a client; the loop's thread only. When the client closes, it calls `close`,
+ * which must remove the stream from the list. */
+struct background_stream {
+    TAILQ_ENTRY(background_stream) link;
+    void (*close)(void *context);
+    void *context;
+};
+TAILQ_HEAD(background_streams, background_stream);
+struct background_streams *background_streams(struct background *client);
 struct dispatch *background_dispatch(struct background *client);
 /* How long a call waits where nobody says, and the loop's thread. */
 void background_describe(const struct background *client, uint32_t *timeout_ms,

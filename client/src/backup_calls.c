@@ -8,8 +8,8 @@
 
 #include "background.h"
 #include "codec/decode_parts.h"
+#include "codec/method.h"
 #include "holdfast/v1/cluster.pb-c.h"
-#include "method.h"
 
 #define ROOM_BYTES 512
 

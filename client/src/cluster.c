@@ -10,8 +10,8 @@
 #include <assert.h>
 
 #include "background.h"
+#include "codec/method.h"
 #include "holdfast/v1/cluster.pb-c.h"
-#include "method.h"
 
 #define ROOM_BYTES 1024
 

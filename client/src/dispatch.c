@@ -102,42 +102,6 @@ static void end_after_attempt(struct call *call, struct attempt_end last, const 
     end_without_answer(call, verdict, message.text);
 }
 
-/* ---- connections ---- */
-
-static struct rpc_client *open_connection(struct dispatch *dispatch, const char *address,
-                                          struct error *error)
-{
-    struct rpc_client_config config = {.address = address, .tls = dispatch->tls};
-    return rpc_client_open(dispatch->loop, &config, error);
-}
-
-size_t dispatch_find_endpoint(struct dispatch *dispatch, const char *address,
-                              enum endpoint_origin origin, struct error *error)
-{
-    uint64_t now_ms = uv_now(dispatch->loop);
-    void *dropped = NULL;
-    size_t index = endpoints_lookup(&dispatch->endpoints, address);
-    if (index == ENDPOINT_NONE) {
-        struct rpc_client *connection = open_connection(dispatch, address, error);
-        if (connection == NULL) {
-            return ENDPOINT_NONE;
-        }
-        index = endpoints_find(&dispatch->endpoints, address, origin, now_ms, &dropped);
-        if (index == ENDPOINT_NONE) {
-            rpc_client_close(connection, NULL, NULL);
-            error_set(error, "cannot connect to %s: calls are in flight to %d other nodes", address,
-                      LIMIT_CLIENT_ENDPOINTS);
-            return ENDPOINT_NONE;
-        }
-        dispatch->endpoints.items[index].connection = connection;
-        if (dropped != NULL) {
-            rpc_client_close(dropped, NULL, NULL);
-        }
-        return index;
-    }
-    return endpoints_find(&dispatch->endpoints, address, origin, now_ms, &dropped);
-}
-
 /* ---- attempts ---- */
 
 static void begin_pause(struct call *call, uint64_t pause_ms)
@@ -186,11 +150,11 @@ static void learn_endpoint(struct dispatch *dispatch, const struct call *call,
     case ATTEMPT_ANSWERED:
     case ATTEMPT_OVERLOADED:
     case ATTEMPT_REFUSED:
-        endpoints_answered(&dispatch->endpoints, call->endpoint);
+        endpoints_answered(&dispatch->connections.endpoints, call->endpoint);
         break;
     case ATTEMPT_NOT_EXECUTED:
     case ATTEMPT_UNKNOWN:
-        endpoints_failed(&dispatch->endpoints, call->endpoint, call->attempt_began_ms,
+        endpoints_failed(&dispatch->connections.endpoints, call->endpoint, call->attempt_began_ms,
                          uv_now(dispatch->loop));
         break;
     }
@@ -246,7 +210,7 @@ static bool tells_strangers(const struct call *call)
 static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
 {
     struct dispatch *dispatch = call->dispatch;
-    struct endpoint *endpoint = &dispatch->endpoints.items[call->endpoint];
+    struct endpoint *endpoint = &dispatch->connections.endpoints.items[call->endpoint];
     struct attempt_end last =
         retry_classify(outcome->status, outcome->answered, outcome->never_sent);
 
@@ -276,19 +240,20 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
         keep_words(call, endpoint->address, what);
     }
 
-    if (!dispatch->closing) {
+    if (!dispatch->connections.closing) {
         if (call->only_endpoint == NULL) { /* else it says nothing about where others should go */
-            hints_learn(dispatch, call->endpoint, outcome,
+            hints_learn(&dispatch->hints, call->endpoint, outcome,
                         last.class == ATTEMPT_NOT_EXECUTED || last.class == ATTEMPT_UNKNOWN);
             learn_endpoint(dispatch, call, last.class);
         }
         learn_limits(call, outcome);
     }
-    endpoints_end(&dispatch->endpoints, call->endpoint); /* last: an entry in use is not dropped */
+    endpoints_end(&dispatch->connections.endpoints,
+                  call->endpoint); /* last: an entry in use is not dropped */
 
     if (last.class == ATTEMPT_ANSWERED) {
         end(call, verdict);
-    } else if (dispatch->closing) {
+    } else if (dispatch->connections.closing) {
         dispatch_end_closed(call);
     } else {
         retry_or_end(call, last, endpoint->address, what);
@@ -317,7 +282,7 @@ static uint64_t begin_attempt(struct call *call, size_t index, uint64_t now_ms)
     call->attempt_began_ms = now_ms;
     call->attempts++;
     call_enter(call, CALL_ATTEMPTING);
-    endpoints_begin(&call->dispatch->endpoints, index, now_ms);
+    endpoints_begin(&call->dispatch->connections.endpoints, index, now_ms);
     return until_ms < call->deadline_ms ? until_ms : call->deadline_ms;
 }
 
@@ -325,12 +290,12 @@ static void send_to(struct call *call, size_t index, uint64_t now_ms, rpc_callba
 {
     struct dispatch *dispatch = call->dispatch;
     struct rpc_metadata metadata[GUEST_METADATA + HINTS_METADATA];
-    size_t metadata_count = guest_tell(call->guest, dispatch->authorization, metadata);
+    size_t metadata_count = guest_tell(call->guest, dispatch->connections.authorization, metadata);
     if (call->only_endpoint == NULL) {
-        metadata_count += hints_metadata(dispatch, index, metadata + metadata_count);
+        metadata_count += hints_metadata(&dispatch->hints, index, metadata + metadata_count);
     }
     uint64_t until_ms = begin_attempt(call, index, now_ms);
-    rpc_client_call(dispatch->endpoints.items[index].connection, call->path,
+    rpc_client_call(dispatch->connections.endpoints.items[index].connection, call->path,
                     buffer_bytes(&call->request), until_ms, metadata, metadata_count, done, call);
 }
 
@@ -357,8 +322,8 @@ static void send_alone_next(struct call *call)
 {
     call->goes_alone = true;
     call->last_class = ATTEMPT_NOT_EXECUTED;
-    endpoints_answered(&call->dispatch->endpoints, call->endpoint);
-    endpoints_end(&call->dispatch->endpoints, call->endpoint);
+    endpoints_answered(&call->dispatch->connections.endpoints, call->endpoint);
+    endpoints_end(&call->dispatch->connections.endpoints, call->endpoint);
     begin_pause(call, 0);
 }
 
@@ -368,7 +333,7 @@ static void on_together_done(void *context, const struct rpc_outcome *outcome)
     struct dispatch *dispatch = together.dispatch;
     struct attempt_end last =
         retry_classify(outcome->status, outcome->answered, outcome->never_sent);
-    bool is_refused = last.class == ATTEMPT_REFUSED && !dispatch->closing;
+    bool is_refused = last.class == ATTEMPT_REFUSED && !dispatch->connections.closing;
     bool has_all = count_results(outcome->body) == together.count;
     struct bytes rest = outcome->body;
     free(context);
@@ -400,7 +365,7 @@ static void on_only_one_done(void *context, const struct rpc_outcome *outcome)
 static void send_gathered(struct dispatch *dispatch, struct gather *gather)
 {
     uint64_t now_ms = uv_now(dispatch->loop);
-    size_t index = endpoints_choose(&dispatch->endpoints, now_ms);
+    size_t index = endpoints_choose(&dispatch->connections.endpoints, now_ms);
     struct together *together = memory_alloc(sizeof *together);
     together->dispatch = dispatch;
     together->first = gather_take(gather, &together->count);
@@ -420,11 +385,12 @@ static void send_gathered(struct dispatch *dispatch, struct gather *gather)
     }
     struct buffer request = {0};
     struct rpc_metadata metadata[GUEST_METADATA + HINTS_METADATA];
-    size_t metadata_count = guest_tell(guest, dispatch->authorization, metadata);
-    metadata_count += hints_metadata(dispatch, index, metadata + metadata_count);
+    size_t metadata_count = guest_tell(guest, dispatch->connections.authorization, metadata);
+    metadata_count += hints_metadata(&dispatch->hints, index, metadata + metadata_count);
     const char *path = gather_encode(together->first, &request);
-    rpc_client_call(dispatch->endpoints.items[index].connection, path, buffer_bytes(&request),
-                    until_ms, metadata, metadata_count, on_together_done, together);
+    rpc_client_call(dispatch->connections.endpoints.items[index].connection, path,
+                    buffer_bytes(&request), until_ms, metadata, metadata_count, on_together_done,
+                    together);
     buffer_free(&request);
 }
 
@@ -450,7 +416,7 @@ static void on_gather_timer(uv_timer_t *timer)
 
 void dispatch_flush(struct dispatch *dispatch)
 {
-    if (!dispatch->closing && send_waiting(dispatch, GATHER_UNDER_WAY) &&
+    if (!dispatch->connections.closing && send_waiting(dispatch, GATHER_UNDER_WAY) &&
         !uv_is_active((uv_handle_t *)&dispatch->gather_timer)) {
         int rc = uv_timer_start(&dispatch->gather_timer, on_gather_timer, GATHER_WAIT_MS, 0);
         assert(rc == 0);
@@ -482,7 +448,7 @@ static void attempt(struct call *call)
         return;
     }
     if (call->only_endpoint == NULL) {
-        const struct endpoints *endpoints = &dispatch->endpoints;
+        const struct endpoints *endpoints = &dispatch->connections.endpoints;
         send_to(call,
                 call->is_spread
                     ? endpoints_choose_any(endpoints, random_next(&dispatch->random), now_ms)
@@ -491,7 +457,8 @@ static void attempt(struct call *call)
         return;
     }
     struct error error;
-    size_t index = dispatch_find_endpoint(dispatch, call->only_endpoint, ENDPOINT_ASKED, &error);
+    size_t index =
+        connections_find(&dispatch->connections, call->only_endpoint, ENDPOINT_ASKED, &error);
     if (index == ENDPOINT_NONE) {
         end_without_answer(call, HF_INVALID_ARGUMENT, error.text);
         return;
@@ -509,9 +476,10 @@ bool dispatch_open(struct dispatch *dispatch, uv_loop_t *loop, const struct disp
         .backoff = config->backoff,
         .fail_when_overloaded = config->fail_when_overloaded,
         .random = {config->random},
-        .tls = config->tls,
+        .connections = {.loop = loop, .tls = config->tls},
+        .hints = {.connections = &dispatch->connections},
     };
-    struct endpoints *endpoints = &dispatch->endpoints;
+    struct endpoints *endpoints = &dispatch->connections.endpoints;
     if (!endpoints_init(endpoints, config->endpoints, random_next(&dispatch->random), error)) {
         return false;
     }
@@ -524,7 +492,7 @@ bool dispatch_open(struct dispatch *dispatch, uv_loop_t *loop, const struct disp
     }
     for (size_t i = 0; i < endpoints->count; i++) {
         struct endpoint *endpoint = &endpoints->items[i];
-        endpoint->connection = open_connection(dispatch, endpoint->address, error);
+        endpoint->connection = connections_open(&dispatch->connections, endpoint->address, error);
         if (endpoint->connection == NULL) {
             error_wrap(error, "endpoints");
             dispatch_close(dispatch);
@@ -536,7 +504,7 @@ bool dispatch_open(struct dispatch *dispatch, uv_loop_t *loop, const struct disp
 
 void dispatch_begin(struct dispatch *dispatch, struct call *call)
 {
-    assert(!dispatch->closing && call->state == CALL_QUEUED);
+    assert(!dispatch->connections.closing && call->state == CALL_QUEUED);
     call->dispatch = dispatch;
     attempt(call);
 }
@@ -554,7 +522,7 @@ static void close_waiting(struct gather *gather)
 
 void dispatch_close(struct dispatch *dispatch)
 {
-    dispatch->closing = true;
+    dispatch->connections.closing = true;
     struct call *call;
     while ((call = pauses_pop(&dispatch->pauses)) != NULL) {
         dispatch_end_closed(call);
@@ -563,8 +531,8 @@ void dispatch_close(struct dispatch *dispatch)
     for (size_t kind = 0; kind < GATHERED_KINDS; kind++) {
         close_waiting(&dispatch->gathers[kind]);
     }
-    for (size_t i = 0; i < dispatch->endpoints.count; i++) {
-        struct endpoint *endpoint = &dispatch->endpoints.items[i];
+    for (size_t i = 0; i < dispatch->connections.endpoints.count; i++) {
+        struct endpoint *endpoint = &dispatch->connections.endpoints.items[i];
         if (endpoint->connection != NULL) {
             rpc_client_close(endpoint->connection, NULL, NULL); /* on_attempt_done for each call */
             endpoint->connection = NULL;

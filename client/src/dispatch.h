@@ -20,7 +20,7 @@
 
 #include "base/random.h"
 #include "client_call.h"
-#include "endpoints.h"
+#include "connections.h"
 #include "gather.h"
 #include "hints.h"
 #include "pauses.h"
@@ -37,14 +37,11 @@ struct dispatch_config {
 
 struct dispatch {
     uv_loop_t *loop;
-    char *authorization; /* "Bearer ...": who calls; NULL: nobody says */
-    uv_timer_t timer;    /* the end of the first pause */
+    uv_timer_t timer; /* the end of the first pause */
     struct retry_backoff backoff;
     bool fail_when_overloaded;
-    struct tls_context *tls;
-    bool closing;
     struct random random;
-    struct endpoints endpoints;
+    struct connections connections;
     struct hints hints;
     struct pauses pauses;
     struct gather gathers[GATHERED_KINDS]; /* calls that wait to leave */
@@ -61,11 +58,6 @@ bool dispatch_open(struct dispatch *dispatch, uv_loop_t *loop, const struct disp
  * until dispatch_flush, which follows the last of those that come at once. */
 void dispatch_begin(struct dispatch *dispatch, struct call *call);
 void dispatch_flush(struct dispatch *dispatch);
-
-/* The entry of an address that nobody gave at the start, with its connection. NONE and a reason: no
- * such address, or no place. */
-size_t dispatch_find_endpoint(struct dispatch *dispatch, const char *address,
-                              enum endpoint_origin origin, struct error *error);
 
 /* Ends all calls with HF_CLOSED, from within, and lets go of every handle: the loop runs out of
  * them on its next turns. */

@@ -5,8 +5,8 @@
  */
 #include "gather.h"
 
+#include "codec/method.h"
 #include "holdfast/v1/ledger.pb-c.h"
-#include "method.h"
 #include "rpc/protobuf_wire.h"
 
 #define FIELD_COMMANDS 1 /* of ExecuteRequest */

@@ -7,25 +7,24 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "dispatch.h"
+#include "codec/method.h"
 #include "guest.h"
 #include "holdfast/v1/cluster.pb-c.h"
-#include "method.h"
 
 #define HEALTH_CHECK     "/grpc.health.v1.Health/Check"
 #define PROBE_TIMEOUT_MS 3000 /* for each step */
 
 struct probe {
-    struct dispatch *dispatch;
+    struct hints *hints;
     size_t target;
     size_t source; /* gave the hint */
     uint64_t generation;
     uint64_t began_ms;
 };
 
-static struct endpoint *entry_at(struct dispatch *dispatch, size_t index)
+static struct endpoint *entry_at(struct hints *hints, size_t index)
 {
-    return &dispatch->endpoints.items[index];
+    return &hints->connections->endpoints.items[index];
 }
 
 /* Returns "" if the field is absent or malformed. */
@@ -52,21 +51,21 @@ static bool read_status(const struct rpc_outcome *outcome, char cluster[CLUSTER_
 
 static bool is_current(const struct probe *probe)
 {
-    return !probe->dispatch->closing && probe->generation == probe->dispatch->hints.generation;
+    return !probe->hints->connections->closing && probe->generation == probe->hints->generation;
 }
 
 static void end_probe(struct probe *probe, bool is_verified)
 {
-    struct dispatch *dispatch = probe->dispatch;
-    struct endpoints *endpoints = &dispatch->endpoints;
-    uint64_t now_ms = uv_now(dispatch->loop);
+    struct hints *hints = probe->hints;
+    struct endpoints *endpoints = &hints->connections->endpoints;
+    uint64_t now_ms = uv_now(hints->connections->loop);
     if (is_current(probe) && is_verified) {
-        entry_at(dispatch, probe->target)->is_verified = true;
+        entry_at(hints, probe->target)->is_verified = true;
         endpoints_leader_named(endpoints, probe->target, now_ms);
     } else if (is_current(probe)) {
         endpoints_failed(endpoints, probe->target, probe->began_ms, now_ms);
     }
-    entry_at(dispatch, probe->target)->is_probed = false;
+    entry_at(hints, probe->target)->is_probed = false;
     endpoints_end(endpoints, probe->target);
     endpoints_end(endpoints, probe->source);
     free(probe);
@@ -74,17 +73,18 @@ static void end_probe(struct probe *probe, bool is_verified)
 
 static bool is_expected(const struct probe *probe, const char *cluster)
 {
-    const char *identity = entry_at(probe->dispatch, probe->target)->identity;
+    const char *identity = entry_at(probe->hints, probe->target)->identity;
     return strncmp(identity, cluster, CLUSTER_ID_DIGITS) == 0;
 }
 
 static void ask_status(struct probe *probe, size_t index, rpc_callback done)
 {
-    struct dispatch *dispatch = probe->dispatch;
+    struct hints *hints = probe->hints;
     struct rpc_metadata metadata[GUEST_METADATA];
-    size_t count = guest_tell(NULL, dispatch->authorization, metadata);
-    rpc_client_call(entry_at(dispatch, index)->connection, METHOD_PATH(status), bytes_of(NULL, 0),
-                    uv_now(dispatch->loop) + PROBE_TIMEOUT_MS, metadata, count, done, probe);
+    size_t count = guest_tell(NULL, hints->connections->authorization, metadata);
+    rpc_client_call(entry_at(hints, index)->connection, METHOD_PATH(status), bytes_of(NULL, 0),
+                    uv_now(hints->connections->loop) + PROBE_TIMEOUT_MS, metadata, count, done,
+                    probe);
 }
 
 static void on_target_status(void *context, const struct rpc_outcome *outcome)
@@ -99,7 +99,7 @@ static void on_health(void *context, const struct rpc_outcome *outcome)
     const char *cluster = read_id(outcome, RPC_CLUSTER, CLUSTER_ID_DIGITS);
     if (outcome->status != RPC_OK || !is_current(probe)) {
         end_probe(probe, false);
-    } else if (entry_at(probe->dispatch, probe->target)->origin == ENDPOINT_GIVEN) {
+    } else if (entry_at(probe->hints, probe->target)->origin == ENDPOINT_GIVEN) {
         end_probe(probe, true);
     } else if (cluster[0] != '\0') {
         end_probe(probe, is_expected(probe, cluster));
@@ -110,11 +110,12 @@ static void on_health(void *context, const struct rpc_outcome *outcome)
 
 static void ask_health(struct probe *probe)
 {
-    struct dispatch *dispatch = probe->dispatch;
+    struct hints *hints = probe->hints;
     struct rpc_metadata metadata[HINTS_METADATA];
-    size_t count = hints_metadata(dispatch, probe->target, metadata);
-    rpc_client_call(entry_at(dispatch, probe->target)->connection, HEALTH_CHECK, bytes_of(NULL, 0),
-                    uv_now(dispatch->loop) + PROBE_TIMEOUT_MS, metadata, count, on_health, probe);
+    size_t count = hints_metadata(hints, probe->target, metadata);
+    rpc_client_call(entry_at(hints, probe->target)->connection, HEALTH_CHECK, bytes_of(NULL, 0),
+                    uv_now(hints->connections->loop) + PROBE_TIMEOUT_MS, metadata, count, on_health,
+                    probe);
 }
 
 static void on_source_status(void *context, const struct rpc_outcome *outcome)
@@ -122,25 +123,25 @@ static void on_source_status(void *context, const struct rpc_outcome *outcome)
     struct probe *probe = context;
     char cluster[CLUSTER_ID_DIGITS + 1];
     if (is_current(probe) && read_status(outcome, cluster)) {
-        memcpy(entry_at(probe->dispatch, probe->target)->identity, cluster, sizeof cluster);
+        memcpy(entry_at(probe->hints, probe->target)->identity, cluster, sizeof cluster);
         ask_health(probe);
     } else {
         end_probe(probe, false);
     }
 }
 
-static void probe_if_due(struct dispatch *dispatch, size_t target, size_t source)
+static void probe_if_due(struct hints *hints, size_t target, size_t source)
 {
-    struct endpoint *entry = entry_at(dispatch, target);
-    uint64_t now_ms = uv_now(dispatch->loop);
+    struct endpoint *entry = entry_at(hints, target);
+    uint64_t now_ms = uv_now(hints->connections->loop);
     if (entry->is_verified || entry->is_probed || endpoint_is_suspect(entry, now_ms)) {
         return;
     }
     struct probe *probe = memory_alloc(sizeof *probe);
-    *probe = (struct probe){dispatch, target, source, dispatch->hints.generation, now_ms};
+    *probe = (struct probe){hints, target, source, hints->generation, now_ms};
     entry->is_probed = true;
-    endpoints_begin(&dispatch->endpoints, target, now_ms);
-    endpoints_begin(&dispatch->endpoints, source, now_ms);
+    endpoints_begin(&hints->connections->endpoints, target, now_ms);
+    endpoints_begin(&hints->connections->endpoints, source, now_ms);
     if (entry->origin != ENDPOINT_GIVEN && entry->identity[0] == '\0') {
         ask_status(probe, source, on_source_status);
     } else {
@@ -150,11 +151,11 @@ static void probe_if_due(struct dispatch *dispatch, size_t target, size_t source
 
 /* ---- what replies report ---- */
 
-static void forget_hinted(struct dispatch *dispatch)
+static void forget_hinted(struct hints *hints)
 {
-    dispatch->hints.generation++;
-    for (size_t i = 0; i < dispatch->endpoints.count; i++) {
-        struct endpoint *entry = entry_at(dispatch, i);
+    hints->generation++;
+    for (size_t i = 0; i < hints->connections->endpoints.count; i++) {
+        struct endpoint *entry = entry_at(hints, i);
         if (entry->origin != ENDPOINT_GIVEN) {
             entry->is_verified = false;
             entry->identity[0] = '\0';
@@ -180,18 +181,18 @@ static void retire(struct hints *hints, const char *cluster)
     hints->retired[sizeof hints->retired - 1] = '\0';
 }
 
-static void follow_hint(struct dispatch *dispatch, size_t source, const struct rpc_outcome *outcome)
+static void follow_hint(struct hints *hints, size_t source, const struct rpc_outcome *outcome)
 {
     const char *address = rpc_outcome_metadata(outcome, RPC_LEADER);
-    if (address == NULL || address[0] == '\0' || dispatch->hints.are_ignored) {
+    if (address == NULL || address[0] == '\0' || hints->are_ignored) {
         return;
     }
     struct error error; /* an invalid address or a full table: the other nodes forward */
-    size_t index = dispatch_find_endpoint(dispatch, address, ENDPOINT_LEADER, &error);
-    if (index == ENDPOINT_NONE || entry_at(dispatch, index)->is_probed) {
+    size_t index = connections_find(hints->connections, address, ENDPOINT_LEADER, &error);
+    if (index == ENDPOINT_NONE || entry_at(hints, index)->is_probed) {
         return;
     }
-    struct endpoint *entry = entry_at(dispatch, index);
+    struct endpoint *entry = entry_at(hints, index);
     const char *identity = read_id(outcome, RPC_LEADER_ID, ENDPOINT_IDENTITY_BYTES);
     bool is_known =
         entry->is_verified && (identity[0] == '\0' || strcmp(identity, entry->identity) == 0);
@@ -199,26 +200,25 @@ static void follow_hint(struct dispatch *dispatch, size_t source, const struct r
         entry->is_verified = false;
         snprintf(entry->identity, sizeof entry->identity, "%s", identity);
     }
-    endpoints_leader_named(&dispatch->endpoints, index, uv_now(dispatch->loop));
-    probe_if_due(dispatch, index, source);
+    endpoints_leader_named(&hints->connections->endpoints, index, uv_now(hints->connections->loop));
+    probe_if_due(hints, index, source);
 }
 
 /* If the configured endpoints are down, no further hint will come: earlier ones are all there is.
  */
-static void probe_earlier_hints(struct dispatch *dispatch, size_t failed)
+static void probe_earlier_hints(struct hints *hints, size_t failed)
 {
-    for (size_t i = 0; i < dispatch->endpoints.count; i++) {
-        if (i != failed && entry_at(dispatch, i)->identity[0] != '\0') {
-            probe_if_due(dispatch, i, i);
+    for (size_t i = 0; i < hints->connections->endpoints.count; i++) {
+        if (i != failed && entry_at(hints, i)->identity[0] != '\0') {
+            probe_if_due(hints, i, i);
         }
     }
 }
 
-void hints_learn(struct dispatch *dispatch, size_t index, const struct rpc_outcome *outcome,
+void hints_learn(struct hints *hints, size_t index, const struct rpc_outcome *outcome,
                  bool has_failed)
 {
-    struct hints *hints = &dispatch->hints;
-    struct endpoint *entry = entry_at(dispatch, index);
+    struct endpoint *entry = entry_at(hints, index);
     const char *cluster = read_id(outcome, RPC_CLUSTER, CLUSTER_ID_DIGITS);
     if (!endpoint_is_usable(entry) || is_retired(hints, cluster)) {
         return; /* an attempt that began before the client knew better */
@@ -227,35 +227,35 @@ void hints_learn(struct dispatch *dispatch, size_t index, const struct rpc_outco
         entry->is_verified = true;
         if (cluster[0] != '\0' && strcmp(cluster, hints->cluster) != 0) {
             memcpy(hints->cluster, cluster, sizeof hints->cluster);
-            forget_hinted(dispatch);
+            forget_hinted(hints);
         }
     }
     retire(hints, read_id(outcome, RPC_PREDECESSOR, CLUSTER_ID_DIGITS));
-    follow_hint(dispatch, index, outcome);
+    follow_hint(hints, index, outcome);
     if (has_failed) {
         /* A failure that names the cluster comes from the right node, during an election, say. */
         entry->is_verified &= cluster[0] != '\0';
-        probe_earlier_hints(dispatch, index);
+        probe_earlier_hints(hints, index);
     }
 }
 
-size_t hints_metadata(const struct dispatch *dispatch, size_t index, struct rpc_metadata *metadata)
+size_t hints_metadata(const struct hints *hints, size_t index, struct rpc_metadata *metadata)
 {
-    const struct endpoint *entry = &dispatch->endpoints.items[index];
+    const struct endpoint *entry = &hints->connections->endpoints.items[index];
     size_t count = 0;
     if (entry->identity[0] != '\0') {
         metadata[count++] = (struct rpc_metadata){RPC_EXPECT, entry->identity};
     }
-    if (dispatch->hints.retired[0] != '\0') {
-        metadata[count++] = (struct rpc_metadata){RPC_RETIRED, dispatch->hints.retired};
+    if (hints->retired[0] != '\0') {
+        metadata[count++] = (struct rpc_metadata){RPC_RETIRED, hints->retired};
     }
     return count;
 }
 
-void hints_ignore(struct dispatch *dispatch, bool ignore)
+void hints_ignore(struct hints *hints, bool ignore)
 {
-    if (ignore && !dispatch->hints.are_ignored) {
-        forget_hinted(dispatch);
+    if (ignore && !hints->are_ignored) {
+        forget_hinted(hints);
     }
-    dispatch->hints.are_ignored = ignore;
+    hints->are_ignored = ignore;
 }

@@ -21,14 +21,14 @@
 #ifndef CLIENT_HINTS_H
 #define CLIENT_HINTS_H
 
+#include "connections.h"
 #include "rpc/client.h"
 
 #define CLUSTER_ID_DIGITS 16
 #define RETIRED_CLUSTERS  8 /* the most recent ones are remembered */
 
-struct dispatch;
-
 struct hints {
+    struct connections *connections;
     bool are_ignored;
     uint64_t generation;                 /* grows when hinted addresses are forgotten */
     char cluster[CLUSTER_ID_DIGITS + 1]; /* as a configured endpoint last reported it, or empty */
@@ -37,13 +37,13 @@ struct hints {
 
 /* Fills in the metadata for an attempt at the endpoint, and returns the number of fields. */
 #define HINTS_METADATA 2
-size_t hints_metadata(const struct dispatch *dispatch, size_t index, struct rpc_metadata *metadata);
+size_t hints_metadata(const struct hints *hints, size_t index, struct rpc_metadata *metadata);
 
 /* Learns from an attempt at the endpoint, which must still count as in use. `has_failed`: the
  * attempt counts against the endpoint. */
-void hints_learn(struct dispatch *dispatch, size_t index, const struct rpc_outcome *outcome,
+void hints_learn(struct hints *hints, size_t index, const struct rpc_outcome *outcome,
                  bool has_failed);
 
-void hints_ignore(struct dispatch *dispatch, bool ignore);
+void hints_ignore(struct hints *hints, bool ignore);
 
 #endif

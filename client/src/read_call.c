@@ -3,7 +3,7 @@
  */
 #include "read_call.h"
 
-#include "method.h"
+#include "codec/method.h"
 
 bool read_encode(struct request *request, const struct read_method *method, const void *message,
                  const hf_call_options *options)

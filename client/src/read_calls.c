@@ -2,9 +2,9 @@
  * read_calls.c - the reads of holdfast.h, each expressed as a request of messages.h, and the calls
  * that ask one node about itself.
  */
+#include "codec/method.h"
 #include "codecs.h"
 #include "holdfast/v1/cluster.pb-c.h"
-#include "method.h"
 #include "read_call.h"
 
 /* The released filters do not grow. */

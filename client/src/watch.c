@@ -14,24 +14,6 @@
 #include "base/limits.h"
 #include "guest.h"
 
-void watch_release(struct hf_watch *watch)
-{
-    if (atomic_fetch_sub(&watch->users, 1) > 1) {
-        return;
-    }
-    for (; watch->count > 0; watch->count--) {
-        object_free(watch->events[watch->first]);
-        watch->first = (watch->first + 1) % WATCH_AHEAD;
-    }
-    pthread_cond_destroy(&watch->changed);
-    pthread_mutex_destroy(&watch->lock);
-    buffer_free(&watch->request);
-    buffer_free(&watch->position);
-    guest_let_go(watch->guest);
-    free(watch->taken);
-    free(watch);
-}
-
 /* Under the lock. A client that closes runs no errands any more, and ends the stream itself. */
 static bool send_errand(struct hf_watch *watch)
 {

@@ -18,7 +18,6 @@
 
 #include <pthread.h>
 #include <stdatomic.h>
-#include <sys/queue.h>
 
 #include "background.h"
 
@@ -63,7 +62,7 @@ struct hf_watch {
 
     /* the loop's thread only */
     enum stream_state state;
-    TAILQ_ENTRY(hf_watch) link;
+    struct background_stream stream;
     uv_timer_t timer; /* the end of a pause, or of the patience with a silent node */
     struct rpc_request *call;
     size_t endpoint;
@@ -75,10 +74,8 @@ struct hf_watch {
 
 /* An errand: begins the stream, has it take more, or ends it. */
 void watch_stream_run(struct errand *errand);
-/* The client closes. */
-void watch_streams_end(struct watch_streams *streams);
 
-/* watch.c: somebody does not need it any more. */
+/* Somebody does not need it any more. */
 void watch_release(struct hf_watch *watch);
 
 #endif

@@ -11,12 +11,13 @@
 
 #include <assert.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "base/limits.h"
+#include "codec/method.h"
 #include "dispatch.h"
 #include "guest.h"
 #include "holdfast/v1/ledger.pb-c.h"
-#include "method.h"
 #include "rpc/client.h"
 
 /* A node says something each WATCH_QUIET_MS: one that does not for so long is not heard. */
@@ -30,6 +31,24 @@ static void set_timer(struct hf_watch *watch, uint64_t ms);
 
 /* ---- the end ---- */
 
+void watch_release(struct hf_watch *watch)
+{
+    if (atomic_fetch_sub(&watch->users, 1) > 1) {
+        return;
+    }
+    for (; watch->count > 0; watch->count--) {
+        object_free(watch->events[watch->first]);
+        watch->first = (watch->first + 1) % WATCH_AHEAD;
+    }
+    pthread_cond_destroy(&watch->changed);
+    pthread_mutex_destroy(&watch->lock);
+    buffer_free(&watch->request);
+    buffer_free(&watch->position);
+    guest_let_go(watch->guest);
+    free(watch->taken);
+    free(watch);
+}
+
 static void on_timer_closed(uv_handle_t *timer)
 {
     watch_release(timer->data);
@@ -41,7 +60,7 @@ static void end(struct hf_watch *watch, hf_verdict verdict, const char *words)
     if (watch->call != NULL) {
         rpc_client_cancel(watch->call); /* on_done runs inside */
     }
-    TAILQ_REMOVE(background_streams(watch->background), watch, link);
+    TAILQ_REMOVE(background_streams(watch->background), &watch->stream, link);
     uv_close((uv_handle_t *)&watch->timer, on_timer_closed);
     pthread_mutex_lock(&watch->lock);
     watch->has_ended = true; /* from here on the client may be gone */
@@ -51,11 +70,9 @@ static void end(struct hf_watch *watch, hf_verdict verdict, const char *words)
     pthread_mutex_unlock(&watch->lock);
 }
 
-void watch_streams_end(struct watch_streams *streams)
+static void on_client_closing(void *watch)
 {
-    while (!TAILQ_EMPTY(streams)) {
-        end(TAILQ_FIRST(streams), HF_CLOSED, hf_verdict_text(HF_CLOSED));
-    }
+    end(watch, HF_CLOSED, hf_verdict_text(HF_CLOSED));
 }
 
 /* ---- events ---- */
@@ -84,7 +101,8 @@ static void on_message(void *context, struct rpc_request *request, struct bytes 
     buffer_append(&watch->position, event->position, strlen(event->position) + 1);
     watch->heard_ms = uv_now(watch->timer.loop);
     if (watch->attempts > 0) {
-        endpoints_answered(&background_dispatch(watch->background)->endpoints, watch->endpoint);
+        endpoints_answered(&background_dispatch(watch->background)->connections.endpoints,
+                           watch->endpoint);
         watch->attempts = 0;
     }
     pthread_mutex_lock(&watch->lock);
@@ -119,7 +137,7 @@ static void on_done(void *context, const struct rpc_outcome *outcome)
     struct dispatch *dispatch = background_dispatch(watch->background);
     struct attempt_end last =
         retry_classify(outcome->status, outcome->answered, outcome->never_sent);
-    const char *where = dispatch->endpoints.items[watch->endpoint].address;
+    const char *where = dispatch->connections.endpoints.items[watch->endpoint].address;
     const char *what =
         outcome->message[0] != '\0' ? outcome->message : rpc_status_text(outcome->status);
     watch->call = NULL;
@@ -127,13 +145,13 @@ static void on_done(void *context, const struct rpc_outcome *outcome)
     bool has_failed = watch->state != STREAM_ENDED && last.class != ATTEMPT_REFUSED &&
                       last.class != ATTEMPT_OVERLOADED;
     if (watch->state != STREAM_ENDED) {
-        hints_learn(dispatch, watch->endpoint, outcome, has_failed);
+        hints_learn(&dispatch->hints, watch->endpoint, outcome, has_failed);
     }
     if (has_failed) {
-        endpoints_failed(&dispatch->endpoints, watch->endpoint, watch->attempt_began_ms,
+        endpoints_failed(&dispatch->connections.endpoints, watch->endpoint, watch->attempt_began_ms,
                          uv_now(dispatch->loop));
     }
-    endpoints_end(&dispatch->endpoints, watch->endpoint);
+    endpoints_end(&dispatch->connections.endpoints, watch->endpoint);
     if (watch->state == STREAM_ENDED) {
         return;
     }
@@ -150,7 +168,7 @@ static void attempt(struct hf_watch *watch)
     struct dispatch *dispatch = background_dispatch(watch->background);
     struct buffer message = {0};
     struct rpc_metadata metadata[GUEST_METADATA + HINTS_METADATA];
-    size_t metadata_count = guest_tell(watch->guest, dispatch->authorization, metadata);
+    size_t metadata_count = guest_tell(watch->guest, dispatch->connections.authorization, metadata);
     pthread_mutex_lock(&watch->lock);
     watch->wanted = 0; /* nobody sends what was asked for last */
     pthread_mutex_unlock(&watch->lock);
@@ -163,15 +181,15 @@ static void attempt(struct hf_watch *watch)
     watch->state = STREAM_READING;
     watch->attempt_began_ms = now_ms;
     watch->heard_ms = now_ms;
-    watch->endpoint =
-        endpoints_choose_any(&dispatch->endpoints, random_next(&dispatch->random), now_ms);
-    endpoints_begin(&dispatch->endpoints, watch->endpoint, now_ms);
-    metadata_count += hints_metadata(dispatch, watch->endpoint, metadata + metadata_count);
+    watch->endpoint = endpoints_choose_any(&dispatch->connections.endpoints,
+                                           random_next(&dispatch->random), now_ms);
+    endpoints_begin(&dispatch->connections.endpoints, watch->endpoint, now_ms);
+    metadata_count += hints_metadata(&dispatch->hints, watch->endpoint, metadata + metadata_count);
     buffer_append_bytes(&message, buffer_bytes(&watch->request));
     encode_watch_from(&message, (const char *)watch->position.data, watch->from_oldest);
-    watch->call = rpc_client_call_stream(dispatch->endpoints.items[watch->endpoint].connection,
-                                         METHOD_PATH(watch), buffer_bytes(&message), UINT64_MAX,
-                                         metadata, metadata_count, on_message, on_done, watch);
+    watch->call = rpc_client_call_stream(
+        dispatch->connections.endpoints.items[watch->endpoint].connection, METHOD_PATH(watch),
+        buffer_bytes(&message), UINT64_MAX, metadata, metadata_count, on_message, on_done, watch);
     rpc_client_want(watch->call, room);
     buffer_free(&message);
     set_timer(watch, SILENCE_MS);
@@ -203,9 +221,9 @@ static void set_timer(struct hf_watch *watch, uint64_t ms)
 
 /* ---- errands ---- */
 
-static size_t count_streams(const struct watch_streams *streams)
+static size_t count_streams(const struct background_streams *streams)
 {
-    const struct hf_watch *each;
+    const struct background_stream *each;
     size_t count = 0;
     TAILQ_FOREACH(each, streams, link)
     {
@@ -216,12 +234,13 @@ static size_t count_streams(const struct watch_streams *streams)
 
 static void begin(struct hf_watch *watch)
 {
-    struct watch_streams *streams = background_streams(watch->background);
+    struct background_streams *streams = background_streams(watch->background);
     int rc = uv_timer_init(background_dispatch(watch->background)->loop, &watch->timer);
     assert(rc == 0);
     watch->timer.data = watch;
     atomic_fetch_add(&watch->users, 1); /* the stream's, until its timer is closed */
-    TAILQ_INSERT_TAIL(streams, watch, link);
+    watch->stream = (struct background_stream){.close = on_client_closing, .context = watch};
+    TAILQ_INSERT_TAIL(streams, &watch->stream, link);
     if (count_streams(streams) > LIMIT_CLIENT_WATCHES) {
         end(watch, HF_OVERLOADED, "too many open streams on this client; open another client");
     } else {

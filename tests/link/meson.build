@@ -54,6 +54,11 @@ test('cycles', python,
   args: [files('check-cycles'), node_lib, node_core_lib],
   suite: 'link',
   timeout: 30)
+test('include-cycles', python,
+  args: [files('check-cycles'), '--includes', meson.project_source_root() / 'client/src',
+    meson.project_source_root() / 'cluster/commands'],
+  suite: 'link',
+  timeout: 30)
 test('cycles-self-test', python,
   args: [files('check-cycles'), '--self-test'],
   suite: 'link',

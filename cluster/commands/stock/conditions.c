@@ -3,7 +3,7 @@
  */
 #include "conditions.h"
 
-#include "stock_verbs.h"
+#include "stock_common.h"
 
 const char *const condition_names[] = {"sellable", "damaged", "inspection", NULL};
 int condition_choice = -1;

@@ -8,7 +8,7 @@
 #include "output/readable.h"
 #include "output/render.h"
 #include "output/tabulate.h"
-#include "stock_verbs.h"
+#include "stock_common.h"
 
 /* A stock that is there today was not there then, or there is none at all. */
 static void fail_missing(struct verb *verb, const hf_past_stock *stock)

@@ -8,7 +8,7 @@
 #include "cli/moment.h"
 #include "cli/subcommand.h"
 #include "history_rows.h"
-#include "stock_verbs.h"
+#include "stock_common.h"
 #include "warehouse.h"
 
 struct history_run {

@@ -9,7 +9,7 @@
 #include "cli/subcommand.h"
 #include "output/render.h"
 #include "output/tabulate.h"
-#include "stock_verbs.h"
+#include "stock_common.h"
 #include "warehouse.h"
 
 static hf_v1_sum_history_request filter = {.size = sizeof filter, .page_size = LIMIT_PAGE_ROWS};

@@ -2,6 +2,8 @@
  * stock_sums.c - SKUs in all warehouses together: `holdfast stock get --all-warehouses`, and `stock
  * promise`, which tells how many can be promised for a later time.
  */
+#include "stock_sums.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,7 +13,7 @@
 #include "output/readable.h"
 #include "output/render.h"
 #include "output/table.h"
-#include "stock_verbs.h"
+#include "stock_common.h"
 #include "warehouse.h"
 
 static void render_sum(struct json *json, const hf_v1_stock_sum *sum,

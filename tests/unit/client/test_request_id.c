@@ -15,7 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "request_id.h"
+#include "codec/request_id.h"
 
 enum { ID_BYTES = REQUEST_ID_LETTERS + 1 };
 

@@ -1,0 +1,40 @@
+/*
+ * connections.c - see connections.h.
+ */
+#include "connections.h"
+
+#include "base/limits.h"
+
+struct rpc_client *connections_open(struct connections *connections, const char *address,
+                                    struct error *error)
+{
+    struct rpc_client_config config = {.address = address, .tls = connections->tls};
+    return rpc_client_open(connections->loop, &config, error);
+}
+
+size_t connections_find(struct connections *connections, const char *address,
+                        enum endpoint_origin origin, struct error *error)
+{
+    uint64_t now_ms = uv_now(connections->loop);
+    void *dropped = NULL;
+    size_t index = endpoints_lookup(&connections->endpoints, address);
+    if (index == ENDPOINT_NONE) {
+        struct rpc_client *connection = connections_open(connections, address, error);
+        if (connection == NULL) {
+            return ENDPOINT_NONE;
+        }
+        index = endpoints_find(&connections->endpoints, address, origin, now_ms, &dropped);
+        if (index == ENDPOINT_NONE) {
+            rpc_client_close(connection, NULL, NULL);
+            error_set(error, "cannot connect to %s: calls are in flight to %d other nodes", address,
+                      LIMIT_CLIENT_ENDPOINTS);
+            return ENDPOINT_NONE;
+        }
+        connections->endpoints.items[index].connection = connection;
+        if (dropped != NULL) {
+            rpc_client_close(dropped, NULL, NULL);
+        }
+        return index;
+    }
+    return endpoints_find(&connections->endpoints, address, origin, now_ms, &dropped);
+}

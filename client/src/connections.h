@@ -1,0 +1,33 @@
+/*
+ * connections.h - a client's connections to its endpoints, which calls, streams and the probes of
+ * leader hints share.
+ *
+ * Threads: the loop's. Bounds: LIMIT_CLIENT_ENDPOINTS connections.
+ */
+#ifndef CLIENT_CONNECTIONS_H
+#define CLIENT_CONNECTIONS_H
+
+#include <uv.h>
+
+#include "endpoints.h"
+#include "rpc/client.h"
+
+struct connections {
+    uv_loop_t *loop;
+    struct tls_context *tls; /* outlives the loop; NULL: plaintext */
+    char *authorization;     /* "Bearer ..."; NULL: no token */
+    bool closing;
+    struct endpoints endpoints;
+};
+
+/* Creates a connection, which connects on its first call. Returns NULL if the address is invalid.
+ */
+struct rpc_client *connections_open(struct connections *connections, const char *address,
+                                    struct error *error);
+
+/* Returns the index of the endpoint with this address, and adds it with a connection if it is new.
+ * Returns ENDPOINT_NONE if the address is invalid or all entries are in use. */
+size_t connections_find(struct connections *connections, const char *address,
+                        enum endpoint_origin origin, struct error *error);
+
+#endif
