@@ -1,6 +1,6 @@
 /*
- * main.c - `holdfast`: finds the verb in the table and hands it the rest of the command line; helps
- * where there is none.
+ * main.c - the entry point of `holdfast`. It looks up the subcommand and runs it with the remaining
+ * arguments. If no subcommand matches, it prints the help or an error.
  */
 #include <locale.h>
 #include <signal.h>
@@ -33,7 +33,7 @@ static bool asks_for_version(const char *word)
     return is_any_of(word, names);
 }
 
-/* All verbs, or those of one noun. */
+/* Lists all subcommands, or only those of `noun` if it is not NULL. */
 static void print_overview(FILE *out, const char *noun)
 {
     fprintf(out, "usage: holdfast %s%sCOMMAND [argument]... [option]...\n\n",
@@ -44,7 +44,7 @@ static void print_overview(FILE *out, const char *noun)
         }
         if (noun == NULL || verb_has_noun(entry->subcommand, noun)) {
             fprintf(out, "  %-24s  %s\n", entry->subcommand->name, entry->subcommand->title);
-            stdout_flush(); /* all is more than the buffer holds: a full disk is noticed here */
+            stdout_flush(); /* the list exceeds the stdio buffer, so catch write errors here */
         }
     }
     fputs("\n"
@@ -52,7 +52,8 @@ static void print_overview(FILE *out, const char *noun)
           out);
 }
 
-/* Where it is clear what was meant, that alone is said. */
+/* Reports a missing or unknown subcommand, and suggests the closest name if there is one. Returns
+ * the exit code. */
 static int refuse(int argc, char **argv)
 {
     const char *noun = argc > 0 && verbs_have_noun(argv[0]) ? argv[0] : NULL;
@@ -84,7 +85,7 @@ static int refuse(int argc, char **argv)
     return EXIT_CODE_USAGE;
 }
 
-/* `holdfast help [VERB]`; argv is what stands after "help". */
+/* Runs `holdfast help [COMMAND]`. argv holds the arguments after "help". */
 static int help(int argc, char **argv)
 {
     int words;
@@ -122,9 +123,10 @@ static int run_without_verb(int argc, char **argv)
 
 int main(int argc, char **argv)
 {
-    /* A closed socket or pipe is an error of the write, and no end of the process. */
+    /* Writing to a closed socket or pipe must return an error instead of killing the process. */
     signal(SIGPIPE, SIG_IGN);
-    /* Whatever the user's is: ids are UTF-8. Only how wide characters are is asked of it. */
+    /* Ids are UTF-8 in every locale. The locale is used only for the display width of
+     * characters. */
     setlocale(LC_CTYPE, "C.UTF-8");
     int words;
     const struct subcommand *entry = verbs_find(argc - 1, argv + 1, &words);

@@ -1,5 +1,5 @@
-# The holdfast command: what people and scripts call. It knows the cluster only through libholdfast's public header, so the verbs
-# are compiled against that header alone and take the library when the program is linked.
+# The holdfast command. It reaches the cluster only through libholdfast's public header, so the subcommands are
+# compiled against that header alone. The library itself is added when the program is linked.
 cluster_json = custom_target('cluster_json', input: descriptors, output: ['render_messages.h', 'render_messages.c'],
   command: [find_program('/usr/bin/python3'), '-B', files('../api/cli_json.py'), '@INPUT@', '@OUTPUT@'],
   depend_files: method_table + client_headers + files('../api/c_types.py'))
@@ -176,7 +176,7 @@ cluster_main = files('main.c')
 
 holdfast = executable('holdfast', cluster_main, dependencies: [cluster_dep, client_dep], install: true)
 
-# The verbs describe themselves: the manual page is made of what they say.
+# The man page is generated from the declarations of the subcommands.
 manual = executable('manual', 'cli/manual.c', dependencies: [cluster_dep, client_dep])
 manual_page = custom_target('holdfast.1',
   input: meson.project_source_root() / 'docs/man/holdfast.1',

@@ -1,10 +1,11 @@
 /*
- * arguments.c - the parser of the command line, driven by a verb's table of options.
+ * arguments.c - the command-line parser, which is driven by a subcommand's table of options.
  *
- * The happy path: each word is an operand, an option with its value in the same or the next word,
- * or `--`. Operands gather at the front of argv in their order.
- * What can fail: an unknown option, a value that is missing, out of range or no UTF-8, too few or
- * too many operands. The first such word ends the parse.
+ * Each argument is an operand, an option or `--`. An option's value is in the same argument or in
+ * the next one. Operands are moved to the front of argv in order.
+ *
+ * Parsing stops at the first error: an unknown option, a value that is missing, out of range or not
+ * UTF-8, or the wrong number of operands.
  */
 #include "arguments.h"
 
@@ -32,7 +33,7 @@ bool parse_number(const char *what, const char *text, int64_t min, int64_t max, 
                   struct error *error)
 {
     const char *digits = text + (*text == '-' || *text == '+');
-    /* strtoll would also take leading blanks, so the form is checked first. */
+    /* Check the syntax first, because strtoll also accepts leading spaces. */
     bool formed = *digits != '\0' && digits[strspn(digits, "0123456789")] == '\0';
     if (!formed) {
         bool grouped =
@@ -102,7 +103,7 @@ bool check_id(const char *what, struct bytes id, struct error *error)
 
 static bool parse_quantity(const char *text, struct line_argument *out, struct error *error)
 {
-    /* A number has 20 characters at most; what is longer is wrong anyway and may be cut. */
+    /* A valid number has at most 20 characters, so longer text may be truncated. */
     char quantity[32];
     snprintf(quantity, sizeof quantity, "%s", text);
     quantity[strcspn(quantity, "@")] = '\0';
@@ -158,7 +159,7 @@ static const struct command_option *option_find(const struct command_syntax *syn
     return option != NULL ? option : option_in(syntax->common, name, len, letter);
 }
 
-/* "json" is one of --output's. */
+/* Returns true if `word` is one of the option's choices, such as "json" for --output. */
 static bool is_choice_of(const struct command_option *option, const char *word)
 {
     const char *const *choice = option->kind == OPTION_CHOICE ? option->choices : NULL;
@@ -196,7 +197,7 @@ static bool option_choose(const struct command_option *option, const char *what,
 {
     struct error known = {0};
     for (int i = 0; option->choices[i] != NULL; i++) {
-        if (strcasecmp(option->choices[i], value) == 0) { /* tables write ACTIVE */
+        if (strcasecmp(option->choices[i], value) == 0) { /* tables print choices in upper case */
             *(int *)option->target = i;
             return true;
         }
@@ -270,7 +271,7 @@ static bool option_set(const struct command_option *option, const char *value,
     return false;
 }
 
-/* An option's word, and the next one if the value stands there. */
+/* Parses the option at argv[*at]. Advances *at if the option's value is the next argument. */
 static bool parse_option(const struct command_syntax *syntax, int argc, char **argv, int *at,
                          struct arguments *out, struct error *error)
 {
@@ -327,7 +328,7 @@ bool arguments_parse(const struct command_syntax *syntax, int argc, char **argv,
                      struct arguments *out, struct error *error)
 {
     *out = (struct arguments){.operands = argv};
-    /* Asked for help, a person gets help, whatever else is wrong with the line. */
+    /* --help and --version work even if the rest of the command line is invalid. */
     for (int i = 0; i < argc && strcmp(argv[i], "--") != 0; i++) {
         out->help = out->help || asks_for(argv[i], "--help", "-h");
         out->version = out->version || asks_for(argv[i], "--version", "-V");

@@ -1,9 +1,12 @@
 /*
- * arguments.h - the command line: options from a table, operands, numbers, durations, order lines.
+ * arguments.h - parses the command line: options from a table, operands, numbers, durations and
+ * order lines.
  *
- * Ownership: everything that comes out points into argv, which must outlive it.
- * Errors: one line in struct error that names the word at fault; the caller adds the verb and
- * exits with EXIT_CODE_USAGE. Nothing here prints or exits.
+ * Ownership: all parsed strings point into argv, which must outlive them.
+ *
+ * Errors: a function returns false and stores a one-line message that names the invalid argument.
+ * The caller adds the subcommand's name and exits with EXIT_CODE_USAGE. Nothing here prints or
+ * exits.
  */
 #ifndef CLUSTER_ARGUMENTS_H
 #define CLUSTER_ARGUMENTS_H
@@ -14,42 +17,43 @@
 #include "base/limits.h"
 
 enum option_kind {
-    OPTION_END = 0,   /* closes a table */
-    OPTION_FLAG,      /* bool *: --final */
+    OPTION_END = 0,   /* terminates a table of options */
+    OPTION_FLAG,      /* bool *: takes no value, such as --final */
     OPTION_TEXT,      /* const char **: 1 to `max` bytes of UTF-8 */
-    OPTION_ANY_TEXT,  /* the same, or empty */
-    OPTION_NUMBER,    /* int64_t *: min to max */
-    OPTION_TIME,      /* int64_t *, milliseconds: min to max */
-    OPTION_CHOICE,    /* int *: the position in `choices` */
-    OPTION_PAST,      /* int64_t *: a point in time that has passed (moment.h) */
-    OPTION_AHEAD,     /* int64_t *: a point in time that is to come */
-    OPTION_WAREHOUSE, /* uint32_t *: a number from min, or a name; see struct arguments */
+    OPTION_ANY_TEXT,  /* const char **: like OPTION_TEXT, but may be empty */
+    OPTION_NUMBER,    /* int64_t *: a number from `min` to `max` */
+    OPTION_TIME,      /* int64_t *: a duration in milliseconds, from `min` to `max` */
+    OPTION_CHOICE,    /* int *: an index into `choices` */
+    OPTION_PAST,      /* int64_t *: a time in the past (see moment.h) */
+    OPTION_AHEAD,     /* int64_t *: a time in the future */
+    OPTION_WAREHOUSE, /* uint32_t *: a number of at least `min`, or a name; see struct arguments */
 };
 
-/* One option. `target` is left alone when the option isn't given, so it holds the default. */
+/* One option. If the option is not given, `target` is not changed, so its initial value is the
+ * default. */
 struct command_option {
     enum option_kind kind;
     const char *name; /* "timeout": --timeout T, --timeout=T */
-    char letter;      /* 'o': -o json, -ojson; 0: none */
+    char letter;      /* 'o': -o json, -ojson; 0 if there is no short form */
     void *target;
-    const char *value_name;     /* for the help: "N"; NULL for a flag */
-    const char *help;           /* in a few words; the default is told besides */
-    int64_t min;                /* NUMBER, TIME */
-    int64_t max;                /* NUMBER, TIME; TEXT: bytes */
-    const char *const *choices; /* CHOICE: NULL-terminated */
-    bool *given;                /* set when it stood on the command line; may be NULL */
-    bool needs_unit; /* TIME: a bare number is refused, because the user may well mean days */
-    /* Rules between options. An option counts as set if *given is, or else if its value is not 0.
-     */
+    const char *value_name; /* the placeholder in the help, such as "N"; NULL for a flag */
+    const char *help;       /* a short description; the help appends the default */
+    int64_t min;            /* the minimum of a number or duration */
+    int64_t max; /* the maximum of a number or duration, or of a text's length in bytes */
+    const char *const *choices; /* for OPTION_CHOICE; NULL-terminated */
+    bool *given;                /* set to true if the option is on the command line; may be NULL */
+    bool needs_unit; /* for OPTION_TIME: rejects a bare number, because the user may mean days */
+    /* Rules between options. An option counts as set if *given is true. If `given` is NULL, the
+     * option counts as set if its value is not 0. */
     bool required;
     const char *
         requires; /* the name of another option */
     const char *excludes;
 };
 
-/* Rows of an option table. The last argument is the help, which further members may follow:
- * FLAG_OPTION("split", &split, "Split the order", .requires = "sources"). A target of the wrong
- * type does not compile. */
+/* Macros for the rows of an option table. The last argument is the help text. Designated
+ * initializers may follow it, as in FLAG_OPTION("split", &split, "Split the order", .requires =
+ * "sources"). A target of the wrong type does not compile. */
 #define OPTIONS(...) ((const struct command_option[]){__VA_ARGS__, {.kind = OPTION_END}})
 /* NOLINTBEGIN(bugprone-macro-parentheses): `type` is a type */
 #define OPTION_ROW(kind_, type, name_, target_, ...)                                               \
@@ -78,72 +82,76 @@ struct command_option {
 #define WAREHOUSE_OPTION(name, target, ...)                                                        \
     OPTION_ROW(OPTION_WAREHOUSE, uint32_t *, name, target, .value_name = "W", .help = __VA_ARGS__)
 
-/* The size of the option's target in bytes; at most that of an int64_t. */
+/* Returns the size of the option's target in bytes, which is at most sizeof(int64_t). */
 size_t option_size(const struct command_option *option);
 
-/* A verb's syntax, as the parser and the help need it. */
+/* The syntax of a subcommand, for the parser and the help. */
 struct command_syntax {
-    const char *verb;     /* "stock set" */
-    const char *operands; /* "SKU N"; "" where there are none */
-    const char *summary;  /* what it does, in a sentence or two */
-    const char *details;  /* what else is to be known, paragraphs with "\n\n" between; or NULL */
+    const char *verb;     /* the subcommand's name, such as "stock set" */
+    const char *operands; /* such as "SKU N"; "" if there are none */
+    const char *summary;  /* a description of one or two sentences */
+    const char *details;  /* further paragraphs, separated by "\n\n"; may be NULL */
     const char *examples; /* complete command lines, each ending in "\n" */
     const struct command_option *options;
-    const struct command_option *common; /* the options that every verb has */
+    const struct command_option *common; /* the global options, which every subcommand has */
     int operands_min;
-    int operands_max; /* -1: any number */
+    int operands_max; /* -1 for no limit */
 };
 
-/* --help and --version, which every verb has besides. */
+/* --help and --version, which every subcommand accepts in addition to its options. */
 extern const struct command_option options_always[];
 
 #define MAX_WAREHOUSE_OPTIONS 4
 
 struct arguments {
-    char **operands; /* operand_count of them, in order */
+    char **operands; /* in command-line order */
     int operand_count;
     bool help;
     bool version;
-    /* The values of OPTION_WAREHOUSE are left to the caller, because a name needs the cluster. */
+    /* The OPTION_WAREHOUSE options that were given. The caller resolves their values, because
+     * looking up a warehouse name needs a connection to the cluster. */
     struct {
-        const struct command_option *option; /* NULL at the end */
+        const struct command_option *option; /* NULL in unused entries */
         const char *text;
     } warehouses[MAX_WAREHOUSE_OPTIONS];
 };
 
-/* Takes argv after the verb, and moves the operands to its front. Options may stand anywhere; `--`
- * ends them; a word that begins with '-' and a digit is an operand (a number). The last of repeated
- * options counts. With --help or --version nothing else is checked. */
+/* Parses the arguments that follow the subcommand's name, and moves the operands to the front of
+ * argv. Options may appear anywhere before `--`. An argument that begins with '-' and a digit is an
+ * operand (a negative number). If an option is repeated, the last value is used. If --help or
+ * --version is present, nothing else is checked. */
 bool arguments_parse(const struct command_syntax *syntax, int argc, char **argv,
                      struct arguments *out, struct error *error);
 
 /* Checks the options' `required`, `requires` and `excludes`. */
 bool arguments_check_rules(const struct command_syntax *syntax, struct error *error);
 
-/* Sets operands_min and operands_max from the usage text: "A [B]" is 1 to 2, "A B..." 2 or more. */
+/* Sets operands_min and operands_max from the usage text. For example, "A [B]" allows 1 or 2
+ * operands, and "A B..." allows 2 or more. */
 void syntax_count_operands(struct command_syntax *syntax);
 
-/* Decimal, with an optional sign, nothing around it; `what` names it in the error. */
+/* Parses a decimal integer with an optional sign and no surrounding spaces. `what` names the
+ * argument in the error message. */
 bool parse_number(const char *what, const char *text, int64_t min, int64_t max, int64_t *out,
                   struct error *error);
 
-/* 500ms, 10s, 30m, 2h, 7d, and sums such as 1h30m; a bare number counts seconds. */
+/* Parses a duration such as 500ms, 10s, 30m, 2h, 7d or 1h30m. A bare number means seconds. */
 bool parse_duration_ms(const char *what, const char *text, int64_t min_ms, int64_t max_ms,
                        int64_t *out_ms, struct error *error);
 
-/* A name or an address under which others reach a host, which stands without a port: `port` is put
- * behind it. */
+/* Parses a host name or IP address that other machines can connect to. `host` must not contain a
+ * port. The result has the given `port`. */
 bool parse_host(const char *host, uint16_t port, struct address *out, struct error *error);
 
-/* A SKU, order id or request id: 1 to LIMIT_ID_BYTES bytes of UTF-8. */
+/* Checks that a SKU, order id or request id consists of 1 to LIMIT_ID_BYTES bytes of UTF-8. */
 bool check_id(const char *what, struct bytes id, struct error *error);
 
-/* SKU=QTY[@WAREHOUSE], split at the last '=', then at an '@' in the quantity. On success `text` is
- * cut at the '=' so that the SKU is a string of its own.  */
+/* An order line of the form SKU=QTY[@WAREHOUSE]. parse_line splits the text at the last '=', and
+ * then at the next '@'. On success it overwrites the '=' with a NUL, which terminates `sku`. */
 struct line_argument {
     const char *sku;
     int64_t quantity;
-    const char *warehouse; /* a number or a name; NULL: none was given */
+    const char *warehouse; /* a number or a name; NULL if none was given */
 };
 bool parse_line(char *text, struct line_argument *out, struct error *error);
 

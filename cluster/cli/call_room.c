@@ -7,8 +7,8 @@
 
 #include "base/limits.h"
 
-/* What a command or a line costs on the wire beside its ids: more than the tags, lengths, numbers
- * and a request id can take. */
+/* Upper bounds for the encoded size of a command and of a line, excluding order ids and SKUs. They
+ * cover the protobuf tags, lengths, numbers and the request id. */
 #define COMMAND_OVERHEAD_BYTES 192
 #define LINE_OVERHEAD_BYTES    32
 
@@ -18,7 +18,8 @@ bool call_room_take(struct call_room *room, const hf_command *command, size_t mo
     struct call_room with = {
         .commands = room->commands + 1,
         .lines = room->lines + (command->line_count > 0 ? command->line_count : 1),
-        /* An id that only the request has (a count's) may be as long as one can be. */
+        /* Some ids, such as a count's, are not in hf_command. Assume the maximum length for
+         * those. */
         .bytes = room->bytes + COMMAND_OVERHEAD_BYTES + (id != NULL ? strlen(id) : LIMIT_ID_BYTES),
     };
     for (size_t i = 0; i < command->line_count; i++) {

@@ -1,8 +1,9 @@
 /*
- * change.c - one command: sent, answered, shown.
+ * change.c - sends one command and prints its result.
  *
- * The happy path: hf_call waits for the verdict, which is printed whatever it is: a refusal is an
- * answer. What can fail: no answer (exit 3), or none that tells (exit 4, with the identity).
+ * The verdict is printed as a result even if it is a refusal. If the cluster does not answer, the
+ * exit code is 3. If the outcome is unknown, the exit code is 4, and the error shows the request
+ * id.
  */
 #include "change.h"
 
@@ -17,17 +18,18 @@
 #include "output/render.h"
 #include "output/tabulate.h"
 
-/* A slip in a SKU makes a stock that nobody wanted: so it is said that there was none. */
+/* Returns true if a SetStock created the stock level. The output points this out, because a typo in
+ * a SKU silently creates an unwanted stock level. */
 static bool is_new_stock(const hf_command *command, const hf_result *result)
 {
     const hf_stock *stock = result->stock;
     return command->kind == HF_SET_STOCK && result->verdict == HF_OK && !result->replayed &&
            stock != NULL && stock->version == 1 && stock->created_at_ms == stock->updated_at_ms &&
-           stock->last_index == result->log_index; /* else it had this many units already */
+           stock->last_index == result->log_index; /* false if the command changed nothing */
 }
 
-/* The same of units that are sent to a stock: which of them made it? A hint, no part of the answer:
- * where nobody can tell, nothing is said. */
+/* Prints the stock levels that a transfer created in the destination warehouse, to reveal typos.
+ * This is only a hint, so nothing is printed if the lookup fails. */
 static void print_new_stocks(struct verb *verb, const hf_request *request, const hf_result *result)
 {
     const hf_command *command = &request->command;
@@ -55,7 +57,8 @@ static void print_new_stocks(struct verb *verb, const hf_request *request, const
     free(keys);
 }
 
-/* Of a whole warehouse the answer has no number of SKUs. A hint, too. */
+/* Appends the number of SKUs to count, which the result omits for a count of a whole warehouse.
+ * This is only a hint, so errors are ignored. */
 static void append_to_count(struct buffer *line, struct verb *verb, const char *count_id)
 {
     char number[READABLE_BYTES];
@@ -66,8 +69,9 @@ static void append_to_count(struct buffer *line, struct verb *verb, const char *
     }
 }
 
-/* "ORDER_RELEASED: the order was released" tells what was done last: where a part had been sold
- * before, the order is DEDUCTED. */
+/* Returns true if the verdict already names the order's state. The two can differ, because the
+ * verdict names the last action. For example, an order that was partly sold and then released has
+ * the verdict ORDER_RELEASED but the state DEDUCTED. */
 static bool says_state(hf_verdict verdict, hf_order_state state)
 {
     return (verdict == HF_ORDER_EXPIRED && state == HF_STATE_EXPIRED) ||
@@ -93,7 +97,7 @@ static void append_order_state(struct buffer *line, const hf_command *command,
     }
 }
 
-/* Of what was granted and shows no stock or order: what has happened. */
+/* Describes the effect of a successful command whose result shows no stock level or order. */
 static void append_deed(struct buffer *line, const hf_request *request, const hf_result *result)
 {
     switch ((int)request->command.kind) {
@@ -104,7 +108,7 @@ static void append_deed(struct buffer *line, const hf_request *request, const hf
         buffer_printf(
             line, ", %s warehouse %" PRIu32 " (complete it with holdfast transfer receive)",
             request->from_outside ? "incoming to" : "in transit to", request->to_warehouse);
-        if (request->expected_at_ms != 0) { /* "18:00" may be another one than was meant */
+        if (request->expected_at_ms != 0) { /* show which day a time such as "18:00" was read as */
             char time[READABLE_BYTES];
             buffer_printf(line, "; due %s%s", readable_time(request->expected_at_ms, time),
                           request->expected_at_ms < clock_wall_ms()
@@ -163,7 +167,7 @@ static const char *sources_advice(const hf_request *request)
            "allow a different warehouse for each line, or --split-lines to also divide a line";
 }
 
-/* Of a refusal: what was perhaps meant instead. */
+/* Appends advice on what to do about a refusal. */
 static void append_way_out(struct buffer *line, const hf_request *request, const hf_result *result)
 {
     const hf_command *command = &request->command;
@@ -202,7 +206,7 @@ static void append_way_out(struct buffer *line, const hf_request *request, const
         {HF_REMOVE_TOKEN, HF_USER_NOT_FOUND, "to list the users, run: holdfast user list"},
         {HF_REMOVE_USER, HF_USER_NOT_FOUND, "to list the users, run: holdfast user list"},
     };
-    /* --reacquire would be refused, too. */
+    /* Do not suggest --reacquire for a returned or replaced order, as it would be refused too. */
     bool is_final = (command->kind == HF_DEDUCT || command->kind == HF_CONFIRM) &&
                     (result->order_state == HF_STATE_RETURNED ||
                      strstr(result->message, "was replaced by") != NULL);
@@ -216,7 +220,7 @@ static void append_way_out(struct buffer *line, const hf_request *request, const
         buffer_printf(line, "; to change existing lines, use --set-lines");
     }
     if (result->verdict == HF_COUNT_STALE && request->counted_at_ms != 0) {
-        char time[READABLE_BYTES]; /* "21:10" was yesterday's at 21:07 */
+        char time[READABLE_BYTES]; /* at 21:07, "21:10" is read as yesterday's */
         buffer_printf(line, "; --counted-at was read as %s",
                       readable_time(request->counted_at_ms, time));
     }
@@ -246,7 +250,7 @@ static void append_way_out(struct buffer *line, const hf_request *request, const
     }
 }
 
-/* How far a stocktaking has come; and where orders hold more than there is. */
+/* Appends the progress of a count, and a note if posting it left SKUs overcommitted. */
 static void append_count(struct buffer *line, const hf_request *request, const hf_result *result,
                          const hf_v1_count_totals *count)
 {
@@ -256,7 +260,7 @@ static void append_count(struct buffer *line, const hf_request *request, const h
         return;
     }
     if (request->command.kind == HF_OPEN_COUNT) {
-        if (count->lines > 0) { /* else it is of a whole warehouse, and no number is kept */
+        if (count->lines > 0) { /* 0 for a count of a whole warehouse, which has no total */
             buffer_printf(line, ", SKUs to count: %s",
                           readable_number(count->lines - count->counted, counted));
         }
@@ -319,12 +323,12 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
         buffer_printf(line, "%s: ", result->replayed ? " (stored result for this request id)" : "");
         append_message(line, command, result);
     } else if (result->replayed) {
-        /* Where this call has asked more than once, it may have been its own doing. */
+        /* After several attempts, an earlier attempt of this call may have applied the command. */
         buffer_printf(line, result->attempts > 1 ? " (already applied; confirmed by a retry)"
                                                  : " (already applied)");
     }
     if (command->kind == HF_ADJUST_STOCK && result->verdict == HF_OK && !result->replayed) {
-        char change[READABLE_BYTES]; /* "5" may have been meant as the new stock */
+        char change[READABLE_BYTES]; /* show the delta, in case the user meant a new total */
         buffer_printf(line, ", %s %s%s",
                       request->occurred_at_ms != 0 ? "recorded a movement of" : "changed by",
                       command->quantity > 0 ? "+" : "", readable_number(command->quantity, change));
@@ -404,7 +408,7 @@ static void print_failed_lines(const hf_v1_command_result *result)
         }
     }
     table_end(&table);
-    if (hints.len > 0) { /* after the first "; " */
+    if (hints.len > 0) { /* skip the leading "; " */
         printf("%.*s\n", (int)hints.len - 2, (const char *)hints.data + 2);
     }
     buffer_free(&hints);
@@ -479,7 +483,7 @@ bool change_run_request(struct verb *verb, hf_request *request)
         return false;
     }
     request->command.request_id = verb->request_id;
-    hf_result *result; /* the library always sets it */
+    hf_result *result; /* the library sets it even on failure */
     hf_verdict verdict = VERB_CALL(verb, hf_call_request(verb->client, request, NULL, &result));
     if (verdict < 0) {
         verb_fail_unanswered(verb, verdict, result->message, result);

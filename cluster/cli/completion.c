@@ -1,6 +1,6 @@
 /*
- * completion.c - a count that goes down to zero, and a condition that says so. pthread calls fail
- * only on our own mistakes, which are asserted.
+ * completion.c - a countdown latch built on a mutex and a condition variable. The pthread calls can
+ * fail only through a programming error, so their results are asserted.
  */
 #include "completion.h"
 

@@ -1,5 +1,6 @@
 /*
- * completion.h - waiting in the main thread until callers on the library's thread are all through.
+ * completion.h - a countdown latch. The main thread uses it to wait until all tasks that run on the
+ * client library's thread have finished.
  */
 #ifndef CLUSTER_COMPLETION_H
 #define CLUSTER_COMPLETION_H
@@ -9,16 +10,17 @@
 #include <stddef.h>
 
 struct completion {
-    pthread_mutex_t lock; /* the owner's shared state may live under it too */
+    pthread_mutex_t lock; /* may also protect the owner's shared state */
     pthread_cond_t done;
     size_t running;
 };
 
 void completion_init(struct completion *completion, size_t running);
 void completion_destroy(struct completion *completion);
-/* One caller is through. The lock must be held. */
+/* Marks one task as finished. The caller must hold the lock. */
 void completion_leave(struct completion *completion);
-/* Waits up to `ms`; true once nobody runs. The lock must be held. */
+/* Waits for at most `ms`. Returns true if all tasks have finished. The caller must hold the
+ * lock. */
 bool completion_wait_ms(struct completion *completion, unsigned ms);
 
 #endif

@@ -1,6 +1,4 @@
-/*
- * help.c - see help.h. Nothing can fail.
- */
+/* help.c - see help.h. */
 #include "help.h"
 
 #include <inttypes.h>
@@ -9,7 +7,7 @@
 #include "base/amount.h"
 #include "output/table.h"
 
-/* Where the help of an option begins. */
+/* The width of the help text, and the column in which an option's description starts. */
 #define LINE_COLUMNS 80
 #define HELP_COLUMN  34
 

@@ -1,18 +1,16 @@
-/*
- * help.h - what a verb's syntax looks like to a person: usage, help, the default of an option.
- */
+/* help.h - formats the usage line and the help text of a subcommand. */
 #ifndef CLUSTER_HELP_H
 #define CLUSTER_HELP_H
 
 #include "arguments.h"
 
-/* "usage: holdfast stock set SKU N [option]..." */
+/* Appends the usage line, such as "usage: holdfast stock set SKU N [option]...". */
 void help_usage(const struct command_syntax *syntax, struct buffer *out);
-/* That, and what the verb and its options do, in lines of 80 columns. */
+/* Appends the full help: usage, description, examples and options, wrapped at 80 columns. */
 void help_verb(const struct command_syntax *syntax, struct buffer *out);
 
-/* "64", "30m": what the option's target holds while nobody says otherwise; nothing for a flag and
- * where that is 0, which stands for "not said". */
+/* Appends the option's default, such as "64" or "30m", which is the current value of its target.
+ * Appends nothing for a flag, or for the value 0, which means "not set". */
 void help_default(const struct command_option *option, struct buffer *out);
 
 #endif

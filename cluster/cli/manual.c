@@ -1,12 +1,15 @@
 /*
- * manual.c - makes the manual page holdfast(1), when the project is built: docs/man/holdfast.1,
- * with the verbs in it as their own tables and texts have them.
+ * manual.c - a build tool that generates the man page holdfast(1) from the template
+ * docs/man/holdfast.1 and the declarations of the subcommands.
  *
  * usage: manual docs/man/holdfast.1 >holdfast.1
  *
- * A line .\" SYNOPSIS OF THE VERBS becomes a line for each verb, .\" COMMON OPTIONS a list of what
- * every verb takes, and .\" THE VERBS a section for each. The language is mdoc(7). What can fail:
- * the file, and a page without these lines.
+ * The template is in mdoc(7) format. Three marker lines in it are replaced:
+ * - .\" SYNOPSIS OF THE VERBS becomes a usage line for each subcommand.
+ * - .\" COMMON OPTIONS becomes the list of global options.
+ * - .\" THE VERBS becomes a section for each subcommand.
+ *
+ * The tool fails if the template is unreadable or lacks a marker.
  */
 #include <stdio.h>
 
@@ -14,8 +17,8 @@
 #include "verb.h"
 #include "verbs.h"
 
-/* Text, not requests: a line may begin with a dot, and "--final" is no dash. A sentence begins a
- * line, as mdoc wants it. */
+/* Prints plain text, escaped for roff. A leading dot must not start a macro, and the hyphens in
+ * "--final" must not become a dash. Each sentence starts on a new line, as mdoc requires. */
 static void print_text(const char *text)
 {
     for (char before = '\n'; *text != '\0'; before = *text++) {
@@ -100,7 +103,8 @@ static void print_verb(void *user, const struct command_syntax *syntax)
     if (syntax->examples != NULL) {
         print_examples(syntax->examples);
     }
-    /* Of the common ones only the timeout is each verb's own. */
+    /* --timeout is the only global option that is listed here, because its default differs between
+     * subcommands. */
     fputs(".Bl -tag -width Ds\n", stdout);
     print_options(syntax->options);
     for (const struct command_option *option = syntax->common; option->kind != OPTION_END;
@@ -127,7 +131,7 @@ static void print_common(void *user, const struct command_syntax *syntax)
 static const struct mark {
     const char *line;
     syntax_teller print;
-    bool each_verb; /* else the first one speaks for all */
+    bool each_verb; /* if false, `print` is called only for the first subcommand */
 } marks[] = {
     {".\\\" SYNOPSIS OF THE VERBS\n", print_synopsis, true},
     {".\\\" COMMON OPTIONS\n", print_common, false},
@@ -135,7 +139,7 @@ static const struct mark {
 };
 #define MARK_COUNT (sizeof marks / sizeof *marks)
 
-/* False: the line is none. */
+/* Prints the replacement for a marker line. Returns false if `line` is not a marker. */
 static bool print_mark(const char *line)
 {
     for (size_t i = 0; i < MARK_COUNT; i++) {

@@ -1,6 +1,4 @@
-/*
- * moment.c - each form in turn, the shortest first. What is left is a cell's (cell_time.h).
- */
+/* moment.c - see moment.h. The short forms are parsed here, and full timestamps by cell_time.h. */
 #include "moment.h"
 
 #include <ctype.h>
@@ -10,20 +8,21 @@
 
 #include "files/cell_time.h"
 
-/* A time that lies ahead by no more may come from a machine whose clock does. */
+/* The allowed clock skew. A past time may be this far in the future, because it may come from a
+ * machine whose clock is ahead. */
 #define CLOCKS_DIFFER_MS INT64_C(3600000)
 
 #define DAY_BEGINS "00:00"
 #define DAY_ENDS   "23:59:59.999"
 
-/* "2026-11-20 ", so many days from today. */
+/* Formats the date that is `days` days from today as "2026-11-20 ", with a trailing space. */
 static void write_day(int64_t now_ms, int days, char *out, size_t size)
 {
     time_t now = (time_t)(now_ms / 1000);
     struct tm tm;
     localtime_r(&now, &tm);
     tm.tm_mday += days;
-    tm.tm_hour = 12; /* there is one each day */
+    tm.tm_hour = 12; /* noon exists even on days when daylight saving time changes */
     tm.tm_isdst = -1;
     mktime(&tm);
     strftime(out, size, "%Y-%m-%d ", &tm);
@@ -39,7 +38,7 @@ static bool take_on_day(const char *time, int64_t now_ms, int days, int64_t *tim
     return wanted < sizeof whole - len && cell_time(bytes_of_string(whole), time_ms, &why);
 }
 
-/* "9:00" or "09:00:30" */
+/* Returns true if the text begins like a time of day, such as "9:00" or "09:00:30". */
 static bool is_time_of_day(const char *text)
 {
     size_t digits = strspn(text, "0123456789");
@@ -58,7 +57,7 @@ static bool take_time_of_day(const char *text, enum moment_sense sense, int64_t 
     return days == 0 || take_on_day(text, now_ms, days, time_ms);
 }
 
-/* "today", or "2026-11-20" */
+/* Parses a day without a time, such as "today" or "2026-11-20". */
 static bool take_day(const char *text, enum moment_sense sense, int64_t now_ms, int64_t *time_ms)
 {
     static const char *const days[] = {"yesterday", "today", "tomorrow"};
@@ -75,7 +74,8 @@ static bool take_day(const char *text, enum moment_sense sense, int64_t now_ms, 
            cell_time(bytes_of_string(whole), time_ms, &why);
 }
 
-/* "2h"; a number alone would be one of what? */
+/* Parses a time relative to now, such as "2h". A number without a unit is ambiguous, and is
+ * rejected. */
 static bool take_span(const char *text, enum moment_sense sense, int64_t now_ms, int64_t *time_ms)
 {
     int64_t span_ms;

@@ -1,7 +1,7 @@
 /*
- * moment.h - a time as people type it: 18:00, 2h, today, 2026-11-20, "2026-11-20 07:35", and what
- * else a cell of a table may have. What the short forms mean goes by what is asked. Without a zone
- * a time is this machine's.
+ * moment.h - parses a time on the command line: 18:00, 2h, today, 2026-11-20, "2026-11-20 07:35",
+ * or any other format that cell_time.h accepts. A time without a zone is local time. The meaning of
+ * the short forms depends on enum moment_sense.
  */
 #ifndef CLUSTER_MOMENT_H
 #define CLUSTER_MOMENT_H
@@ -9,12 +9,14 @@
 #include "verb.h"
 
 enum moment_sense {
-    /* What has been. 18:00: when it was that last. 2h: so long ago. A day: its beginning. Nothing
-     * that lies ahead. */
+    /* A past time. "18:00" is the most recent 18:00, "2h" is two hours ago, and a date is the start
+     * of that day. A future time is rejected. */
     MOMENT_PAST,
-    /* The same as the end of a time: 18:00 is today's, and it may lie ahead. */
+    /* The end of a period. Like MOMENT_PAST, except that "18:00" is always today's, and a future
+     * time is allowed. */
     MOMENT_END,
-    /* What is to come. 18:00: when it is that next. 2h: from now. A day: its end. */
+    /* A future time. "18:00" is the next 18:00, "2h" is two hours from now, and a date is the end
+     * of that day. */
     MOMENT_AHEAD,
 };
 
@@ -24,17 +26,18 @@ enum moment_sense {
 
 bool moment_parse(const char *text, enum moment_sense sense, int64_t now_ms, int64_t *time_ms,
                   struct error *error);
-/* The same with the option's name in the error. If text is NULL, *time_ms becomes 0. */
+/* Like moment_parse, but names the option in the error. If `text` is NULL, sets *time_ms to 0. */
 bool moment_parse_option(const char *option, const char *text, enum moment_sense sense,
                          int64_t now_ms, int64_t *time_ms, struct error *error);
-/* Of an option; NULL: it was not given, and *time_ms becomes 0. False: it has been said. */
+/* Like moment_parse_option with the current time, but reports a usage error before it returns
+ * false. */
 bool take_moment(struct verb *verb, const char *option, const char *text, enum moment_sense sense,
                  int64_t *time_ms);
 
-/* ---- from one time until another, both of them past for the most part ---- */
+/* ---- periods: --since and --until ---- */
 
 struct period {
-    const char *since; /* as typed; NULL: not given */
+    const char *since; /* the option's text; NULL if it was not given */
     const char *until;
 };
 
@@ -44,8 +47,8 @@ struct period {
         TEXT_OPTION("until", &(period).until, "TIME", LIMIT_TEXT_BYTES,                            \
                     "End of the period, exclusive, in the same formats (default: now)")
 
-/* 0 for what was not given. Two times of day are the ends of the latest such time, as 17:00 and
- * 18:00 at noon: those of yesterday. */
+/* Parses a period. A bound that was not given becomes 0. If both bounds are times of day, they mean
+ * the most recent such period. For example, at noon, 17:00 and 18:00 are both yesterday's. */
 bool period_parse(const struct period *period, int64_t now_ms, int64_t *since_ms, int64_t *until_ms,
                   struct error *error);
 bool take_period(struct verb *verb, const struct period *period, int64_t *since_ms,

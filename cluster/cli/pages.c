@@ -3,7 +3,8 @@
  */
 #include "pages.h"
 
-/* Copies the members that all replies, or all pages, begin with. */
+/* Returns a copy of the leading members that all replies share, or that all pages share if
+ * `is_page` is true. */
 static hf_warehouse_list head_of(const void *reply, bool is_page)
 {
     hf_warehouse_list head = {0};

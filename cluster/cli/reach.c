@@ -1,8 +1,8 @@
 /*
- * reach.c - plain TCP connections, and not a byte on them.
+ * reach.c - probes endpoints with plain TCP connections, without sending any data.
  *
- * What can fail: a name that is not found and a connection that is refused are answers. What this
- * machine itself can't do - no more sockets - is none, and left to the library to tell.
+ * An unknown host or a refused connection counts as unreachable. A local failure, such as running
+ * out of sockets, counts as reachable, so that the client library reports it later.
  */
 #include "reach.h"
 
@@ -16,18 +16,18 @@
 
 #include "base/address.h"
 
-/* Of one name: its first few addresses tell enough. */
+/* The maximum number of addresses that are tried for one host name. */
 #define ADDRESSES_OF_ONE 4
 #define MOST_SOCKETS     (LIMIT_CLIENT_GIVEN_ENDPOINTS * ADDRESSES_OF_ONE)
 
 struct attempt {
     struct pollfd sockets[MOST_SOCKETS];
     nfds_t count;
-    bool reached; /* or nobody can tell */
+    bool reached; /* true if an endpoint accepted, or if the probe is inconclusive */
     struct error *reason;
 };
 
-/* As the library says it: in the midst of a sentence. */
+/* Stores the text of an errno value, starting in lower case like the client library's messages. */
 static void note_failure(struct attempt *attempt, int failure)
 {
     error_set(attempt->reason, "%s", strerror(failure));
@@ -56,7 +56,7 @@ static void dial_all_of(struct attempt *attempt, const char *endpoint)
     struct addrinfo *found = NULL;
     char port[8];
     if (!address_parse(endpoint, ADDRESS_TO_CONNECT, &address, attempt->reason)) {
-        attempt->reached = true; /* the library says so better */
+        attempt->reached = true; /* the client library reports invalid addresses better */
         return;
     }
     snprintf(port, sizeof port, "%u", address.port);
@@ -73,7 +73,7 @@ static void dial_all_of(struct attempt *attempt, const char *endpoint)
     freeaddrinfo(found);
 }
 
-/* Of a socket that is ready: has it connected? One that has not is done with. */
+/* Returns true if a socket that poll reported as ready has connected. Otherwise closes it. */
 static bool has_connected(struct attempt *attempt, struct pollfd *ready)
 {
     int failure = 0;
@@ -83,11 +83,11 @@ static bool has_connected(struct attempt *attempt, struct pollfd *ready)
     }
     note_failure(attempt, failure);
     close(ready->fd);
-    ready->fd = -1; /* poll passes it over */
+    ready->fd = -1; /* poll ignores negative descriptors */
     return false;
 }
 
-/* Until one has connected, all have failed, or time is up. */
+/* Waits until one socket has connected, all have failed, or `wait_ms` has passed. */
 static void await(struct attempt *attempt, int wait_ms)
 {
     uint64_t until_ms = clock_now_ns() / 1000000 + (uint64_t)wait_ms;
@@ -96,7 +96,7 @@ static void await(struct attempt *attempt, int wait_ms)
         uint64_t now_ms = clock_now_ns() / 1000000;
         int left_ms = now_ms < until_ms ? (int)(until_ms - now_ms) : 0;
         if (poll(attempt->sockets, attempt->count, left_ms) <= 0) {
-            attempt->reached = true; /* somebody is silent, who may still answer */
+            attempt->reached = true; /* a pending connection may still succeed */
             return;
         }
         for (nfds_t i = 0; i < attempt->count; i++) {

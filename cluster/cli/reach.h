@@ -1,8 +1,8 @@
 /*
- * reach.h - does anybody listen at the endpoints?
+ * reach.h - checks whether anything listens at the endpoints.
  *
- * The library tries until its time is up, for a cluster that is starting answers in the end. A
- * person with a wrong port in his command should hear of it sooner.
+ * The client library retries until its timeout, because the cluster may still be starting. This
+ * check lets the CLI report a mistake such as a wrong port sooner.
  */
 #ifndef CLUSTER_REACH_H
 #define CLUSTER_REACH_H
@@ -10,9 +10,10 @@
 #include "base/error.h"
 #include "verb.h"
 
-/* Connects to each at the same time, and hangs up at once. True as soon as one takes the
- * connection, or when none has within `wait_ms` but not all have refused. False: every one refuses,
- * or can't be found or reached from here; `reason` has the words of the last. */
+/* Opens a TCP connection to all endpoints in parallel, and closes the connections again. Returns
+ * true as soon as one endpoint accepts, or if an attempt is still pending after `wait_ms`. Returns
+ * false if every endpoint refuses the connection, cannot be resolved or is unreachable. `reason`
+ * then describes the last failure. */
 bool reach_any(const struct endpoints *endpoints, int wait_ms, struct error *reason);
 
 #endif

@@ -1,13 +1,13 @@
 /*
- * spelling.c - the distance of Damerau and Levenshtein between neighbours (each pair of letters
- * changes places once at most), row by row. A word longer than any that we know is near to none.
+ * spelling.c - computes the restricted Damerau-Levenshtein distance (optimal string alignment) row
+ * by row. Text that is longer than any known word matches nothing.
  */
 #include "spelling.h"
 
 #include <string.h>
 
 #define LONGEST 64
-/* The beginning of a word, if it is so long, is no slip. */
+/* A prefix of a word counts as an exact match if it has at least this length. */
 #define LEAST_BEGINNING 3
 
 static size_t smaller(size_t a, size_t b)
@@ -17,7 +17,7 @@ static size_t smaller(size_t a, size_t b)
 
 static size_t slips_between(const char *a, const char *b)
 {
-    size_t rows[3][LONGEST + 1]; /* of the last three letters of a */
+    size_t rows[3][LONGEST + 1]; /* the last three rows of the distance matrix */
     size_t a_len = strlen(a);
     size_t b_len = strlen(b);
     if (a_len > LONGEST || b_len > LONGEST) {
@@ -55,7 +55,8 @@ bool spelling_nearer(struct spelling *spelling, const char *word)
     if (len >= LEAST_BEGINNING && strncmp(spelling->text, word, len) == 0) {
         slips = 0;
     }
-    /* What shares no letter with it is no slip of it. */
+    /* Reject a word that is no closer than the best match, or that needs an edit for every
+     * letter. */
     if (slips >= spelling->nearest || slips >= strlen(word)) {
         return false;
     }

@@ -1,11 +1,13 @@
 /*
- * spelling.h - which of the known words somebody may have meant.
+ * spelling.h - finds the known word that is closest to a mistyped one, for "did you mean" hints.
  *
  *     struct spelling spelling = spelling_of("endpoint");
- *     for each known word: if (spelling_nearer(&spelling, word)) it is the best so far
+ *     for each known word:
+ *         if (spelling_nearer(&spelling, word)) best = word;
  *
- * Near is what a slip of the finger or two makes: a letter too many, one missing, another one, two
- * that changed places; more of them the longer the word is. And so is the beginning of a word.
+ * A word matches if its edit distance from the text is small, or if the text is a prefix of the
+ * word. An edit inserts, deletes or replaces a letter, or swaps two adjacent letters. A longer text
+ * allows more edits.
  */
 #ifndef CLUSTER_SPELLING_H
 #define CLUSTER_SPELLING_H
@@ -15,7 +17,7 @@
 
 struct spelling {
     const char *text;
-    size_t nearest; /* slips between it and the best word so far; at first one more than counts */
+    size_t nearest; /* the edit distance of the best match; initially the allowed distance + 1 */
 };
 
 struct spelling spelling_of(const char *text);

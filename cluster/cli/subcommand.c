@@ -1,5 +1,6 @@
 /*
- * subcommand.c - the frame around every subcommand: see subcommand.h.
+ * subcommand.c - the shared code that parses, validates and runs every subcommand. See
+ * subcommand.h.
  */
 #include "subcommand.h"
 
@@ -28,7 +29,7 @@ struct frame {
     int64_t min_index;
 };
 
-/* ---- the syntax ---- */
+/* ---- syntax ---- */
 
 static void append_options(struct command_option *table, const struct command_option *more)
 {
@@ -147,9 +148,10 @@ void subcommand_describe(const struct subcommand *subcommand, syntax_teller tell
     tell(user, &frame.syntax);
 }
 
-/* ---- the command line and the environment ---- */
+/* ---- command line and environment ---- */
 
-/* An option takes precedence over its environment variable. */
+/* Reads the paths of the TLS and token files from the environment. An option takes precedence over
+ * its environment variable. */
 static void read_files(struct verb *verb)
 {
     const struct {
@@ -198,7 +200,7 @@ static bool read_environment(struct verb *verb)
     return true;
 }
 
-/* The global options apply to the whole batch. */
+/* Rejects global options on a line of a batch, because they apply to the whole batch. */
 static bool check_batch_line(struct verb *verb)
 {
     if (verb->arguments.help || verb->arguments.version || verb->endpoints_given ||
@@ -330,10 +332,12 @@ static void run(struct frame *frame, const struct subcommand *subcommand, int ar
         report_age(verb);
     }
     free((void *)request.command.lines);
-    request.command.lines = NULL; /* the frame of a batch ends after those of its lines */
+    /* Prevent a double free, because a batch and its lines share `request`. */
+    request.command.lines = NULL;
 }
 
-/* The options get their defaults back afterwards, because the next line may use them again. */
+/* Runs one line of a batch, and then restores the options' defaults, because a later line may run
+ * the same subcommand. */
 static void run_batch_line(struct frame *frame, const struct subcommand *subcommand, int argc,
                            char **argv)
 {

@@ -1,6 +1,8 @@
 /*
- * subcommand.h - how a subcommand of `holdfast` is declared. The help, the man page, completion and
- * the frame that parses, connects, sends and prints all work from this declaration:
+ * subcommand.h - how a subcommand of `holdfast` is declared.
+ *
+ * One declaration drives the help, the man page, shell completion, and the shared code that parses
+ * the arguments, connects, sends the request and prints the result:
  *
  *     const struct subcommand stock_retire_subcommand = {
  *         .name = "stock retire",
@@ -13,8 +15,9 @@
  *         .sends = HF_RETIRE_SKU,
  *     };
  *
- * List it in verbs.c. Options are stored in `request` or in static variables of the subcommand's
- * file, whose initial values are the defaults.
+ * Add each new subcommand to the list in verbs.c. Option values are stored in `request` or in
+ * static variables of the subcommand's file. The initial values of those variables are the
+ * defaults.
  */
 #ifndef CLUSTER_SUBCOMMAND_H
 #define CLUSTER_SUBCOMMAND_H
@@ -25,49 +28,53 @@
 struct subcommand {
     const char *name;     /* "stock set" */
     const char *title;    /* one line for the overview */
-    const char *operands; /* "SKU [N]..."; determines how many are accepted. NULL: none */
-    int operands_max;     /* a limit for "..."; 0: none */
-    const char *summary;  /* these three as in struct command_syntax */
+    const char *operands; /* such as "SKU [N]...", which sets the number accepted; may be NULL */
+    int operands_max;     /* the maximum number of operands with "..."; 0 for no limit */
+    const char *summary;  /* see struct command_syntax, also for `details` and `examples` */
     const char *details;
     const char *examples;
     const struct command_option *options; /* may be NULL */
-    int64_t timeout_ms;                   /* the default of --timeout; 0: DEFAULT_DEADLINE_MS */
+    int64_t timeout_ms; /* the default of --timeout; 0 means DEFAULT_DEADLINE_MS */
 
     /* The remaining members are optional, and take effect in this order. */
 
-    /* The first operand, if it is present, is an id. `what` names it in errors. */
+    /* If `target` is set, the first operand is validated as an id and stored there. `what` names
+     * the id in error messages. */
     struct {
         const char *what;
         const char **target;
     } id;
-    /* The other operands are SKU=QTY[@WAREHOUSE], for request.command.lines. */
+    /* If true, the other operands have the form SKU=QTY[@WAREHOUSE], and are stored in
+     * request.command.lines. */
     bool lines;
-    /* Validates the rest. Returns false after it has reported a problem. */
+    /* Performs any further validation. Returns false after reporting a problem. */
     bool (*check)(struct verb *verb);
-    /* Adds --stale and --min-index, which set verb->reading.options, and connects. */
+    /* If true, the subcommand accepts --stale and --min-index, which set `verb->reading.options`.
+     * It is also connected to the cluster before it runs. */
     bool reads;
-    /* The kind of `request`. Adds --actor, --reason, --remark and --trace-id, and allows the
-     * subcommand in a batch. Without `run`, the request is sent and its result printed. */
+    /* The command kind of `request`. If it is set, the subcommand accepts --actor, --reason,
+     * --remark and --trace-id, and is allowed in a batch. If `run` is NULL, the request is sent and
+     * its result is printed. */
     hf_command_kind sends;
     const struct listing *list;
     void (*run)(struct verb *verb);
 };
 
-/* The request of the running subcommand. Its command.lines are freed afterwards. */
+/* The request of the running subcommand. Its command.lines are freed when the subcommand ends. */
 extern hf_request request;
 
-/* --warehouse for a subcommand with `lines`. */
+/* The value of --warehouse, for a subcommand that sets `lines`. */
 extern uint32_t lines_warehouse;
 #define LINES_WAREHOUSE_OPTION(role)                                                               \
     WAREHOUSE_OPTION("warehouse", &lines_warehouse,                                                \
                      role " for lines that do not name one (default: 1)")
 
-/* Runs a subcommand with the arguments after its name. With a collector, it is a line of a batch.
- */
+/* Runs a subcommand. argv holds the arguments that follow its name. If `collector` is not NULL, the
+ * subcommand is a line of a batch, and its request goes to the collector. */
 enum exit_code subcommand_run(const struct subcommand *subcommand, int argc, char **argv,
                               const struct collector *collector);
 
-/* Passes the subcommand's complete syntax to `tell`. It is valid only during that call. */
+/* Calls `tell` with the subcommand's complete syntax. The syntax is valid only during that call. */
 typedef void (*syntax_teller)(void *user, const struct command_syntax *syntax);
 void subcommand_describe(const struct subcommand *subcommand, syntax_teller tell, void *user);
 

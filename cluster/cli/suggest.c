@@ -1,6 +1,7 @@
 /*
- * suggest.c - see suggest.h. Everything comes from the table of the verbs and from the syntax of
- * the one that is typed. SKUs and orders are not looked up: a key must not wait for a cluster.
+ * suggest.c - shell completion; see suggest.h. Candidates come from the table of subcommands and
+ * from their syntax. SKUs and order ids are not completed, because a key press must not wait for
+ * the cluster.
  */
 #include "suggest.h"
 
@@ -16,7 +17,7 @@ static void offer(const char *typed, const char *word, const char *about)
     }
 }
 
-/* What stands in the name after these words; NULL: it does not begin with them. */
+/* Returns the part of `name` that follows `words`, or NULL if `name` does not begin with them. */
 static char *rest_of_name(char *name, int count, char *const *words)
 {
     for (int i = 0; i < count; i++) {
@@ -29,10 +30,10 @@ static char *rest_of_name(char *name, int count, char *const *words)
     return name;
 }
 
-/* The next word of each verb that begins with those before it. */
+/* Offers the next word of each subcommand whose name begins with the words in `before`. */
 static void offer_verbs(int count, char *const *before, const char *typed)
 {
-    char last[VERB_NAME_BYTES] = ""; /* those with the same words stand together */
+    char last[VERB_NAME_BYTES] = ""; /* skips duplicates, which are adjacent in the table */
     for (const struct verb_entry *entry = verbs; entry->subcommand != NULL; entry++) {
         char name[VERB_NAME_BYTES];
         snprintf(name, sizeof name, "%s", entry->subcommand->name);
@@ -50,7 +51,7 @@ static void offer_verbs(int count, char *const *before, const char *typed)
     }
 }
 
-/* ---- after the verb ---- */
+/* ---- options and operands ---- */
 
 struct cursor {
     int argc;
@@ -68,7 +69,7 @@ static const struct command_option *find_in(const struct command_option *table, 
     return NULL;
 }
 
-/* Whose value is typed; NULL: none's. */
+/* Returns the option whose value is being completed, or NULL if there is none. */
 static const struct command_option *option_before(const struct command_syntax *syntax,
                                                   const struct cursor *cursor)
 {
@@ -134,7 +135,8 @@ int suggest(int argc, char **argv)
     const struct subcommand *entry = argc > 1 ? verbs_find(argc - 1, argv, &words) : NULL;
     if (entry != NULL && !helps) {
         struct cursor cursor = {argc - words, argv + words};
-        if (cursor.argc == 1 && verbs_have_noun(entry->name)) { /* "archive", and "archive list" */
+        /* A subcommand such as "archive" is also the first word of others: "archive list". */
+        if (cursor.argc == 1 && verbs_have_noun(entry->name)) {
             offer_verbs(argc - 1, argv, argv[argc - 1]);
         }
         subcommand_describe(entry, offer_arguments, &cursor);

@@ -1,13 +1,14 @@
 /*
- * suggest.h - what may stand at the cursor of a command line: `holdfast --complete WORD...`, which
- * the scripts in shell/ call for bash and zsh.
+ * suggest.h - shell completion. The bash and zsh scripts in shell/ get their candidates by running
+ * `holdfast --complete WORD...`.
  */
 #ifndef CLUSTER_SUGGEST_H
 #define CLUSTER_SUGGEST_H
 
-/* argv: the words after "holdfast", the last one as far as it has been typed, perhaps "". Prints a
- * line for each candidate, with a tab and a few words about it; the line ":files" stands for the
- * shell's own names of files. */
+/* Prints the completion candidates, and returns the exit code. argv holds the words after
+ * "holdfast". The last word is the one being completed, and may be empty. Each output line has a
+ * candidate, a tab and a short description. The line ":files" asks the shell to complete file
+ * names. */
 int suggest(int argc, char **argv);
 
 #endif

@@ -1,8 +1,8 @@
 /*
- * verb.c - a subcommand's messages on stderr, its result on stdout, and its exit code.
- * verb_client.c has its connection to the cluster.
+ * verb.c - a subcommand's messages on stderr, its output on stdout, and its exit code.
+ * verb_client.c handles the connection to the cluster.
  *
- * What can fail: the usage, and stdout, which may be a full disk (exit 2 both).
+ * A failed write to stdout, such as on a full disk, has the same exit code as a usage error (2).
  */
 #include "verb.h"
 
@@ -125,7 +125,7 @@ void json_line_end(void)
     verb_print_line(&json_line);
 }
 
-/* A pipe or socket whose other end is closed. */
+/* Returns true if stdout is a pipe or socket whose other end has been closed. */
 static bool reader_is_gone(void)
 {
     struct pollfd out = {.fd = STDOUT_FILENO, .events = POLLOUT};
@@ -137,7 +137,8 @@ static int write_failure;
 
 void stdout_flush(void)
 {
-    /* It may have failed before this, when the stream's buffer was full; errno is still its. */
+    /* An earlier write may have failed when the buffer filled up. errno then still holds its
+     * error. */
     if ((fflush(stdout) != 0 || ferror(stdout) != 0) && write_failure == 0) {
         write_failure = errno;
     }

@@ -1,8 +1,8 @@
 /*
- * verb.h - a running subcommand: its global options, a client that is opened when it is needed, its
- * messages and its exit code. subcommand.h describes how one is declared.
+ * verb.h - the state of a running subcommand: its global options, its client (opened on demand),
+ * its messages and its exit code. subcommand.h describes how a subcommand is declared.
  *
- * Results go to stdout, everything else to stderr.
+ * Results go to stdout, and all other output goes to stderr.
  */
 #ifndef CLUSTER_VERB_H
 #define CLUSTER_VERB_H
@@ -18,7 +18,7 @@
 
 enum output_form { OUTPUT_TABLE, OUTPUT_JSON };
 
-/* "host:port,host:port", each for itself. */
+/* The list "host:port,host:port", split into single endpoints. */
 struct endpoints {
     const char *each[LIMIT_CLIENT_GIVEN_ENDPOINTS];
     size_t count;
@@ -26,21 +26,21 @@ struct endpoints {
 };
 void endpoints_free(struct endpoints *endpoints);
 
-/* How fresh a subcommand's reads must be, and how old the replies were. */
+/* The consistency that a subcommand requires of its reads, and the age of the replies so far. */
 struct reading {
     hf_call_options options; /* for the next read */
     bool stale;
-    uint64_t log_index; /* of the last reply */
-    int64_t age_ms;     /* of the oldest */
+    uint64_t log_index; /* the log index of the last reply */
+    int64_t age_ms;     /* the age of the oldest reply */
 };
 
-/* Receives the request of a line of `holdfast batch`, which is not sent. The request's arrays are
- * valid only during the call; its strings are those of argv. */
+/* In `holdfast batch`, the subcommand on each line passes its request to a collector instead of
+ * sending it. The request's arrays are valid only during `take`. Its strings point into argv. */
 struct collector {
     void (*take)(void *user, const hf_request *request);
     void *user;
     const char *where; /* the prefix of messages */
-    struct verb *verb; /* of the batch, which has the connection */
+    struct verb *verb; /* the batch subcommand, which owns the connection */
 };
 
 struct verb {
@@ -49,74 +49,79 @@ struct verb {
     struct reading reading;
     struct arguments arguments;
     const char *endpoints;
-    struct srv_endpoints found; /* `endpoints` once the DNS was asked for them */
+    struct srv_endpoints found; /* the result of the DNS SRV lookup of `endpoints`, if any */
     int64_t timeout_ms;
     bool timeout_given;
     bool endpoints_given;
     int leader_hints; /* 0: on, 1: off */
     bool leader_hints_given;
-    hf_tls tls;              /* all NULL: plain */
-    bool token_given;        /* by --token-file */
-    const char *token_file;  /* NULL: HOLDFAST_TOKEN says who it is, or nobody does */
-    bool token_is_malformed; /* it is sent all the same: an admin token may have any form */
-    const char *request_id;  /* NULL: none given */
+    hf_tls tls;              /* all NULL for a plaintext connection */
+    bool token_given;        /* true if --token-file was given */
+    const char *token_file;  /* if NULL, the token comes from HOLDFAST_TOKEN, or there is none */
+    bool token_is_malformed; /* such a token is still sent, as an admin token may have any form */
+    const char *request_id;  /* NULL if none was given */
     int output;              /* enum output_form */
-    bool wide;               /* tables have all their columns */
-    hf_client *client;       /* after verb_connect */
+    bool wide;               /* true if tables show all their columns */
+    hf_client *client;       /* NULL until the client is opened */
     struct ticker waiting;
-    bool told_waiting; /* that nobody listens */
+    bool told_waiting; /* true once the warning that no node is reachable has been printed */
     enum exit_code exit_code;
 };
 
-/* Somebody sits at a terminal and reads the answer: what looks like a slip may be refused, with the
- * words that do it all the same. A program or a script gets what it asked for. */
+/* Returns true if the subcommand runs interactively: on a terminal, with table output, and not in a
+ * batch. An interactive subcommand may reject a likely mistake and explain how to force it. Scripts
+ * are exempt from such checks. */
 bool verb_is_watched(const struct verb *verb);
 
-/* Opens the client, if that is still to be done. False: said, exit code set. */
+/* Opens the client unless it is already open. On failure, reports the error, sets the exit code and
+ * returns false. */
 bool verb_open(struct verb *verb);
-/* The same for a verb that needs an answer from any of its endpoints. Somebody at a terminal who
- * gave no --timeout is told where nobody listens at any of them, and soon. */
+/* Like verb_open, for a subcommand that needs an answer from any one endpoint. In interactive use
+ * without --timeout, fails after a few seconds if nothing listens at any endpoint. */
 bool verb_connect(struct verb *verb);
 
-/* The endpoints, each for itself, of a verb that asks every one. False: said, exit code set. */
+/* Splits the endpoints, for a subcommand that queries each node. On failure, reports the error,
+ * sets the exit code and returns false. */
 bool verb_split_endpoints(struct verb *verb, struct endpoints *endpoints);
 
-/* Makes a call that waits for the cluster, and returns its verdict. Meanwhile a terminal shows the
- * elapsed time, and one warning is logged if no node listens. */
+/* Makes a blocking call to the cluster, and returns its verdict. During the call, a terminal shows
+ * the elapsed time, and one warning is printed if no node is reachable. */
 #define VERB_CALL(verb, call) (verb_wait(verb), verb_waited((verb), (call)))
 void verb_wait(struct verb *verb);
 hf_verdict verb_waited(struct verb *verb, hf_verdict verdict);
-/* Records a reply, so that the next read is not older and --stale can report the age. */
+/* Records a reply's log index and age, so that the next read cannot return older data and --stale
+ * can report the age. */
 void verb_note_reply(struct verb *verb, uint64_t log_index, int64_t age_ms);
-/* At the very end: where Ctrl-C cut a wait short, the program ends by that signal. */
+/* Terminates the program with SIGINT if Ctrl-C interrupted a call. Call this after all cleanup. */
 void verb_end_if_interrupted(void);
 
-/* "holdfast stock set: text" on stderr; the exit code becomes `code`. Returns false. */
+/* Prints an error such as "holdfast stock set: text" to stderr, and sets the exit code to `code`.
+ * Returns false. */
 bool verb_fail(struct verb *verb, enum exit_code code, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/* The same line for something that is no failure: the exit code stays. */
+/* Prints a message like verb_fail, but does not change the exit code. */
 void verb_note(const struct verb *verb, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-/* As verb_fail with EXIT_CODE_USAGE, and the usage line below. */
+/* Like verb_fail with EXIT_CODE_USAGE, but also prints the usage line. */
 bool verb_misused(struct verb *verb, const char *text);
 
-/* The library's messages go from the general to the cause, after colons: the cause, without the
- * bracket that may close after it. Its length. */
+/* Finds the root cause in an error message of the client library. The cause follows the last ": ",
+ * and ends before any closing parenthesis. Points *cause at it, and returns its length. */
 int verb_cause_of(const char *message, const char **cause);
 
-/* Says why there is no answer, for a verdict below zero, and sets the exit code. `result` may be
- * NULL where the call has no identity (reads). */
+/* Reports a failed call (a negative verdict), and sets the exit code. `result` may be NULL if the
+ * call has no request id, as with reads. */
 void verb_fail_unanswered(struct verb *verb, hf_verdict verdict, const char *message,
                           const hf_result *result);
 
-/* One node was asked, and gave no answer: says why, and `more`, and remembers how bad that is,
- * wrong usage before unreached. */
+/* Reports that a call to one node failed, and appends `more` to the message. Sets the exit code to
+ * EXIT_CODE_USAGE or EXIT_CODE_UNREACHED. An earlier EXIT_CODE_USAGE takes precedence. */
 void verb_fail_node(struct verb *verb, const char *node, hf_verdict verdict, const char *message,
                     const char *more);
-/* After a verb_fail_node for each endpoint: what to do about it. Returns false. */
+/* Prints advice after verb_fail_node has been called for every endpoint. Returns false. */
 bool verb_fail_all_nodes(struct verb *verb, const struct endpoints *endpoints);
 
-/* What a verdict means to the shell. */
+/* Returns the exit code for a verdict. */
 enum exit_code exit_code_of(hf_verdict verdict);
 
 /* Writes one line to stdout and empties the buffer. */
@@ -129,17 +134,19 @@ void json_line_end(void);
 
 /* Closes the client, which ends its thread and its callbacks. */
 void verb_disconnect(struct verb *verb);
-/* Closes the client, sees that stdout took everything, returns the exit code. */
+/* Closes the client, checks that all output was written, and returns the exit code. */
 int verb_end(struct verb *verb);
-/* Before something is said on stderr about the answer, where both may be one terminal. */
+/* Flushes stdout. Call this before printing a note about the result to stderr, so that both appear
+ * in order on a terminal. */
 void stdout_flush(void);
-/* Sees that stdout took everything: `code`, or EXIT_CODE_USAGE after saying why not. A reader that
- * has closed the pipe had seen enough, and that is no failure. `name`: the verb's, or "". */
+/* Flushes stdout, and returns `code` if all output was written. Otherwise reports the error and
+ * returns EXIT_CODE_USAGE. A pipe that the reader has closed is not an error. `name` is the
+ * subcommand's name, or "". */
 enum exit_code stdout_end(const char *name, enum exit_code code);
 
-/* Monotonic, in nanoseconds. */
+/* Returns the monotonic time in nanoseconds. */
 uint64_t clock_now_ns(void);
-/* This machine's wall clock, as points in time are told. */
+/* Returns the wall-clock time in milliseconds since the Unix epoch. */
 int64_t clock_wall_ms(void);
 
 #endif

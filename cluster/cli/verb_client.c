@@ -1,10 +1,13 @@
 /*
- * verb_client.c - between a verb and the cluster: the client that it opens, what a person sees
- * while an answer is waited for, and what is said where none comes.
+ * verb_client.c - a subcommand's connection to the cluster. This file opens the client, shows
+ * progress during a call, and explains failed calls.
  *
- * What can fail: the client's start (exit 2); the call (1, 3 or 4, by its verdict). Ctrl-C at a
- * terminal ends the wait and not the program, so that the identity of a change that may have been
- * made can still be told; the program then ends by that signal, as shells expect.
+ * If the client cannot be opened, the exit code is 2. If a call fails, the exit code is 1, 3 or 4,
+ * depending on the verdict.
+ *
+ * On a terminal, Ctrl-C first cancels only the call, so that the program can still print the
+ * request id of a change that may have been applied. The program then terminates with SIGINT, as
+ * shells expect.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -23,17 +26,19 @@
 #include "verb.h"
 #include "verb_token.h"
 
-/* How long a node may take to say how it is, when another call has failed. */
+/* The timeout of the status requests that diagnose a failed call. */
 #define PROBE_TIMEOUT_MS 500
-/* How long a cluster may take to start before a person hears that there is none; from one look to
- * the next; and how long an endpoint may be silent before it counts as one that may answer. */
+/* In interactive use, the endpoints are probed every LOOK_AGAIN_MS for up to GRACE_MS, in case the
+ * cluster is starting. An endpoint that has neither accepted nor refused a connection after
+ * SILENT_MS is assumed to be reachable. */
 #define GRACE_MS      3000
 #define LOOK_AGAIN_MS 100
 #define SILENT_MS     500
 
 /* ---- endpoints ---- */
 
-/* False: more than LIMIT_CLIENT_GIVEN_ENDPOINTS; nothing is left to free. */
+/* Splits a comma-separated list. Returns false, with nothing to free, if it has more than
+ * LIMIT_CLIENT_GIVEN_ENDPOINTS endpoints. */
 static bool endpoints_split(struct endpoints *endpoints, const char *text)
 {
     *endpoints = (struct endpoints){.text = memory_strdup(text)};
@@ -54,7 +59,8 @@ void endpoints_free(struct endpoints *endpoints)
     *endpoints = (struct endpoints){0};
 }
 
-/* The library would look them up, too; but verbs name each node, and ask each. */
+/* Resolves a DNS SRV name into endpoints. The client library could do this itself, but some
+ * subcommands need the list to query and name each node. */
 static bool look_up_endpoints(struct verb *verb)
 {
     struct error error;
@@ -79,9 +85,9 @@ bool verb_split_endpoints(struct verb *verb, struct endpoints *endpoints)
                      LIMIT_CLIENT_GIVEN_ENDPOINTS);
 }
 
-/* ---- the client ---- */
+/* ---- opening the client ---- */
 
-/* Who does it, for the history, where a command does not say. */
+/* Finds the default actor, which the history records for a command without --actor. */
 static bool find_actor(struct verb *verb, const char **actor)
 {
     const char *given = getenv("HOLDFAST_ACTOR");
@@ -99,7 +105,8 @@ static bool find_actor(struct verb *verb, const char **actor)
     return true;
 }
 
-/* NULL: plain. */
+/* Sets *tls to the TLS settings, or to NULL for plaintext. Returns false after reporting a usage
+ * error. */
 static bool find_tls(struct verb *verb, const hf_tls **tls)
 {
     *tls = NULL;
@@ -127,7 +134,7 @@ bool verb_open(struct verb *verb)
     if (!find_actor(verb, &options.actor)) {
         return false;
     }
-    if (strstr(verb->endpoints, "://") != NULL) { /* as a browser's address bar has it */
+    if (strstr(verb->endpoints, "://") != NULL) { /* probably a URL copied from a browser */
         return verb_fail(verb, EXIT_CODE_USAGE,
                          "endpoints: \"%s\" contains a URL; use HOST:PORT, such as 127.0.0.1:7070",
                          verb->endpoints);
@@ -156,7 +163,8 @@ static void fail_unreached(struct verb *verb, const char *reason, bool listens, 
               more);
 }
 
-/* A cluster may be just starting: so long nobody is sent away. */
+/* Waits up to GRACE_MS for any endpoint to accept a connection, because the cluster may be
+ * starting. Returns false after reporting that none did. */
 static bool await_listener(struct verb *verb, const struct endpoints *endpoints)
 {
     const struct timespec pause = {.tv_nsec = LOOK_AGAIN_MS * 1000000L};
@@ -199,7 +207,8 @@ static void on_interrupt(int signal_number)
     interrupted = 1;
 }
 
-/* On the ticker's thread. The call under way returns with HF_CLOSED. */
+/* Closes the client after Ctrl-C, which makes the call in flight return HF_CLOSED. Runs on the
+ * ticker's thread. */
 static void end_if_interrupted(void *user)
 {
     struct verb *verb = user;
@@ -209,7 +218,7 @@ static void end_if_interrupted(void *user)
     }
 }
 
-/* Is there no node at all? Then why, in words. */
+/* Returns true, and sets `reason`, if no node is reachable. */
 static bool find_no_node(const struct verb *verb, const struct endpoints *endpoints,
                          struct error *reason)
 {
@@ -228,8 +237,9 @@ static bool find_no_node(const struct verb *verb, const struct endpoints *endpoi
     return !found;
 }
 
-/* On the ticker's thread, before it shows anything. The library tries as long as it was told, for a
- * cluster that starts; whoever waits, and a script's log, hear why. */
+/* Prints one warning if no node is reachable. The client library retries until the timeout, in case
+ * the cluster is starting, and the warning explains that delay to the user or in a script's log.
+ * Runs on the ticker's thread, before the ticker shows anything. */
 static void tell_no_node(void *user)
 {
     struct verb *verb = user;
@@ -250,7 +260,7 @@ static void tell_no_node(void *user)
 
 void verb_wait(struct verb *verb)
 {
-    if (interrupted) { /* after the last answer */
+    if (interrupted) { /* Ctrl-C arrived after the previous call had returned */
         verb_end(verb);
     }
     verb->waiting = (struct ticker){
@@ -283,9 +293,10 @@ void verb_end_if_interrupted(void)
     }
 }
 
-/* ---- no answer ---- */
+/* ---- failed calls ---- */
 
-/* A program that reads JSON gets the identity where it looks for the answer. */
+/* Prints an unknown outcome and its request id as JSON on stdout, where a script expects the
+ * result. */
 static void print_unknown_outcome(const hf_result *result)
 {
     struct buffer line = {0};
@@ -312,7 +323,7 @@ int verb_cause_of(const char *message, const char **cause)
     return (int)strcspn(*cause, ")");
 }
 
-/* A read that could have asked any one node. */
+/* Returns true if the subcommand has the --stale option. */
 static bool has_stale(const struct verb *verb)
 {
     const struct command_option *option = verb->syntax->options;
@@ -322,8 +333,8 @@ static bool has_stale(const struct verb *verb)
     return option->kind != OPTION_END;
 }
 
-/* Nobody there, or somebody who could not help? A person has to do something else about each, so
- * the nodes are asked how they are. */
+/* Reports HF_UNREACHABLE. The remedy depends on whether no node is running or the nodes have no
+ * leader, so this first asks the nodes for their status. */
 static void tell_unreachable(struct verb *verb, const struct endpoints *endpoints,
                              const char *message)
 {
@@ -378,8 +389,9 @@ static const char *advise_options(const struct verb *verb, const char *message, 
     return message;
 }
 
-/* The message for an error. A node gives an unauthenticated client no reason, and speaks of HTTP
- * headers; this program knows which token it sent, and has options for it. */
+/* Returns the message to print for a failed call, which may be stored in `text`. A node's message
+ * for HF_DENIED refers to HTTP headers, and gives an unauthenticated client no reason. This
+ * function adds the source of the token and the options that the user needs. */
 static const char *explain(const struct verb *verb, hf_verdict verdict, const char *message,
                            struct error *text)
 {
@@ -434,7 +446,7 @@ void verb_fail_node(struct verb *verb, const char *node, hf_verdict verdict, con
     enum exit_code before = verb->exit_code;
     enum exit_code code = exit_code_of(verdict);
     code = code == EXIT_CODE_USAGE ? EXIT_CODE_USAGE : EXIT_CODE_UNREACHED;
-    /* One node was asked, once: of all that the library has to say, only the cause is news. */
+    /* Only one node was tried, once, so only the root cause in the library's message is useful. */
     struct error words;
     const char *cause = explain(verb, verdict, message, &words);
     int len = verdict == HF_UNREACHABLE ? verb_cause_of(message, &cause) : (int)strlen(cause);
@@ -444,7 +456,7 @@ void verb_fail_node(struct verb *verb, const char *node, hf_verdict verdict, con
 
 bool verb_fail_all_nodes(struct verb *verb, const struct endpoints *endpoints)
 {
-    struct error ignored; /* each node has told its reason */
+    struct error ignored; /* each node's error has already been printed */
     return verb_fail(
         verb, EXIT_CODE_UNREACHED, "%s",
         reach_any(endpoints, SILENT_MS, &ignored)

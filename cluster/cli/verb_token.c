@@ -15,7 +15,7 @@
 
 #define LINE_BYTES (LIMIT_TOKEN_BYTES + 2)
 
-/* The token is the first word of the file. */
+/* Reads the token, which is the first word of the file. */
 static bool read_token(const char *path, char token[LINE_BYTES], struct error *error)
 {
     FILE *file = fopen(path, "re");

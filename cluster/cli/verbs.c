@@ -8,7 +8,8 @@
 #include "spelling.h"
 #include "verb.h"
 
-/* X(topic, name) for each name_subcommand, in the order in which a new user needs them. */
+/* The list of subcommands, in the order in which a new user needs them. X(topic, name) refers to
+ * the variable <name>_subcommand. */
 /* clang-format off */
 #define SUBCOMMANDS(X) \
     X("Getting started", playground) \
@@ -108,7 +109,7 @@
 SUBCOMMANDS(DECLARE)
 const struct verb_entry verbs[] = {SUBCOMMANDS(ENTRY){NULL, NULL}};
 
-/* The name without its noun: "set" for "stock set", and "watch" for "watch". */
+/* Returns the name without its noun: "set" for "stock set", and "watch" for "watch". */
 static const char *without_noun(const struct subcommand *subcommand)
 {
     const char *blank = strchr(subcommand->name, ' ');
@@ -132,7 +133,7 @@ bool verbs_have_noun(const char *word)
     return false;
 }
 
-/* How many words the name has, if argv begins with them; else 0. */
+/* Returns the number of words in `name` if argv begins with those words, or else 0. */
 static int words_of(const char *name, int argc, char *const *argv)
 {
     for (int words = 0; words < argc; words++) {
@@ -148,7 +149,7 @@ static int words_of(const char *name, int argc, char *const *argv)
     return 0;
 }
 
-/* The longest name wins: "archive list" over "archive". */
+/* Prefers the longest matching name, such as "archive list" over "archive". */
 const struct subcommand *verbs_find(int argc, char *const *argv, int *words)
 {
     const struct subcommand *found = NULL;
@@ -163,7 +164,7 @@ const struct subcommand *verbs_find(int argc, char *const *argv, int *words)
     return found;
 }
 
-/* The nearest of one noun's verbs. */
+/* Returns the subcommand of `noun` that is closest to `word`, or NULL if none is close enough. */
 static const struct subcommand *nearest_of_noun(const char *noun, const char *word)
 {
     const struct subcommand *nearest = NULL;
@@ -177,7 +178,8 @@ static const struct subcommand *nearest_of_noun(const char *noun, const char *wo
     return nearest;
 }
 
-/* "stokc set", or else "reserve" without its noun. */
+/* Returns the closest subcommand, or NULL. A misspelled two-word name ("stokc set") is preferred
+ * over a name that lacks its noun ("reserve"). */
 static const struct subcommand *nearest_of_all(const char *first, const char *second)
 {
     char two_words[2 * VERB_NAME_BYTES];
@@ -216,14 +218,14 @@ bool verbs_nearest(int argc, char *const *argv, char name[VERB_NAME_BYTES])
     if (argc == 0) {
         return false;
     }
-    /* A noun comes before a verb that ends like it: "stokc" is stock, and not export stock. */
+    /* Try the nouns first, so that "stokc" suggests "stock" rather than "export stock". */
     if (argc == 1 && !verbs_have_noun(argv[0]) && nearest_noun(argv[0], name)) {
         return true;
     }
     const char *second = argc > 1 ? argv[1] : "";
     const struct subcommand *verb = verbs_have_noun(argv[0]) ? nearest_of_noun(argv[0], second)
                                                              : nearest_of_all(argv[0], second);
-    if (verb == NULL && argc > 1) { /* "stock export", "stock import" */
+    if (verb == NULL && argc > 1) { /* try the words in reverse order, as in "stock export" */
         char *const turned[] = {argv[1], argv[0]};
         int words;
         verb = verbs_find(2, turned, &words);

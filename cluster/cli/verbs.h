@@ -1,30 +1,30 @@
-/*
- * verbs.h - the list of all subcommands, and how one is found by its name.
- */
+/* verbs.h - the table of all subcommands, and lookup by name. */
 #ifndef CLUSTER_VERBS_H
 #define CLUSTER_VERBS_H
 
 #include "subcommand.h"
 
 struct verb_entry {
-    const char *topic; /* of the overview, if one starts here */
+    const char *topic; /* the heading of the overview section that starts here, or NULL */
     const struct subcommand *subcommand;
 };
 
-/* In the order of the overview; closed by an entry without a subcommand. */
+/* All subcommands, in the order of the overview. The last entry has a NULL `subcommand`. */
 extern const struct verb_entry verbs[];
 
-/* Is `noun` the first of the name's several words? */
+/* Returns true if the subcommand's name has several words and the first is `noun`, such as "stock"
+ * in "stock set". */
 bool verb_has_noun(const struct subcommand *subcommand, const char *noun);
 bool verbs_have_noun(const char *word);
 
-/* The subcommand that these words begin with, and how many of them name it; NULL: none. */
+/* Returns the subcommand whose name argv begins with, or NULL if there is none. Sets *words to the
+ * number of words in the name. */
 const struct subcommand *verbs_find(int argc, char *const *argv, int *words);
 
 #define VERB_NAME_BYTES 64
 
-/* The verb, or the noun, that these words may stand for, where verbs_find knows none: into `name`.
- * False: none is near. */
+/* Finds the subcommand or noun that is closest to a name that verbs_find did not find, and copies
+ * it to `name`. Returns false if none is close enough. */
 bool verbs_nearest(int argc, char *const *argv, char name[VERB_NAME_BYTES]);
 
 #endif

@@ -11,7 +11,8 @@
 /* An error lists at most this many warehouses. */
 #define MAX_LISTED 10
 
-/* The warehouses that have a name. They are read once, so all lines of a batch see the same. */
+/* The warehouses that have a name. They are read only once, so that all lines of a batch resolve
+ * names in the same way. */
 static struct {
     bool is_read;
     size_t count;
@@ -45,13 +46,15 @@ static bool read_names(struct verb *verb)
             }
         }
     }
-    verb->reading.log_index = 0; /* --stale reports the age of the subcommand's own reads */
+    verb->reading.log_index = 0; /* --stale must not report the age of this lookup */
     return registered.is_read;
 }
 
 typedef int (*name_comparison)(const char *a, const char *b);
 
-/* Counts the warehouses of this name, or all if `compare` is NULL, and lists them for an error. */
+/* Returns the number of warehouses that match `name`, or of all named warehouses if `compare` is
+ * NULL. Stores the last match in *number, and formats the matches in `list` for an error
+ * message. */
 static size_t find(const char *name, name_comparison compare, uint32_t *number, struct buffer *list)
 {
     size_t found = 0;

@@ -1,25 +1,28 @@
-/*
- * warehouse_names.h - a warehouse as people type it: its number, or the name that it is registered
- * with.
- */
+/* warehouse_names.h - resolves a warehouse that the user gives by number or by registered name. */
 #ifndef CLUSTER_WAREHOUSE_NAMES_H
 #define CLUSTER_WAREHOUSE_NAMES_H
 
 #include "verb.h"
 
-/* Text of digits and punctuation is a number, at least `min`. Any other text is a name: it matches
- * exactly, or else regardless of ASCII case, and only one warehouse may match. The first name
- * connects and reads the list of warehouses. `what` names the argument in errors. Returns false
- * after it has reported a problem. */
+/*
+ * Resolves a warehouse argument. Text that has only digits and punctuation is parsed as a number,
+ * which must be at least `min`. Any other text is a name, and must match exactly one warehouse. If
+ * no name matches exactly, ASCII case is ignored.
+ *
+ * The first lookup of a name connects to the cluster and reads the list of warehouses. `what` names
+ * the argument in error messages. Returns false after reporting a problem.
+ */
 bool take_warehouse(struct verb *verb, const char *what, const char *text, uint32_t min,
                     uint32_t *warehouse);
 
-/* The same for a name in a file. It reports only a cluster that does not answer. */
+/* Resolves a warehouse name from a file. On failure, sets `error` and returns false. Prints an
+ * error itself only if the cluster does not answer. */
 bool warehouse_find_name(struct verb *verb, const char *name, uint32_t *warehouse,
                          struct error *error);
-/* After a search by name: does it match a warehouse other than this one, regardless of case? */
+/* Returns true if `name` also matches a warehouse other than `warehouse`, ignoring case. Call this
+ * only after a name has been looked up. */
 bool warehouse_name_matches_other(const char *name, uint32_t warehouse);
-/* After a search by name: is there no warehouse with a name? */
+/* Returns true if the list of warehouses has been read, and no warehouse has a name. */
 bool warehouse_names_are_unused(void);
 
 /* Sets request.sources from the value of --sources, such as "2,Berlin". */

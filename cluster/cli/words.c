@@ -1,6 +1,6 @@
 /*
- * words.c - see words.h. A word never grows: it loses quotes and backslashes, and an escape in JSON
- * is longer than what it means. So each stands where it was read.
+ * words.c - see words.h. Words can be decoded in place, because removing quotes and resolving
+ * escapes never makes a word longer.
  */
 #include "words.h"
 
@@ -31,7 +31,8 @@ static bool is_blank(char c)
     return c == ' ' || c == '\t';
 }
 
-/* The word that begins at *at, without its quotes. *at goes after it; NULL: a quote is open. */
+/* Returns the word that begins at *at, without its quotes, and advances *at past it. Returns NULL
+ * if a quote is not closed. */
 static char *take_word(char **at)
 {
     char *word = *at;
@@ -55,7 +56,8 @@ static char *take_word(char **at)
     return quote == '\0' ? word : NULL;
 }
 
-/* A word processor replaces straight quotes with these. Within a word, they may be apostrophes. */
+/* Returns true if a word, or the value of an option, begins with a typographic quote, as inserted
+ * by word processors. Later characters are not checked, because they may be apostrophes. */
 static bool begins_with_curly_quote(const char *word)
 {
     size_t len;
@@ -96,7 +98,7 @@ static bool split_json(struct words *words, char *line, struct error *error)
             break;
         }
         size_t len = json_string_length(value) + 1;
-        memcpy(line, json_string_value(value), len); /* it had two quotes */
+        memcpy(line, json_string_value(value), len); /* fits, because the quotes are dropped */
         add(words, line);
         line += len;
     }

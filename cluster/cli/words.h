@@ -1,12 +1,12 @@
 /*
- * words.h - a line as the words of a command: as a person types them, or as a program writes them.
+ * words.h - splits a line into the arguments of a subcommand. The line has one of two forms:
  *
  *     stock adjust "TEA SET" +2 --reason BUNDLE
  *     ["stock", "adjust", "TEA SET", "+2", "--reason", "BUNDLE"]
  *
- * Blanks part the words of the first form; quotes and a backslash hold them together, as in a
- * shell. Nothing is replaced: $HOME and * are words like any other. The second is a list of strings
- * in JSON, which any program can write without a thought for quotes.
+ * In the first form, spaces and tabs separate the words, and quotes and backslashes work as in a
+ * shell. Nothing is expanded, so $HOME and * are literal text. The second form is a JSON array of
+ * strings, which programs can generate without knowing the quoting rules.
  */
 #ifndef CLUSTER_WORDS_H
 #define CLUSTER_WORDS_H
@@ -14,13 +14,13 @@
 #include "base/error.h"
 
 struct words {
-    char **items; /* a NULL stands after the last */
+    char **items; /* NULL-terminated */
     int count;
     int capacity; /* private */
 };
 
-/* The words stand in `line`, which is written over and must outlive them. False: why it is no line
- * of words. */
+/* Splits `line` in place. The words point into `line`, which must outlive them. Returns false and
+ * sets `error` if the line is malformed. */
 bool words_split(struct words *words, char *line, struct error *error);
 void words_free(struct words *words);
 
