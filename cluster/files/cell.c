@@ -1,8 +1,8 @@
 /*
- * cell.c - numbers and ids as they stand in tables.
+ * cell.c - parses numbers and ids in table cells.
  *
- * A number is taken apart first (sign, digits, fraction, exponent), and judged then. Nothing here
- * keeps state or does I/O.
+ * A number is first split into its sign, digits, fraction and exponent, and then validated. Nothing
+ * here keeps state or does I/O.
  */
 #include "cell.h"
 
@@ -35,7 +35,8 @@ bool cell_is_name(struct bytes cell, const char *name)
 
 /* ---- numbers ---- */
 
-/* [sign] whole [point fraction] [E exponent]: views of the cell, no sign in them. */
+/* The parts of a number of the form [sign] whole [point fraction] [E exponent]. The strings point
+ * into the cell, and contain only digits. */
 struct parts {
     bool negative;
     struct bytes whole;
@@ -65,7 +66,8 @@ static bool take(struct bytes *text, const char *what)
     return true;
 }
 
-/* The typographic minus is what word processors make of a dash. */
+/* Consumes an optional sign, and returns true if it is a minus. Accepts the Unicode minus sign,
+ * which word processors substitute for a hyphen. */
 static bool take_sign(struct bytes *text)
 {
     if (take(text, "+")) {
@@ -115,7 +117,8 @@ static bool all_zeros(struct bytes digits)
     return true;
 }
 
-/* Moves as many digits as the exponent says from the fraction to the whole. */
+/* Applies the exponent by moving that number of digits from the fraction to *moved, which continues
+ * the whole part. */
 static bool apply_exponent(struct parts *parts, struct bytes *moved, struct error *error)
 {
     int64_t places = 0;
@@ -131,22 +134,22 @@ static bool apply_exponent(struct parts *parts, struct bytes *moved, struct erro
     return true;
 }
 
-/* 1,000 or 1.000: a thousand here, and one with three places there. */
+/* Returns true for 1,000 or 1.000, which means a thousand in some locales and one in others. */
 static bool is_ambiguous(const struct parts *parts)
 {
     return parts->fraction.len == 3 && parts->exponent.len == 0 && parts->whole.len <= 3 &&
            parts->whole.data[0] != '0';
 }
 
-/* Room for any number with separators. */
+/* The size of a buffer that fits any valid number, including separators. */
 #define PLAIN_BYTES 64
 
-/* Copies the number in ASCII, with a leading minus, and with '_' for each space or apostrophe
- * between digits. False: it is too long. */
+/* Copies a number to `plain` in a normal form. The copy is ASCII, any minus comes first, and each
+ * space or apostrophe between digits becomes '_'. Returns false if the number is too long. */
 static bool transcribe(struct bytes cell, char plain[PLAIN_BYTES])
 {
     size_t len = 0;
-    take(&cell, "'"); /* keeps a spreadsheet from evaluating -2 */
+    take(&cell, "'"); /* a leading apostrophe keeps a spreadsheet from evaluating -2 */
     bool in_brackets = cell.len > 2 && cell.data[0] == '(' && cell.data[cell.len - 1] == ')';
     if (in_brackets || (cell.len > 1 && cell.data[cell.len - 1] == '-')) {
         plain[len++] = '-';
@@ -172,8 +175,8 @@ static bool transcribe(struct bytes cell, char plain[PLAIN_BYTES])
     return cell.len == 0;
 }
 
-/* Removes the separators of 1,234,567, 12,34,567, 1.200,00 and 1_200. Leaves 1,200 as it is, which
- * may be a fraction, and everything that is not grouped correctly. */
+/* Removes the thousands separators from numbers such as 1,234,567, 12,34,567, 1.200,00 and 1_200.
+ * Does not change 1,200, which may be a fraction, or a number that is grouped incorrectly. */
 static void ungroup(char *plain)
 {
     static const char digits[] = "0123456789";
@@ -250,7 +253,8 @@ bool cell_number(struct bytes cell, int64_t min, int64_t max, int64_t *number, s
 
 /* ---- ids ---- */
 
-/* 536366.0, 536366,00 and 5.36E+05: numbers, as programs write them that take an id for one. */
+/* Returns true if the cell looks like an id that a program has formatted as a number, such as
+ * 536366.0, 536366,00 or 5.36E+05. */
 static bool is_rewritten_number(struct bytes cell)
 {
     struct parts parts;
@@ -264,7 +268,8 @@ static bool is_rewritten_number(struct bytes cell)
            (parts.whole.len >= 8 && bytes_equal(parts.fraction, BYTES_LITERAL("00")));
 }
 
-/* #N/A and its translations, #NAME? and others that end with ! or ?, ####, and Err:502. */
+/* Returns true for a spreadsheet's error values: #N/A and its translations, #NAME? and similar
+ * values that end with ! or ?, ####, and Err:502. */
 static bool is_spreadsheet_error(struct bytes cell)
 {
     static const char *const unavailable[] = {"N/A", "NV", "N/D", "N/B"};
@@ -352,7 +357,8 @@ bool cell_is_total(struct bytes cell)
 
 /* ---- guards ---- */
 
-/* Also in the wide forms of East Asian keyboards. */
+/* Returns true if the text begins with a character that starts a formula, including the full-width
+ * forms from East Asian keyboards. */
 static bool begins_formula(struct bytes text)
 {
     static const char *const signs[] = {

@@ -1,11 +1,11 @@
 /*
- * cell.h - what stands in a cell of a table that a person or a spreadsheet has saved.
+ * cell.h - parses the cells of a table that was saved by a person or a spreadsheet program.
  *
- * A value that has one meaning is taken, however it is written. One that may have two, or that has
- * lost something on its way through a spreadsheet, is refused.
+ * A value is accepted in any notation that is unambiguous. It is rejected if it is ambiguous, or if
+ * a spreadsheet program has altered it and lost information.
  *
- * Errors: the words that follow the value, "is not a whole number": the caller, who knows line and
- * column, puts them in front.
+ * An error message is the end of a sentence, such as "is not a whole number". The caller prepends
+ * the line, the column and the value.
  */
 #ifndef CLUSTER_CELL_H
 #define CLUSTER_CELL_H
@@ -13,34 +13,38 @@
 #include "base/bytes.h"
 #include "base/error.h"
 
-/* Letters and digits are the same; case, blanks, dashes and underscores do not count: "Stock Code"
- * is "stock_code". */
+/* Returns true if the cell equals `name`, ignoring case, spaces, hyphens and underscores. For
+ * example, "Stock Code" matches "stock_code". */
 bool cell_is_name(struct bytes cell, const char *name);
 
-/* What a workbook's formula is read as if its result is not stored. */
+/* The placeholder text for a formula whose result is not stored in the workbook. */
 #define CELL_UNCALCULATED "#UNCALCULATED"
 
-/* A whole number: 12, -12, (12), 12-, 12.0, 1.2E+01, 1,200.00, 1 200. Refused: 1,000 and 1.000
- * (thousand, or one?), 1.2E+05 (where are its other digits?). */
+/* Parses an integer such as 12, -12, (12), 12-, 12.0, 1.2E+01, 1,200.00 or 1 200. Rejects 1,000 and
+ * 1.000, which may mean one or a thousand. Also rejects 1.2E+05, which may have lost digits. */
 bool cell_number(struct bytes cell, int64_t min, int64_t max, int64_t *number, struct error *error);
 
-/* A SKU or another id: LIMIT_ID_BYTES of UTF-8 at most. Refused unless `as_it_stands`: what a
- * program makes of an id that it takes for a number or a formula, 536366.0, 5.36E+05, #NAME?,
- * '00417, ="00417". */
+/* Validates a SKU or another id, which must be at most LIMIT_ID_BYTES bytes of UTF-8. Unless
+ * `as_it_stands` is true, also rejects ids that a program has evidently treated as a number or a
+ * formula, such as 536366.0, 5.36E+05, #NAME?, '00417 and ="00417". */
 bool cell_id(struct bytes cell, bool as_it_stands, struct error *error);
 
-/* '00417: digits behind the apostrophe that makes a spreadsheet keep them as text. */
+/* Returns true for an apostrophe followed by digits, such as '00417. The apostrophe makes a
+ * spreadsheet program keep the digits as text. */
 bool cell_is_marked_digits(struct bytes cell);
 
-/* Is a flag or a deletion time set? Not if it is empty, 0, no, false or a date of zeros. */
+/* Returns true if a flag or a deletion time is set. An empty cell, 0, "no", "false" and a date of
+ * zeros count as not set. */
 bool cell_is_set(struct bytes cell);
 
-/* "Total", "Sum": the name of a row that sums up the others, more likely than an id. */
+/* Returns true for a label such as "Total" or "Sum", which is more likely a summary row than an
+ * id. */
 bool cell_is_total(struct bytes cell);
 
-/* Exports put an apostrophe before a text that a spreadsheet would take for a formula (=1+1, -A,
- * @A), or that an import would not take as it stands; and before one that begins with
- * apostrophes and such a text, so that taking the first one away always gives the text again. */
+/* A guard is an apostrophe that an export puts in front of a text in CSV. A text needs a guard if a
+ * spreadsheet program would treat it as a formula (=1+1, -A, @A), or if an import would alter or
+ * reject it. Such a text also needs a guard if it already has leading apostrophes, so that removing
+ * the guard always restores the original. */
 bool cell_needs_guard(struct bytes text);
 bool cell_is_guarded(struct bytes cell);
 

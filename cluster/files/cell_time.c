@@ -1,5 +1,9 @@
 /*
- * cell_time.c - reads a time from the left: day, hour, zone. The calendar is libc's.
+ * cell_time.c - parses a timestamp from left to right: date, time of day, zone. libc does the
+ * calendar arithmetic.
+ *
+ * The take_* functions that return a pointer return the rest of the text, or NULL if the text does
+ * not match.
  */
 #include "cell_time.h"
 
@@ -14,7 +18,7 @@
 #include "base/amount.h"
 #include "base/limits.h"
 
-/* Room for any form that is taken. */
+/* The size of a buffer that fits every accepted format. */
 #define TEXT_BYTES 64
 
 static bool refuse(struct error *error)
@@ -22,7 +26,7 @@ static bool refuse(struct error *error)
     return error_set(error, "is not a valid time; use a format such as 2026-11-20 07:35");
 }
 
-/* Into a string of its own; longer ones are no times. */
+/* Copies the cell to a NUL-terminated string. Returns false if it is too long to be a time. */
 static bool copy(struct bytes cell, char out[TEXT_BYTES])
 {
     bool fits = cell.len < TEXT_BYTES;
@@ -35,7 +39,7 @@ static const char *skip_blanks(const char *text)
     return text + strspn(text, " ");
 }
 
-/* So many digits as a number; NULL: others stand there. */
+/* Parses exactly `digits` digits. */
 static const char *take_number(const char *text, int digits, int *number)
 {
     *number = 0;
@@ -48,14 +52,14 @@ static const char *take_number(const char *text, int digits, int *number)
     return text + digits;
 }
 
-/* 7 or 07, as spreadsheets write days, months and hours. */
+/* Parses one or two digits, because spreadsheets write days, months and hours as either 7 or 07. */
 static const char *take_short_number(const char *text, int *number)
 {
     bool is_short = isdigit((unsigned char)text[0]) && !isdigit((unsigned char)text[1]);
     return take_number(text, is_short ? 1 : 2, number);
 }
 
-/* Behind the minutes: ":SS", and a fraction; both may be missing. */
+/* Parses the optional ":SS" and the optional fraction that follow the minutes. */
 static const char *take_seconds(const char *text, int *seconds, int *ms)
 {
     if (*text != ':') {
@@ -75,7 +79,7 @@ static const char *take_seconds(const char *text, int *seconds, int *ms)
     return text;
 }
 
-/* Z, +01:00, +0100, +01. False: none of them, or something follows. */
+/* Parses a zone such as Z, +01:00, +0100 or +01. Returns false unless the whole text is a zone. */
 static bool take_zone(const char *text, int64_t *offset_s)
 {
     int hours;
@@ -96,7 +100,7 @@ static bool take_zone(const char *text, int64_t *offset_s)
     return end != NULL && *end == '\0' && hours <= 14 && minutes < 60;
 }
 
-/* False: no calendar has this day, or no clock this hour. */
+/* Converts to Unix time. Returns false if the date or the time of day does not exist. */
 static bool to_seconds(const struct tm *given, bool has_zone, time_t *seconds)
 {
     struct tm tm = *given;
@@ -116,7 +120,7 @@ void cell_time_set_date_order(enum date_order order)
     date_order = order;
 }
 
-/* Nov or November. NULL: it is not a month. */
+/* Parses a month name, such as Nov or November. */
 static const char *take_month_name(const char *text, int *month)
 {
     static const char *const names[] = {"january",   "february", "march",    "april",
@@ -135,7 +139,8 @@ static const char *take_month_name(const char *text, int *month)
     return NULL;
 }
 
-/* 20.11.2026, 20 Nov 2026, 20/11/2026 or 11/20/2026. With dots, the day always comes first. */
+/* Parses a date that ends with the year: 20.11.2026, 20 Nov 2026, 20/11/2026 or 11/20/2026. With
+ * dots, the day always comes first. */
 static const char *take_day_before_year(const char *text, struct tm *tm, bool *is_ambiguous)
 {
     const char *at = take_short_number(text, &tm->tm_mday);
@@ -157,7 +162,7 @@ static const char *take_day_before_year(const char *text, struct tm *tm, bool *i
     return at != NULL && *at == separator ? take_number(at + 1, 4, &tm->tm_year) : NULL;
 }
 
-/* NULL: it is none of the forms in cell_time.h. */
+/* Parses a date in any of the formats that cell_time.h lists. */
 static const char *take_day(const char *text, struct tm *tm, bool *is_ambiguous)
 {
     const char *at = take_month_name(text, &tm->tm_mon);
@@ -174,7 +179,8 @@ static const char *take_day(const char *text, struct tm *tm, bool *is_ambiguous)
     return at != NULL && *at == separator ? take_short_number(at + 1, &tm->tm_mday) : NULL;
 }
 
-/* AM or PM, if there is one. NULL: the hour does not go with it. */
+/* Parses an optional AM or PM, and converts *hour to 24-hour time. Returns NULL if the hour is not
+ * valid in 12-hour time. */
 static const char *take_half_of_day(const char *text, int *hour)
 {
     bool is_pm = strncasecmp(text, "PM", 2) == 0;
@@ -236,7 +242,8 @@ bool cell_time(struct bytes cell, int64_t *time_ms, struct error *error)
                                              "first, such as 2026-11-20 07:35");
 }
 
-/* libc takes a name that it does not know for UTC, and says nothing. */
+/* Returns true if the time zone database has this name. The check is needed because libc silently
+ * treats an unknown name as UTC. */
 static bool is_zone_name(const char *zone)
 {
     char path[PATH_MAX];
@@ -252,7 +259,7 @@ bool cell_time_set_zone(const char *zone, struct error *error)
     int64_t offset_s;
     bool is_offset = take_zone(zone, &offset_s);
     if (is_offset) {
-        /* POSIX counts towards the west. */
+        /* The offset in a POSIX TZ rule is positive west of UTC, so its sign is reversed. */
         int minutes = (int)(llabs(offset_s) / 60);
         snprintf(rule, sizeof rule, "<%c%02d%02d>%c%02d:%02d", offset_s < 0 ? '-' : '+',
                  minutes / 60, minutes % 60, offset_s < 0 ? '+' : '-', minutes / 60, minutes % 60);

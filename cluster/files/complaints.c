@@ -1,6 +1,4 @@
-/*
- * complaints.c - keeps those of the lowest lines, sorted. Nothing can fail.
- */
+/* complaints.c - see complaints.h. */
 #include "complaints.h"
 
 #include <stdlib.h>

@@ -1,9 +1,9 @@
 /*
- * csv.c - RFC 4180 as a machine of four states over the bytes of one record.
+ * csv.c - an RFC 4180 parser, written as a state machine that consumes one byte at a time. A record
+ * ends at the first line break outside quotes.
  *
- * The invariant: record[field_start..record_len) is the text of the field under way; fields before
- * it are complete. The happy path: bytes until a line break outside of quotes.
- * What can fail: the source; a form that csv.h rules out; a bound.
+ * Invariant: record[field_start..record_len) is the text of the current field, and all earlier
+ * fields are complete.
  */
 #include "csv.h"
 
@@ -17,7 +17,7 @@
 #define FAILED      (-2)
 
 enum field_state {
-    FIELD_START,    /* nothing of the field has come, or blanks only */
+    FIELD_START,    /* the field is empty so far, or has only spaces and tabs */
     FIELD_PLAIN,    /* unquoted text */
     FIELD_QUOTED,   /* inside quotes */
     FIELD_UNQUOTED, /* after the closing quote */
@@ -42,8 +42,8 @@ void csv_close(struct csv_reader *csv)
     *csv = (struct csv_reader){0};
 }
 
-/* Fills the block to its end, or to the input's: a source may hand out less than it is asked for.
- */
+/* Fills the block, unless the input ends first. The loop is needed because a source may return
+ * fewer bytes than requested. */
 static bool fill_block(struct csv_reader *csv, struct error *error)
 {
     csv->block_at = 0;
@@ -67,7 +67,7 @@ static bool fill_block(struct csv_reader *csv, struct error *error)
     return true;
 }
 
-/* The next byte, END_OF_FILE or FAILED. */
+/* Returns the next byte, END_OF_FILE or FAILED. */
 static int next_byte(struct csv_reader *csv, struct error *error)
 {
     if (csv->block_at == csv->block_len) {
@@ -95,7 +95,7 @@ static bool fail_at(const struct csv_reader *csv, struct error *error, const cha
     return error_set(error, "line %" PRIu64 ": %s", csv->line, what);
 }
 
-/* With the text of the field so far. */
+/* Like fail_at, but also quotes the part of the field that has been read. */
 static bool fail_in_field(const struct csv_reader *csv, struct error *error, const char *what,
                           const char *advice)
 {
@@ -130,7 +130,8 @@ static bool end_field(struct csv_reader *csv, struct error *error)
     return true;
 }
 
-/* One byte inside quotes: text, or a quote that is doubled, or the closing one. */
+/* Handles a byte inside quotes, which is text, the start of a doubled quote, or the closing
+ * quote. */
 static bool on_quoted(struct csv_reader *csv, int byte, enum field_state *state,
                       struct error *error)
 {
@@ -156,11 +157,11 @@ static bool is_blank(int byte)
     return byte == ' ' || byte == '\t';
 }
 
-/* One byte outside of quotes that neither ends the field nor the record. */
+/* Handles a byte outside quotes that ends neither the field nor the record. */
 static bool on_text(struct csv_reader *csv, int byte, enum field_state *state, struct error *error)
 {
     if (byte == '"' && *state == FIELD_START && !csv->is_unquoted) {
-        csv->record_len = csv->field_start; /* blanks before a quote are no text */
+        csv->record_len = csv->field_start; /* drop any spaces before the quote */
         *state = FIELD_QUOTED;
         return true;
     }
@@ -172,7 +173,8 @@ static bool on_text(struct csv_reader *csv, int byte, enum field_state *state, s
     return add_byte(csv, byte, error);
 }
 
-/* What stands behind a backslash; 0: nothing that needs one. */
+/* Returns the byte that a backslash followed by `next` stands for, or 0 if this is not an escape
+ * sequence. */
 static int escaped(const struct csv_reader *csv, int next)
 {
     switch (next) {
@@ -191,7 +193,7 @@ static int escaped(const struct csv_reader *csv, int next)
     }
 }
 
-/* After a backslash. */
+/* Handles the byte after a backslash. */
 static bool on_escape(struct csv_reader *csv, enum field_state *state, struct error *error)
 {
     int next = peek_byte(csv, error);
@@ -202,7 +204,7 @@ static bool on_escape(struct csv_reader *csv, enum field_state *state, struct er
     return next != FAILED && add_byte(csv, byte != 0 ? byte : '\\', error);
 }
 
-/* The line feed that may follow a carriage return belongs to it. */
+/* Skips the line feed of a CRLF. The caller has consumed the carriage return. */
 static bool skip_line_feed(struct csv_reader *csv, struct error *error)
 {
     int next = peek_byte(csv, error);

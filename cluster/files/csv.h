@@ -1,13 +1,15 @@
 /*
- * csv.h - cuts text into records and fields: RFC 4180, with any separator.
+ * csv.h - splits text into records and fields as in RFC 4180, with any separator.
  *
- * Lines end in LF, CRLF or CR; empty lines are skipped. A quoted field may hold separators, line
- * breaks and doubled quotes, and blanks may stand around its quotes. A quote inside an unquoted
- * field is text, such as an inch mark. Everything else that RFC 4180 rules out is an error with its
- * line number: text after a closing quote, a NUL, a quote that is never closed.
+ * Lines end in LF, CRLF or CR, and empty lines are skipped. A quoted field may contain separators,
+ * line breaks and doubled quotes. Spaces around its quotes are ignored. A quote inside an unquoted
+ * field, such as an inch mark, is ordinary text. Text after a closing quote, a NUL byte and an
+ * unterminated quote are errors, and are reported with their line number.
  *
- * Bounds: a record has LIMIT_CSV_RECORD_BYTES and CSV_FIELDS at most, the whole input
- * LIMIT_CSV_BYTES and CSV_LINES. Ownership: fields point into the reader until the next csv_read.
+ * Limits: a record has at most LIMIT_CSV_RECORD_BYTES bytes and CSV_FIELDS fields. The whole input
+ * has at most LIMIT_CSV_BYTES bytes and CSV_LINES lines.
+ *
+ * Ownership: fields point into the reader, and are valid until the next csv_read.
  */
 #ifndef CLUSTER_CSV_H
 #define CLUSTER_CSV_H
@@ -24,15 +26,16 @@ struct csv_reader {
     text_source source;
     void *user;
     char separator;
-    bool has_escapes;    /* to be set once it is open: \t, \n, \\ and \" mean what they do in C, as
-                            databases write text without a header; any other backslash is one */
-    bool is_unquoted;    /* likewise: quotes are text everywhere */
-    bool counts_records; /* likewise: line breaks inside quotes do not advance `line` */
-    struct bytes field[CSV_FIELDS]; /* of the record read last */
+    /* The next three flags may be set after csv_open. has_escapes enables the C escapes \t, \n, \\
+     * and \", which databases use in dumps without a header. Any other backslash is literal. */
+    bool has_escapes;
+    bool is_unquoted;               /* treat all quotes as ordinary text */
+    bool counts_records;            /* do not advance `line` for line breaks inside quotes */
+    struct bytes field[CSV_FIELDS]; /* the fields of the current record */
     size_t field_count;
-    uint64_t line;    /* on which that record begins; from 1 */
-    bool spans_lines; /* that record: a quoted field contains a line break */
-    bool ends_in_eof; /* that record: no line break closes it */
+    uint64_t line;    /* the line on which the record begins, counted from 1 */
+    bool spans_lines; /* true if a quoted field of the record contains a line break */
+    bool ends_in_eof; /* true if the input ends after the record, without a line break */
 
     /* private */
     uint8_t *block;
@@ -40,17 +43,18 @@ struct csv_reader {
     size_t block_len;
     uint64_t total_bytes;
     uint64_t next_line;
-    uint8_t *record; /* the fields' text, unquoted, one after the other */
+    uint8_t *record; /* the unquoted text of the fields, concatenated */
     size_t record_len;
     size_t field_start;
 };
 
 void csv_open(struct csv_reader *csv, text_source source, void *user, char separator);
-/* CSV_FAILED: the text begins with "line N: " where the input is at fault. */
+/* Reads the next record. After CSV_FAILED, the error begins with "line N: " if the input is
+ * malformed. */
 enum csv_outcome csv_read(struct csv_reader *csv, struct error *error);
 void csv_close(struct csv_reader *csv);
 
-/* A text_source whose `user` is a struct bytes: what is left of it. */
+/* A text_source that reads from memory. `user` points to a struct bytes with the unread text. */
 long bytes_source(void *user, void *into, size_t size, struct error *error);
 
 #endif

@@ -1,6 +1,4 @@
-/*
- * id_table.c - a hash table with linear probing, never more than half full, that only grows.
- */
+/* id_table.c - a hash table with linear probing. It is at most half full, and never shrinks. */
 #include "id_table.h"
 
 #include <assert.h>
@@ -16,7 +14,7 @@ const char *id_table_text(const struct id_table *table, uint32_t number)
     return (const char *)table->text.data + where;
 }
 
-/* The slot that holds the id, or the empty one where it belongs. */
+/* Returns the slot that holds the id, or else the empty slot in which to insert it. */
 static uint32_t *slot_of(const struct id_table *table, struct bytes id)
 {
     uint32_t mask = table->slot_count - 1;

@@ -1,7 +1,5 @@
 /*
- * input_file.c - zlib hands out the bytes: it passes a file through that is not compressed.
- *
- * What can fail: the file can't be opened or read; a compressed one is cut short or damaged.
+ * input_file.c - reads every file through zlib, which passes uncompressed data through unchanged.
  */
 #include "input_file.h"
 
@@ -39,7 +37,7 @@ long input_file_read(void *user, void *into, size_t size, struct error *error)
     if (len > 0) {
         return len;
     }
-    /* The end in the middle of a compressed stream is no error to gzread, but to us. */
+    /* gzread reports a truncated stream as a normal end of file. Only Z_BUF_ERROR reveals it. */
     if (len == 0 && code != Z_BUF_ERROR) {
         return 0;
     }
@@ -54,7 +52,7 @@ long input_file_read(void *user, void *into, size_t size, struct error *error)
 void input_file_close(struct input_file *file)
 {
     if (file != NULL) {
-        gzclose_r(file->gz); /* every fault of the stream has shown in input_file_read */
+        gzclose_r(file->gz); /* input_file_read has already reported any error */
         free(file);
     }
 }

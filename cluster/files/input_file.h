@@ -1,8 +1,8 @@
 /*
- * input_file.h - the bytes of a file that a verb reads: plain, compressed with gzip, or standard
- * input ("-").
+ * input_file.h - reads an input file, which may be compressed with gzip. The path "-" means
+ * standard input.
  *
- * Errors: one line without the name of the file; the caller puts it in front.
+ * Error messages do not include the file name. The caller adds it.
  */
 #ifndef CLUSTER_INPUT_FILE_H
 #define CLUSTER_INPUT_FILE_H
@@ -14,8 +14,9 @@
 struct input_file;
 
 struct input_file *input_file_open(const char *path, struct error *error);
-/* A text_source whose `user` is the file. A compressed file that is cut short or damaged fails. */
+/* A text_source whose `user` is the input_file. Fails if a compressed file is truncated or
+ * corrupt. */
 long input_file_read(void *user, void *into, size_t size, struct error *error);
-void input_file_close(struct input_file *file); /* NULL is fine */
+void input_file_close(struct input_file *file); /* accepts NULL */
 
 #endif

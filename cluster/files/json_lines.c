@@ -1,8 +1,7 @@
 /*
- * json_lines.c - cuts lines, and has jansson read each.
+ * json_lines.c - splits the input into lines, and parses each line with jansson.
  *
- * What can fail: the source; a line that is no JSON object, names a member twice, or passes a
- * bound.
+ * A line is rejected if it is not a JSON object, has duplicate member names, or exceeds a limit.
  */
 #include "json_lines.h"
 
@@ -56,7 +55,7 @@ static bool refuse_long_line(struct error *error)
     return error_set(error, "the line is longer than 64 KiB; expected one JSON object per line");
 }
 
-/* Moves the line under way to the front, and reads on after it. */
+/* Moves the incomplete line to the front of the buffer, and appends more input to it. */
 static bool read_more(struct json_lines *lines, struct error *error)
 {
     struct buffer *input = &lines->input;
@@ -81,7 +80,7 @@ static bool read_more(struct json_lines *lines, struct error *error)
                      LIMIT_CSV_BYTES >> 20);
 }
 
-/* The next line into `text`. False: the source failed, or the line is too long. */
+/* Stores the next line in lines->text. Returns false if the source fails or a limit is exceeded. */
 static bool cut_line(struct json_lines *lines, struct error *error)
 {
     size_t searched = 0;
@@ -112,8 +111,9 @@ static bool cut_line(struct json_lines *lines, struct error *error)
 
 /* ---- objects ---- */
 
-/* Numbers and nested values as text: one after the other in `numbers`, which has room for all of
- * them, so that it stays where it is. */
+/* Formats a number or nested value as text, which it appends to lines->numbers. That buffer was
+ * sized for the whole line in advance, so it is never reallocated and earlier results stay
+ * valid. */
 static struct bytes text_of(struct json_lines *lines, const json_t *value)
 {
     size_t room = lines->numbers.capacity - lines->numbers.len;
@@ -142,7 +142,7 @@ static bool take_apart(struct json_lines *lines, struct error *error)
 {
     const char *name;
     json_t *value;
-    /* A number in digits is no longer than 24 characters or than what stands in the line. */
+    /* A formatted number is at most 24 characters long, or no longer than in the input line. */
     buffer_clear(&lines->numbers);
     buffer_reserve(&lines->numbers, 2 * lines->text.len + (size_t)32 * CSV_FIELDS);
     lines->count = 0;

@@ -1,11 +1,15 @@
 /*
- * json_lines.h - reads JSON lines: one object a line, as names and values.
+ * json_lines.h - reads JSON Lines, in which each line is an object, and returns the names and
+ * values of each object's members.
  *
- * The parser is jansson. A string comes out as it is, a number as its digits, null as nothing.
- * Lines end in LF or CRLF; empty ones are skipped.
+ * Lines are parsed with jansson. Every value is returned as text: a string as its contents, a
+ * number as its digits, and null as empty text. Lines end in LF or CRLF, and empty lines are
+ * skipped.
  *
- * Bounds: a line has LIMIT_CSV_RECORD_BYTES at most, an object CSV_FIELDS members, the whole input
- * LIMIT_CSV_BYTES, as CSV has. Ownership: what comes out is valid until the next json_lines_read.
+ * Limits are the same as for CSV: LIMIT_CSV_RECORD_BYTES bytes per line, CSV_FIELDS members per
+ * object, and LIMIT_CSV_BYTES bytes in total.
+ *
+ * Ownership: names and values are valid until the next json_lines_read.
  */
 #ifndef CLUSTER_JSON_LINES_H
 #define CLUSTER_JSON_LINES_H
@@ -14,44 +18,44 @@
 
 struct json_value {
     struct bytes text;
-    bool is_string; /* its ends are those of the value: blanks belong to it */
-    bool is_nested; /* an object or a list: `text` is how it begins */
+    bool is_string; /* true for a string; surrounding spaces are part of its value */
+    bool is_nested; /* true for an object or array; `text` is its JSON, possibly truncated */
 };
 
 struct json_lines {
-    struct bytes names[CSV_FIELDS]; /* of the object read last */
+    struct bytes names[CSV_FIELDS]; /* the member names of the current object */
     struct json_value values[CSV_FIELDS];
     size_t count;
-    struct bytes text; /* the line itself */
-    uint64_t line;     /* its number, from 1 */
+    struct bytes text; /* the current line */
+    uint64_t line;     /* the line number, counted from 1 */
 
     /* private */
     text_source source;
     void *user;
-    struct buffer input; /* what has come; the line under way begins at input_at */
+    struct buffer input; /* buffered input; the next line begins at input_at */
     size_t input_at;
     uint64_t total_bytes;
     bool at_end;
-    void *object; /* json_t *: owns names and strings */
+    void *object; /* a json_t *, which owns the names and strings */
     struct buffer numbers;
 };
 
 enum json_outcome {
     JSON_LINE,
     JSON_LINES_END,
-    JSON_BAD_LINE, /* this line is no object; the next one can be read */
+    JSON_BAD_LINE, /* this line is not a valid object, but the next line can be read */
     JSON_LINES_FAILED,
 };
 
-/* Does a text that begins so hold objects, and no table? */
+/* Returns true if `head`, the start of a file, looks like JSON rather than CSV. */
 bool json_lines_begin(struct bytes head);
 
-/* Appends the members of a list, each on a line of its own. False: it is no list, or has others
- * than objects. Nothing, and null, are an empty list. */
+/* Converts a JSON array of objects to JSON Lines, and appends them to `lines`. Empty text and null
+ * count as an empty array. Returns false if `list` is not an array of objects. */
 bool json_lines_of_list(struct bytes list, struct buffer *lines);
 
 void json_lines_open(struct json_lines *lines, text_source source, void *user);
-/* Errors do not tell the line: `line` has it. */
+/* Reads the next object. Error messages omit the line number, which is in lines->line. */
 enum json_outcome json_lines_read(struct json_lines *lines, struct error *error);
 void json_lines_close(struct json_lines *lines);
 

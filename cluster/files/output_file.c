@@ -1,6 +1,4 @@
-/*
- * output_file.c - see output_file.h. What can fail: the directory, the disk.
- */
+/* output_file.c - see output_file.h. */
 #include "output_file.h"
 
 #include <errno.h>
@@ -20,7 +18,8 @@ static void clear(struct output_file *output)
     *output = (struct output_file){.file = NULL};
 }
 
-/* Through links: the file that is replaced is the one that they lead to. */
+/* Returns the path with symbolic links resolved, so that the rename replaces a link's target and
+ * not the link. The caller frees the result. */
 static char *place_of(const char *path)
 {
     char *place = realpath(path, NULL);

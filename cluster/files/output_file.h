@@ -1,8 +1,8 @@
 /*
- * output_file.h - a file that is there when it is complete, and not before: until then it stands
- * beside its place, under its name with ".part", and what was there before stays.
+ * output_file.h - writes a file atomically. The data goes to PATH.part, which is renamed to PATH
+ * when it is complete. Until then, an existing file at PATH is unchanged.
  *
- * What is no plain file (a pipe, a device) is written as it goes.
+ * A destination that is not a regular file, such as a pipe or a device, is written directly.
  */
 #ifndef CLUSTER_OUTPUT_FILE_H
 #define CLUSTER_OUTPUT_FILE_H
@@ -16,17 +16,19 @@
 struct output_file {
     FILE *file;
     char *path;
-    char *part; /* NULL: written in place */
+    char *part; /* the temporary path; NULL if the destination is written directly */
 };
 
-/* Errors name the file. False: nothing is left to close. */
+/* Opens the file. On failure, returns false with an error that names the file, and leaves nothing
+ * to close. */
 bool output_file_open(struct output_file *output, const char *path, struct error *error);
-/* Syncs it and puts it in its place. False: it could not be written, and is gone. */
+/* Syncs, closes and renames the file. On failure, removes the temporary file and returns false. */
 bool output_file_finish(struct output_file *output, struct error *error);
-/* Removes what there is of it. */
+/* Closes the file and removes the temporary file. */
 void output_file_abandon(struct output_file *output);
 
-/* All of it at once. `hidden`: a umask, what others may not do with it from the first moment on. */
+/* Writes a whole file in one call. `hidden` is the umask with which the file is created, so the
+ * file never has wider permissions. */
 bool output_file_write(const char *path, struct bytes text, mode_t hidden, struct error *error);
 
 #endif

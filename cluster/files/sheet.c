@@ -15,7 +15,8 @@ static void write_line(struct sheet *sheet)
     buffer_clear(&sheet->line);
 }
 
-/* In quotes where RFC 4180 wants them, or where blanks would else seem to stand outside. */
+/* Appends a CSV field. The field is quoted if it contains a quote, a line break or any common
+ * separator, or if it has leading or trailing spaces. */
 static void append_field(struct buffer *line, struct bytes text)
 {
     bool is_plain = bytes_trim(text).len == text.len;

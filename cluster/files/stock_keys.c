@@ -1,6 +1,4 @@
-/*
- * stock_keys.c - the id is "WAREHOUSE/SKU".
- */
+/* stock_keys.c - stores each stock level in the id_table as the string "WAREHOUSE/SKU". */
 #include "stock_keys.h"
 
 #include <inttypes.h>

@@ -1,6 +1,5 @@
 /*
- * stock_keys.h - numbers for stocks, as id_table.h gives them to ids: each SKU in each warehouse is
- * one.
+ * stock_keys.h - numbers stock levels, which are pairs of a SKU and a warehouse, using an id_table.
  */
 #ifndef CLUSTER_STOCK_KEYS_H
 #define CLUSTER_STOCK_KEYS_H
@@ -9,11 +8,11 @@
 
 #include "id_table.h"
 
-/* Warehouse 0 is the first one. */
+/* Returns the number of a stock level, and adds it if it is new. Warehouse 0 means warehouse 1. */
 uint32_t stock_keys_add(struct id_table *keys, struct bytes sku, uint32_t warehouse);
 bool stock_keys_find(const struct id_table *keys, const char *sku, uint32_t warehouse,
                      uint32_t *number);
-/* Its SKU is valid until the next stock_keys_add. */
+/* Returns the stock level with this number. The SKU is valid until the next stock_keys_add. */
 hf_stock_key stock_keys_at(const struct id_table *keys, uint32_t number);
 
 #endif

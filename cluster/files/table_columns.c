@@ -1,9 +1,10 @@
 /*
  * table_columns.c - see table_columns.h.
  *
- * Of the layouts that fit, one with marks wins. Otherwise the first of each kind competes, and the
- * winner must read every cell that the others require: order,sku,quantity is a file of holds,
- * because a stock list does not explain `order`. If no layout does, the file is ambiguous.
+ * If several layouts fit, a layout with `marks` is preferred. Otherwise the first layout of each
+ * kind is a candidate, and the chosen one must read every cell that the other candidates require.
+ * For example, the header order,sku,quantity selects a file of holds, because a stock list does not
+ * read the order column. If no candidate qualifies, the file is ambiguous.
  */
 #include "table_columns.h"
 
@@ -45,7 +46,7 @@ bool column_is_named(struct bytes name, const char *wanted)
 
 /* ---- --map and --ignore ---- */
 
-/* Takes the next item of a comma-separated list. */
+/* Takes the next item from a comma-separated list. Returns false at the end of the list. */
 static bool next_item(const char **list, struct bytes *item)
 {
     if (*list == NULL) {
@@ -57,7 +58,7 @@ static bool next_item(const char **list, struct bytes *item)
     return true;
 }
 
-/* "sku=Item". Without '=', the heading is empty. */
+/* Splits a --map entry such as "sku=Item". If there is no '=', *heading is empty. */
 static void split_pair(struct bytes pair, struct bytes *column, struct bytes *heading)
 {
     const uint8_t *sign = memchr(pair.data, '=', pair.len);
@@ -91,7 +92,7 @@ bool column_is_mapped(const struct column_choices *choices, const char *column,
     return false;
 }
 
-/* Has the user said what this cell is? */
+/* Returns true if --map or --ignore mentions this heading. */
 static bool is_spoken_for(const struct column_choices *choices, struct bytes name)
 {
     struct bytes pair;
@@ -171,7 +172,7 @@ bool column_choices_check(const struct column_choices *choices,
            error_set(error, "--map: these columns do not occur together in any kind of file");
 }
 
-/* ---- the columns of one layout ---- */
+/* ---- finding the columns of one layout ---- */
 
 struct search {
     const struct column_choices *choices;
@@ -249,7 +250,7 @@ struct column_places columns_find(const struct table_column *columns,
     return *places;
 }
 
-/* ---- the best layout ---- */
+/* ---- choosing the layout ---- */
 
 static bool has_marks(const struct table_layout *layout, struct column_names names)
 {
@@ -265,7 +266,8 @@ static bool has_marks(const struct table_layout *layout, struct column_names nam
     return true;
 }
 
-/* A cell that `match` requires and `other` does not read; TABLE_NO_CELL: there is none. */
+/* Returns a cell that `match` requires and `other` does not read, or TABLE_NO_CELL if there is
+ * none. */
 static size_t unexplained_cell(const struct layout_match *match, const struct layout_match *other)
 {
     for (size_t i = 0; match->layout->columns[i].name != NULL; i++) {
@@ -285,7 +287,8 @@ static int rank_of(const struct table_layout *layout)
     return layout->is_fallback ? 0 : 1 + (layout->marks != NULL);
 }
 
-/* Both fit, and `best` is listed first. */
+/* Compares two layouts that both fit, and keeps the better one in *best. On a tie, *best is kept,
+ * because it is listed first. */
 static void compete(struct layout_match *best, const struct layout_match *next)
 {
     int lead = rank_of(next->layout) - rank_of(best->layout);

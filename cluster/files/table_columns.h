@@ -2,8 +2,8 @@
  * table_columns.h - matches the names in a header, or in a JSON object, to the columns that a
  * caller reads, and selects the layout that fits them best.
  *
- * Names are compared by their keys: "Order #", "order_no" and "OrderNo." are the same name.
- * No I/O and no state.
+ * Names are normalized before they are compared (see column_key), so "Order #", "order_no" and
+ * "OrderNo." are equal. These functions do no I/O and keep no state.
  */
 #ifndef CLUSTER_TABLE_COLUMNS_H
 #define CLUSTER_TABLE_COLUMNS_H
@@ -17,33 +17,35 @@
 
 #define COLUMN_NAMES(...) ((const char *const[]){__VA_ARGS__, NULL})
 
-/* Arrays of columns end with a NULL name. Lists of names end with NULL, or are NULL. */
+/* A column that the caller reads. An array of columns ends with a NULL `name`. The lists of
+ * alternative names are NULL-terminated, and may be NULL. */
 struct table_column {
-    const char *name; /* "": this layout lacks the column */
+    const char *name; /* "" if this layout does not have the column */
     bool optional;
-    const char *const *also;   /* used if `name` is absent; two of them are ambiguous */
-    const char *const *ranked; /* used if those are absent too; the first one wins */
-    bool is_list;              /* a JSON object may have an array here */
+    const char *const *also;   /* aliases, tried if `name` is absent; two matches are ambiguous */
+    const char *const *ranked; /* further aliases, tried last; the first match is used */
+    bool is_list;              /* true if the value in a JSON object may be an array */
 };
 
-/* One of the forms that a file may have. */
+/* A supported file format, described by its set of columns. */
 struct table_layout {
-    const char *name; /* "a stock list"; NULL: the command has no --map */
+    const char *name; /* such as "a stock list"; NULL if the subcommand has no --map */
     const struct table_column *columns;
-    int kind;                 /* among the layouts of one kind, the first that fits wins */
-    const char *const *marks; /* names that identify the program that wrote the file */
-    bool is_own;              /* that program is holdfast export */
+    int kind;                 /* among layouts of the same kind, the first that fits is chosen */
+    const char *const *marks; /* column names that identify the program that wrote the file */
+    bool is_own;              /* true if the file was written by `holdfast export` */
     bool is_fallback;         /* chosen only if no other layout fits */
-    bool is_unquoted;         /* that program does not quote tab-separated values */
+    bool is_unquoted;         /* true if the writing program does not quote tab-separated values */
 };
 
-/* Is it the export of a shop platform, whose conventions then apply? */
+/* Returns true if the layout is the export format of a shop platform, whose conventions then
+ * apply. */
 static inline bool layout_is_platform(const struct table_layout *layout)
 {
     return layout->marks != NULL && !layout->is_own;
 }
 
-/* What the user has said about the columns; NULL: nothing. */
+/* The values of --map and --ignore. Each is NULL if the option was not given. */
 struct column_choices {
     const char *map;    /* "sku=Reference #,on_hand=Qty" */
     const char *ignore; /* "Location,Status" */
@@ -55,25 +57,27 @@ struct column_names {
 };
 
 struct column_places {
-    size_t at[TABLE_COLUMNS_MOST];        /* TABLE_NO_CELL: absent */
-    const char *name[TABLE_COLUMNS_MOST]; /* the name that matched; its own if it was mapped */
-    size_t named;                         /* number of columns found */
-    size_t lacking;                       /* number of required or mapped columns not found */
-    size_t needed;                        /* cells up to the last required column */
-    const char *twice;                    /* a column that matches two cells; NULL: none */
+    size_t at[TABLE_COLUMNS_MOST];        /* each column's position, or TABLE_NO_CELL */
+    const char *name[TABLE_COLUMNS_MOST]; /* the name or alias that matched; `name` if mapped */
+    size_t named;                         /* the number of columns found */
+    size_t lacking;                       /* the number of required or mapped columns not found */
+    size_t needed;                        /* the number of cells up to the last required column */
+    const char *twice;                    /* a column that matches two cells, or NULL */
     size_t twice_at[2];
 };
 
-/* Lowercase letters and digits, without spaces and punctuation; '#' is "no". */
+/* Normalizes a name into `key`, and returns `key`. Letters become lower case, spaces and
+ * punctuation are removed, and '#' becomes "no". */
 const char *column_key(struct bytes name, char key[COLUMN_KEY_BYTES]);
 bool column_is_named(struct bytes name, const char *wanted);
 bool column_is_ignored(const struct column_choices *choices, struct bytes name);
-/* *heading: the name in the file that --map gives for this column. */
+/* Returns true if --map has an entry for `column`, and sets *heading to the column's name in the
+ * file. */
 bool column_is_mapped(const struct column_choices *choices, const char *column,
                       struct bytes *heading);
 
-/* Checks the syntax of --map, and that some layout has all of its columns. `layouts` ends with
- * NULL. */
+/* Checks the syntax of --map, and that at least one layout has all the mapped columns. `layouts` is
+ * NULL-terminated. */
 bool column_choices_check(const struct column_choices *choices,
                           const struct table_layout *const *layouts, struct error *error);
 
@@ -81,16 +85,16 @@ struct column_places columns_find(const struct table_column *columns,
                                   const struct column_choices *choices, struct column_names names);
 
 struct layout_match {
-    const struct table_layout *layout; /* the best fit, or else the nearest miss */
+    const struct table_layout *layout; /* the layout that fits, or else the closest one */
     struct column_places places;
-    const struct table_layout *rival; /* a layout of another kind that fits equally well */
-    size_t own_cell;                  /* with a rival: a cell that only `layout` reads */
-    size_t rival_cell;                /* and one that only the rival reads */
+    const struct table_layout *rival; /* a layout of another kind that also fits, or NULL */
+    size_t own_cell;                  /* if `rival` is set, a cell that only `layout` reads */
+    size_t rival_cell;                /* if `rival` is set, a cell that only `rival` reads */
 };
 struct layout_match layouts_match(const struct table_layout *const *layouts,
                                   const struct column_choices *choices, struct column_names names);
-/* Fails, with the choices in the error, if the match has a rival or a column that is named twice.
- */
+/* Returns false if the match is ambiguous, because it has a rival or a column matches two cells.
+ * The error tells the user how to choose. */
 bool layout_match_check(const struct layout_match *match, struct column_names names,
                         struct error *error);
 

@@ -1,11 +1,14 @@
 /*
- * table_file.c - from a file to cells below the names that the caller asks for.
+ * table_file.c - see table_file.h.
  *
- * The happy path: input_file.c hands out bytes, text_reader.c makes UTF-8 of them, table_header.c
- * finds the header, csv.c cuts what follows. Where the text begins with a brace, json_lines.c cuts
- * it, and each object brings its own header. A workbook becomes CSV first (xlsx.c). What can fail:
- * the file can't be read, is no text, or has no such header; a row has not the form of the header;
- * a cell has not the form that is asked for.
+ * A file passes through these stages:
+ * 1. input_file.c reads the bytes.
+ * 2. text_reader.c converts them to UTF-8. For a workbook, xlsx.c converts them to CSV instead.
+ * 3. table_header.c finds the header.
+ * 4. csv.c splits the rest into rows and cells.
+ *
+ * If the text begins with a brace, json_lines.c parses it instead of csv.c, and each object
+ * supplies its own column names.
  */
 #include "table_file.h"
 
@@ -22,10 +25,12 @@
 #include "json_lines.h"
 #include "xlsx.h"
 
-/* The header is in the first block, which has room for the longest line. */
+/* The size of the first block of text, which must contain the header. It fits the longest allowed
+ * line. */
 #define HEAD_BYTES ((size_t)2 * LIMIT_CSV_RECORD_BYTES)
 
-/* What is shown of a path, whose end tells most, of a value, and of a whole line. */
+/* The maximum lengths of a path, a value and a row in an error message. A long path is shortened at
+ * the front, because its end is the most informative part. */
 #define SHOWN_PATH_BYTES  200
 #define SHOWN_VALUE_BYTES 60
 #define SHOWN_LINE_BYTES  120
@@ -34,9 +39,9 @@ struct table_file {
     const char *name;
     const struct table_column *columns;
     const struct table_form *form;
-    struct table_layout only; /* for a caller that has no layouts */
+    struct table_layout only; /* the single layout, if the caller passed only columns */
     struct table_header header;
-    struct column_places places; /* of the columns, in the row read last */
+    struct column_places places; /* the positions of the columns in the current row */
     bool is_dropped[TABLE_COLUMNS_MOST];
     bool was_moved_to[CSV_FIELDS];
 
@@ -45,23 +50,23 @@ struct table_file {
     struct buffer name_text;
     uint64_t name_changes;
 
-    struct input_file *input; /* NULL: the source is the caller's */
+    struct input_file *input; /* NULL if the caller supplied the source */
     text_source source;
     void *user;
     uint8_t start[4];
     struct bytes start_left;
     struct text_reader *text;
-    struct xlsx *workbook; /* then it supplies the text */
+    struct xlsx *workbook; /* if set, supplies the text instead of `text` */
     size_t sheet;
-    uint8_t *head; /* the first block; what is before head_at has been read */
+    uint8_t *head; /* the first block of text; bytes before head_at are consumed */
     size_t head_at;
     size_t head_len;
-    bool is_json; /* then `json` cuts the text, else `csv` */
+    bool is_json; /* true if `json` parses the text, false if `csv` does */
     struct csv_reader csv;
     struct json_lines json;
 };
 
-/* ---- words ---- */
+/* ---- error messages ---- */
 
 static bool fail(const struct table_file *file, struct error *error)
 {
@@ -84,7 +89,7 @@ static long read_on(struct table_file *file, void *into, size_t size, struct err
                                   : text_reader_read(file->text, into, size, error);
 }
 
-/* The head, then the rest. */
+/* A text_source that returns the unread part of the first block, and then the rest of the text. */
 static long read_text(void *user, void *into, size_t size, struct error *error)
 {
     struct table_file *file = user;
@@ -225,7 +230,8 @@ static bool select_named_sheet(struct table_file *file, struct error *error)
     return false;
 }
 
-/* Selects the only visible sheet with a suitable header, or else the nearest miss. */
+/* Selects the only visible sheet whose header fits. If none fits, selects the closest one. Fails if
+ * several fit. */
 static bool select_fitting_sheet(struct table_file *file, const struct table_layout *const *layouts,
                                  struct error *error)
 {
@@ -261,7 +267,8 @@ static bool select_fitting_sheet(struct table_file *file, const struct table_lay
 
 /* ---- opening ---- */
 
-/* The first bytes identify a workbook. They are examined before any decoding. */
+/* A text_source for the raw file. It first replays the bytes that read_start consumed to detect a
+ * workbook. */
 static long read_source(void *user, void *into, size_t size, struct error *error)
 {
     struct table_file *file = user;
@@ -306,7 +313,7 @@ static bool begin(struct table_file *file, const struct table_layout *const *lay
     return file->is_json ? begin_json(file, layouts, error) : begin_csv(file, layouts, error);
 }
 
-/* With `layouts` NULL, `columns` is the only layout. */
+/* Opens a table. If `layouts` is NULL, `columns` is the only layout. */
 static struct table_file *open_source(text_source source, void *user, const char *name,
                                       const struct table_layout *const *layouts,
                                       const struct table_column *columns,
@@ -452,7 +459,7 @@ uint64_t table_file_line(const struct table_file *file)
     return file->is_json ? file->json.line : file->csv.line;
 }
 
-/* Cells up to the last that is not blank. */
+/* Returns the number of cells up to the last one that is not blank. */
 static size_t used_cells(const struct csv_reader *csv)
 {
     size_t count = csv->field_count;
@@ -462,7 +469,8 @@ static size_t used_cells(const struct csv_reader *csv)
     return count;
 }
 
-/* "Total,,9", as much as is shown of it; the caller frees the buffer. */
+/* Formats the current row for an error message, such as "Total,,9", truncated to SHOWN_LINE_BYTES.
+ * The result points into `row`, which the caller frees. */
 static struct bytes row_text(const struct table_file *file, struct buffer *row)
 {
     const struct csv_reader *csv = &file->csv;
@@ -488,8 +496,9 @@ static bool refuse_row(const struct table_file *file, struct error *error, const
     return fail_at(file, table_file_line(file), error);
 }
 
-/* Would each line of the record be a complete row, if its quotes were text? In such a row, the
- * cells that are numbers in the record are numbers too. */
+/* Returns true if each line of a multi-line record would be a complete row if quotes were ordinary
+ * text. A complete row has as many cells as the record. Unless the separator is a tab, it must also
+ * have a number in every cell in which the record has one. */
 static bool lines_are_rows(const struct table_file *file)
 {
     const struct csv_reader *csv = &file->csv;
@@ -519,8 +528,9 @@ static bool lines_are_rows(const struct table_file *file)
     return are_rows && outcome == CSV_END && count > 1;
 }
 
-/* Some programs do not quote their values. A value that begins with a quote then extends to the
- * next quote in the file, and hides the rows in between. */
+/* Rejects a record in which a stray quote has swallowed the following rows. Some programs do not
+ * quote their values, so a value that begins with a quote appears to extend to the next quote in
+ * the file. */
 static bool check_quotes(const struct table_file *file, struct error *error)
 {
     const struct csv_reader *csv = &file->csv;
@@ -543,7 +553,7 @@ static bool check_quotes(const struct table_file *file, struct error *error)
 static bool check_row(const struct table_file *file, size_t used, struct error *error)
 {
     const struct csv_reader *csv = &file->csv;
-    if (file->workbook != NULL) { /* its cells have addresses, and cannot shift */
+    if (file->workbook != NULL) { /* a workbook's cells have addresses, so they cannot shift */
         return true;
     }
     if (used > file->header.width) {
@@ -556,7 +566,8 @@ static bool check_row(const struct table_file *file, size_t used, struct error *
     return check_quotes(file, error);
 }
 
-/* One object is as good as another, but for what is nested or there twice. */
+/* Validates the current JSON object. It is rejected only if two members map to the same column, or
+ * if a column that expects a single value has a nested one. */
 static bool check_members(const struct table_file *file, struct error *error)
 {
     if (file->places.twice != NULL) {
@@ -574,7 +585,8 @@ static bool check_members(const struct table_file *file, struct error *error)
     return true;
 }
 
-/* Most objects have the same names as the previous one. */
+/* Maps the members of the current JSON object to columns. Most objects have the same names as the
+ * previous one, and reuse its mapping. */
 static void match_members(struct table_file *file)
 {
     const struct json_lines *json = &file->json;
@@ -628,7 +640,8 @@ enum table_outcome table_file_next(struct table_file *file, struct error *error)
 
 /* ---- cells ---- */
 
-/* As it stands; empty where the row, or the file, has none. */
+/* Returns the cell at `position` without trimming it. The result is empty if the row has no such
+ * cell. */
 static struct bytes raw_cell_at(const struct table_file *file, size_t position)
 {
     if (file->is_json) {
@@ -674,7 +687,8 @@ bool table_file_place(const struct table_file *file, struct error *error)
     return fail_at(file, table_file_line(file), error);
 }
 
-/* An empty cell is often that of a row which is none: the row tells. */
+/* Reports an empty cell. The message quotes the whole row, because the cause is often a row that
+ * holds no data, such as a total. */
 static bool refuse_empty(const struct table_file *file, size_t column, struct error *error)
 {
     struct buffer row = {0};
@@ -685,7 +699,8 @@ static bool refuse_empty(const struct table_file *file, size_t column, struct er
     return fail_at(file, table_file_line(file), error);
 }
 
-/* The id without the guard that an export has given it, which then is exact. */
+/* Removes the guard (see cell.h) that an export added to *id. Returns true if there was one, in
+ * which case the rest of the id is exact. */
 static bool take_guard(const struct table_file *file, struct bytes *id)
 {
     bool guarded = file->form->guarded_ids && !file->is_json && cell_is_guarded(*id);
@@ -699,7 +714,9 @@ struct bytes table_file_words(const struct table_file *file, size_t column)
     return take_guard(file, &cell) || file->is_json ? cell : bytes_trim(cell);
 }
 
-/* MySQL writes one backslash so where it writes a header above tabs; others write two. */
+/* Returns true if an id in a tab-separated file contains two consecutive backslashes. This is
+ * ambiguous, because MySQL writes one backslash as two in this format, and other programs do
+ * not. */
 static bool has_doubtful_backslash(const struct table_file *file, struct bytes id)
 {
     return !file->is_json && file->header.separator == '\t' && !file->csv.has_escapes &&
@@ -733,7 +750,7 @@ bool table_file_id(const struct table_file *file, size_t column, struct bytes *i
                                  "as text and enter it again, or use --exact-ids to accept it");
     }
     if (!exact && layout_is_platform(table_file_layout(file)) && cell_is_marked_digits(*id)) {
-        *id = bytes_of(id->data + 1, id->len - 1); /* the exporting program protects zeros so */
+        *id = bytes_of(id->data + 1, id->len - 1); /* the platform added ' to keep leading zeros */
     }
     return cell_id(*id, exact, &why) || table_file_refuse(file, column, error, "%s", why.text);
 }

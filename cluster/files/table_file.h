@@ -1,6 +1,6 @@
 /*
- * table_file.h - reads a table from a file as people, spreadsheets and programs save it, row by
- * row: CSV, JSON with an object a line, or an .xlsx workbook, plain or compressed with gzip.
+ * table_file.h - reads a table row by row from a CSV, JSON Lines or .xlsx file, which may be
+ * compressed with gzip.
  *
  *     static const struct table_column columns[] = {{"sku"}, {"on_hand"}, {NULL}};
  *     struct table_file *file = table_file_open(path, columns, &form, &error);
@@ -12,31 +12,38 @@
  *     }
  *     table_file_close(file);
  *
- * Taken as they are: any order of columns, columns besides those asked for, their names in another
- * case or with blanks (table_columns.h), rows above the header, rows without a value; comma,
- * semicolon, tab or bar between the cells; UTF-8 and UTF-16 (text_reader.h); LF, CRLF and CR.
- * Members of JSON objects have the names of the columns.
+ * The reader accepts:
+ * - columns in any order, and extra columns;
+ * - column names in any case, with or without spaces (see table_columns.h);
+ * - rows above the header, and empty rows;
+ * - a comma, semicolon, tab or vertical bar as the separator;
+ * - UTF-8 and UTF-16 (see text_reader.h), with LF, CRLF or CR line endings.
  *
- * Ownership: what comes out of a row is valid until the next table_file_next.
- * Errors: one line that names the file, the line, the value where there is one, and what to do.
+ * In JSON Lines, the member names are the column names.
+ *
+ * Ownership: the values of a row are valid until the next table_file_next.
+ *
+ * An error message is one line that names the file, the line, the value if there is one, and the
+ * fix.
  */
 #ifndef CLUSTER_TABLE_FILE_H
 #define CLUSTER_TABLE_FILE_H
 
 #include "table_header.h"
 
-/* What a file does not say of itself. All zero: the usual. */
+/* Options for reading a file. A zeroed struct selects the defaults. */
 struct table_form {
-    const char *encoding; /* of a file that is neither UTF-8 nor marked; NULL: there is none such */
-    bool exact_ids;       /* ids byte for byte, with blanks around them and in any form */
-    const char *columns;  /* their names, with commas between, of a file that begins with its first
-                             row, as databases write it; NULL: it has a header */
-    bool guarded_ids;     /* ids of CSV may have the guard that exports give them (cell.h) */
+    const char *encoding; /* for a file that is not UTF-8 and has no byte order mark; may be NULL */
+    bool exact_ids;       /* read ids byte for byte, without trimming or plausibility checks */
+    /* Comma-separated column names for a file without a header, such as a database dump. NULL if
+     * the file has a header. */
+    const char *columns;
+    bool guarded_ids; /* strip the apostrophe that exports add to ids in CSV (see cell.h) */
     struct column_choices choices;
-    const char *sheet; /* of a workbook; NULL: the only one with a suitable header */
+    const char *sheet; /* the sheet of a workbook; NULL selects the only one whose header fits */
 };
 
-/* The two that a command line may say of any file; the verb's table of options has them. */
+/* Option table rows for --encoding and --exact-ids, which apply to every input file. */
 #define FORM_OPTION_TABLE(form)                                                                    \
     {.kind = OPTION_TEXT,                                                                          \
      .name = "encoding",                                                                           \
@@ -50,7 +57,8 @@ struct table_form {
          .help =                                                                                   \
              "Read ids exactly as written, including surrounding spaces and values like 536366.0"}
 
-/* For commands that report how they read a file. */
+/* Option table rows for --map, --ignore and --sheet, for subcommands that report how they read a
+ * file. */
 #define COLUMN_OPTION_TABLE(form)                                                                  \
     {.kind = OPTION_TEXT,                                                                          \
      .name = "map",                                                                                \
@@ -74,72 +82,79 @@ struct table_form {
 enum table_outcome {
     TABLE_FILE_ROW,
     TABLE_FILE_END,
-    TABLE_FILE_BAD_ROW, /* this row has not the form of a row; the next one can be read */
+    TABLE_FILE_BAD_ROW, /* this row is malformed, but the next row can be read */
     TABLE_FILE_FAILED,  /* nothing more can be read */
 };
 
 struct table_file;
 
-/* Finds the header. `columns`, TABLE_COLUMNS_MOST at most, and `form` must outlive the file. "-" is
- * standard input. NULL: the file can't be read, or has no such header. */
+/* Opens a file and finds its header. The path "-" means standard input. `columns` has at most
+ * TABLE_COLUMNS_MOST entries. `columns` and `form` must outlive the file. Returns NULL if the file
+ * cannot be read or has no matching header. */
 struct table_file *table_file_open(const char *path, const struct table_column *columns,
                                    const struct table_form *form, struct error *error);
-/* The same from any source; `name` stands in errors. */
+/* Like table_file_open, but reads from `source`. `name` is the file name in error messages. */
 struct table_file *table_file_open_source(text_source source, void *user, const char *name,
                                           const struct table_column *columns,
                                           const struct table_form *form, struct error *error);
-/* The same for a file that may have one of several layouts, which end with NULL and must outlive
- * it. table_file_layout returns the one that fits best. */
+/* Like table_file_open, for a file that may have any of several layouts. `layouts` is
+ * NULL-terminated and must outlive the file. table_file_layout returns the layout that was
+ * chosen. */
 struct table_file *table_file_open_any(const char *path, const struct table_layout *const *layouts,
                                        const struct table_form *form, struct error *error);
 struct table_file *table_file_open_any_source(text_source source, void *user, const char *name,
                                               const struct table_layout *const *layouts,
                                               const struct table_form *form, struct error *error);
 const struct table_layout *table_file_layout(const struct table_file *file);
-/* The name of the sheet that is read; NULL: the file is not a workbook. */
+/* Returns the name of the sheet being read, or NULL if the file is not a workbook. */
 const char *table_file_sheet(const struct table_file *file);
 enum table_outcome table_file_next(struct table_file *file, struct error *error);
-void table_file_close(struct table_file *file); /* NULL is fine */
+void table_file_close(struct table_file *file); /* accepts NULL */
 
-/* The name by which the file has this column, as its table tells it; NULL: it has none. Of JSON,
- * where the first object has it. */
+/* Returns the name or alias from struct table_column that matched the header, or NULL if the file
+ * does not have the column. For JSON Lines, the first object counts as the header. */
 const char *table_file_column_name(const struct table_file *file, size_t column);
 
 /* ---- cells by position ---- */
 
-/* The names in the header, or in the JSON object read last. */
+/* Returns the names in the header, or in the current JSON object. */
 struct column_names table_file_names(const struct table_file *file);
-/* How often those names have changed: JSON objects may differ from each other. */
+/* Returns how often the names have changed so far. This happens only in JSON Lines, where objects
+ * may have different members. */
 uint64_t table_file_name_changes(const struct table_file *file);
-/* The position of a column; TABLE_NO_CELL: the file lacks it. */
+/* Returns the position of a column, or TABLE_NO_CELL if the file does not have it. */
 size_t table_file_position(const struct table_file *file, size_t column);
-/* Reads the column from another position from now on; TABLE_NO_CELL: stops reading it. */
+/* Changes the position from which a column is read. With TABLE_NO_CELL, the column is no longer
+ * read. */
 void table_file_move(struct table_file *file, size_t column, size_t position);
-/* Does a column read this position, or did one after table_file_move? */
+/* Returns true if a column is read from this position, or was ever moved to it by
+ * table_file_move. */
 bool table_file_is_read(const struct table_file *file, size_t position);
-/* As table_file_text. */
+/* Like table_file_text, but selects the cell by position. */
 struct bytes table_file_text_at(const struct table_file *file, size_t position);
 
 /* ---- cells by column ---- */
 
-/* Of the row read last: the line on which it begins, from 1. */
+/* Returns the line on which the current row begins, counted from 1. */
 uint64_t table_file_line(const struct table_file *file);
-/* The cell below columns[column], without blanks around it. Empty where nothing stands there, or
- * NULL, or the file is without this column. */
+/* Returns the current row's cell for columns[column], without surrounding spaces. The result is
+ * empty if the cell is empty or a database NULL, or if the file does not have the column. */
 struct bytes table_file_text(const struct table_file *file, size_t column);
-/* Free text. As it was where it bears the guard of an export (cell.h), or comes as JSON. */
+/* Returns a cell that holds free text. A JSON value is returned unchanged, and a guarded cell (see
+ * cell.h) loses only its guard. Any other cell is trimmed. */
 struct bytes table_file_words(const struct table_file *file, size_t column);
-/* A SKU or another id (cell_id). An empty cell is refused. */
+/* Reads a SKU or another id (see cell_id). An empty cell is an error. */
 bool table_file_id(const struct table_file *file, size_t column, struct bytes *id,
                    struct error *error);
-/* A whole number (cell_number). An empty cell is refused. */
+/* Reads an integer (see cell_number). An empty cell is an error. */
 bool table_file_number(const struct table_file *file, size_t column, int64_t min, int64_t max,
                        int64_t *number, struct error *error);
-/* For a value that the caller finds wrong: "FILE: line 5: sku "MUG" " and what is said of it.
- * Returns false. */
+/* Sets an error about a value that the caller rejects. The formatted text follows a prefix such as
+ * `FILE: line 5: sku "MUG"`. Returns false. */
 bool table_file_refuse(const struct table_file *file, size_t column, struct error *error,
                        const char *format, ...) __attribute__((format(printf, 4, 5)));
-/* Puts "FILE: line 5: " before an error that knows neither. Returns false. */
+/* Prefixes an existing error with the file name and the current line, as in "FILE: line 5: ".
+ * Returns false. */
 bool table_file_place(const struct table_file *file, struct error *error);
 
 #endif

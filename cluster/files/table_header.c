@@ -1,24 +1,25 @@
 /*
- * table_header.c - tries each of the first lines with each separator.
+ * table_header.c - finds the header by trying each of the first lines with each separator.
  *
- * What can fail: no line has the required columns, or the first that has them is ambiguous.
+ * The search fails if no line has the required columns, or if the first line that has them is
+ * ambiguous.
  */
 #include "table_header.h"
 
 #include <inttypes.h>
 
-/* Titles and notes above a table have fewer. */
+/* The number of lines that are searched, which allows for titles and notes above the table. */
 #define HEADER_LINES 64
-/* What is shown of a line. */
+/* The maximum length of a line in an error message. */
 #define SHOWN_LINE_BYTES 280
 
 static const char separators[] = {',', ';', '\t', '|'};
 
-/* A line, split at one separator. */
+/* The result of trying one line as the header, with one separator. */
 struct trial {
     struct table_header header;
     struct bytes text;
-    bool is_ambiguous; /* then `why` lists the choices */
+    bool is_ambiguous; /* if true, `why` explains how to resolve the ambiguity */
     struct error why;
 };
 
@@ -31,7 +32,7 @@ static size_t line_len(struct bytes text)
     return len;
 }
 
-/* Tries the record that `text` begins with. */
+/* Tries the first record of `text` as the header. */
 static struct trial try_record(struct bytes text, char separator,
                                const struct table_layout *const *layouts,
                                const struct column_choices *choices)
@@ -58,7 +59,8 @@ static bool is_nearer(const struct trial *trial, const struct trial *best)
     return a->lacking != b->lacking ? a->lacking < b->lacking : a->named > b->named;
 }
 
-/* The first line that fits, or else the nearest miss; line 0: the text is blank. */
+/* Returns the first line that fits, or else the line that comes closest. header.line is 0 if the
+ * text is blank. */
 static struct trial find_best(struct bytes text, const struct table_layout *const *layouts,
                               const struct column_choices *choices)
 {
@@ -85,7 +87,7 @@ static struct trial find_best(struct bytes text, const struct table_layout *cons
     return best;
 }
 
-/* Appends the missing columns, and the option that would name them. */
+/* Appends the missing columns to `names`, and a --map option that would supply them to `advice`. */
 static void list_lacking(const struct layout_match *match, const struct column_choices *choices,
                          struct buffer *names, struct buffer *advice)
 {
@@ -155,7 +157,8 @@ bool table_header_of_object(struct column_names names, struct bytes line,
     return check_trial(&trial, choices, true, error);
 }
 
-/* By which the first row, if there is one, has as many cells; 0: none. */
+/* Returns the separator that splits the first row into `cells` cells, or 0 if there is none.
+ * Returns a comma if the text is blank. */
 static char separator_for(struct bytes text, size_t cells)
 {
     char found = bytes_trim(text).len == 0 ? separators[0] : 0;

@@ -1,9 +1,9 @@
 /*
- * table_header.h - finds the header of a table: the first line that fits one of the caller's
- * layouts, with any of the separators.
+ * table_header.h - finds the header of a table, which is the first line that fits one of the
+ * caller's layouts with any supported separator.
  *
- * It examines the beginning of a text and does no I/O. Errors begin with "line N: " and show what
- * was found.
+ * These functions examine the start of a text, and do no I/O. Errors begin with "line N: " and
+ * quote the line.
  */
 #ifndef CLUSTER_TABLE_HEADER_H
 #define CLUSTER_TABLE_HEADER_H
@@ -12,23 +12,24 @@
 #include "table_columns.h"
 
 struct table_header {
-    uint64_t line; /* from 1 */
-    size_t offset; /* of that line in the text */
+    uint64_t line; /* counted from 1 */
+    size_t offset; /* the byte offset of the header in the text */
     char separator;
-    size_t width; /* cells up to the last that has a name */
+    size_t width; /* the number of cells up to the last non-empty one */
     struct layout_match match;
 };
 
-/* `layouts` ends with NULL. On failure, the header is that of the nearest miss. */
+/* Finds the header in `text`. `layouts` is NULL-terminated. On failure, *header describes the line
+ * that came closest. */
 bool table_header_find(struct bytes text, const struct table_layout *const *layouts,
                        const struct column_choices *choices, struct table_header *header,
                        struct error *error);
-/* For a text that begins with its first row. `names` is a comma-separated list. */
+/* Builds a header from the comma-separated list `names`, for a text that has no header line. */
 bool table_header_make(const char *names, struct bytes text,
                        const struct table_layout *const *layouts,
                        const struct column_choices *choices, struct table_header *header,
                        struct error *error);
-/* For JSON lines, whose first object serves as the header. */
+/* Builds a header from the member names of the first object of a JSON Lines file. */
 bool table_header_of_object(struct column_names names, struct bytes line,
                             const struct table_layout *const *layouts,
                             const struct column_choices *choices, struct table_header *header,

@@ -29,12 +29,12 @@ struct xlsx {
     struct xlsx_archive *archive;
     struct worksheet sheets[SHEETS_MAX];
     size_t sheet_count;
-    char strings_path[NAME_BYTES]; /* "": there is no such part */
+    char strings_path[NAME_BYTES]; /* "" if the workbook has no such part */
     char styles_path[NAME_BYTES];
     struct xlsx_cells cells;
     struct xlsx_part *part; /* the selected sheet */
     bool is_done;
-    size_t taken; /* of cells.csv */
+    size_t taken; /* the number of bytes of cells.csv that xlsx_read has returned */
 };
 
 /* ---- the list of sheets ---- */
@@ -110,7 +110,7 @@ static bool read_all(struct buffer *data, text_source source, void *user, struct
                       XLSX_MEMORY_BYTES >> 20));
 }
 
-/* Some writers list shared strings without storing any. */
+/* Parses a part if it exists. Some programs list a shared strings part without storing it. */
 static bool parse_optional(struct xlsx *xlsx, const char *path, const struct xml_handlers *handlers,
                            struct error *error)
 {

@@ -1,13 +1,15 @@
 /*
  * xlsx.h - reads the sheets of an .xlsx workbook (ECMA-376) as comma-separated text.
  *
- * Each row of a sheet becomes one record, so record numbers are row numbers. Numbers have the 15
- * digits that a spreadsheet shows, and the leading zeros of a format such as 00000. Dates are
- * written as 2026-11-20 or 2026-11-20 07:35:00. A formula is read as its stored result.
+ * Each row of a sheet becomes one record, so record numbers equal row numbers. Numbers have up to
+ * 15 significant digits, as in a spreadsheet program, and keep the leading zeros of a format such
+ * as 00000. Dates are written as 2026-11-20 or 2026-11-20 07:35:00. A formula is read as its stored
+ * result.
  *
- * Bounds: the archive and the shared strings are held in memory, up to XLSX_MEMORY_BYTES each.
- * Sheets are streamed. xlsx_part.h limits how far the archive may expand.
- * Errors: one line without the name of the file.
+ * Limits: the zip archive and the shared strings are held in memory, up to XLSX_MEMORY_BYTES each.
+ * Sheets are streamed. xlsx_part.h limits the uncompressed size.
+ *
+ * Error messages do not include the file name.
  */
 #ifndef CLUSTER_XLSX_H
 #define CLUSTER_XLSX_H
@@ -19,20 +21,21 @@
 
 struct xlsx;
 
-/* Reads the source to its end. The workbook has at least one sheet. */
+/* Reads the whole source and opens the workbook. Returns NULL on failure. An open workbook has at
+ * least one sheet. */
 struct xlsx *xlsx_open(text_source source, void *user, struct error *error);
-void xlsx_close(struct xlsx *xlsx); /* NULL is fine */
+void xlsx_close(struct xlsx *xlsx); /* accepts NULL */
 
 size_t xlsx_sheet_count(const struct xlsx *xlsx);
 const char *xlsx_sheet_name(const struct xlsx *xlsx, size_t sheet);
 bool xlsx_sheet_is_hidden(const struct xlsx *xlsx, size_t sheet);
 
-/* Starts at the first row of a sheet. */
+/* Selects a sheet, so that xlsx_read starts at its first row. */
 bool xlsx_select(struct xlsx *xlsx, size_t sheet, struct error *error);
-/* A text_source for the selected sheet, whose `user` is the workbook. */
+/* A text_source that reads the selected sheet. `user` is the workbook. */
 long xlsx_read(void *user, void *into, size_t size, struct error *error);
 
-/* Is this how a date is written here? */
+/* Returns true if the cell has the format in which xlsx_read writes dates. */
 bool xlsx_is_date(struct bytes cell);
 
 #endif

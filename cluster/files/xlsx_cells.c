@@ -1,7 +1,8 @@
 /*
  * xlsx_cells.c - see xlsx_cells.h.
  *
- * What can fail: a limit, cells that are out of order, a reference to a missing shared string.
+ * Parsing fails if a limit is exceeded, if cells are out of order, or if a cell refers to a missing
+ * shared string.
  */
 #include "xlsx_cells.h"
 
@@ -16,11 +17,12 @@
 #include "csv.h"
 #include "xlsx.h"
 
-#define ROWS_MAX    (1u << 20) /* of a sheet, by the standard */
+#define ROWS_MAX    (1u << 20) /* the standard's limit for one sheet */
 #define FORMATS_MAX 4096
 #define STYLES_MAX  (1u << 16)
 
-/* A positive style is the number of digits of a format such as 00000. */
+/* How a number is formatted. A positive style is the width of a zero-padded format such as
+ * 00000. */
 enum { STYLE_GENERAL = 0, STYLE_DAY = -1, STYLE_TIME = -2 };
 
 struct number_format {
@@ -35,7 +37,8 @@ static bool is(const char *name, const char *wanted)
 
 /* ---- text ---- */
 
-/* Phonetic hints have text elements of their own, which are not part of the value. */
+/* Tracks whether the parser is inside an element that holds the cell's value. Phonetic hints have
+ * text elements of their own, which are not part of the value. */
 static void track_text(struct xlsx_cells *cells, const char *name, bool is_start)
 {
     if (is(name, "rPh")) {
@@ -54,7 +57,8 @@ static bool on_text(void *user, struct bytes text, struct error *error)
            error_set(error, "a cell exceeds the limit of 128 KiB");
 }
 
-/* _x000D_ stands for a character that XML cannot contain, and _x005F_ for the underscore. */
+/* Returns true if an escape such as _x000D_ starts at `at`. Workbooks use these escapes for
+ * characters that XML cannot contain, and _x005F_ for the underscore. */
 static bool is_escape(struct bytes text, size_t at)
 {
     return text.len - at >= 7 && memcmp(text.data + at, "_x00", 4) == 0 &&
@@ -129,7 +133,7 @@ static int8_t style_of_code(const char *code)
         return (int8_t)(zeros <= 32 ? zeros : 0);
     }
     int8_t style = STYLE_GENERAL;
-    char closer = '\0'; /* of a literal text, a color or a locale */
+    char closer = '\0'; /* the character that ends the current literal text, color or locale */
     for (; *code != '\0'; code++) {
         if (closer != '\0') {
             closer = (char)(*code == closer ? '\0' : closer);
@@ -154,7 +158,7 @@ static int8_t style_of_format(const struct xlsx_cells *cells, unsigned long id)
             return formats[i].style;
         }
     }
-    /* The built-in formats; those from 27 to 36 and from 50 on are East Asian dates. */
+    /* Built-in formats. The ids 27 to 36 and 50 to 58 are East Asian dates. */
     if ((id >= 18 && id <= 22) || (id >= 45 && id <= 47)) {
         return STYLE_TIME;
     }
@@ -190,7 +194,8 @@ static bool end_style(void *user, const char *name, struct error *error)
 
 const struct xml_handlers xlsx_style_handlers = {start_style, end_style, NULL};
 
-/* A date is a number of days since 1899-12-30, or since 1904-01-01. */
+/* Appends a date, which a workbook stores as the number of days since 1899-12-30 or since
+ * 1904-01-01. */
 static void append_date(struct xlsx_cells *cells, double days)
 {
     char text[32];
@@ -211,7 +216,8 @@ static void append_number(struct xlsx_cells *cells, const char *text)
     } else if (cells->style < 0 && value >= 0 && value < 2900000) {
         append_date(cells, value);
     } else {
-        /* From 16 digits on, this gives an exponent, and the reader refuses the lost digits. */
+        /* A number with 16 or more digits is printed with an exponent. The table reader then
+         * rejects it, because it has lost digits. */
         int width = cells->style > 0 && value == floor(value) ? cells->style : 0;
         buffer_printf(&cells->csv, "%0*.15G", width, value);
     }

@@ -8,23 +8,23 @@
 #include "xlsx_part.h"
 
 struct xlsx_cells {
-    bool counts_from_1904; /* dates do */
-    bool is_uncalculated;  /* the writer stored 0 in place of the results of formulas */
-    struct buffer csv;     /* output; the caller takes it away */
+    bool counts_from_1904; /* true if the workbook uses the 1904 date system */
+    bool is_uncalculated;  /* true if the writer stored 0 in place of the results of formulas */
+    struct buffer csv;     /* the output, which the caller consumes and clears */
 
     /* private */
     struct buffer strings;     /* the shared strings, concatenated */
-    struct buffer string_ends; /* uint32_t each */
-    struct buffer formats;     /* the workbook's own number formats */
-    struct buffer styles;      /* int8_t for each cell style: how it shows a number */
+    struct buffer string_ends; /* one uint32_t per string: its end offset in `strings` */
+    struct buffer formats;     /* the workbook's custom number formats */
+    struct buffer styles;      /* one int8_t per cell style: how it formats a number */
     bool in_styles;
     bool in_phonetics;
     bool in_text;
-    struct buffer text; /* of the current cell or shared string */
-    uint64_t row;       /* the current one, from 1 */
+    struct buffer text; /* the text of the current cell or shared string */
+    uint64_t row;       /* the current row, counted from 1 */
     size_t row_bytes;
-    size_t column;         /* of the current cell, from 1 */
-    size_t written_column; /* the last one in the output */
+    size_t column;         /* the current column, counted from 1 */
+    size_t written_column; /* the last column that was written to `csv` */
     char type;
     int8_t style;
     bool has_formula;
@@ -34,7 +34,7 @@ extern const struct xml_handlers xlsx_string_handlers;
 extern const struct xml_handlers xlsx_style_handlers;
 extern const struct xml_handlers xlsx_sheet_handlers;
 
-/* Before each sheet. */
+/* Resets the state. Call this before parsing each sheet. */
 void xlsx_cells_rewind(struct xlsx_cells *cells);
 void xlsx_cells_free(struct xlsx_cells *cells);
 

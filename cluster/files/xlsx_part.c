@@ -1,6 +1,6 @@
 /*
- * xlsx_part.c - see xlsx_part.h. The sizes that an archive declares are not trusted: the bytes that
- * come out are counted.
+ * xlsx_part.c - see xlsx_part.h. The sizes that an archive declares are not trusted, so the
+ * decompressed bytes are counted.
  */
 #include "xlsx_part.h"
 
@@ -15,13 +15,13 @@
 #define EXPANSION_BYTES_MIN (UINT64_C(16) << 20)
 #define DEPTH_MAX           64
 #define TAG_BYTES_MAX       (1u << 20)
-/* Small, because each reference to a shared string in a block may produce a long text. */
+/* Blocks are small, because each reference to a shared string in a block may produce a long text. */
 #define BLOCK_BYTES (8u << 10)
 
 struct xlsx_archive {
     zip_t *zip;
     uint64_t limit;
-    uint64_t expanded; /* so far, by all parts */
+    uint64_t expanded; /* the bytes decompressed so far, over all parts */
 };
 
 struct xlsx_part {
@@ -31,7 +31,7 @@ struct xlsx_part {
     const struct xml_handlers *handlers;
     void *user;
     unsigned depth;
-    size_t pending; /* bytes since the last element or text */
+    size_t pending; /* the bytes parsed since the last element or text */
     bool failed;
     struct error error;
 };
@@ -212,7 +212,7 @@ void xlsx_part_close(struct xlsx_part *part)
 {
     if (part != NULL) {
         XML_ParserFree(part->parser);
-        zip_fclose(part->file); /* any fault has been reported by zip_fread */
+        zip_fclose(part->file); /* zip_fread has already reported any error */
         free(part);
     }
 }

@@ -1,9 +1,11 @@
 /*
  * xlsx_part.h - parses one XML part of a workbook's zip archive, with libzip and expat.
  *
- * Handlers receive names without their namespace prefix. Bounds: the parts of an archive may
- * expand to 100 times its size (at least 16 MiB, at most LIMIT_CSV_BYTES). Elements are nested at
- * most 64 deep, a tag has at most 1 MiB, and document types, which define entities, are refused.
+ * Handlers receive names without their namespace prefix.
+ *
+ * Limits: all parts together may expand to 100 times the archive's size. This limit is at least 16
+ * MiB and at most LIMIT_CSV_BYTES. Elements may be nested 64 deep, and a tag may have 1 MiB.
+ * Document type declarations are rejected, because they can define entities.
  */
 #ifndef CLUSTER_XLSX_PART_H
 #define CLUSTER_XLSX_PART_H
@@ -17,16 +19,16 @@ struct xlsx_part;
 /* `data` must outlive the archive. */
 struct xlsx_archive *xlsx_archive_open(struct bytes data, struct error *error);
 bool xlsx_archive_has(const struct xlsx_archive *archive, const char *path);
-void xlsx_archive_close(struct xlsx_archive *archive); /* NULL is fine */
+void xlsx_archive_close(struct xlsx_archive *archive); /* accepts NULL */
 
-/* A handler that returns false has set `error`, and parsing stops. `end` and `text` may be NULL. */
+/* To stop parsing, a handler sets `error` and returns false. `end` and `text` may be NULL. */
 struct xml_handlers {
     bool (*start)(void *user, const char *name, const char **attributes, struct error *error);
     bool (*end)(void *user, const char *name, struct error *error);
     bool (*text)(void *user, struct bytes text, struct error *error);
 };
 
-/* "" if the element lacks the attribute. */
+/* Returns the value of an attribute, or "" if the element does not have it. */
 const char *xml_attribute(const char **attributes, const char *name);
 
 struct xlsx_part *xlsx_part_open(struct xlsx_archive *archive, const char *path,
@@ -34,7 +36,7 @@ struct xlsx_part *xlsx_part_open(struct xlsx_archive *archive, const char *path,
                                  struct error *error);
 /* Parses the next block. */
 bool xlsx_part_step(struct xlsx_part *part, bool *is_done, struct error *error);
-void xlsx_part_close(struct xlsx_part *part); /* NULL is fine */
+void xlsx_part_close(struct xlsx_part *part); /* accepts NULL */
 
 /* Opens, parses and closes a part. */
 bool xlsx_part_parse(struct xlsx_archive *archive, const char *path,
