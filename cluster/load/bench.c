@@ -1,20 +1,24 @@
 /*
- * bench.c - `holdfast bench`: how many orders a second, and how fast.
+ * bench.c - `holdfast bench`: measures the throughput and latency of orders.
  *
- * Every SKU gets a large stock first. Then --clients callers with --inflight calls each send one
- * call after the other until the time is up: a Reserve of one unit of one line (with --batch B: B
- * of them in one Execute), or, for --reads percent of the calls, the same number of stock reads.
- * Callers live in callbacks on the library's thread, so a thousand of them cost no thread.
+ * First, every SKU is given a large stock. Then each of --clients clients keeps --inflight calls in
+ * flight until the time is up. A call is a Reserve of one unit, or with --batch B an Execute of B
+ * such Reserves. With --reads, that percentage of the calls read the same number of stock levels
+ * instead. Each sequence of calls is a struct caller, which runs in callbacks on the client
+ * library's thread and needs no thread of its own.
  *
  * With --workload checkout, a Reserve has three lines and a random UUID, and a second call then
  * deducts or releases most orders. The two calls count as one operation.
  *
- * With --rate calls have their turns: a caller that is early waits for the main thread.
+ * With --rate, each call has a scheduled start time. A caller that is early waits in a queue, and
+ * the main thread sends its call on time.
  *
- * Latency is per call, from hf_submit to its callback, or from its turn: a call that has to wait
- * for a caller that hangs is late, too. What is not granted counts as an error, and the first of
- * them is told. What can fail: no answer to the set-up (exit 3), or no call that succeeds (the exit
- * code of the first error).
+ * Latency is measured per call, from hf_submit to the callback. With --rate it is measured from the
+ * scheduled time, so that it includes any wait for a stalled caller.
+ *
+ * Every refused or failed command counts as an error, and the first error is printed. The exit code
+ * is 3 if the cluster does not answer during setup. If no command succeeds, it is the exit code of
+ * the first error.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -34,11 +38,11 @@
 #define STOCKS_PER_CALL 1000
 #define STOCK_UNITS     INT64_C(1000000000000)
 #define PROGRESS_MS     200
-#define RATE_LOOK_NS    1000000 /* while calls wait for their turns */
+#define RATE_LOOK_NS    1000000 /* with --rate: the longest pause between checks of the queue */
 #define SKU_BYTES       32
 #define ORDER_ID_BYTES  64
 
-/* The remaining checkouts are abandoned, and their holds expire. */
+/* Checkouts that are neither paid nor cancelled are abandoned, and their holds expire. */
 #define CHECKOUT_LINES             3
 #define CHECKOUT_PAID_PERCENT      80
 #define CHECKOUT_CANCELLED_PERCENT 10
@@ -54,48 +58,48 @@ struct bench {
     int64_t inflight;
     int64_t sku_count;
     int64_t duration_ms;
-    int64_t rate; /* commands a second; 0: as fast as it goes */
+    int64_t rate; /* commands per second; 0 for no limit */
     int64_t reads_percent;
     bool reads_stale;
     bool keeps_stock;
-    int64_t ttl_ms; /* 0: the workload's default */
+    int64_t ttl_ms; /* 0 selects the workload's default */
     int workload;
     int distribution_kind;
     struct distribution distribution;
-    uint64_t stocks_index; /* when all of them were set */
-    uint64_t run_id;       /* makes the order ids of two runs differ */
+    uint64_t stocks_index; /* the log index by which all stock levels had been set */
+    uint64_t run_id;       /* a random number that keeps the order ids of runs distinct */
     uint64_t start_ns;
     uint64_t end_ns;
 
-    /* Below: under completion.lock. */
+    /* The remaining members are protected by completion.lock. */
     struct completion completion;
     struct histogram latency;
     uint64_t acknowledged;
     uint64_t errors;
     hf_verdict first_error;
     struct error first_error_text;
-    uint64_t turns;         /* that were given out */
-    struct caller *waiting; /* for their turns, the next one first */
+    uint64_t turns;         /* the number of calls scheduled so far, with --rate */
+    struct caller *waiting; /* the queue of callers that are early, soonest first */
     struct caller **waiting_end;
 };
 
-/* One call at a time; its buffers are used again. */
+/* Sends one call at a time, and reuses its buffers for each call. */
 struct caller {
     struct bench *bench;
     uint32_t number;
     uint64_t next_order;
     struct random random;
-    uint64_t begin_ns; /* of the call under way: sent, or its turn */
+    uint64_t begin_ns; /* when the current call was sent, or scheduled with --rate */
     struct caller *next_waiting;
-    hf_command *commands; /* batch of each */
+    hf_command *commands; /* this array and the next three have `batch` elements */
     hf_command *endings;  /* the Deducts and Releases of checkouts */
     hf_stock_key *keys;
     char (*order_ids)[ORDER_ID_BYTES];
-    hf_line *lines; /* order_lines() for each command, as are the SKUs */
+    hf_line *lines; /* this array and `skus` have order_lines() elements per command */
     char (*skus)[SKU_BYTES];
 };
 
-/* ---- the way of a caller ---- */
+/* ---- callers ---- */
 
 static void caller_advance(struct caller *caller);
 
@@ -109,7 +113,7 @@ static void count_error(struct bench *bench, hf_verdict verdict, const char *mes
     bench->errors += count;
 }
 
-/* Ends the caller. If `rc` is negative, so many commands could not be submitted. */
+/* Ends the caller. If `rc` is negative, a submission failed, and `count` errors are recorded. */
 static void caller_end(struct caller *caller, int rc, uint64_t count)
 {
     struct bench *bench = caller->bench;
@@ -216,7 +220,7 @@ static void draw_skus(struct caller *caller, size_t count)
     }
 }
 
-/* A version 4 UUID. */
+/* Generates a random (version 4) UUID. */
 static void draw_uuid(char id[ORDER_ID_BYTES], struct random *random)
 {
     uint64_t high = random_next(random);
@@ -255,7 +259,7 @@ static int submit_reserves(struct caller *caller)
                      is_checkout ? on_checkouts_reserved : on_commands_done, caller);
 }
 
-/* The call, or the end. The lock must not be held. */
+/* Sends the caller's next call, or ends the caller if the time is up. The lock must not be held. */
 static void caller_send(struct caller *caller)
 {
     int rc = 0;
@@ -270,7 +274,8 @@ static void caller_send(struct caller *caller)
     }
 }
 
-/* Takes the next turn. True: it is still to come, and the main thread will send the call. */
+/* Schedules the caller's next call. Returns true if the start time is in the future. The caller is
+ * then queued, and the main thread will send the call. */
 static bool wait_for_turn(struct caller *caller, uint64_t now_ns)
 {
     struct bench *bench = caller->bench;
@@ -295,7 +300,7 @@ static void caller_advance(struct caller *caller)
     }
 }
 
-/* Sends whose turn has come. Returns how long it is until the next look. */
+/* Sends the queued calls that are due. Returns the nanoseconds to wait before checking again. */
 static uint64_t send_waiting(struct bench *bench)
 {
     while (true) {
@@ -319,7 +324,7 @@ static uint64_t send_waiting(struct bench *bench)
     }
 }
 
-/* ---- set-up ---- */
+/* ---- setup ---- */
 
 static bool set_stocks_call(struct bench *bench, size_t first, size_t count)
 {
@@ -401,9 +406,9 @@ static void caller_free(struct caller *caller)
     free(caller->order_ids);
 }
 
-/* ---- the run ---- */
+/* ---- running ---- */
 
-/* Seconds from the first call to the end of the last one. */
+/* Runs all callers. Returns the seconds from the start of the first call to the end of the last. */
 static double run_callers(struct bench *bench)
 {
     size_t count = (size_t)(bench->clients * bench->inflight);
@@ -482,7 +487,7 @@ static void run(struct bench *bench)
     print_summary(bench, seconds);
 }
 
-/* Of numbers that are each within their bounds. */
+/* Checks the limits on products of options. The parser has already checked each single option. */
 static bool check_load(const struct bench *bench, struct error *error)
 {
     int64_t calls = bench->clients * bench->inflight;

@@ -1,6 +1,6 @@
 /*
- * distribution.c - draws by inversion of the cumulative distribution, found by bisection: exact,
- * eight bytes a SKU, twenty steps for a million of them.
+ * distribution.c - draws Zipf samples by binary search in the cumulative distribution (inverse
+ * transform sampling). This is exact, needs 8 bytes per SKU, and takes 20 steps for a million SKUs.
  */
 #include "distribution.h"
 
@@ -16,8 +16,8 @@ const char *const distribution_names[] = {"uniform", "zipf", "hot", NULL};
 
 __extension__ typedef unsigned __int128 uint128;
 
-/* The high half of a 128-bit product (Lemire 2019), without the correction: for bounds below 2^32
- * the bias is below 2^-32. */
+/* Uses the high half of a 128-bit product (Lemire 2019), without the rejection step. For bounds
+ * below 2^32, the bias is below 2^-32. */
 uint64_t random_below(struct random *random, uint64_t bound)
 {
     assert(bound > 0);
@@ -45,7 +45,8 @@ void distribution_make(struct distribution *distribution, enum distribution_kind
 
 static uint32_t draw_zipf(const struct distribution *distribution, struct random *random)
 {
-    /* 53 random bits: evenly in [0, 1), so below the last cumulative value, which is 1. */
+    /* 53 random bits give a uniform value in [0, 1), which is always below the last cumulative
+     * value, 1. */
     double point = (double)(random_next(random) >> 11) * 0x1p-53;
     uint32_t low = 0;
     uint32_t high = distribution->count - 1;

@@ -1,6 +1,4 @@
-/*
- * histogram.c - the log-linear buckets. Zero-initialised is empty. Nothing can fail.
- */
+/* histogram.c - see histogram.h. A zeroed struct is an empty histogram. */
 #include "histogram.h"
 
 #include <assert.h>
@@ -9,8 +7,9 @@
 #define SUB_COUNT (UINT64_C(1) << HISTOGRAM_SUB_BITS)
 #define MAX_VALUE ((UINT64_C(1) << HISTOGRAM_MAX_BITS) - 1)
 
-/* Of a value with more than HISTOGRAM_SUB_BITS bits the first HISTOGRAM_SUB_BITS + 1 are left after
- * a shift to the right; the shift numbers the group of SUB_COUNT buckets. */
+/* Returns the bucket of a value. A large value is shifted right until HISTOGRAM_SUB_BITS + 1 bits
+ * remain. The shift selects a group of SUB_COUNT buckets, and the remaining bits select the bucket
+ * in that group. */
 static uint64_t bucket_of(uint64_t value)
 {
     if (value < SUB_COUNT) {
@@ -21,7 +20,7 @@ static uint64_t bucket_of(uint64_t value)
     return (uint64_t)shift * SUB_COUNT + (value >> shift);
 }
 
-/* The largest value that falls into the bucket. */
+/* Returns the largest value that falls into the bucket. */
 static uint64_t bucket_top(uint64_t bucket)
 {
     if (bucket < 2 * SUB_COUNT) {

@@ -1,7 +1,9 @@
 /*
- * histogram.h - latencies in fixed memory, each kept to better than 1 % (the log-linear layout that
- * HdrHistogram made known): values below 2^8 have a bucket each, above that every power of two is
- * cut into 2^7 equal buckets. Nanoseconds up to 2^42 (73 minutes); what is longer counts as that.
+ * histogram.h - a fixed-size latency histogram with a relative error below 1%.
+ *
+ * The buckets are log-linear, as in HdrHistogram. Each value below 2^8 has its own bucket, and each
+ * higher power of two is divided into 2^7 equal buckets. Values are in nanoseconds, and are clamped
+ * to 2^42 (73 minutes).
  */
 #ifndef CLUSTER_HISTOGRAM_H
 #define CLUSTER_HISTOGRAM_H
@@ -15,13 +17,13 @@
 
 struct histogram {
     uint64_t count;
-    uint64_t max_ns; /* exact */
+    uint64_t max_ns; /* the exact maximum */
     uint64_t buckets[HISTOGRAM_BUCKETS];
 };
 
 void histogram_record(struct histogram *histogram, uint64_t value_ns);
-/* The smallest bound that at least `percent` of the values don't exceed, never above max_ns; 0 for
- * an empty histogram. 0 < percent <= 100. */
+/* Returns an upper bound for the given percentile, which is never above max_ns. Returns 0 if the
+ * histogram is empty. Requires 0 < percent <= 100. */
 uint64_t histogram_percentile_ns(const struct histogram *histogram, double percent);
 double histogram_percentile_ms(const struct histogram *histogram, double percent);
 double histogram_max_ms(const struct histogram *histogram);

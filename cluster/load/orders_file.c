@@ -1,9 +1,8 @@
 /*
- * orders_file.c - from the rows of a table to rows of numbers.
+ * orders_file.c - reads a table of orders, and replaces its invoice ids and SKUs with numbers.
  *
- * Nothing is used before the last line has been checked. The column `time` is not read: invoices
- * stand in the order in which they are to run.
- * What can fail: the file, its header, and each cell; too many rows.
+ * The whole file is validated before any row is used. A `time` column is ignored, because invoices
+ * run in the order of the file.
  */
 #include "orders_file.h"
 
@@ -39,7 +38,7 @@ static bool read_row(struct orders *orders, const struct table_file *file, struc
     return true;
 }
 
-/* Closes the file. */
+/* Reads all rows, and closes the file. `file` is NULL if it could not be opened. */
 static bool read_rows(struct orders *orders, struct table_file *file, struct error *error)
 {
     size_t capacity = 0;

@@ -1,9 +1,11 @@
 /*
- * orders_file.h - a file of orders, read and checked as a whole: a table (table_file.h) with the
- * columns invoice, stock_code and quantity, a row for each line of an invoice.
+ * orders_file.h - reads and validates a whole file of orders. The file is a table (see
+ * table_file.h) with the columns invoice, stock_code and quantity, and has one row per invoice
+ * line.
  *
  * Ownership: struct orders owns its ids and rows until orders_free.
- * Errors: one line that names the file and, where a line is at fault, its number.
+ *
+ * An error message is one line that names the file and, if a line is invalid, the line number.
  */
 #ifndef CLUSTER_ORDERS_FILE_H
 #define CLUSTER_ORDERS_FILE_H
@@ -12,9 +14,9 @@
 #include "files/table_file.h"
 
 struct order_row {
-    uint32_t invoice; /* numbers of the tables below, so in order of first appearance */
+    uint32_t invoice; /* `invoice` and `sku` are numbers in the id tables of struct orders */
     uint32_t sku;
-    int64_t quantity; /* of either sign, at most LIMIT_QUANTITY away from 0 */
+    int64_t quantity; /* from -LIMIT_QUANTITY to LIMIT_QUANTITY */
 };
 
 struct orders {
@@ -24,10 +26,11 @@ struct orders {
     size_t row_count;
 };
 
-/* On failure nothing is left to free. `path` as for table_file_open. */
+/* Reads a file of orders. `path` is as for table_file_open. On failure, there is nothing to
+ * free. */
 bool orders_read_file(struct orders *orders, const char *path, const struct table_form *form,
                       struct error *error);
-/* The same from any source; `name` stands in errors. */
+/* Like orders_read_file, but reads from `source`. `name` is the file name in error messages. */
 bool orders_read(struct orders *orders, text_source source, void *user, const char *name,
                  const struct table_form *form, struct error *error);
 void orders_free(struct orders *orders);

@@ -1,11 +1,11 @@
 /*
- * replay.c - `holdfast replay`: runs a file of real orders through the cluster.
+ * replay.c - `holdfast replay`: runs a file of real orders against the cluster.
  *
- * The happy path: the file is read and planned as a whole; the cluster is asked whether it has any
- * of it already; every SKU gets its stock; the invoices run.
+ * It reads and plans the whole file, checks whether the file's stock levels or orders already
+ * exist, sets the stock of every SKU, and then runs the invoices.
  *
- * What can fail: the file (exit status 2, before anything is sent); stocks or orders that are there
- * already (1, before anything is changed); and what the stages in replay.h say.
+ * An invalid file causes exit code 2 before anything is sent. Existing stock levels or orders cause
+ * exit code 1 before anything is changed. The stages in replay.h report their own errors.
  */
 #include "replay.h"
 
@@ -16,7 +16,7 @@
 #include "output/readable.h"
 #include "output/summary.h"
 
-/* Reads and plans the whole file: what is wrong with it shows before anything is sent. */
+/* Reads and plans the whole file, so that errors in it are reported before anything is sent. */
 static bool load(struct replay *replay, const char *path, const struct table_form *form)
 {
     struct error error;
@@ -57,7 +57,7 @@ static void unload(struct replay *replay)
     orders_free(&replay->orders);
 }
 
-/* "A, B, C and 17 more" */
+/* Formats the ids as "A, B, C and 17 more". */
 static void name_found(struct buffer *out, const struct replay_found *found)
 {
     for (size_t i = 0; i < found->count && i < REPLAY_NAMED; i++) {
@@ -69,7 +69,7 @@ static void name_found(struct buffer *out, const struct replay_found *found)
     buffer_append(out, "", 1);
 }
 
-/* Says so if what the cluster has already forbids the replay. */
+/* Returns true if the replay may start. Otherwise reports which existing data prevents it. */
 static bool may_begin(const struct replay *replay, const struct replay_present *present)
 {
     struct verb *verb = replay->verb;
@@ -182,7 +182,7 @@ static void run_replay(struct verb *verb)
     } else if (load(&replay, verb->arguments.operands[0], &form)) {
         run(&replay, dry_run);
     }
-    verb_disconnect(verb); /* ends the library's thread before what it uses is freed */
+    verb_disconnect(verb); /* stop the library's thread before freeing the data it uses */
     unload(&replay);
 }
 
@@ -222,6 +222,6 @@ const struct subcommand replay_subcommand = {
                       "Number of invoices processed concurrently"),
         NUMBER_OPTION("batch", &replay.batch, "B", 1, LIMIT_BATCH_COMMANDS, "Invoices per call"),
         FORM_OPTION_TABLE(form)),
-    .timeout_ms = 30000, /* Long enough for a cluster to lose its leader and find another. */
+    .timeout_ms = 30000, /* long enough for a leader election */
     .run = run_replay,
 };

@@ -1,8 +1,8 @@
 /*
- * replay.h - one replay: a file of orders, and how it shall run. replay.c reads the command line
- * and the file; then come the two stages below, each of which asks the cluster.
+ * replay.h - the state and the stages of `holdfast replay`. replay.c reads the command line and the
+ * file, and then runs the two stages below, which call the cluster.
  *
- * Both stages say themselves what went wrong, and set the verb's exit code: they return false then.
+ * If a stage fails, it reports the error, sets the exit code and returns false.
  */
 #ifndef CLUSTER_REPLAY_H
 #define CLUSTER_REPLAY_H
@@ -15,11 +15,11 @@ struct replay {
     struct verb *verb;
     struct orders orders;
     struct replay_plan plan;
-    hf_line *lines;  /* plan.lines, as the library takes them */
-    int64_t stock;   /* units on hand of every SKU at the start */
-    int64_t clients; /* invoices, or batches of them, under way at once */
-    int64_t batch;   /* invoices that go together in one call */
-    bool overwrite;  /* set stocks that are there already, too */
+    hf_line *lines;  /* plan.lines, converted for the client library */
+    int64_t stock;   /* the initial units on hand of every SKU */
+    int64_t clients; /* the number of invoices, or batches of invoices, in flight at once */
+    int64_t batch;   /* the number of invoices per call */
+    bool overwrite;  /* true if existing stock levels are reset too */
 };
 
 static inline const char *replay_invoice_id(const struct replay *replay, size_t invoice)
@@ -27,31 +27,31 @@ static inline const char *replay_invoice_id(const struct replay *replay, size_t 
     return id_table_text(&replay->orders.invoices, replay->plan.invoices[invoice].invoice);
 }
 
-/* ---- before the first order (replay_prepare.c) ---- */
+/* ---- stage 1: preparation (replay_prepare.c) ---- */
 
-/* How many ids were found, and the first of them, for people. */
+/* A count of ids that were found, and the first REPLAY_NAMED of them for error messages. */
 #define REPLAY_NAMED 3
 struct replay_found {
     size_t count;
     const char *names[REPLAY_NAMED];
 };
 
-/* What the cluster has already of what the file names. */
+/* The stock levels and orders in the file that already exist in the cluster. */
 struct replay_present {
     struct replay_found stocks;
     struct replay_found orders;
-    const char *held_sku; /* more units of it are held than --stock would leave; NULL: none */
+    const char *held_sku; /* a SKU with more units reserved than --stock, or NULL */
     int64_t held;
 };
 
-/* Looks, and changes nothing. */
+/* Finds the stock levels and orders that already exist. Changes nothing. */
 bool replay_look(const struct replay *replay, struct replay_present *present);
 
-/* Gives every SKU of the file its stock. Without `overwrite` one that has appeared since the look
- * is refused, not reset. */
+/* Sets the initial stock of every SKU in the file. Without `overwrite`, fails if another client has
+ * created one of the stock levels since replay_look. */
 bool replay_set_stocks(const struct replay *replay);
 
-/* ---- the orders (replay_run.c) ---- */
+/* ---- stage 2: the orders (replay_run.c) ---- */
 
 struct replay_outcome {
     uint64_t granted;
@@ -59,7 +59,7 @@ struct replay_outcome {
     uint64_t reserve_lines;
     int64_t units_sold;
     int64_t returned_units;
-    double seconds; /* from the first call to the end of the last one */
+    double seconds; /* from the start of the first call to the end of the last */
     struct histogram latency;
 };
 

@@ -1,9 +1,8 @@
 /*
- * replay_plan.c - rows to invoices to lines, in time linear in the rows.
+ * replay_plan.c - groups rows into invoices and lines, in linear time.
  *
- * The happy path: rows are gathered by invoice (counting sort, which keeps their order), then each
- * invoice's rows that count are summed per SKU through a table that says where in this invoice a
- * SKU already stands.
+ * A stable counting sort groups the rows by invoice. The quantities of each invoice are then summed
+ * per SKU, using a table that maps each SKU to its line in the current invoice.
  */
 #include "replay_plan.h"
 
@@ -12,7 +11,8 @@
 
 #include "base/limits.h"
 
-/* For each row its place when rows are ordered by invoice; ends[i] is where invoice i ends. */
+/* `rows` holds the row indexes, sorted by invoice. ends[i] is the position in `rows` after the last
+ * row of invoice i. */
 struct grouping {
     uint32_t *rows;
     size_t *ends;
@@ -33,14 +33,16 @@ static struct grouping group_by_invoice(const struct orders *orders)
         grouping.ends[i] = start;
         start += count;
     }
-    /* Placing a row moves its invoice's start on: what was a start is the end in the end. */
+    /* ends[i] holds the start of invoice i here. Each placed row advances it, so it finishes at the
+     * invoice's end. */
     for (size_t i = 0; i < orders->row_count; i++) {
         grouping.rows[grouping.ends[orders->rows[i].invoice]++] = (uint32_t)i;
     }
     return grouping;
 }
 
-/* Where in the invoice under way a SKU stands: valid if its stamp is the invoice's. */
+/* The line of a SKU in the current invoice. The entry is valid only if invoice_stamp matches that
+ * invoice, so the table never needs clearing. */
 struct sku_place {
     uint32_t invoice_stamp; /* invoice number + 1 */
     size_t line;
@@ -56,7 +58,7 @@ static bool add_row(struct replay_plan *plan, const struct orders *orders,
         invoice->line_count++;
     }
     struct plan_line *line = &plan->lines[place->line];
-    line->quantity += quantity; /* each is below 2^53: no overflow before the check */
+    line->quantity += quantity; /* cannot overflow, as both terms are below 2^53 */
     if (line->quantity > LIMIT_QUANTITY) {
         return error_set(error, "invoice %.100s: the total quantity of %.100s exceeds 2^53-1",
                          id_table_text(&orders->invoices, invoice->invoice),

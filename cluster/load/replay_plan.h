@@ -1,14 +1,16 @@
 /*
- * replay_plan.h - what a replay will do, worked out from the rows of a file before anything is
- * sent. Pure: no I/O, and the same rows give the same plan.
+ * replay_plan.h - computes the plan of a replay from the rows of a file, before anything is sent.
+ * It does no I/O, and the same rows always give the same plan.
  *
- *  - Each SKU of the file gets its stock set, in order of first appearance.
- *  - Then invoice by invoice, in the order in which they first appear; their rows need not stand
- *    together. An invoice that begins with 'C' is a return, and so is one that begins with 'c' and
- *    has no quantity > 0: its rows with quantity < 0, their absolute values summed per SKU. Every
- *    other one is an order: its rows with quantity > 0, summed per SKU. Either way SKUs stand in
- *    order of first appearance among the rows that count.
- *  - An invoice of which no row counts is skipped.
+ * First the stock of each SKU is set. Then the invoices run. SKUs and invoices are both taken in
+ * order of first appearance, and the rows of an invoice need not be adjacent.
+ *
+ * An invoice is a return if its number begins with 'C', or if it begins with 'c' and the invoice
+ * has no positive quantity. Any other invoice is an order.
+ * - A return uses only its rows with a negative quantity, and sums their absolute values per SKU.
+ * - An order uses only its rows with a positive quantity, and sums them per SKU.
+ * - The lines of an invoice are in the order in which their SKUs first appear in the rows used.
+ * - An invoice without any usable row is skipped.
  */
 #ifndef CLUSTER_REPLAY_PLAN_H
 #define CLUSTER_REPLAY_PLAN_H
@@ -16,15 +18,15 @@
 #include "orders_file.h"
 
 struct plan_line {
-    uint32_t sku;     /* of orders->skus */
+    uint32_t sku;     /* a number in orders->skus */
     int64_t quantity; /* 1 to LIMIT_QUANTITY */
 };
 
 struct plan_invoice {
-    uint32_t invoice; /* of orders->invoices: its number is the order id */
+    uint32_t invoice; /* a number in orders->invoices; the invoice's text is the order id */
     bool is_return;
     uint32_t line_count; /* 1 to LIMIT_LINES for an order */
-    size_t first_line;   /* of plan->lines */
+    size_t first_line;   /* an index into plan->lines */
 };
 
 struct replay_plan {
@@ -33,14 +35,15 @@ struct replay_plan {
     struct plan_line *lines;
     size_t line_count;
     size_t skipped_count;
-    /* Of those skipped: returns whose quantities are above 0. They may be orders whose numbers
-     * happen to begin with 'C'. */
+    /* The number of skipped returns that have positive quantities. These may be orders whose
+     * numbers happen to begin with 'C'. */
     size_t doubtful_count;
-    uint32_t doubtful; /* the first of them, of orders->invoices */
+    uint32_t doubtful; /* the first such invoice, as a number in orders->invoices */
 };
 
-/* Fails on an order of more than LIMIT_LINES SKUs, and on a sum beyond LIMIT_QUANTITY: the ledger
- * would refuse them. On failure nothing is left to free. */
+/* Computes the plan. Fails if an order has more than LIMIT_LINES SKUs or a sum exceeds
+ * LIMIT_QUANTITY, because the ledger would refuse the command. On failure, there is nothing to
+ * free. */
 bool replay_plan_make(struct replay_plan *plan, const struct orders *orders, struct error *error);
 void replay_plan_free(struct replay_plan *plan);
 

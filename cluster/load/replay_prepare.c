@@ -1,12 +1,12 @@
 /*
- * replay_prepare.c - what comes before the first order of a replay: a look at what the cluster has
- * already of what the file names, and the stock of each SKU.
+ * replay_prepare.c - the first stage of a replay. It checks which of the file's stock levels and
+ * orders already exist, and then sets the stock of each SKU.
  *
- * The look reads the stocks, then the orders as of the same log index or a later one. It is
- * complete before anything is changed.
+ * The check reads the stock levels first, and then the orders at the same or a later log index. It
+ * finishes before anything is changed.
  *
- * What can fail: no answer (exit status 3, 4); a stock that cannot be set (1), because it has
- * appeared since the look, or because more of it is held by now.
+ * If the cluster does not answer, the exit code is 3 or 4. It is 1 if a stock level cannot be set,
+ * because another client has created it or reserved more units of it since the check.
  */
 #include <stdlib.h>
 
@@ -14,7 +14,7 @@
 #include "output/readable.h"
 #include "replay.h"
 
-/* Stocks that one call reads or sets. */
+/* The number of stock levels that one call reads or sets. */
 #define STOCKS_PER_CALL 1000
 
 static void found_add(struct replay_found *found, const char *id)
@@ -25,7 +25,7 @@ static void found_add(struct replay_found *found, const char *id)
     found->count++;
 }
 
-/* ---- the look: stocks ---- */
+/* ---- finding existing stock levels ---- */
 
 static uint32_t stocks_from(const struct replay *replay, uint32_t first)
 {
@@ -49,7 +49,7 @@ static void note_stocks(const struct replay *replay, uint32_t first, const hf_st
     }
 }
 
-/* The log index of the last answer goes to `log_index`. */
+/* Finds the existing stock levels. Stores the log index of the last reply in *log_index. */
 static bool look_for_stocks(const struct replay *replay, struct replay_present *present,
                             uint64_t *log_index)
 {
@@ -79,14 +79,14 @@ static bool look_for_stocks(const struct replay *replay, struct replay_present *
     return verdict == HF_OK;
 }
 
-/* ---- the look: orders ---- */
+/* ---- finding existing orders ---- */
 
 struct invoices {
     const struct replay *replay;
-    bool *exist; /* by their place in the plan */
+    bool *exist; /* indexed like plan.invoices */
 };
 
-/* A return makes no order. */
+/* Returns the order id of an invoice, or NULL for a return, which creates no order. */
 static const char *id_of_order(const void *user, size_t invoice)
 {
     const struct invoices *invoices = user;
@@ -130,7 +130,7 @@ bool replay_look(const struct replay *replay, struct replay_present *present)
            look_for_orders(replay, log_index, &present->orders);
 }
 
-/* ---- the stocks ---- */
+/* ---- setting the stock ---- */
 
 static void fail_to_set(struct verb *verb, const char *sku, const hf_result *result)
 {
@@ -153,7 +153,7 @@ static bool set_stocks_call(const struct replay *replay, uint32_t first)
         commands[i].kind = HF_SET_STOCK;
         commands[i].sku = id_table_text(&replay->orders.skus, first + i);
         commands[i].quantity = replay->stock;
-        commands[i].has_expected_version = !replay->overwrite; /* 0: there is none yet */
+        commands[i].has_expected_version = !replay->overwrite; /* version 0: must not exist yet */
     }
     hf_results *results;
     hf_verdict verdict = hf_execute(replay->verb->client, commands, count, NULL, &results);

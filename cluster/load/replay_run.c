@@ -1,16 +1,16 @@
 /*
- * replay_run.c - the invoices of a replay, through the cluster.
+ * replay_run.c - the second stage of a replay, which sends the invoices to the cluster.
  *
- * The happy path: each worker takes the next group of invoices (--batch of them), sends their
- * Reserves and AdjustStocks in order, then the Deducts of the orders that were granted, and takes
- * the next group. A worker has one call under way and moves on in its callback, so a thousand of
- * them cost no thread.
+ * Each worker repeatedly takes the next group of --batch invoices. It sends the group's Reserves
+ * and AdjustStocks in order, and then the Deducts for the orders that were reserved. A worker has
+ * one call in flight and continues in that call's callback, so it needs no thread of its own.
  *
- * With one worker the outcome is a function of the file and the stock alone: a deduct changes no
- * SKU's available units, so it does not matter how late a group's Deducts come.
+ * With one worker, the outcome depends only on the file and the initial stock. A Deduct does not
+ * change any SKU's available units, so delaying the Deducts to the end of a group has no effect.
  *
- * What can fail: a refusal other than for want of stock (exit status 1); no answer (3, 4). The
- * first failure is kept; every worker stops after its call under way.
+ * A refusal other than insufficient stock stops the replay with exit code 1. A call without an
+ * answer stops it with 3 or 4. Only the first failure is reported, and each worker stops after its
+ * current call.
  */
 #include <inttypes.h>
 #include <stdarg.h>
@@ -23,14 +23,14 @@
 #include "output/readable.h"
 #include "replay.h"
 
-/* The pace of the progress line. */
+/* The interval between updates of the progress line. */
 #define PROGRESS_MS 200
 
-/* All but `replay` is under completion.lock once workers run. */
+/* While the workers run, all members except `replay` are protected by completion.lock. */
 struct run {
     const struct replay *replay;
     struct completion completion;
-    size_t next_invoice; /* of the plan: what no worker has taken */
+    size_t next_invoice; /* the first invoice of the plan that no worker has taken */
     bool failed;
     enum exit_code failure_code;
     struct error failure;
@@ -39,7 +39,7 @@ struct run {
 
 enum worker_phase { PHASE_RESERVE, PHASE_DEDUCT, PHASE_DONE };
 
-/* One command under way: which invoice of the plan, and which line of a return. */
+/* Identifies a command in flight by its invoice in the plan and, for a return, its line. */
 struct sent {
     size_t invoice;
     size_t line;
@@ -49,11 +49,11 @@ struct worker {
     const struct replay *replay;
     struct run *run;
     enum worker_phase phase;
-    size_t first; /* the group: plan invoices first to end - 1 */
+    size_t first; /* the current group is the plan's invoices [first, end) */
     size_t end;
-    size_t invoice;       /* the next one to put into a call */
-    uint32_t return_line; /* of a return: its next line */
-    bool *granted;        /* by invoice - first */
+    size_t invoice;       /* the next invoice to add to a call */
+    uint32_t return_line; /* the next line to add, if that invoice is a return */
+    bool *granted;        /* whether each order was reserved, indexed by invoice - first */
 
     hf_command *commands;
     struct sent *sent;
@@ -63,8 +63,8 @@ struct worker {
     uint64_t sent_at_ns;
 };
 
-/* Counts stay exact up to 2^63: beyond what 2^53 units of every SKU would need 1,024 SKUs for, they
- * stand still. */
+/* Adds to a total of units, saturating at INT64_MAX. Reaching that value takes at least 1,024 SKUs
+ * with 2^53 units each. */
 static int64_t add_units(int64_t sum, int64_t units)
 {
     int64_t result;
@@ -73,10 +73,11 @@ static int64_t add_units(int64_t sum, int64_t units)
 
 /* ---- filling a call ---- */
 
-/* Adds the command unless the call is full; an empty call takes any command. */
+/* Adds a command to the worker's next call. Returns false if the call is full. An empty call
+ * accepts any command. */
 static bool call_add(struct worker *worker, const hf_command *command, struct sent sent)
 {
-    /* Without --batch every command is a call of its own. */
+    /* Without --batch, each command is sent in its own call. */
     size_t most = worker->replay->batch == 1 ? 1 : LIMIT_BATCH_COMMANDS;
     if (!call_room_take(&worker->room, command, most)) {
         return false;
@@ -107,7 +108,7 @@ static bool call_add_reserve(struct worker *worker)
     return call_add(worker, &command, (struct sent){worker->invoice, 0});
 }
 
-/* As many lines of the return as fit; true when all of them did. */
+/* Adds as many lines of the current return as fit. Returns true if all of them have been added. */
 static bool call_add_return(struct worker *worker)
 {
     const struct replay *replay = worker->replay;
@@ -152,7 +153,7 @@ static void fill_deducts(struct worker *worker)
     }
 }
 
-/* ---- the worker's way through its groups ---- */
+/* ---- advancing a worker ---- */
 
 static bool take_group(struct worker *worker)
 {
@@ -169,7 +170,8 @@ static bool take_group(struct worker *worker)
     return count > 0;
 }
 
-/* Fills the next call of the group, or of the next group; false when there is none. */
+/* Fills the worker's next call, and takes a new group if necessary. Returns false if no work is
+ * left. */
 static bool next_call(struct worker *worker)
 {
     worker->command_count = 0;
@@ -199,7 +201,7 @@ static void keep_failure(struct run *run, enum exit_code code, const char *forma
 static void keep_failure(struct run *run, enum exit_code code, const char *format, ...)
 {
     if (run->failed) {
-        return; /* the first one tells what happened, the others are its echo */
+        return; /* later failures are usually consequences of the first */
     }
     va_list arguments;
     va_start(arguments, format);
@@ -211,7 +213,7 @@ static void keep_failure(struct run *run, enum exit_code code, const char *forma
 
 static void worker_done(void *user, hf_results *results);
 
-/* Sends the next call, or leaves. The lock must not be held. */
+/* Sends the worker's next call, or marks the worker as finished. The lock must not be held. */
 static void worker_advance(struct worker *worker)
 {
     struct run *run = worker->run;
@@ -236,7 +238,7 @@ static void worker_advance(struct worker *worker)
     }
 }
 
-/* ---- what became of a call ---- */
+/* ---- handling results ---- */
 
 static void keep_unanswered(struct run *run, const char *id, const hf_result *result)
 {
@@ -250,8 +252,8 @@ static bool exists_already(const hf_result *result)
 {
     switch (result->verdict) {
     case HF_OK:
-        /* Replayed at the first attempt: somebody else reserved it. After a retry it may well have
-         * been this replay. */
+        /* A duplicate on the first attempt means that another client reserved the order. After a
+         * retry, the original may have been this worker's own earlier attempt. */
         return result->replayed && result->attempts == 1;
     case HF_ORDER_CONFLICT:
     case HF_ORDER_EXPIRED:
@@ -336,7 +338,7 @@ static void on_result(struct worker *worker, size_t position, const hf_result *r
     }
 }
 
-/* On the library's thread. */
+/* Handles the results of a call. Runs on the client library's thread. */
 static void worker_done(void *user, hf_results *results)
 {
     struct worker *worker = user;
@@ -352,7 +354,7 @@ static void worker_done(void *user, hf_results *results)
     worker_advance(worker);
 }
 
-/* ---- all workers ---- */
+/* ---- running the workers ---- */
 
 static struct worker *make_workers(struct run *run, size_t count)
 {
