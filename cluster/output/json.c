@@ -1,5 +1,6 @@
 /*
- * json.c - the writer of compact JSON. Nothing can fail: memory that can't be had ends the process.
+ * json.c - see json.h. No function here returns an error, because running out of memory ends the
+ * process.
  */
 #include "json.h"
 
@@ -170,7 +171,7 @@ const char *time_text(int64_t time_ms, char out[TIME_TEXT_BYTES])
     time_t when = (time_t)seconds;
     struct tm utc;
     char date[TIME_TEXT_BYTES - 8];
-    /* A time beyond what a struct tm can hold comes from a broken server; show it as it came. */
+    /* Only a faulty server sends a time that struct tm cannot hold. Print it as the raw number. */
     if (gmtime_r(&when, &utc) == NULL ||
         strftime(date, sizeof date, "%Y-%m-%dT%H:%M:%S", &utc) == 0) {
         snprintf(out, TIME_TEXT_BYTES, "%" PRId64 "ms", time_ms);

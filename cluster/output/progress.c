@@ -1,6 +1,4 @@
-/*
- * progress.c - see progress.h. Nothing can fail: a thread that can't be started shows nothing.
- */
+/* progress.c - see progress.h. If a ticker's thread cannot be started, no progress is shown. */
 #include "progress.h"
 
 #include <assert.h>
@@ -24,7 +22,8 @@ bool progress_is_seen(void)
     return isatty(STDERR_FILENO) == 1;
 }
 
-/* One less than there are: a line that fills the last one may begin the next. */
+/* Returns the width of the terminal minus 1, because writing to the last column may wrap the
+ * line. */
 static int columns(void)
 {
     struct winsize size;
@@ -32,7 +31,8 @@ static int columns(void)
     return (known ? size.ws_col : COLUMNS_UNSAID) - 1;
 }
 
-/* What stands there now. One thread at a time shows anything (progress.h). */
+/* The current progress line. It needs no lock, because only one thread at a time shows progress
+ * (see progress.h). */
 static char shown[512];
 
 void progress_line(const char *format, ...)
@@ -122,7 +122,7 @@ void ticker_end(struct ticker *ticker)
     completion_leave(&ticker->completion);
     pthread_mutex_unlock(&ticker->completion.lock);
     int rc = pthread_join(ticker->thread, NULL);
-    assert(rc == 0); /* it is ours, and joined once */
+    assert(rc == 0); /* the thread was created here, and is joined only once */
     (void)rc;
     completion_destroy(&ticker->completion);
     ticker->has_thread = false;

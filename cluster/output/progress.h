@@ -1,6 +1,6 @@
 /*
- * progress.h - how far long work is: one line on a terminal's stderr, written over and over, and
- * gone at the end. Where stderr is no terminal there is nothing of it.
+ * progress.h - shows the progress of a long operation as one line on stderr, which is overwritten
+ * by each update and erased at the end. Nothing is shown if stderr is not a terminal.
  */
 #ifndef CLUSTER_PROGRESS_H
 #define CLUSTER_PROGRESS_H
@@ -10,33 +10,36 @@
 
 #include "cli/completion.h"
 
-/* Is stderr a terminal? */
+/* Returns true if stderr is a terminal. */
 bool progress_is_seen(void);
-/* In place of what was shown before, as much of it as the terminal has columns for. */
+/* Replaces the progress line. The text is truncated to the width of the terminal. */
 void progress_line(const char *format, ...) __attribute__((format(printf, 1, 2)));
-/* "12,345 of 25,900 invoices" */
+/* Shows a progress line such as "12,345 of 25,900 invoices". */
 void progress_show(uint64_t done, uint64_t total, const char *what);
 void progress_clear(void);
 
 /*
- * For work that is only waited for here: a thread shows "45 s: 1 of 3 nodes are through", or
- * without a total "45 s: what whom", from the first second on.
+ * A background thread that updates the progress line while the calling thread is blocked. After the
+ * first second, it shows a line such as "45 s: 1 of 3 nodes have finished". Without a total, the
+ * line has the elapsed time, `what` and `whom`.
  *
- *     struct ticker ticker = {.what = "nodes are through", .total = 3};
+ *     struct ticker ticker = {.what = "nodes have finished", .total = 3};
  *     ticker_begin(&ticker);
  *     ... ticker.done++ ...
  *     ticker_end(&ticker);
  *
- * Nothing else may go to the terminal meanwhile.
+ * Nothing else may write to the terminal while a ticker runs.
  */
 struct ticker {
     const char *what;
-    const char *whom; /* may be NULL */
-    uint64_t total;   /* 0: there is nothing to count */
+    const char *whom; /* printed after `what`; may be NULL */
+    uint64_t total;   /* 0 if there is nothing to count */
     _Atomic uint64_t done;
-    /* On the ticker's thread; may be NULL. A few times a second, on a terminal only. */
+    /* Called on the ticker's thread a few times per second, but only if stderr is a terminal. May
+     * be NULL. */
     void (*on_tick)(void *user);
-    /* Once, when the first second is over; in pipes and files, too. */
+    /* Called once on the ticker's thread after the first second, even if stderr is not a terminal.
+     * May be NULL. */
     void (*on_delay)(void *user);
     void *user;
     /* private */

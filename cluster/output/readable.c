@@ -1,6 +1,6 @@
 /*
- * readable.c - see readable.h. Nothing can fail: a time that no calendar has comes from a broken
- * server, and is shown as the number that it is.
+ * readable.c - see readable.h. A time outside the calendar's range can come only from a faulty
+ * server, and is printed as a raw number.
  */
 #include "readable.h"
 
@@ -11,7 +11,7 @@
 #include <string.h>
 #include <time.h>
 
-/* Copies digits, with a comma before each three that follow at the end of the whole part. */
+/* Copies a formatted number, and inserts thousands separators into its integer part. */
 static const char *group(const char *digits, char out[READABLE_BYTES])
 {
     size_t whole = strcspn(digits, ".");
@@ -59,7 +59,7 @@ const char *readable_size(uint64_t bytes, char out[READABLE_BYTES])
     return out;
 }
 
-/* False: no calendar has it, and it is shown as a number. */
+/* Formats a local time. If the time is out of range, formats the raw number and returns false. */
 static bool write_local(int64_t time_ms, struct tm *local, char out[READABLE_BYTES])
 {
     time_t when = (time_t)(time_ms / 1000 - (time_ms % 1000 < 0));

@@ -35,7 +35,7 @@ void render_stock_item(struct json *json, const hf_stock_list *list, size_t at)
 void render_result(struct json *json, const hf_result *result, const hf_v1_command_result *message)
 {
     hf_v1_command_result shown = *message;
-    shown.message = result->message; /* the verdict's own text if the node sent none */
+    shown.message = result->message; /* the verdict's standard text if the node sent no message */
     json_object_begin(json);
     render_command_result_fields(json, &shown);
     if (result->request_id != NULL) {
@@ -76,7 +76,7 @@ void render_membership(struct json *json, const hf_membership *membership)
     json_object_end(json);
 }
 
-/* What both per-node answers begin with: whom was asked, and why there is no answer. */
+/* Begins the object for one node's reply, with the endpoint and, if the call failed, the error. */
 static void begin_node(struct json *json, const char *endpoint, hf_verdict verdict,
                        const char *message)
 {
@@ -97,8 +97,8 @@ void render_status(struct json *json, const char *endpoint, const hf_status *sta
             json_key(json, "fetching");
             render_hf_fetching(json, status->fetching);
         }
-        /* Before the first comparison, false would say that they differ, and scripts need the key.
-         */
+        /* Write null before the first comparison. A value of false would mean that the digests
+         * differ, and scripts need the key to be present. */
         json_key(json, "digests_agree");
         if (status->digest_compared_index != 0) {
             json_put_bool(json, status->digests_agree);

@@ -1,6 +1,4 @@
-/*
- * summary.c - figures. Nothing can fail here; verb_end looks after stdout.
- */
+/* summary.c - see summary.h. Write errors on stdout are detected later, by verb_end. */
 #include "summary.h"
 
 #include <inttypes.h>

@@ -1,5 +1,6 @@
 /*
- * summary.h - the figures at the end of a run: one JSON object, or a name and a value on each line.
+ * summary.h - prints the statistics at the end of a run, either as one JSON object or as one name
+ * and value per line.
  */
 #ifndef CLUSTER_SUMMARY_H
 #define CLUSTER_SUMMARY_H
@@ -12,11 +13,11 @@
 struct figure {
     const char *key;
     double value;
-    int digits; /* after the point; 0: a count, exact up to 2^53 */
+    int digits; /* decimal places; 0 for a count, which is exact up to 2^53 */
 };
 
 void summary_print(const struct verb *verb, const struct figure *figures, size_t count);
-/* The same, followed by a text under this key, unless the text is NULL. */
+/* Like summary_print, but adds a last entry with `key` and `text`, unless `text` is NULL. */
 void summary_print_with(const struct verb *verb, const struct figure *figures, size_t count,
                         const char *key, const char *text);
 

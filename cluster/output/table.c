@@ -1,6 +1,4 @@
-/*
- * table.c - aligned columns. Nothing can fail: what is no UTF-8 is shown byte by byte.
- */
+/* table.c - see table.h. In text that is not valid UTF-8, all non-ASCII bytes are escaped. */
 #include "table.h"
 
 #include <assert.h>
@@ -12,7 +10,8 @@
 
 #include "readable.h"
 
-/* Words that have less room than an id takes go below the row, so far from the left. */
+/* If a wrapping column is left with fewer than LEAST_COLUMNS characters, its text moves below the
+ * row and is indented by BELOW_INDENT. */
 #define LEAST_COLUMNS 12
 #define BELOW_INDENT  4
 
@@ -64,8 +63,8 @@ void append_name(struct buffer *out, struct bytes name)
     buffer_append(out, "\"", 1);
 }
 
-/* In columns of a terminal: none for an accent that stands on the letter before, two for a wide
- * character. */
+/* Returns the display width of a text. A combining accent has width 0, and a wide character has
+ * width 2. */
 static size_t width_of(struct bytes rest)
 {
     size_t width = 0;
@@ -165,7 +164,7 @@ void table_text(struct table *table, const char *text)
     if (width > 0 && !table->is_shown[column] &&
         (is_wide || !heading_of(table, column).only_wide)) {
         table->is_shown[column] = true;
-        table->headed = false; /* or not any more: the heading comes again, with this column */
+        table->headed = false; /* repeat the heading, to include the new column */
     }
 }
 
@@ -218,7 +217,8 @@ static size_t start_of(const struct table *table, size_t column)
     return start;
 }
 
-/* After `start`, in lines that are not all too short? */
+/* Returns true if `text` can be shown from column `start`, either on one line or wrapped to a
+ * reasonable width. */
 static bool has_room(const struct table *table, size_t start, const char *text)
 {
     size_t left = table->room > start ? table->room - start : 0;

@@ -1,17 +1,19 @@
 /*
- * table.h - aligned columns of text for people.
+ * table.h - prints tables with aligned columns, for people to read.
  *
- * Cells are gathered and written at table_flush, so that each column is as wide as its widest cell;
- * a list that comes page by page is flushed page by page, and columns only ever grow. On a terminal
- * the heading is bold. What is stored in a SKU must neither steer somebody's terminal nor pass for
- * another one: characters that can't be seen are shown as \xNN, and a text with blanks around it,
- * or with quotes, stands in quotes.
+ * Cells are buffered until table_flush, so that each column can be as wide as its widest cell. A
+ * paginated list is flushed after each page, and columns can only grow. On a terminal, the heading
+ * is bold.
  *
- * A line is as wide as the terminal. What does not fit is never cut: the last column may go on in
- * further lines, and what is rarely needed is left to --wide. Where there is no terminal, each row
- * is one line, for grep and its kin, unless COLUMNS says how wide a line is.
+ * Stored text such as a SKU must not be able to control the terminal or to look like a different
+ * SKU. Invisible characters are therefore shown as \xNN, and text that has surrounding spaces or
+ * begins with a quote is quoted.
  *
- * How wide a character is, wcwidth says, in the locale that main has set.
+ * Tables aim to fit the width of the terminal, but text is never truncated. The last column may
+ * wrap, and rarely needed columns appear only with --wide. If the output is not a terminal and
+ * COLUMNS is not set, each row is one line, which suits tools such as grep.
+ *
+ * Character widths come from wcwidth, in the locale that main sets.
  */
 #ifndef CLUSTER_TABLE_H
 #define CLUSTER_TABLE_H
@@ -24,53 +26,54 @@
 
 struct table {
     FILE *out;
-    /* column_count of them. What may stand before the words, in this order:
-     * '+' only a wide table has this column
-     * '?' it is left out while it has no text
-     * '>' aligned to the right
-     * '~' the last one, of words that may go on in further lines */
+    /* One heading per column. A heading may begin with these flags, in this order:
+     *   '+'  show the column only with --wide
+     *   '?'  hide the column as long as all its cells are empty
+     *   '>'  align the column to the right
+     *   '~'  wrap long text onto further lines (last column only) */
     const char *const *headings;
     size_t column_count;
     size_t widths[TABLE_COLUMNS];
     bool is_shown[TABLE_COLUMNS];
-    struct buffer cells; /* each ends with a NUL */
+    struct buffer cells; /* the buffered cells, each NUL-terminated */
     size_t cell_count;
-    bool headed;   /* the heading has been written */
-    bool bold;     /* it is being written, on a terminal */
-    size_t blanks; /* owed to the line: no line ends in them */
-    size_t room;   /* columns of a line */
+    bool headed;   /* true once the heading has been written */
+    bool bold;     /* true while the heading is being written to a terminal */
+    size_t blanks; /* pending spaces, deferred so that no line has trailing spaces */
+    size_t room;   /* the line width in columns; SIZE_MAX for no limit */
 };
 
-/* For all tables that begin from now on: every column, and each row in one line, however long. */
+/* Makes all later tables show every column and never wrap a row. */
 void table_widen(void);
 
-/* headings is NULL-terminated and outlives the table. */
+/* Starts a table. `headings` is NULL-terminated, and must outlive the table. */
 void table_begin(struct table *table, FILE *out, const char *const *headings);
 void table_text(struct table *table, const char *text);
-/* One cell of several, those that are not empty, with commas between; NULL ends them. */
+/* Adds one cell that joins the non-empty texts with commas. `texts` is NULL-terminated. */
 void table_texts(struct table *table, const char *const *texts);
-/* An amount, "1,234,567". */
+/* Adds a quantity, such as "1,234,567". */
 void table_int(struct table *table, int64_t value);
-/* By how much an amount changed, "+1,234"; nothing for 0. */
+/* Adds a signed change, such as "+1,234", or an empty cell for 0. */
 void table_change(struct table *table, int64_t value);
-/* An amount that there mostly is none of; nothing for 0. */
+/* Adds a quantity, or an empty cell for 0. Use it for quantities that are usually 0. */
 void table_some(struct table *table, int64_t value);
-/* A number that names something: an id, a log index, a version; "1234567". */
+/* Adds a number without separators, such as an id, a log index or a version. */
 void table_uint(struct table *table, uint64_t value);
-/* Writes the rows gathered so far, all of them complete. */
+/* Writes the buffered rows. The last row must be complete. */
 void table_flush(struct table *table);
-/* Writes nothing more, not even the heading. */
+/* Frees the table without writing anything more, not even the heading. */
 void table_free(struct table *table);
-/* Flushes and frees. A table without a row writes its heading only. */
+/* Flushes and frees the table. If there are no rows, only the heading is written. */
 void table_end(struct table *table);
 
-/* The text in words, from column `indent` of a line that has begun; later lines are indented as
- * far. Ends the last line. '\n' in the text ends a line, too. */
+/* Appends `text` and a newline, wrapping words at column `room`. The current line must already
+ * extend to column `indent`, and later lines are indented to match. A '\n' in the text starts a new
+ * line. */
 void append_wrapped(struct buffer *out, size_t indent, size_t room, const char *text);
-/* Appends text with the characters shown that can't be seen. */
+/* Appends text, with invisible characters escaped as \xNN. */
 void append_printable(struct buffer *out, struct bytes text);
-/* The same for a name that stands among others, in quotes where it would else be taken for another
- * one. */
+/* Like append_printable, but quotes a name that could be mistaken for another, because it has
+ * surrounding spaces or begins with a quote. */
 void append_name(struct buffer *out, struct bytes name);
 
 #endif

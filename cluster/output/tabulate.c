@@ -1,6 +1,4 @@
-/*
- * tabulate.c - see tabulate.h. Nothing can fail.
- */
+/* tabulate.c - see tabulate.h. */
 #include "tabulate.h"
 
 #include <inttypes.h>
@@ -75,7 +73,8 @@ void tabulate_warehouse(struct table *table, const hf_warehouse *warehouse)
 const char *const stock_headings[] = {"SKU",        ">WAREHOUSE", ">ON HAND", ">RESERVED",
                                       ">AVAILABLE", ">VERSION",   "~",        NULL};
 
-/* Why less is available than is on hand and not held; and what is to be done about it. */
+/* Appends the notes for a stock level, each preceded by ", ". They explain why `available` differs
+ * from on_hand - reserved, and flag conditions that need attention. */
 static void append_special(struct buffer *out, const hf_v1_stock *stock)
 {
     char number[READABLE_BYTES];
@@ -165,7 +164,8 @@ void tabulate_order_line(struct table *table, const hf_v1_order_line *line)
 
 enum { NOTE_BYTES = 2 * READABLE_BYTES + 32 };
 
-/* By how much it changed, and what there is since. The place in the log is for programs. */
+/* Each change is followed by the resulting quantity. The log index is omitted, because only
+ * programs need it. */
 const char *const history_headings[] = {
     "TIME", "OP", ">CHANGE", ">ON HAND", ">HELD", ">RESERVED", "+?ACTOR", "?~ORDER, REASON", NULL};
 const char *const change_headings[] = {
@@ -173,7 +173,7 @@ const char *const change_headings[] = {
     "+>ON HAND", ">HELD", "+>RESERVED", "+?ACTOR", "?~ORDER, REASON",
     NULL};
 
-/* Warehouse 1 is meant where none is named. */
+/* Adds the warehouse, or an empty cell for warehouse 1, which is the default. */
 static void tabulate_other_warehouse(struct table *table, uint32_t warehouse)
 {
     if (warehouse > 1) {
@@ -183,7 +183,7 @@ static void tabulate_other_warehouse(struct table *table, uint32_t warehouse)
     }
 }
 
-/* What is not to be seen from the units that moved. */
+/* Describes the details of a history row that its quantity columns do not show. */
 static const char *told_in_words(const hf_v1_history_row *row, char out[NOTE_BYTES])
 {
     char available[READABLE_BYTES];
@@ -222,7 +222,7 @@ static void append_edit(struct buffer *out, const char *name, int64_t before, in
     }
 }
 
-/* The marks and policies that the row changed, NUL-terminated. */
+/* Appends the marks and policies that the row changed, followed by a NUL. */
 static void append_edits(struct buffer *out, const hf_v1_history_row *row)
 {
     append_edit(out, "damaged", row->damaged_after - row->damaged_change, row->damaged_after);
@@ -243,7 +243,7 @@ void tabulate_about(struct table *table, const hf_v1_history_row *row)
     char note[NOTE_BYTES];
     char waits[READABLE_BYTES + 16] = "";
     int64_t change = row->backordered_change;
-    if (change != 0 && change != -row->reserved_change) { /* else it has come, and is held */
+    if (change != 0 && change != -row->reserved_change) { /* skip a backorder that became a hold */
         snprintf(waits, sizeof waits, "backordered %s", readable_number(change, number));
     }
     if (row->op == HF_OP_CONFIRM) {
@@ -284,13 +284,15 @@ void tabulate_history_row(struct table *table, bool with_stock, const hf_v1_hist
 const char *const kind_sum_headings[] = {"SKU",   "?>WH",  "OP",    ">CHANGES", ">ON HAND",
                                          ">HELD", "+>MIN", "+>MAX", "+>MEAN",   NULL};
 
-/* These come as often as they go; all others have one direction. */
+/* Returns true for operations that can either add or remove units. All others have a fixed
+ * direction. */
 static bool goes_both_ways(hf_history_op op)
 {
     return op == HF_OP_SET || op == HF_OP_ADJUST || op == HF_OP_COUNT;
 }
 
-/* "+5 -3": what came and what went, from how many units moved and what is left of it. */
+/* Adds a cell such as "+5 -3" with the units added and removed. `units` is the sum of the two
+ * amounts, and `change` is their difference. */
 static void tabulate_moved(struct table *table, int64_t units, int64_t change)
 {
     struct buffer text = {0};
@@ -312,7 +314,7 @@ void tabulate_kind_sum(struct table *table, const hf_v1_stock_movements *stock,
                        const hf_v1_kind_sum *kind)
 {
     char mean[READABLE_BYTES];
-    /* Of these kinds the units are none that moved. */
+    /* These operations do not move units, so their totals get a label. */
     const char *what = kind->op == HF_OP_RESERVE_FAILED || kind->op == HF_OP_REJECTED ? "refused"
                        : kind->op == HF_OP_CONFIRM                                    ? "confirmed"
                        : kind->op == HF_OP_MARK                                       ? "marked"

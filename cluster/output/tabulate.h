@@ -1,6 +1,6 @@
 /*
- * tabulate.h - what the client library hands out, as rows of tables: their headings, and a function
- * that adds a row.
+ * tabulate.h - formats the client library's results as tables. Each kind of table has an array of
+ * headings and a function that adds a row.
  */
 #ifndef CLUSTER_TABULATE_H
 #define CLUSTER_TABULATE_H
@@ -9,7 +9,8 @@
 
 #include "table.h"
 
-/* The last column has no heading: it tells what is special about a stock, and is mostly empty. */
+/* The last column has no heading. It holds notes such as "retired" or "low", and is usually
+ * empty. */
 extern const char *const stock_headings[];
 void tabulate_stock(struct table *table, const hf_v1_stock *stock);
 extern const char *const placed_line_headings[];
@@ -24,16 +25,18 @@ void tabulate_adjustment(struct table *table, const hf_v1_waiting_adjustment *ad
 extern const char *const transfer_headings[];
 void tabulate_transfer(struct table *table, const hf_v1_transfer_on_its_way *transfer);
 extern const char *const transfer_line_headings[];
-/* The first two cells of such a line. Warehouse 0 is a supplier. */
+/* Adds the first two cells of a transfer line. Warehouse 0 means an outside supplier. */
 void tabulate_transfer_source(struct table *table, const char *sku, uint32_t warehouse);
 void tabulate_transfer_line(struct table *table, const hf_v1_line *line);
 extern const char *const warehouse_headings[];
 void tabulate_warehouse(struct table *table, const hf_warehouse *warehouse);
-/* Of one stock; of several: then the row says whose it is. */
+/* history_headings is for the history of one stock level. change_headings is for several stock
+ * levels, and its rows need `with_stock`, which adds the SKU and warehouse. */
 extern const char *const history_headings[];
 extern const char *const change_headings[];
 void tabulate_history_row(struct table *table, bool with_stock, const hf_v1_history_row *row);
-/* In one cell what else there is to say of a change: few have more than an order or a reason. */
+/* Adds one cell with the other details of a history row. Most rows have only an order id or a
+ * reason. */
 void tabulate_about(struct table *table, const hf_v1_history_row *row);
 extern const char *const kind_sum_headings[];
 void tabulate_kind_sum(struct table *table, const hf_v1_stock_movements *stock,
