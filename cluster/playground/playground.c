@@ -2,13 +2,13 @@
  * playground.c - `holdfast playground`: runs a cluster of one or three nodes on this machine, and
  * optionally a gateway, until SIGINT, SIGTERM or SIGHUP.
  *
- * It creates or reuses the directory, checks the ports and starts the nodes. When every node
- * serves, it starts the gateway. When that serves too, it prints "ready: ...". From then on, nodes
- * can be killed and restarted by hand. At the end it stops all processes and removes a temporary
- * directory.
+ * The playground creates or reuses its directory, checks the ports and starts the nodes. When every
+ * node serves requests, it starts the gateway. When the gateway is ready too, it prints "ready:
+ * ...". From then on, nodes can be killed and restarted by hand. On exit, it stops all processes,
+ * and removes the directory if that is temporary.
  *
- * Exit status: 2 for a missing program, an unusable directory or a port in use; 1 if a process dies
- * during startup; 3 if the cluster denies access or is not ready in time.
+ * The exit code is 2 for a missing program, an unusable directory or a port in use. It is 1 if a
+ * process dies during startup, and 3 if the cluster denies access or is not ready in time.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -28,12 +28,12 @@
 #include "playground_tls.h"
 
 #define DEFAULT_PORT     7070
-#define GATEWAY_BELOW    10 /* the nodes' first port: with the defaults of both, 7060 */
+#define GATEWAY_BELOW    10 /* the gateway's default port is this far below --port: 7060 */
 #define START_TIMEOUT_MS 30000
 #define PROBE_TIMEOUT_MS 500
 #define PROBE_PAUSE_MS   50
-/* Longer than a node's default: a development machine stalls, for example while it compiles, and
- * requests fail during the needless election that follows. */
+/* This is longer than a node's default, because a development machine can stall, for example during
+ * a build. A stall would cause a needless election, during which requests fail. */
 #define ELECTION_TIMEOUT_MS 1000
 
 struct playground {
@@ -41,31 +41,32 @@ struct playground {
     struct playground_layout layout;
     struct playground_directory directory;
     struct playground_node nodes[PLAYGROUND_NODES];
-    struct playground_gateway gateway; /* if the layout has one */
+    struct playground_gateway gateway; /* used only if layout.has_gateway */
     struct playground_processes processes;
-    struct buffer endpoints; /* a string */
+    struct buffer endpoints; /* NUL-terminated */
     bool has_tls;
-    char authority[PATH_MAX]; /* with TLS: whom clients must believe */
+    char authority[PATH_MAX]; /* with --tls, the path of the CA certificate */
     bool has_access;
     struct playground_access admin; /* with --access */
     bool is_detached;
     struct playground_detach detach; /* with --detach */
     struct playground_probe probe;
     bool has_noted_denial;
-    bool stopping; /* a signal asked for it */
+    bool stopping; /* true once a signal has asked the playground to stop */
 };
 
-/* As the command line names them; NULL: they are to be found. */
+/* The paths from --holdfastd and --holdfast-gateway. If a path is NULL, the program is searched
+ * for. */
 struct programs_given {
     const char *holdfastd;
     const char *gateway;
 };
 struct programs {
     char holdfastd[PATH_MAX];
-    char gateway[PATH_MAX]; /* if there is to be one */
+    char gateway[PATH_MAX]; /* set only if the playground has a gateway */
 };
 
-/* ---- start ---- */
+/* ---- starting ---- */
 
 static bool start_nodes(struct playground *playground, const char *program, struct error *error)
 {
@@ -92,7 +93,7 @@ static bool start_nodes(struct playground *playground, const char *program, stru
     return done;
 }
 
-/* True: it is dead, and that has been said. */
+/* If a process has exited, reports it with the end of its log and returns true. */
 static bool some_process_died(struct playground *playground)
 {
     struct buffer text = {0};
@@ -171,7 +172,8 @@ static bool gateway_is_ready(struct playground *playground)
     return playground_gateway_serves(&playground->gateway, PROBE_TIMEOUT_MS);
 }
 
-/* True when `is_ready` says so; false when it can't be, or a signal ended the wait. */
+/* Polls until `is_ready` returns true. Returns false if a process dies, the check fails
+ * permanently, a stop signal arrives or the timeout expires. Calls `fail` only for a timeout. */
 static bool await(struct playground *playground, bool (*is_ready)(struct playground *playground),
                   void (*fail)(struct playground *playground))
 {
@@ -208,8 +210,9 @@ static bool await_cluster(struct playground *playground)
     return ready;
 }
 
-/* Once the cluster serves: so the gateway's first look at it is a good one. False: it does not
- * serve, which has been said, or a signal ended the wait. */
+/* Starts the gateway and waits until it is ready. Call this once the cluster serves requests, so
+ * that the gateway's first check of the cluster succeeds. Returns false after reporting a failure,
+ * or if a stop signal arrived. */
 static bool start_gateway(struct playground *playground, const char *program)
 {
     struct playground_gateway *gateway = &playground->gateway;
@@ -231,7 +234,7 @@ static bool start_gateway(struct playground *playground, const char *program)
     return await(playground, gateway_is_ready, fail_gateway);
 }
 
-/* ---- run ---- */
+/* ---- running ---- */
 
 /* Appends an option with a path, which is quoted only if a shell needs that. */
 static void append_path_option(struct buffer *out, const char *name, const char *path)
@@ -275,7 +278,7 @@ static void announce(struct playground *playground)
         printf("token: %s\n", playground->admin.token);
     }
     printf("ready: %s\n", endpoints);
-    stdout_flush(); /* verb_end sees to a failure */
+    stdout_flush(); /* verb_end reports any write error */
     fprintf(stderr, "\nConsole: http%s://%.*s/\nData and logs are in %s. Try this%s:\n\n",
             playground->has_tls ? "s" : "", (int)strcspn(endpoints, ","), endpoints,
             playground->directory.path, playground->is_detached ? "" : " in another terminal");
@@ -334,7 +337,7 @@ static void run_processes(struct playground *playground, const struct programs *
     name_processes(playground);
     playground_endpoints(playground->nodes, playground->layout.nodes, &playground->endpoints);
     buffer_append(&playground->endpoints, "", 1);
-    /* Its own nodes', whatever the environment says of others. */
+    /* Use the playground's own TLS settings, and ignore any from the environment. */
     playground->verb->tls = (hf_tls){.ca_file = playground->has_tls ? playground->authority : NULL};
     if (playground->has_access) {
         playground->verb->token_file = playground->admin.token_file;
@@ -355,7 +358,7 @@ static void run_processes(struct playground *playground, const struct programs *
     }
 }
 
-/* What the command line does not say, and no directory remembers. */
+/* Fills in defaults for the values that neither the command line nor the directory has set. */
 static void fill_layout(struct playground_layout *layout)
 {
     layout->nodes = layout->nodes != 0 ? layout->nodes : 3;

@@ -20,7 +20,7 @@ struct playground_access {
 bool playground_access_prepare(struct playground_access *admin, const char *directory,
                                struct error *error);
 
-/* Append the options that enable access control for a node, and for the gateway. */
+/* These append the options that enable access control on a node and on the gateway. */
 void playground_access_append_node(const struct playground_access *admin, struct buffer *options);
 void playground_access_append_gateway(const struct playground_access *admin,
                                       struct buffer *options);

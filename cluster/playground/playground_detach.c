@@ -75,7 +75,8 @@ bool playground_detach_prepare(struct playground_detach *detach, const char *dir
 
 void playground_detach_finish(struct playground_detach *detach)
 {
-    /* A caller that captures the output waits until every copy of its pipes is closed. */
+    /* Close the inherited streams, because a script that captures the output waits until every copy
+     * of its pipes is closed. */
     int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
     if (nothing >= 0) {
         dup2(nothing, STDIN_FILENO);

@@ -8,21 +8,25 @@
 #include "cli/verb.h"
 
 struct playground_detach {
-    int parent;     /* a socket on which the parent waits */
+    int parent;     /* the socket on which the parent waits for readiness */
     int log;        /* DIR/playground.log */
     char *pid_file; /* DIR/playground.pid; NULL until it is written */
 };
 
-/* Forks, so the process must have no other threads yet. Returns true in the child. In the parent it
- * returns false, with the exit code set, once the child is ready or has ended. Until it is ready,
- * the child shares the parent's output, and gets SIGTERM if the parent ends. */
+/*
+ * Forks the playground. The process must not have any other threads yet.
+ *
+ * Returns true in the child. In the parent, waits until the child is ready or has exited, sets the
+ * exit code and returns false. Until the child is ready, it shares the parent's output, and
+ * receives SIGTERM if the parent exits.
+ */
 bool playground_detach_fork(struct playground_detach *detach, struct verb *verb);
 
 /* Writes the pid file and opens the log. */
 bool playground_detach_prepare(struct playground_detach *detach, const char *directory,
                                struct error *error);
 
-/* Leaves the terminal, sends further output to the log, and lets the parent return. */
+/* Detaches from the terminal, redirects further output to the log, and lets the parent exit. */
 void playground_detach_finish(struct playground_detach *detach);
 
 /* Removes the pid file, if there is one. */

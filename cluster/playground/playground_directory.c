@@ -1,8 +1,9 @@
 /*
- * playground_directory.c - DIR/playground has one line, "nodes 3 port 7070".
+ * playground_directory.c - see playground_directory.h. The layout is recorded in the file
+ * DIR/playground, as one line such as "nodes 3 port 7070".
  *
- * What can fail: the file system; a file of that name that is none of ours; a command line that
- * asks for another cluster than the one in there.
+ * Opening the directory fails if that file is malformed, or if the command line asks for a
+ * different layout.
  */
 #include "playground_directory.h"
 

@@ -1,6 +1,6 @@
 /*
- * playground_directory.h - where a playground keeps its nodes, and what they were made with: a
- * directory can be used again, with the number of nodes and the ports that it had.
+ * playground_directory.h - the directory that holds a playground's data. It records the number of
+ * nodes and their ports, so that the playground can be resumed with the same layout.
  */
 #ifndef CLUSTER_PLAYGROUND_DIRECTORY_H
 #define CLUSTER_PLAYGROUND_DIRECTORY_H
@@ -10,29 +10,32 @@
 #include "base/error.h"
 
 struct playground_layout {
-    int nodes; /* 0: not said */
-    int port;  /* the first of two for each node; 0: not said */
+    int nodes; /* 0 if not specified */
+    int port;  /* the first port; each node needs two; 0 if not specified */
     bool has_gateway;
-    int gateway_port; /* 0: not said. The directory keeps neither: a gateway has no data */
+    /* 0 if not specified. The directory does not record the gateway's settings, because the gateway
+     * has no data. */
+    int gateway_port;
 };
 
 struct playground_directory {
-    char path[PATH_MAX]; /* "": there is none */
-    bool is_new;         /* nothing in it says with what its nodes were made */
-    bool is_temporary;   /* it was not asked for, and goes away at the end */
+    char path[PATH_MAX]; /* "" if no directory is open */
+    bool is_new;         /* true if the directory had no recorded layout */
+    bool is_temporary;   /* true if there was no --dir; the directory is removed on exit */
 };
 
-/* Makes the directory, or takes the one that is there; given NULL: a temporary one. `layout` is
- * what the command line asks for, and afterwards what the directory has, as far as it has one. */
+/* Creates or reuses the directory `given`, or creates a temporary directory if `given` is NULL. On
+ * entry, `layout` holds the values from the command line. If the directory has a recorded layout,
+ * that layout must agree with them, and is copied into `layout`. */
 bool playground_directory_open(struct playground_directory *directory, const char *given,
                                struct playground_layout *layout, struct error *error);
 
-/* Of a new one: notes with what its nodes are made. Only when the ports are known to be good, for
- * another attempt may choose others. */
+/* Records the layout in a new directory. Call this only after the ports have been checked, so that
+ * the user can retry with other ports if the check fails. */
 bool playground_directory_keep_layout(const struct playground_directory *directory,
                                       const struct playground_layout *layout, struct error *error);
 
-/* Removes a temporary one; says so on stderr where that fails. */
+/* Removes the directory if it is temporary. Reports a failure on stderr. */
 void playground_directory_leave(const struct playground_directory *directory);
 
 #endif

@@ -1,6 +1,4 @@
-/*
- * playground_gateway.c - see playground_gateway.h. What can fail: files that can't be written.
- */
+/* playground_gateway.c - see playground_gateway.h. */
 #include "playground_gateway.h"
 
 #include <arpa/inet.h>
@@ -48,7 +46,7 @@ bool playground_gateway_prepare(const struct playground_gateway *gateway, const 
     return done;
 }
 
-/* A socket with these limits, connected; -1: nobody listens. */
+/* Returns a connected socket with send and receive timeouts, or -1 if the connection fails. */
 static int connect_to(const char *address, int timeout_ms)
 {
     const char *port = strchr(address, ':') + 1;

@@ -1,8 +1,9 @@
 /*
- * playground_gateway.h - the gateway of a playground: holdfast-gateway beside the nodes.
+ * playground_gateway.h - runs holdfast-gateway next to the nodes of a playground.
  *
- * DIR/gateway.conf is its configuration file, made empty and left as it is from then on: who tries
- * an option writes it there, and starts the gateway again with `sh DIR/gateway.command`.
+ * The gateway's configuration file, DIR/gateway.conf, is created without any options and is never
+ * overwritten. To try an option, the user adds it there and restarts the gateway with `sh
+ * DIR/gateway.command`.
  */
 #ifndef CLUSTER_PLAYGROUND_GATEWAY_H
 #define CLUSTER_PLAYGROUND_GATEWAY_H
@@ -11,16 +12,18 @@
 
 struct playground_gateway {
     char address[32];
-    struct playground_process process; /* its mark is the path of its configuration file */
+    struct playground_process process; /* process.mark is the configuration file's path */
 };
 
 void playground_gateway_init(struct playground_gateway *gateway, const char *directory, int port);
 
-/* Writes the script, with these options besides, and the configuration file if there is none. */
+/* Writes the start script, with `options` added to the command line. Also creates the configuration
+ * file if it is missing. */
 bool playground_gateway_prepare(const struct playground_gateway *gateway, const char *program,
                                 const char *endpoints, struct bytes options, struct error *error);
 
-/* Does it answer that it serves? At most `timeout_ms` for each step of the way. */
+/* Returns true if the gateway's health check succeeds. `timeout_ms` applies separately to
+ * connecting, sending and receiving. */
 bool playground_gateway_serves(const struct playground_gateway *gateway, int timeout_ms);
 
 #endif

@@ -1,6 +1,4 @@
-/*
- * playground_node.c - see playground_node.h. What can fail: files that can't be written.
- */
+/* playground_node.c - see playground_node.h. */
 #include "playground_node.h"
 
 #include <assert.h>

@@ -1,5 +1,6 @@
 /*
- * playground_node.h - one node of a playground: its addresses, its data (DIR/node-I/), its process.
+ * playground_node.h - one node of a playground: its addresses, its data directory (DIR/node-ID/)
+ * and its process.
  */
 #ifndef CLUSTER_PLAYGROUND_NODE_H
 #define CLUSTER_PLAYGROUND_NODE_H
@@ -9,23 +10,23 @@
 #define PLAYGROUND_NODES 3
 
 struct playground_node {
-    int id; /* from 1 */
+    int id; /* counted from 1 */
     char client_address[32];
     char peer_address[32];
-    struct playground_process process; /* its mark is the path of its data */
+    struct playground_process process; /* process.mark is the data directory's path */
 };
 
-/* Paths and addresses of `count` nodes: client ports base .. base + count - 1, peer ports after
- * them. */
+/* Sets the paths and addresses of `count` nodes. The client ports are base_port to base_port +
+ * count - 1, and the peer ports follow them. */
 void playground_nodes_init(struct playground_node *nodes, int count, const char *directory,
                            int base_port);
 void playground_nodes_free(struct playground_node *nodes, int count);
 
-/* "127.0.0.1:7070,127.0.0.1:7071,..." */
+/* Appends the client addresses, such as "127.0.0.1:7070,127.0.0.1:7071". */
 void playground_endpoints(const struct playground_node *nodes, int count, struct buffer *out);
 
-/* Writes the script, and makes the data directory. `options` go with those that are the node's own:
- * " --name value". */
+/* Creates the data directory and writes the start script. `options` has the form " --name value",
+ * and is appended to the node's own options. */
 bool playground_node_prepare(const struct playground_node *node, const char *holdfastd,
                              struct bytes options, struct error *error);
 

@@ -1,15 +1,15 @@
 /*
- * playground_ports.h - are the ports of a playground free? A node would find out too; here it can
- * be said plainly, and before anything is started.
+ * playground_ports.h - checks that a playground's ports are free. A node would also detect a port
+ * in use, but this check gives a clearer error before any process is started.
  */
 #ifndef CLUSTER_PLAYGROUND_PORTS_H
 #define CLUSTER_PLAYGROUND_PORTS_H
 
 #include "playground_directory.h"
 
-/* Two for each node: do they all exist? */
+/* Checks that all ports of the nodes, two per node, are valid port numbers. */
 bool playground_ports_exist(const struct playground_layout *layout, struct error *error);
-/* Can they be listened on, and the gateway's, if there is one? */
+/* Checks that the ports of the nodes, and of the gateway if there is one, can be bound. */
 bool playground_ports_are_free(const struct playground_layout *layout, struct error *error);
 
 #endif

@@ -1,8 +1,8 @@
 /*
  * playground_probe.c - see playground_probe.h.
  *
- * A client that knows all nodes would hide a node that does not serve yet, by retrying at another
- * one. Tools such as curl call a single node and do not retry.
+ * Each node has its own client. A client that knew all nodes would retry at another node, and so
+ * hide a node that is not ready. Tools such as curl call a single node and do not retry.
  */
 #include "playground_probe.h"
 

@@ -10,12 +10,12 @@
 struct playground_probe {
     const struct playground_node *nodes;
     int count;
-    hf_client *clients[PLAYGROUND_NODES]; /* each calls only its own node */
+    hf_client *clients[PLAYGROUND_NODES]; /* one client per node, which calls only that node */
 
     /* The results of the last check. */
     int answers;          /* the number of nodes that reported their status */
-    bool has_leader;      /* one of them is the leader */
-    bool is_denied;       /* a node denied access */
+    bool has_leader;      /* true if one of those nodes is the leader */
+    bool is_denied;       /* true if a node denied access */
     struct error problem; /* why the cluster is not ready */
 };
 
@@ -25,8 +25,8 @@ bool playground_probe_open(struct playground_probe *probe, struct verb *verb,
                            const struct playground_node *nodes, int count);
 void playground_probe_close(struct playground_probe *probe);
 
-/* True if every member knows the leader and has served a linearizable read. A new cluster must also
- * have raised its ledger version, because it refuses the newer commands until then. */
+/* Returns true if every member knows the leader and has served a linearizable read. A new cluster
+ * must also have raised its ledger version, because it refuses the newer commands until then. */
 bool playground_probe_is_ready(struct playground_probe *probe, bool is_new, uint32_t timeout_ms);
 
 #endif

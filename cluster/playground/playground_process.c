@@ -1,8 +1,8 @@
 /*
  * playground_process.c - see playground_process.h.
  *
- * What can fail: a script that can't be written, a process that can't be started. That the program
- * itself fails shows later, by its exit.
+ * Starting a process reports only a failed fork. If the program itself fails, the playground finds
+ * out later, when it reaps the process.
  */
 #include "playground_process.h"
 
@@ -47,7 +47,7 @@ void playground_process_free(struct playground_process *process)
     *process = (struct playground_process){.pid = 0};
 }
 
-/* ---- the script ---- */
+/* ---- the start script ---- */
 
 void shell_append_quoted(struct buffer *out, const char *word)
 {
@@ -71,7 +71,8 @@ static void append_script(struct buffer *out, const struct playground_process *p
                   "pid=$(cat ",
                   process->title);
     shell_append_quoted(out, process->pid_file);
-    /* As is_it: the one that runs keeps its pid file, by which the playground stops it. */
+    /* The script refuses to start a second instance, using a check like is_it. This protects the
+     * running instance's pid file, which the playground needs in order to stop it. */
     buffer_printf(out, " 2>/dev/null)\nif grep -qszxF -e ");
     shell_append_quoted(out, process->mark);
     buffer_printf(out,
@@ -82,7 +83,7 @@ static void append_script(struct buffer *out, const struct playground_process *p
                   "echo $$ >",
                   process->title);
     shell_append_quoted(out, process->pid_file);
-    if (process->memory_bytes != 0) { /* not a flag, which an earlier holdfastd would refuse */
+    if (process->memory_bytes != 0) { /* set by a variable, as older versions reject the option */
         buffer_printf(out, "\nexport HOLDFAST_MEMORY=\"${HOLDFAST_MEMORY:-%uMiB}\"",
                       (unsigned)(process->memory_bytes >> 20));
     }
@@ -116,17 +117,18 @@ bool playground_process_write_script(const struct playground_process *process,
 
 /* ---- the process ---- */
 
-/* In the child, between fork and exec: only calls that are safe there. */
+/* Executes the start script in the child. Between fork and exec, only async-signal-safe calls are
+ * allowed. */
 static void become_it(const struct playground_process *process, pid_t parent)
 {
     sigset_t none;
     sigemptyset(&none);
     char *const argv[] = {(char *)"sh", process->command, NULL};
-    bool ready = setpgid(0, 0) == 0 /* a Ctrl-C is for the playground, which stops them */
+    bool ready = setpgid(0, 0) == 0 /* only the playground should receive Ctrl-C */
                  && signal(SIGPIPE, SIG_DFL) != SIG_ERR &&
                  sigprocmask(SIG_SETMASK, &none, NULL) == 0 &&
                  prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 &&
-                 getppid() == parent; /* else it died before the line above */
+                 getppid() == parent; /* detects a parent that died before prctl */
     if (ready) {
         execv("/bin/sh", argv);
     }
@@ -147,7 +149,8 @@ bool playground_process_start(struct playground_process *process, struct error *
     return true;
 }
 
-/* Up to `size` bytes of the file's end; fewer, or none, if it can't be read. */
+/* Reads the last `size` bytes of a file, or all of a shorter file. Returns the number of bytes
+ * read, which is 0 on failure. */
 static size_t read_tail(const char *path, char *into, size_t size)
 {
     int fd = open(path, O_RDONLY | O_CLOEXEC);
@@ -187,7 +190,8 @@ void playground_process_append_log_tail(const struct playground_process *process
     }
 }
 
-/* A pid may have gone to somebody else: its command line must have the mark. */
+/* Returns true if the command line of `pid` contains the process's mark. This guards against a pid
+ * that has been reused. */
 static bool is_it(pid_t pid, const struct playground_process *process)
 {
     char path[64];

@@ -1,10 +1,9 @@
 /*
- * playground_process.h - a process of a playground, a node or the gateway: its script, its log and
- * its pid.
+ * playground_process.h - one process of a playground, which is a node or the gateway.
  *
- * In the playground's directory a process NAME has NAME.command (a script that starts it), NAME.log
- * (what it says) and NAME.pid. The playground starts it through that very script, so whoever kills
- * one on purpose starts it again with `sh NAME.command`.
+ * A process NAME has three files in the playground's directory: the start script NAME.command, the
+ * log NAME.log, and NAME.pid. The playground starts the process through that script, so a user who
+ * kills the process can restart it in the same way with `sh NAME.command`.
  */
 #ifndef CLUSTER_PLAYGROUND_PROCESS_H
 #define CLUSTER_PLAYGROUND_PROCESS_H
@@ -15,39 +14,41 @@
 #include "base/error.h"
 
 struct playground_process {
-    char title[24]; /* "node 1": for people */
+    char title[24]; /* the name in messages, such as "node 1" */
     char *log;
     char *command;
     char *pid_file;
-    char *mark; /* an argument that nothing else on this machine has: by it the process is known */
-    uint64_t memory_bytes;        /* a node's default budget; 0: it is no node */
+    char *mark;                   /* a unique command-line argument that identifies the process */
+    uint64_t memory_bytes;        /* a node's default memory budget; 0 for the gateway */
     unsigned election_timeout_ms; /* a node's default; 0 for the gateway */
-    pid_t pid;                    /* our child; 0: it isn't running */
+    pid_t pid;                    /* the pid of the child process; 0 if no child is running */
 };
 
-/* "DIRECTORY/NAME" and the suffix; the caller frees it. */
+/* Returns "DIRECTORY/NAME" followed by `suffix`. The caller frees the result. */
 char *playground_path(const char *directory, const char *name, const char *suffix);
 
-/* `mark` is taken over. */
+/* Initializes the process, which takes ownership of `mark`. */
 void playground_process_init(struct playground_process *process, const char *title,
                              const char *directory, const char *name, char *mark);
 void playground_process_free(struct playground_process *process);
 
-/* As one word of a POSIX shell, whatever it holds. */
+/* Appends `word`, quoted so that a POSIX shell reads it as one literal word. */
 void shell_append_quoted(struct buffer *out, const char *word);
 
-/* Writes the script; `command_line` is the program and its arguments, as a shell reads them. */
+/* Writes the start script. `command_line` is the program and its arguments, already quoted for the
+ * shell. */
 bool playground_process_write_script(const struct playground_process *process,
                                      struct bytes command_line, struct error *error);
-/* Runs the script as a child that dies with this process. */
+/* Runs the start script in a child process, which is killed if this process exits. */
 bool playground_process_start(struct playground_process *process, struct error *error);
 
-/* The last lines of its log, each indented and ended; nothing if there are none. */
+/* Appends the last lines of the process's log, each indented and with a newline. Appends nothing if
+ * the log is empty. */
 void playground_process_append_log_tail(const struct playground_process *process,
                                         struct buffer *out);
 
-/* The one that was started again by hand: found through its pid file, and known by its mark. 0:
- * there is none. */
+/* Returns the pid of an instance that the user restarted by hand, or 0 if there is none. The pid
+ * comes from the pid file, and is verified by finding `mark` in that process's command line. */
 pid_t playground_process_adopted(const struct playground_process *process);
 
 #endif

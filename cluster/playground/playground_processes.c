@@ -1,7 +1,8 @@
 /*
- * playground_processes.c - see playground_processes.h. One that somebody started again is no
- * child of ours: it is found through its pid file, and held by a descriptor, so that no other
- * process can be meant.
+ * playground_processes.c - see playground_processes.h.
+ *
+ * A process that the user restarted is not a child of the playground. It is found through its pid
+ * file and signalled through a pidfd, so that a reused pid cannot receive the signal.
  */
 #include "playground_processes.h"
 
@@ -82,7 +83,8 @@ static void signal_all(struct playground_processes *processes, const struct poll
     }
 }
 
-/* Closes the descriptors of those that have ended; true once all have. */
+/* Reaps children, and closes the pidfds of restarted processes that have exited. Returns true if
+ * all processes have exited. */
 static bool all_ended(struct playground_processes *processes, struct pollfd *adopted)
 {
     struct buffer ignored = {0};
@@ -110,7 +112,7 @@ void playground_stop_all(struct playground_processes *processes)
     bool killed = false;
     signal_all(processes, adopted, SIGTERM);
     while (!all_ended(processes, adopted)) {
-        /* A second Ctrl-C means: now. */
+        /* A second Ctrl-C kills the processes immediately. */
         bool impatient = playground_wait_signal(processes, STOP_PAUSE_MS);
         if (!killed && (impatient || clock_now_ns() > until_ns)) {
             fputs("holdfast playground: killing the remaining processes\n", stderr);

@@ -1,6 +1,6 @@
 /*
- * playground_processes.h - the processes of a playground together: signals that end the playground,
- * those that have died, all of them stopped.
+ * playground_processes.h - supervises all processes of a playground. It waits for signals, reaps
+ * processes that have exited, and stops all processes at the end.
  */
 #ifndef CLUSTER_PLAYGROUND_PROCESSES_H
 #define CLUSTER_PLAYGROUND_PROCESSES_H
@@ -9,27 +9,29 @@
 
 #include "playground_node.h"
 
-#define PLAYGROUND_PROCESSES (PLAYGROUND_NODES + 1) /* and the gateway */
+#define PLAYGROUND_PROCESSES (PLAYGROUND_NODES + 1) /* the nodes and the gateway */
 
 struct playground_processes {
     struct playground_process *all[PLAYGROUND_PROCESSES];
     int count;
-    sigset_t signals; /* blocked, and waited for */
+    sigset_t signals; /* the signals that are blocked and received synchronously */
 };
 
-/* Blocks the signals that end the playground, and SIGCHLD. Before any thread is started, so that it
- * inherits that. */
+/* Blocks SIGCHLD and the signals that stop the playground. Call this before starting any thread, so
+ * that all threads inherit the signal mask. */
 void playground_block_signals(struct playground_processes *processes);
-/* Waits for a signal; true if it asks the playground to stop. timeout_ms < 0: without end. */
+/* Waits for a signal. Returns true if the signal asks the playground to stop. A negative timeout_ms
+ * waits forever. */
 bool playground_wait_signal(struct playground_processes *processes, int timeout_ms);
 
-/* Takes in a child that has ended, and adds what became of it, in words. NULL: there is none, or no
- * more. To be asked until then, for one signal may stand for several. */
+/* Reaps one child that has exited, appends a description of its exit to `text`, and returns it.
+ * Returns NULL if there is none. Call this until it returns NULL, because one SIGCHLD may cover
+ * several children. */
 struct playground_process *playground_reap(struct playground_processes *processes,
                                            struct buffer *text);
 
-/* Ends all of them, those that were started again by hand included: SIGTERM, and after ten seconds
- * or another signal SIGKILL. Returns when all have ended. */
+/* Stops all processes, including those that the user restarted, and waits until they have exited.
+ * Sends SIGTERM first, and SIGKILL after ten seconds or if another stop signal arrives. */
 void playground_stop_all(struct playground_processes *processes);
 
 #endif

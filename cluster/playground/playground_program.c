@@ -1,6 +1,4 @@
-/*
- * playground_program.c - see playground_program.h. What can fail: there is none.
- */
+/* playground_program.c - see playground_program.h. */
 #include "playground_program.h"
 
 #include <stdio.h>
@@ -10,8 +8,8 @@
 
 #include "base/bytes.h"
 
-/* Beside this program first, then where the build has it. The option that
- * names it has its name. */
+/* The paths to try, relative to the running program's directory: first the installed location, then
+ * the build tree. The first path is also the name of the option that overrides the search. */
 static const char *const places[][2] = {
     [PLAYGROUND_HOLDFASTD] = {"holdfastd", "../node/holdfastd"},
     [PLAYGROUND_GATEWAY] = {"holdfast-gateway", "../gateway/holdfast-gateway"},

@@ -1,6 +1,4 @@
-/*
- * playground_program.h - which programs a playground runs.
- */
+/* playground_program.h - locates the executables that a playground runs. */
 #ifndef CLUSTER_PLAYGROUND_PROGRAM_H
 #define CLUSTER_PLAYGROUND_PROGRAM_H
 
@@ -10,8 +8,8 @@
 
 enum playground_program { PLAYGROUND_HOLDFASTD, PLAYGROUND_GATEWAY };
 
-/* The one that is given; else the one beside this program, where both are installed; in the build
- * tree; on the PATH. */
+/* Stores the absolute path of an executable in `program`. Uses `given` if it is not NULL. Otherwise
+ * searches the directory of the running program, then the build tree, then the PATH. */
 bool playground_find_program(enum playground_program which, const char *given,
                              char program[PATH_MAX], struct error *error);
 

@@ -1,6 +1,4 @@
-/*
- * playground_tls.c - see playground_tls.h. What can fail: files that can't be written.
- */
+/* playground_tls.c - see playground_tls.h. */
 #include "playground_tls.h"
 
 #include <stdio.h>
@@ -13,7 +11,7 @@
 #define NODE    "node"
 #define GATEWAY "gateway"
 
-/* For this machine. */
+/* Creates a server certificate for 127.0.0.1 and localhost. */
 static bool make_server(const char *certs, enum tls_holder holder, const char *name,
                         struct cert_paths *made, struct error *error)
 {

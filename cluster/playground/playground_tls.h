@@ -1,6 +1,7 @@
 /*
- * playground_tls.h - the certificates of a playground whose nodes speak TLS: a CA, a certificate
- * for all nodes and the gateway's, in DIR/certs, where `holdfast cert client` makes more.
+ * playground_tls.h - the certificates of a playground with --tls. DIR/certs holds a CA, one
+ * certificate shared by all nodes, and one for the gateway. `holdfast cert client` can add client
+ * certificates there.
  */
 #ifndef CLUSTER_PLAYGROUND_TLS_H
 #define CLUSTER_PLAYGROUND_TLS_H
@@ -10,12 +11,12 @@
 #include "base/bytes.h"
 #include "base/error.h"
 
-/* Makes what is not there yet. `authority` is the path of the CA's certificate, which clients need;
- * `options` gets those of a node. */
+/* Creates the CA and the node certificate if they are missing, and appends a node's TLS options to
+ * `options`. Stores the path of the CA certificate, which clients need, in `authority`. */
 bool playground_tls_prepare(const char *directory, char authority[PATH_MAX], struct buffer *options,
                             struct error *error);
-/* After that: makes the gateway's certificate if need be, and appends its options. Its own callers
- * may speak plain, too. */
+/* Creates the gateway's certificate if it is missing, and appends the gateway's TLS options. The
+ * gateway also accepts plaintext clients. Call this after playground_tls_prepare. */
 bool playground_tls_append_gateway(const char *directory, struct buffer *options,
                                    struct error *error);
 
