@@ -1,22 +1,24 @@
 /*
- * accept.c - those who connect to us: strangers until they have said an acceptable hello, then
- * members whose messages we take.
+ * accept.c - incoming connections. A connection is pending until it has sent an acceptable hello.
+ * It then belongs to a peer, and its messages are delivered.
  *
- * Happy path: on_connection -> stranger_on_frame (hello) -> is_welcome -> welcome: answer sent,
- * the peer's older connection dropped -> member_on_frame (messages) -> the owner's
- * `received`.
+ * on_connection accepts the socket. stranger_on_frame receives the hello and validates it with
+ * is_welcome. `welcome` sends the answer and closes the peer's previous connection. From then on,
+ * member_on_frame passes each message to the `received` callback.
  *
  * Invariants:
- * - at most LIMIT_PEER_STRANGERS strangers, each with a deadline and a receive buffer of one hello;
- *   one more pushes out the one that has waited longest.
- * - a member has at most one connection to us, the newest it made (rule 5): messages of an older
- *   one never come after those of a newer one.
- * - a message comes from whom the hello named (rule 15).
- * - whoever belongs to our cluster and is admitted becomes a peer, member or guest (peer_list.c).
+ * - At most LIMIT_PEER_STRANGERS connections are pending. Each has a deadline and a receive buffer
+ *   that is only large enough for a hello. If the limit is reached, a new connection evicts the
+ *   oldest.
+ * - A peer has at most one incoming message connection, its newest. Messages from an older
+ *   connection never follow those from a newer one (rule 5).
+ * - Each message is attributed to the node that the connection's hello identified (rule 15).
+ * - Every admitted node of this cluster becomes a peer, even if it is not a member (peer_list.c).
  *
- * What can fail: a stranger is refused (told why, then left to hang up until its deadline), speaks
- * another protocol (the same), says nothing in time, or talks rubbish; a member talks rubbish. Each
- * ends that connection and is reported, within limits; nothing else happens.
+ * Failures affect only their own connection, and are reported subject to a rate limit. A pending
+ * connection that is refused or uses another protocol is sent the reason, and stays open until the
+ * other end closes it or the deadline passes. A connection that times out or violates the protocol
+ * is closed immediately.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -28,8 +30,9 @@
 
 /* ---- reports ---- */
 
-/* The same words are not said again for a while, and no more than a few in a window, so that
- * whoever reaches our port can't fill our log. */
+/* Returns true if `text` may be reported now, and records the report. Duplicates are suppressed for
+ * a while and the total rate is limited, so that nobody can flood the log by connecting to the
+ * port. */
 static bool may_report(struct transport *transport, const char *text)
 {
     uint64_t now_ms = uv_now(transport->loop);
@@ -63,7 +66,7 @@ void transport_report(struct transport *transport, const char *who, const char *
     }
 }
 
-/* ---- members ---- */
+/* ---- established connections ---- */
 
 static bool member_on_frame(struct connection *connection, struct frame_content *content,
                             struct error *error)
@@ -99,7 +102,8 @@ static void member_on_end(struct connection *connection, enum connection_end how
     uint64_t id = peer->id;
     peer->incoming = NULL;
     peer_rest(peer);
-    /* A connection that is merely lost is no news: ours to the peer tells the same. */
+    /* A lost connection is not reported here, because the outgoing connection reports the same
+     * failure. */
     if (how == CONNECTION_RUBBISH) {
         char who[64];
         snprintf(who, sizeof who, "node %" PRIu64, id);
@@ -112,7 +116,7 @@ static const struct connection_handler member_handler = {
     .on_end = member_on_end,
 };
 
-/* ---- strangers ---- */
+/* ---- pending connections ---- */
 
 static void forget_stranger(struct connection *connection)
 {
@@ -126,7 +130,8 @@ static bool lacks_tls(const struct connection *connection)
     return connection->tls == NULL && connection->transport->tls.is_required;
 }
 
-/* Who shows no certificate where one is required does not learn who we are. */
+/* Builds the answer to a hello. A connection that lacks the required TLS is not sent this node's
+ * identity. */
 static struct frame *answer(const struct connection *connection, const struct hello *theirs,
                             const char *refusal, uint64_t removed_index)
 {
@@ -138,7 +143,8 @@ static struct frame *answer(const struct connection *connection, const struct he
     return frame_of_removal(&ours, refusal, removed_index);
 }
 
-/* It is told why and left to hang up: closing at once could destroy what it has not read yet. */
+/* Sends a refusal and leaves it to the other end to close the connection. Closing it here could
+ * reset the connection before the refusal has been read. */
 static void refuse(struct connection *connection, const struct hello *theirs, const char *reason,
                    uint64_t removed_index)
 {
@@ -146,14 +152,15 @@ static void refuse(struct connection *connection, const struct hello *theirs, co
     snprintf(who, sizeof who, "node %" PRIu64 " from %s", theirs->node_id,
              address_plain(connection->remote_host));
     bool queued = connection_send(connection, answer(connection, theirs, reason, removed_index));
-    assert(queued); /* the first frame of its connection */
+    assert(queued); /* the queue is still empty */
     connection->refused = true;
     transport_report(connection->transport, who, reason);
 }
 
-/* Our list of members may be out of date, so the sender must not conclude that it is unwanted, as
- * it does from other refusals. A release that does not know temporary refusals gets no answer. The
- * sender learns nothing about this node. */
+/* Refuses a connection whose certificate is not for a known node host, without revealing this
+ * node's identity. The refusal is marked as temporary, because this node's list of members may be
+ * out of date. An older release would treat the refusal as final, so its connection is closed
+ * without an answer. */
 static void refuse_certificate(struct connection *connection, const struct hello *theirs,
                                const char *reason)
 {
@@ -164,7 +171,7 @@ static void refuse_certificate(struct connection *connection, const struct hello
              address_plain(connection->remote_host));
     if (theirs->checks_hosts) {
         bool queued = connection_send(connection, frame_of_temporary_refusal(&nobody, reason));
-        assert(queued); /* the first frame of its connection */
+        assert(queued); /* the queue is still empty */
         connection->refused = true;
     } else {
         forget_stranger(connection);
@@ -173,14 +180,14 @@ static void refuse_certificate(struct connection *connection, const struct hello
     transport_report(transport, who, reason);
 }
 
-/* After it the connection is its new owner's. */
+/* Sends the answer that accepts a connection, after the connection has been assigned to `peer`. */
 static void say_welcome(struct connection *connection, struct peer *peer,
                         const struct hello *theirs)
 {
     connection_welcome(connection);
     transport_keep_client_address(peer, theirs);
     bool queued = connection_send(connection, answer(connection, theirs, "", 0));
-    assert(queued); /* the first frame of its connection */
+    assert(queued); /* the queue is still empty */
 }
 
 static void welcome(struct connection *connection, struct peer *peer, const struct hello *theirs)
@@ -234,7 +241,8 @@ static bool is_welcome(const struct connection *connection, const struct hello *
     return *peer != NULL;
 }
 
-/* A removed node's host is no longer listed, and is_welcome must still tell it why. */
+/* Returns true if the hello names a removed node of this cluster. Such a node's host is no longer
+ * listed, but it must get past the certificate check so that it learns of its removal. */
 static bool was_removed(const struct transport *transport, const struct hello *theirs)
 {
     const struct transport_events *events = &transport->events;
@@ -242,7 +250,8 @@ static bool was_removed(const struct transport *transport, const struct hello *t
            events->removed_at(events->context, theirs->node_id) != 0;
 }
 
-/* Its host is not a member's, but it must learn which cluster runs at this address. */
+/* Refuses a node of the predecessor cluster. Its host need not be a member's, because it must learn
+ * in any case which cluster runs at this address. */
 static void refuse_predecessor(struct connection *connection, const struct hello *theirs)
 {
     struct transport *transport = connection->transport;
@@ -290,12 +299,13 @@ static bool stranger_on_frame(struct connection *connection, struct frame_conten
     uint64_t removed_index;
     bool accepted = is_welcome(connection, &content->hello, &peer, &removed_index, &why);
     if (connection->ended) {
-        return true; /* the owner closed the transport when asked */
+        return true; /* a callback has closed the transport */
     }
     if (!accepted) {
         refuse(connection, &content->hello, why.text, removed_index);
     } else if (is_older(peer, &content->hello)) {
-        /* It waited in our backlog while the peer gave it up and made a new one. */
+        /* The peer abandoned this connection and made a newer one while this one waited in the
+         * listen backlog. */
         forget_stranger(connection);
         connection_close(connection);
         peer_rest(peer);
@@ -311,7 +321,7 @@ static void stranger_on_end(struct connection *connection, enum connection_end h
                             const char *reason)
 {
     forget_stranger(connection);
-    /* One that hangs up is no news: port scanners and health checks do. */
+    /* A plain disconnect is not reported, because port scanners and health checks cause them. */
     if (how == CONNECTION_RUBBISH && !connection->refused) {
         char who[128];
         snprintf(who, sizeof who, "an unidentified peer from %s",
@@ -320,8 +330,9 @@ static void stranger_on_end(struct connection *connection, enum connection_end h
     }
 }
 
-/* Somebody who means another port, most likely that for clients: told so in the protocol that it
- * speaks, as far as that has words, and left to hang up until its deadline. */
+/* Handles a client that uses HTTP or unexpected TLS, and probably meant to reach the client port.
+ * Sends an error in the client's protocol, with an explanation if the protocol allows one. The
+ * connection then stays open until the client closes it or the deadline passes. */
 static bool stranger_on_foreign(struct connection *connection, struct bytes input)
 {
     static const char *const spoken[] = {
@@ -351,7 +362,8 @@ static bool stranger_on_foreign(struct connection *connection, struct bytes inpu
     return true;
 }
 
-/* One that was refused is let go at once. */
+/* Reports a TLS failure. If the connection was already refused, it is closed without another
+ * report. */
 static bool stranger_on_tls_failure(struct connection *connection, const char *reason)
 {
     char who[128];
@@ -404,7 +416,8 @@ static void on_connection(uv_stream_t *listener, int status)
             return;
         }
     }
-    /* The same for all, whatever they will speak: they stand in the order of their deadlines. */
+    /* Plaintext and TLS connections get the same timeout, which keeps the list ordered by
+     * deadline. */
     connection->deadline_ms =
         uv_now(transport->loop) +
         (transport->tls.accept != NULL ? PEER_TLS_HELLO_TIMEOUT_MS : PEER_HELLO_TIMEOUT_MS);
@@ -440,7 +453,7 @@ bool accept_begin(struct transport *transport, const char *text, struct error *e
         listener->data = transport;
         transport_hold(transport);
         status = uv_tcp_open(listener, listening.sockets[i]);
-        assert(status == 0); /* it is a socket, listens, and is new to the loop */
+        assert(status == 0); /* cannot fail for a listening socket that is new to the loop */
         status = uv_listen((uv_stream_t *)listener, LISTENING_BACKLOG, on_connection);
         assert(status == 0);
     }

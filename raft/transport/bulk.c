@@ -1,22 +1,24 @@
 /*
- * bulk.c - a connection of its own for the parts of a checkpoint, so that no message of Raft's
- * waits behind megabytes: made by the node that fetches, used both ways, there only while there is
- * something to fetch.
+ * bulk.c - a separate connection for checkpoint transfers, so that Raft messages do not wait behind
+ * megabytes of data. The fetching node opens it and sends requests, and the serving node returns
+ * parts over the same connection.
  *
- * Happy path, for who fetches: bulk_ask -> CONNECTING, bulk_on_connect: hello -> GREETING,
- * dialled_on_frame: answer -> CONNECTED, the question leaves; parts come back, each question moves
- * the deadline; none for PEER_BULK_IDLE_MS: closed. For who serves: accept.c has judged the hello
- * -> bulk_take; questions come in, bulk_give sends parts.
+ * Fetching side: bulk_ask opens the connection (BULK_CONNECTING), and bulk_on_connect sends the
+ * hello (BULK_GREETING). When dialled_on_frame receives the answer (BULK_CONNECTED), the waiting
+ * request is sent. The connection is closed after PEER_BULK_IDLE_MS without a request.
  *
- * Nothing here tries again, looks a name up, or waits for a peer: the connection goes where the
- * ordinary one stands, and while that one is down a question is dropped. Who fetches asks again
- * (node/core/snapshot/fetching.c), and so makes the next attempt.
+ * Serving side: accept.c validates the hello and passes the connection to bulk_take. Requests go to
+ * the `received` callback, and bulk_give sends the parts.
  *
- * Invariants: `outgoing` is set in all states but NONE; a peer has one such connection to us, the
- * newest it made, as with the ordinary one; questions go one way over it and parts the other.
+ * This file never retries or resolves a name. It connects to the address of the peer's regular
+ * connection, and drops a request if that connection is down. The fetching node repeats its request
+ * (node/core/snapshot/fetching.c), which starts a new attempt.
  *
- * What can fail: connecting, the hello, the connection; a peer that sends something else. Each ends
- * this connection, and the last is reported; the ordinary one goes on.
+ * Invariants: `outgoing` is set in every state except BULK_NONE. A peer has at most one incoming
+ * bulk connection, its newest.
+ *
+ * A failure closes only the bulk connection, and leaves the regular one open. Refusals and protocol
+ * violations are reported.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -43,7 +45,7 @@ static void report(struct peer *peer, const char *reason)
     transport_report(peer->transport, who, reason);
 }
 
-/* ---- who fetches ---- */
+/* ---- fetching side ---- */
 
 static void forget_outgoing(struct peer *peer)
 {
@@ -76,14 +78,14 @@ static bool take_answer(struct peer *peer, const struct frame_content *content, 
     }
     bool accepted = dial_accepts(peer, &content->hello, error);
     if (connection->ended || !accepted) {
-        return accepted; /* ended: the owner closed the transport when asked */
+        return accepted; /* if the connection has ended, a callback closed the transport */
     }
     struct frame *question = bulk->question;
     bulk->question = NULL;
     connection_welcome(connection);
     enter(bulk, peer, BULK_CONNECTED, PEER_BULK_IDLE_MS);
     bool queued = connection_send(connection, question);
-    assert(queued); /* after the hello alone, which has been answered */
+    assert(queued); /* only the hello was queued before, and it has been sent */
     return true;
 }
 
@@ -112,7 +114,7 @@ static void dialled_on_end(struct connection *connection, enum connection_end ho
 {
     struct peer *peer = connection->owner;
     forget_outgoing(peer);
-    /* One that is merely lost is no news: the fetch says so if it has to be given up. */
+    /* A lost connection is not reported here. The fetch reports it if it has to give up. */
     if (how == CONNECTION_RUBBISH) {
         report(peer, reason);
     }
@@ -146,7 +148,7 @@ bool bulk_ask(struct peer *peer, struct frame *question)
     bulk->outgoing = connection_new(peer->transport, &dialled_handler, peer);
     enter(bulk, peer, BULK_CONNECTING, PEER_CONNECT_TIMEOUT_MS);
     if (connection_connect(bulk->outgoing, address) < 0) {
-        /* No callback from within a send: as if nobody had asked. */
+        /* Drop the request silently, because a send must not invoke callbacks. */
         connection_close(bulk->outgoing);
         bulk->question = NULL;
         forget_outgoing(peer);
@@ -165,7 +167,7 @@ void bulk_expire(struct peer *peer, uint64_t now)
     }
 }
 
-/* ---- who serves ---- */
+/* ---- serving side ---- */
 
 static bool taken_on_frame(struct connection *connection, struct frame_content *content,
                            struct error *error)
@@ -227,7 +229,7 @@ bool bulk_give(struct peer *peer, struct frame *part)
     return connection_send(connection, part);
 }
 
-/* ---- both ---- */
+/* ---- both sides ---- */
 
 void bulk_begin(struct peer *peer)
 {

@@ -1,22 +1,24 @@
 /*
- * connection.c - frames over a TCP socket.
+ * connection.c - sends and receives frames over a TCP socket, optionally through TLS
+ * (connection_tls.c).
  *
- * Happy path, out: connection_send queues; at the end of the loop's turn connection_flush gathers
- * all that waits into one writev and lets the frames go. What the kernel does not take at once
- * becomes one uv_write; until that is done, new frames wait behind it. In: bytes gather in one
- * buffer; each whole frame is decoded where it lies and handed on. Between socket and buffers may
- * stand TLS (connection_tls.c).
+ * Output: connection_send queues a frame. At the end of the event-loop iteration, connection_flush
+ * writes the queued frames with writev and frees them. Any bytes that the kernel does not accept
+ * immediately go into one uv_write, and later frames wait until it completes.
+ *
+ * Input: bytes accumulate in one buffer. Each complete frame is decoded from that buffer and passed
+ * to on_frame.
  *
  * Invariants:
- * - queued_frames and queued_bytes stay within LIMIT_PEER_SEND_*: frames that don't fit
- *   are dropped, the newest first, so that what is under way is never torn.
- * - the receive buffer never exceeds one frame of limit_bytes (or the first read's size), and
- *   shrinks again after a large one.
- * - after `ended` no callback of the handler is called.
+ * - queued_frames and queued_bytes stay within the send limits (LIMIT_PEER_SEND_*). If a new frame
+ *   does not fit, it is the one dropped, so a partly written frame is never cut off.
+ * - The receive buffer grows only to the size of one frame, at most limit_bytes, plus
+ *   PEER_TLS_ROOM_BYTES with TLS. It shrinks again after a large frame.
+ * - No handler callback is invoked after `ended` is set, except for the on_end of connection_fail.
  *
- * What can fail: any read or write, by the network; bytes that are no frame. Either ends the
- * connection with a reason. A peer that takes nothing any more is noticed by the kernel: our bytes,
- * or keep-alive probes of a silent connection, stay unacknowledged for PEER_SILENCE_MS.
+ * A read error, a write error or an invalid frame ends the connection. The kernel detects an
+ * unresponsive peer: it fails the connection if data or keepalive probes stay unacknowledged for
+ * PEER_SILENCE_MS.
  */
 #include "connection.h"
 
@@ -40,13 +42,13 @@ struct connection *connection_new(struct transport *transport,
     connection->limit_bytes = LIMIT_PEER_HELLO_BYTES;
     STAILQ_INIT(&connection->queue);
     int status = uv_tcp_init(transport->loop, &connection->tcp);
-    assert(status == 0); /* without a socket to open it has nothing to fail at */
+    assert(status == 0); /* cannot fail, because it does not open a socket yet */
     connection->tcp.data = connection;
     transport_hold(transport);
     return connection;
 }
 
-/* ---- the end ---- */
+/* ---- closing ---- */
 
 static void release_frames(struct connection *connection, size_t count)
 {
@@ -66,7 +68,7 @@ static void on_closed(uv_handle_t *handle)
 {
     struct connection *connection = handle->data;
     struct transport *transport = connection->transport;
-    /* libuv has called back every request by now: nobody reads the frames any more. */
+    /* libuv has completed all requests, so no write refers to the frames any longer. */
     release_frames(connection, connection->queued_frames);
     connection_tls_free(connection);
     buffer_free(&connection->received);
@@ -92,7 +94,7 @@ void connection_fail(struct connection *connection, enum connection_end how, con
     connection->handler->on_end(connection, how, reason);
 }
 
-/* ---- in ---- */
+/* ---- input ---- */
 
 static size_t least_capacity(const struct connection *connection)
 {
@@ -123,14 +125,14 @@ static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out)
                        (unsigned)(received->capacity - received->len));
 }
 
-/* Makes room for a frame of `need_bytes`, or gives room back once a large one is through. */
+/* Grows the receive buffer to hold a frame of `need_bytes`, or shrinks it after a large frame. */
 static void fit_buffer(struct connection *connection, size_t need_bytes)
 {
     struct buffer *received = &connection->received;
     size_t least = least_capacity(connection);
     size_t capacity = need_bytes > least ? need_bytes : least;
     if (connection->tls != NULL) {
-        capacity += PEER_TLS_ROOM_BYTES; /* a read brings what lies behind the frame, too */
+        capacity += PEER_TLS_ROOM_BYTES; /* a read may extend beyond the frame */
     }
     if (capacity > received->capacity) {
         set_capacity(received, capacity);
@@ -139,8 +141,9 @@ static void fit_buffer(struct connection *connection, size_t need_bytes)
     }
 }
 
-/* Hands on each whole frame. How many bytes the beginning of the next one will need in all is left
- * in need_bytes. False if no more can be taken. */
+/* Passes each complete frame to on_frame. Stores the number of bytes consumed in *taken, and the
+ * total size of the next frame, if known, in *need_bytes. Returns false if the connection has ended
+ * or its input is being discarded. */
 static bool take_frames(struct connection *connection, size_t *taken, size_t *need_bytes)
 {
     struct error error;
@@ -196,7 +199,7 @@ static void on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buffer)
 {
     struct connection *connection = stream->data;
     if (connection->ended || count == 0) {
-        return; /* 0: would have blocked */
+        return; /* a count of 0 means EAGAIN */
     }
     if (count == UV_EOF) {
         connection_fail(connection, CONNECTION_LOST,
@@ -223,7 +226,7 @@ static void on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buffer)
     }
 }
 
-/* ---- out ---- */
+/* ---- output ---- */
 
 void connection_say_last(struct connection *connection, struct bytes words)
 {
@@ -307,7 +310,7 @@ static void on_written(uv_write_t *request, int status)
 {
     struct connection *connection = request->data;
     if (connection->ended) {
-        return; /* the frames go with the connection */
+        return; /* on_closed frees the frames */
     }
     if (status < 0) {
         connection_fail(connection, CONNECTION_LOST, uv_strerror(status));
@@ -320,7 +323,7 @@ static void on_written(uv_write_t *request, int status)
     connection_flush(connection);
 }
 
-/* The kernel took `written` bytes; the rest goes as soon as it takes more. */
+/* Queues an asynchronous write of the bytes that follow the first `written`. */
 static void write_rest(struct connection *connection, uv_buf_t *parts, struct gathered gathered,
                        size_t written)
 {
@@ -342,7 +345,8 @@ static void write_rest(struct connection *connection, uv_buf_t *parts, struct ga
     }
 }
 
-/* Nothing, too: in TLS only its own words leave before the handshake is done. */
+/* Like `gather`, but encrypts the frames into a single buffer. Until the TLS handshake is complete,
+ * that buffer contains only handshake data and no frames. */
 static struct gathered gather_sealed(struct connection *connection, uv_buf_t *parts)
 {
     struct gathered gathered = {0};
@@ -384,7 +388,7 @@ void connection_flush(struct connection *connection)
     }
 }
 
-/* ---- the beginning ---- */
+/* ---- opening ---- */
 
 static void on_connected(uv_connect_t *request, int status)
 {
@@ -412,7 +416,7 @@ int connection_accept(struct connection *connection, uv_stream_t *listener)
     if (status < 0) {
         return status;
     }
-    /* Now, since it can't be asked any more once the connection has ended. */
+    /* Get the remote address now, because it is unavailable once the connection has ended. */
     struct sockaddr_storage address;
     int len = sizeof address;
     status = uv_tcp_getpeername(&connection->tcp, (struct sockaddr *)&address, &len);
@@ -431,9 +435,9 @@ static bool set_option(uv_os_fd_t fd, int level, int option, int value, const ch
     return true;
 }
 
-/* NODELAY: a frame is a whole message, waiting for more only adds latency; gathering is done above.
- * The rest makes the kernel notice a peer that is gone without a word (RFC 5482): its machine lost
- * power, a cable was pulled, a firewall forgot us. */
+/* Sets the socket options. TCP_NODELAY avoids latency, and connection_flush already batches frames.
+ * The other options make the kernel detect a peer that vanishes silently (RFC 5482), for example
+ * after a power failure, a pulled cable or an expired firewall entry. */
 static bool tune(struct connection *connection, struct error *error)
 {
     uv_os_fd_t fd;

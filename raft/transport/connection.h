@@ -1,13 +1,14 @@
 /*
- * connection.h - one TCP connection between members as a stream of frames, both ways; in TLS, if
- * whoever has made it begins so (connection_tls.h).
+ * connection.h - a TCP connection between two nodes that carries frames in both directions. It uses
+ * TLS if the dialing side starts a TLS handshake (connection_tls.h).
  *
- * Life: connection_new, then either connection_connect or connection_accept, connection_start when
- * TCP stands, frames in and out, and exactly one end: its owner closes it (connection_close,
- * nothing is told), or it ends by itself (on_end, told once). After either, no callback comes any
- * more and the owner must forget the pointer; the memory goes when libuv lets go of the handle.
+ * Lifecycle: call connection_new, then connection_connect or connection_accept, and then
+ * connection_start once TCP is established. A connection ends in exactly one of two ways. Either
+ * its owner calls connection_close, which invokes no callback, or it fails, which invokes on_end
+ * once. After that no callback is invoked, and the owner must not use the pointer. The memory is
+ * freed when libuv has closed the handle.
  *
- * Threads: the loop's.
+ * Threads: everything runs on the loop's thread.
  */
 #ifndef RAFT_TRANSPORT_CONNECTION_H
 #define RAFT_TRANSPORT_CONNECTION_H
@@ -23,23 +24,23 @@ struct connection_tls;
 struct transport;
 
 enum connection_end {
-    CONNECTION_LOST = 1,    /* closed, reset, timed out: what networks do */
-    CONNECTION_RUBBISH = 2, /* the other side broke the protocol */
+    CONNECTION_LOST = 1,    /* a network failure: closed, reset or timed out */
+    CONNECTION_RUBBISH = 2, /* the other end violated the protocol */
 };
 
-/* Who owns a connection hears of it through these. They may close any connection, and the whole
- * transport. */
+/* The callbacks of a connection's owner. They may close any connection, or the whole transport. */
 struct connection_handler {
-    void (*on_connect)(struct connection *connection); /* TCP stands; of connection_connect only */
-    /* A whole frame. Takes over a message's entries. False: it has no place here, and the
-     * connection ends with the error as its reason. */
+    void (*on_connect)(struct connection *connection); /* connection_connect succeeded */
+    /* Handles a complete frame, and takes ownership of a message's contents. Returns false and sets
+     * `error` if the frame is unexpected, which ends the connection. */
     bool (*on_frame)(struct connection *connection, struct frame_content *content,
                      struct error *error);
     void (*on_end)(struct connection *connection, enum connection_end how, const char *reason);
-    /* May be NULL. What has come is not our protocol at all. True: it is dealt with, and the
-     * connection waits for its owner to end it (connection_say_last); false: it ends. */
+    /* Called when plaintext input is not a valid frame. Returns true to keep the connection open
+     * until the owner ends it (see connection_say_last), or false to end it now. May be NULL. */
     bool (*on_foreign)(struct connection *connection, struct bytes input);
-    /* May be NULL. TLS has failed, which the other side is told in TLS. True: as above. */
+    /* Called when TLS has failed, after the TLS alert has been sent. The result has the same
+     * meaning as for on_foreign. May be NULL. */
     bool (*on_tls_failure)(struct connection *connection, const char *reason);
 };
 
@@ -50,25 +51,25 @@ struct connection {
     uv_connect_t connect;
     uv_write_t write;
     struct transport *transport;
-    char remote_host[INET6_ADDRSTRLEN]; /* of an accepted one, for reports */
+    char remote_host[INET6_ADDRSTRLEN]; /* IP address of an accepted connection */
 
-    /* The owner's. */
+    /* Fields that the owner manages. */
     const struct connection_handler *handler;
     void *owner;
-    uint64_t deadline_ms;            /* of a stranger */
-    bool refused;                    /* a stranger that was told so */
-    TAILQ_ENTRY(connection) sibling; /* among the strangers */
+    uint64_t deadline_ms;            /* deadline for the hello on an accepted connection */
+    bool refused;                    /* the accepted connection has been refused */
+    TAILQ_ENTRY(connection) sibling; /* link in the list of connections awaiting a hello */
 
-    struct connection_tls *tls; /* NULL: it is plain */
+    struct connection_tls *tls; /* NULL for plaintext */
 
-    /* In: the beginning of the next frame. */
+    /* Input. `received` holds the bytes that do not form a complete frame yet. */
     struct buffer received;
-    size_t limit_bytes; /* of a frame that may come */
-    bool fresh;         /* accepted, and nothing has come yet */
-    bool deaf;          /* what comes is thrown away */
+    size_t limit_bytes; /* maximum size of an incoming frame */
+    bool fresh;         /* accepted, and no data received yet */
+    bool deaf;          /* all further input is discarded */
 
-    /* Out: what waits, of it the first writing_count frames are in the kernel's hands. In TLS there
-     * is more to write than frames. */
+    /* Output. The first writing_count frames of the queue are being written. With TLS, a write can
+     * also consist of handshake data alone. */
     struct frame_queue queue;
     size_t queued_frames;
     size_t queued_bytes;
@@ -76,7 +77,7 @@ struct connection {
     bool writing;
     bool dirty;
     TAILQ_ENTRY(connection) next_dirty;
-    bool shaking; /* in the queue of handshakes */
+    bool shaking; /* the connection is in transport->handshakes */
     TAILQ_ENTRY(connection) next_handshake;
 
     bool ended;
@@ -84,32 +85,34 @@ struct connection {
 
 struct connection *connection_new(struct transport *transport,
                                   const struct connection_handler *handler, void *owner);
-/* Both return libuv's error if they fail at once; the owner then closes the connection. */
+/* Both functions return a libuv error code on immediate failure. The owner must then close the
+ * connection. */
 int connection_connect(struct connection *connection, const struct sockaddr *address);
 int connection_accept(struct connection *connection, uv_stream_t *listener);
-/* Socket options, and begins to read. False and an error: the owner closes the connection. */
+/* Sets the socket options and starts reading. Returns false on failure, and the owner must then
+ * close the connection. */
 bool connection_start(struct connection *connection, struct error *error);
 
-int connection_read(struct connection *connection); /* or libuv's error */
-/* More has been received: hands on what is whole. */
+int connection_read(struct connection *connection); /* returns 0 or a libuv error code */
+/* Passes each complete frame in `received` to on_frame. Call it after adding input. */
 void connection_heard(struct connection *connection);
 
-/* Hello is over: frames of full size may come. */
+/* Raises the size limit for incoming frames, after a successful handshake. */
 void connection_welcome(struct connection *connection);
 
-/* Takes the frame over and queues it: it leaves at the end of this turn of the loop. False, and the
- * frame is gone, if the queue is full. */
+/* Takes ownership of the frame and queues it, to be written at the end of this event-loop
+ * iteration. If the queue is full, frees the frame and returns false. */
 bool connection_send(struct connection *connection, struct frame *frame);
-/* There is something to write: it leaves at the end of this turn of the loop. */
+/* Schedules connection_flush for the end of this event-loop iteration. */
 void connection_wake(struct connection *connection);
-/* The last words to somebody who does not speak our protocol: left out if the socket does not take
- * them at once. What comes from now on is thrown away. */
+/* Writes a final response to a client that uses another protocol, as far as the socket accepts it
+ * immediately. All further input is discarded. */
 void connection_say_last(struct connection *connection, struct bytes words);
-/* Writes what is queued. Called by the transport at the end of the turn. */
+/* Writes the queued frames. The transport calls it at the end of the event-loop iteration. */
 void connection_flush(struct connection *connection);
 
 void connection_close(struct connection *connection);
-/* Ends it as if by itself: on_end is called. */
+/* Closes the connection and invokes on_end. */
 void connection_fail(struct connection *connection, enum connection_end how, const char *reason);
 
 #endif

@@ -1,15 +1,17 @@
 /*
- * connection_tls.c - see the header. TLS itself is tls/session.h's; here it gets its time and
- * buffers.
+ * connection_tls.c - provides the buffers and the scheduling for a connection's TLS session.
+ * tls/session.h implements the protocol.
  *
- * Happy path, accepted: connection_tls_accept -> put_off, connection_tls_take_turn for each step of
- * the handshake -> unseal; dialled: the same without waiting. Then connection_tls_receive and
- * connection_tls_seal, for each read and write.
+ * On an accepted connection, connection_tls_receive queues the input of each handshake step, and
+ * connection_tls_take_turn processes it later. A dialed connection processes its handshake
+ * immediately. After the handshake, connection_tls_receive decrypts each read and
+ * connection_tls_seal encrypts each write.
  *
- * Invariants: a connection is among transport->handshakes exactly while it is not read from, so
- * that what waits there is one read. A handshake has LIMIT_PEER_HANDSHAKE_BYTES, and one read more.
+ * Invariants: reading is paused exactly while a connection is in transport->handshakes, so at most
+ * one read is buffered for it. A handshake may exceed LIMIT_PEER_HANDSHAKE_BYTES by at most one
+ * read.
  *
- * What can fail: the other end. It is told in TLS, and the owner in words.
+ * If TLS fails, the other end is sent an alert and the connection's owner gets an error message.
  */
 #include "connection_tls.h"
 
@@ -20,16 +22,17 @@
 #include "tls/session.h"
 #include "transport_private.h"
 
-/* Parts are put together up to here: a record for each would cost more than the copy. */
+/* Small parts are combined up to this size, because a TLS record for each would cost more than the
+ * copy. */
 #define GATHER_BYTES (16u << 10)
 
 struct connection_tls {
     struct tls_session *session;
-    struct tls_target *target; /* NULL: it was accepted */
-    struct buffer waiting;     /* what has come, for its turn */
-    size_t handshake_bytes;    /* have come */
-    struct buffer out;         /* sealed, to be written next */
-    struct buffer leaving;     /* being written */
+    struct tls_target *target; /* NULL on an accepted connection */
+    struct buffer waiting;     /* handshake input that is queued for processing */
+    size_t handshake_bytes;    /* bytes received during the handshake */
+    struct buffer out;         /* ciphertext for the next write */
+    struct buffer leaving;     /* ciphertext of the write in progress */
     bool has_heard;
 };
 
@@ -62,7 +65,7 @@ bool connection_tls_is_ignored(const struct connection *connection)
            !connection->tls->has_heard;
 }
 
-/* ---- in ---- */
+/* ---- input ---- */
 
 uv_buf_t connection_tls_room(struct connection *connection)
 {
@@ -86,7 +89,7 @@ static void fail(struct connection *connection, const char *reason)
     }
 }
 
-/* From what came to what it says, and hands that on. */
+/* Decrypts `input` and delivers the complete frames in it. */
 static void unseal(struct connection *connection, struct bytes input)
 {
     struct connection_tls *tls = connection->tls;
@@ -135,7 +138,7 @@ void connection_tls_leave_queue(struct connection *connection)
 
 uint64_t connection_tls_deadline(const struct transport *transport)
 {
-    /* Not at once: timers that are due run before the loop looks at the network again. */
+    /* Wait 1 ms, because libuv would run a timer that is already due before it polls for I/O. */
     return TAILQ_EMPTY(&transport->handshakes) ? NO_DEADLINE : uv_now(transport->loop) + 1;
 }
 
@@ -148,13 +151,13 @@ void connection_tls_take_turn(struct transport *transport)
         connection->tls->waiting = (struct buffer){0};
         connection_tls_leave_queue(connection);
         int status = connection_read(connection);
-        assert(status == 0); /* it was read from before */
+        assert(status == 0); /* cannot fail, because reading was started before */
         unseal(connection, buffer_bytes(&waiting));
         buffer_free(&waiting);
     }
 }
 
-/* ---- out ---- */
+/* ---- output ---- */
 
 bool connection_tls_has_to_write(const struct connection *connection)
 {
@@ -166,7 +169,7 @@ static void seal(struct connection_tls *tls, struct bytes plain)
 {
     struct error error;
     bool is_sealed = plain.len == 0 || tls_session_send(tls->session, plain, &tls->out, &error);
-    assert(is_sealed); /* it is open, and has not failed */
+    assert(is_sealed); /* cannot fail on an open session */
 }
 
 uv_buf_t connection_tls_seal(struct connection *connection, const uv_buf_t *parts, size_t count)
@@ -197,7 +200,7 @@ uv_buf_t connection_tls_seal(struct connection *connection, const uv_buf_t *part
     return uv_buf_init((char *)tls->leaving.data, (unsigned)tls->leaving.len);
 }
 
-/* ---- the beginning ---- */
+/* ---- opening ---- */
 
 static struct connection_tls *tls_new(struct connection *connection)
 {
@@ -225,7 +228,7 @@ void connection_tls_dial(struct connection *connection, const char *host)
 {
     struct tls_context *context = connection->transport->tls.dial;
     struct connection_tls *tls = tls_new(connection);
-    struct error ignored; /* the node looks at the same files, and reports them */
+    struct error ignored; /* the node reloads the same files and reports any error */
     (void)tls_context_look(context, uv_now(connection->transport->loop), &ignored);
     tls->target = tls_target_new(context, host);
     tls->session = tls_session_connect(tls->target, &tls->out);

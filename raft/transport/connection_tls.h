@@ -1,49 +1,55 @@
 /*
- * connection_tls.h - a connection's TLS: between its socket and its frames. Both ends show a node's
- * certificate (tls/context.h).
+ * connection_tls.h - the TLS layer between a connection's socket and its frames. Both ends present
+ * a node certificate (tls/context.h).
  *
- * Who dials begins, if it is told to; who accepts follows the first byte. What an accepted
- * connection says in its handshake waits for its part of the loop's time, TURN_HANDSHAKE_MS between
- * two looks at the network: whoever reaches this port can make us compute.
+ * The dialing side uses TLS if it is configured to. The accepting side detects TLS from the first
+ * byte.
+ *
+ * Anyone who can reach the port can start a handshake, which costs CPU time. The handshake steps of
+ * accepted connections are therefore queued, and get about TURN_HANDSHAKE_MS in each event-loop
+ * iteration.
  */
 #ifndef RAFT_TRANSPORT_CONNECTION_TLS_H
 #define RAFT_TRANSPORT_CONNECTION_TLS_H
 
 #include "connection.h"
 
-/* Why a node that was dialled is not there for us. */
+/* The reason that is reported when a dialed node sends nothing in response to the TLS handshake. */
 #define NO_ANSWER_IN_TLS                                                                           \
     "the peer does not respond to TLS; set --tls accept on it before setting --tls dial on this "  \
     "node"
 
-/* The first bytes have been received. False: they are not TLS, or it is not spoken here. */
+/* Starts TLS on an accepted connection after its first bytes have arrived. Returns false if they
+ * are not TLS, or if this node does not accept TLS. */
 bool connection_tls_accept(struct connection *connection);
-/* Begins, after connection_start. The other end's certificate must be for this host. */
+/* Starts the TLS handshake on a dialed connection, after connection_start. The other end's
+ * certificate must be valid for `host`. */
 void connection_tls_dial(struct connection *connection, const char *host);
-void connection_tls_free(struct connection *connection); /* also a plain one */
+void connection_tls_free(struct connection *connection); /* does nothing for plaintext */
 
-/* ---- in ---- */
+/* ---- input ---- */
 
-/* Where the next read goes; libuv hands it back before it reads again. */
+/* Returns the buffer for the next read. All connections share it, which is safe because libuv
+ * delivers each read before it starts another. */
 uv_buf_t connection_tls_room(struct connection *connection);
 void connection_tls_receive(struct connection *connection, struct bytes input);
-/* Goes on with the handshakes that wait, as long as there is time. */
+/* Runs queued handshake steps until the queue is empty or TURN_HANDSHAKE_MS have passed. */
 void connection_tls_take_turn(struct transport *transport);
-/* When the next turn is due; NO_DEADLINE: none waits. */
+/* Returns when connection_tls_take_turn is due, or NO_DEADLINE if no handshake is queued. */
 uint64_t connection_tls_deadline(const struct transport *transport);
-void connection_tls_leave_queue(struct connection *connection); /* whether it waits or not */
+void connection_tls_leave_queue(struct connection *connection); /* does nothing if not queued */
 
-/* ---- out ---- */
+/* ---- output ---- */
 
 bool connection_tls_is_open(const struct connection *connection);
 bool connection_tls_has_to_write(const struct connection *connection);
-/* All that is to be written now, the parts included. The connection's, until it seals again; not
- * while it is being written. */
+/* Encrypts `parts` and returns all pending output. The connection owns the result, which is valid
+ * until the next call. Must not be called while a write is in progress. */
 uv_buf_t connection_tls_seal(struct connection *connection, const uv_buf_t *parts, size_t count);
 
 struct tls_session *connection_tls_session(const struct connection *connection);
 
-/* It was dialled in TLS, and has not said a word. Plain: no. */
+/* Returns true if the connection was dialed with TLS and has received nothing yet. */
 bool connection_tls_is_ignored(const struct connection *connection);
 
 #endif

@@ -1,20 +1,22 @@
 /*
- * dial.c - our connection to each peer that has an address, made again and again for as long as it
- * is one (peer_list.c). We send over it; what comes back is the answer to our hello and nothing
- * else.
+ * dial.c - maintains an outgoing connection to each peer that has an address, and reconnects
+ * whenever it is lost. The connection carries this node's messages. The only frame received on it
+ * is the answer to the hello.
  *
- * Happy path: dial_begin -> WAITING -> (host name: RESOLVING, on_resolved) -> CONNECTING,
- * dialled_on_connect: hello -> GREETING, dialled_on_frame: answer -> CONNECTED, the owner's
- * `connected`.
+ * A successful attempt passes through these states:
+ *   DIAL_WAITING     until the deadline set by dial_begin or by the backoff
+ *   DIAL_RESOLVING   only for a host name; ends in on_resolved
+ *   DIAL_CONNECTING  ends in dialled_on_connect, which sends the hello
+ *   DIAL_GREETING    ends in dialled_on_frame, which checks the answer
+ *   DIAL_CONNECTED   reported through the `connected` callback
  *
- * What can fail: the look-up, each of the addresses found, the hello (too slow, refused by the
- * other side, or the answer is not acceptable to us), the connection later. Addresses are tried one
- * after the other; when none is left the peer waits, longer each time, and looks its name up again.
- * A connection from the peer to us shows that it lives, and ends the waiting.
+ * The addresses of a host name are tried in order. If the lookup or all addresses fail, or the peer
+ * refuses the hello, the transport waits with exponential backoff and then starts over with a new
+ * lookup. An incoming connection from the peer shows that it is alive, and ends the wait.
  *
- * Invariants: the transitions below and no others; `outgoing` is set exactly in CONNECTING,
- * GREETING and CONNECTED. The owner hears `connected` and `disconnected` in turn; attempts that
- * fail are told when their reason changes, not each time.
+ * Invariants: only the transitions in `states` occur. `outgoing` is set exactly in CONNECTING,
+ * GREETING and CONNECTED. The loss of an established connection is always reported. A failed
+ * attempt is reported only if its reason differs from the previous one.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -28,7 +30,7 @@
 
 static const struct {
     const char *name;
-    unsigned next; /* bits of the states that may follow */
+    unsigned next; /* bit mask of the states that may follow */
     bool has_connection;
 } states[] = {
     [DIAL_WAITING] = {"waiting", 1u << DIAL_RESOLVING | 1u << DIAL_CONNECTING, false},
@@ -54,16 +56,18 @@ static uint64_t now_ms(const struct peer *peer)
     return uv_now(peer->transport->loop);
 }
 
-/* ---- failing and waiting ---- */
+/* ---- failures and backoff ---- */
 
-/* Half of it is random, so that nodes that lost each other at once do not come back at once. */
+/* Returns a random delay between half of whole_ms and whole_ms. The jitter keeps nodes that lost
+ * their connections at the same time from reconnecting at the same time. */
 static uint64_t spread(struct peer *peer, uint64_t whole_ms)
 {
     return whole_ms / 2 + random_next(&peer->transport->random) % (whole_ms / 2 + 1);
 }
 
-/* Attempts begin further and further apart, counted from beginning to beginning: one that hung
- * until its deadline has waited enough. A moment passes in any case. */
+/* Schedules the next attempt with exponential backoff. The delay is measured from the start of the
+ * previous attempt, so time spent waiting for a timeout counts toward it. A short minimum delay
+ * always applies. */
 static void wait_and_retry(struct peer *peer)
 {
     uint64_t whole_ms = PEER_BACKOFF_FIRST_MS;
@@ -84,7 +88,7 @@ static void remember(struct peer *peer, const char *reason)
     snprintf(peer->told, sizeof peer->told, "%s", reason);
 }
 
-/* Not told yet since the last connection? Then it is about to be. */
+/* Records `reason`, and returns true if it differs from the last reason that was reported. */
 static bool is_news(struct peer *peer, const char *reason)
 {
     bool news = strcmp(peer->told, reason) != 0;
@@ -94,7 +98,7 @@ static bool is_news(struct peer *peer, const char *reason)
 
 static void connect_next(struct peer *peer);
 
-/* The attempt is over with nothing left to try. */
+/* Ends an attempt that has no addresses left to try, and schedules the next one. */
 static void give_up(struct peer *peer, const char *reason)
 {
     wait_and_retry(peer);
@@ -105,7 +109,7 @@ static void give_up(struct peer *peer, const char *reason)
     peer_rest(peer);
 }
 
-/* An address did not lead to the peer: the next one, or give up. */
+/* Tries the next address after a failure, or gives up if there is none. */
 static void try_another(struct peer *peer, const char *reason)
 {
     if (peer->candidate_next < peer->candidate_count) {
@@ -138,7 +142,7 @@ static void dialled_on_end(struct connection *connection, enum connection_end ho
     peer_rest(peer);
 }
 
-/* ---- hello ---- */
+/* ---- handshake ---- */
 
 uint64_t dial_patience_ms(const struct transport *transport)
 {
@@ -162,7 +166,7 @@ bool dial_greet(struct connection *connection, enum hello_purpose purpose)
     hello.connection = ++transport->connections_made;
     hello.purpose = purpose;
     bool queued = connection_send(connection, frame_of_hello(&hello));
-    assert(queued); /* the first frame of its connection */
+    assert(queued); /* the queue is still empty */
     return true;
 }
 
@@ -174,8 +178,8 @@ static void dialled_on_connect(struct connection *connection)
     }
 }
 
-/* The peer does not want us. That is for its operator to mend: the other addresses, if any, lead to
- * the same node. */
+/* Handles a refusal from the peer, which an operator has to resolve. The remaining addresses are
+ * not tried, because they lead to the same node. */
 static void refused(struct peer *peer, const char *reason, uint64_t removed_index)
 {
     struct transport *transport = peer->transport;
@@ -206,7 +210,8 @@ bool dial_accepts(struct peer *peer, const struct hello *theirs, struct error *w
     return transport_admits(transport, theirs, &removed_index, why);
 }
 
-/* A peer that we do not admit ourselves may be the wiped one, and is not believed. */
+/* Reports a refusal that says that this node's data directory was wiped. It is ignored unless this
+ * node admits the peer, because otherwise the peer may be the one that was wiped. */
 static void note_wiped(struct peer *peer, const struct frame_content *answer)
 {
     const struct transport_events *events = &peer->transport->events;
@@ -256,13 +261,13 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
     }
     bool acceptable = dial_accepts(peer, &content->hello, error);
     if (connection->ended || !acceptable) {
-        return acceptable; /* ended: the owner closed the transport when asked */
+        return acceptable; /* if the connection has ended, a callback closed the transport */
     }
     enter(peer, DIAL_CONNECTED, NO_DEADLINE);
     peer->connected_ms = now_ms(peer);
     peer->told[0] = '\0';
     peer->checks_hosts = content->hello.checks_hosts;
-    node_hosts_announce(peer); /* cannot fail: the queue holds the hello at most */
+    node_hosts_announce(peer); /* cannot fail: the queue holds at most the hello */
     transport_keep_client_address(peer, &content->hello);
     transport->events.connected(transport->events.context, peer->id, content->hello.incarnation,
                                 peer->client_address);
@@ -334,7 +339,8 @@ static void on_resolved(uv_getaddrinfo_t *request, int status, struct addrinfo *
     transport_let_go(transport);
 }
 
-/* Looked up anew each time: addresses of names change while nodes are replaced. */
+/* Resolves the host name. Every attempt does so again, because the addresses change when nodes are
+ * replaced. */
 static void resolve(struct peer *peer)
 {
     struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM};
@@ -357,10 +363,11 @@ static void resolve(struct peer *peer)
     transport_hold(peer->transport);
 }
 
-/* Where the list has it, or, in turn, where a member that has moved says that it is. */
+/* Selects the address for this attempt. If the member has advertised its own address, attempts
+ * alternate between that one and the configured one, in case the member has moved. */
 static void choose_address(struct peer *peer)
 {
-    struct error ignored; /* hello_check has tried the address */
+    struct error ignored; /* hello_check has validated the address */
     bool may_have_moved = peer->told_text[0] != '\0' && peer->failures % 2 == 1;
     const char *text = may_have_moved ? peer->told_text : peer->address_text;
     peer->dialled = peer->address;
@@ -444,7 +451,8 @@ void dial_close(struct peer *peer)
         peer->outgoing = NULL;
     } else if (peer->state == DIAL_RESOLVING && peer->lookup != NULL) {
         peer->lookup->peer = NULL;
-        uv_cancel((uv_req_t *)&peer->lookup->request); /* too late is fine: on_resolved looks */
+        uv_cancel(
+            (uv_req_t *)&peer->lookup->request); /* may be too late; on_resolved checks `peer` */
         peer->lookup = NULL;
     }
 }

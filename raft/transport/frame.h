@@ -1,21 +1,25 @@
 /*
- * frame.h - messages between members as bytes: no I/O, no clock, no state.
+ * frame.h - the wire format of messages between nodes. The encoder and decoder do no I/O and keep
+ * no state.
  *
- * Layout, integers little-endian:
+ * Layout (offset and size in bytes; integers are little-endian):
  *
  *     0   4  magic "HfPr"
  *     4   4  length of the header
  *     8   4  length of the body
  *    12   4  CRC-32C of the 12 bytes above, the header and the body
- *    16      header: Header of peer.proto
- *            body: the bytes of AppendEntries' entries, one after the other; empty for all else
+ *    16      header: the message Header of peer.proto
+ *            body: the concatenated entry data of an AppendEntries, or the data of a
+ *                  CheckpointPart; empty for all other messages
  *
- * The 16 bytes and the hello are forever (peer.proto says why).
+ * The 16-byte prefix and the handshake messages must stay compatible across all releases, so that
+ * nodes can always report a version mismatch (see peer.proto).
  *
- * Ownership: an encoded frame owns its header and holds references to its entries, whose bytes are
- * never copied. A decoded message owns its entries: peer_message_free.
- * Errors: encoding can't fail; a message beyond the limits is our own mistake. Decoding takes any
- * bytes and refuses with a reason.
+ * Ownership: an encoded frame owns its header and holds references to its entries, whose data is
+ * not copied. A decoded message owns its entries and must be released with peer_message_free.
+ *
+ * Errors: encoding cannot fail, and asserts that the message is within the limits. Decoding is safe
+ * for any input, and returns an error for an invalid frame.
  */
 #ifndef RAFT_TRANSPORT_FRAME_H
 #define RAFT_TRANSPORT_FRAME_H
@@ -30,29 +34,33 @@
 
 #define FRAME_PREFIX_BYTES 16
 
-/* ---- out ---- */
+/* ---- encoding ---- */
 
 struct frame {
-    STAILQ_ENTRY(frame) next; /* in the queue of a connection */
+    STAILQ_ENTRY(frame) next; /* link in a connection's send queue */
     struct buffer head;       /* prefix and header */
-    struct entry **entries;   /* references */
+    struct entry **entries;   /* owned references */
     size_t entry_count;
     size_t total_bytes;
 };
 
 struct frame *frame_of_message(const struct peer_message *message);
 struct frame *frame_of_hello(const struct hello *hello);
-/* `refusal` empty: welcome. Longer than LIMIT_PEER_REASON_BYTES: cut. */
+/* Builds the answer to a hello. An empty `refusal` accepts the connection. A longer text than
+ * LIMIT_PEER_REASON_BYTES is truncated. */
 struct frame *frame_of_answer(const struct hello *hello, const char *refusal);
-/* Refused because it was removed, by the log's entry there or one before; 0: as frame_of_answer. */
+/* Builds an answer that refuses a node because it was removed at or before removed_index. If that
+ * is 0, the result is the same as that of frame_of_answer. */
 struct frame *frame_of_removal(const struct hello *hello, const char *refusal,
                                uint64_t removed_index);
-/* A refusal that the receiver does not count against itself. */
+/* Builds a refusal that the receiver treats as an ordinary connection failure, because it may end
+ * once this node learns of a membership change. */
 struct frame *frame_of_temporary_refusal(const struct hello *hello, const char *refusal);
 struct frame *frame_of_member_hosts(const struct member_hosts *members);
 void frame_free(struct frame *frame);
 
-/* What is to be written, in order: the head, then each entry's bytes (which may be empty). */
+/* A frame is written as a sequence of parts: the head, and then the data of each entry, which may
+ * be empty. */
 static inline size_t frame_part_count(const struct frame *frame)
 {
     return 1 + frame->entry_count;
@@ -63,11 +71,11 @@ static inline struct bytes frame_part(const struct frame *frame, size_t i)
     return i == 0 ? buffer_bytes(&frame->head) : frame->entries[i - 1]->data;
 }
 
-/* ---- in ---- */
+/* ---- decoding ---- */
 
-/* How long is the frame that begins the input? 0 while too little of it is there to tell. False and
- * an error if it is no frame, or larger than `limit_bytes`: nothing needs to be allocated for it.
- */
+/* Stores in *total_bytes the size of the frame at the start of `input`, or 0 if its prefix is
+ * incomplete. Returns false if the input is not a frame or the frame exceeds `limit_bytes`, so the
+ * caller can reject it before allocating memory. */
 bool frame_measure(struct bytes input, size_t limit_bytes, size_t *total_bytes,
                    struct error *error);
 
@@ -78,8 +86,8 @@ struct frame_content {
     union {
         struct {
             struct hello hello;                        /* HELLO, ANSWER */
-            char refusal[LIMIT_PEER_REASON_BYTES + 1]; /* ANSWER; control characters taken out */
-            uint64_t removed_index;                    /* ANSWER; as of frame_of_removal */
+            char refusal[LIMIT_PEER_REASON_BYTES + 1]; /* ANSWER; sanitized for logging */
+            uint64_t removed_index;                    /* ANSWER; see frame_of_removal */
             bool is_temporary;                         /* ANSWER */
         };
         struct peer_message message; /* MESSAGE */
@@ -87,7 +95,8 @@ struct frame_content {
     };
 };
 
-/* `frame` is exactly one frame, as measured. */
+/* Decodes `frame`, which must be exactly one frame as measured by frame_measure. Returns false if
+ * it is invalid. */
 bool frame_decode(struct bytes frame, struct frame_content *content, struct error *error);
 
 #endif

@@ -1,18 +1,21 @@
 /*
- * frame_decode.c - messages out of frames.
+ * frame_decode.c - validates frames and decodes them into messages.
  *
- * Invariants:
- * - What frame_decode accepts, every rule of this file holds for: the CRC matches; the entries'
- *   lengths sum up to the body exactly; their types are known; their terms never fall and lie
- *   between prev_log_term and the message's term (Raft's log matching, Ongaro 2014, section
- *   3.5, asks as much); their indexes follow prev_log_index without a gap, since they are counted
- *   and not sent.
- * - Nothing is allocated by a number from the wire before that number is checked: the frame's
- *   length against the caller's limit, the header's against LIMIT_PEER_HEADER_BYTES, the count of
- *   entries against LIMIT_APPEND_ENTRIES, an entry's length against what the body holds.
+ * In every frame that frame_decode accepts:
+ * - The CRC matches.
+ * - The entries have known types, and their lengths add up to exactly the length of the body.
+ * - The entries' terms never decrease, and lie between prev_log_term and the message's term (Log
+ *   Matching; Ongaro 2014, section 3.5).
+ * - The entries' indexes follow prev_log_index without gaps, since they are computed and not sent.
  *
- * The CRC guards against what TCP's weak sum lets through and against our own mistakes, not against
- * somebody who forges frames: that is TLS's work.
+ * Every size from the wire is checked before it is used for an allocation:
+ * - the frame's length against the caller's limit;
+ * - the header's length against LIMIT_PEER_HEADER_BYTES;
+ * - the number of entries against LIMIT_APPEND_ENTRIES;
+ * - each entry's length against the rest of the body.
+ *
+ * The CRC detects bugs, and corruption that TCP's weak checksum misses. Protection against forged
+ * frames requires TLS.
  */
 #include "frame.h"
 
@@ -39,7 +42,7 @@ bool frame_measure(struct bytes input, size_t limit_bytes, size_t *total_bytes, 
         return error_set(error, "frame header too large: %zu bytes (maximum: %u)", header_bytes,
                          LIMIT_PEER_HEADER_BYTES);
     }
-    /* Two 32-bit numbers and a few: no overflow in a 64-bit size. */
+    /* The sum of two 32-bit lengths and the prefix cannot overflow a 64-bit size_t. */
     _Static_assert(sizeof(size_t) >= 8, "sizes have 64 bits");
     size_t total = FRAME_PREFIX_BYTES + header_bytes + body_bytes;
     if (total > limit_bytes) {
@@ -49,7 +52,8 @@ bool frame_measure(struct bytes input, size_t limit_bytes, size_t *total_bytes, 
     return true;
 }
 
-/* A text from the wire, fit for a log line: no control characters, cut at the limit. */
+/* Copies a received string so that it is safe to log. Truncates it to fit, and replaces control
+ * characters and non-ASCII bytes with '?'. */
 static void copy_text(char *out, size_t size, const char *text)
 {
     size_t i = 0;
@@ -60,7 +64,7 @@ static void copy_text(char *out, size_t size, const char *text)
     out[i] = '\0';
 }
 
-/* Fields we don't know are let pass here: newer releases may add some, and must still be told why
+/* A hello may have unknown fields. Newer releases may add some, and must still be able to learn why
  * they are refused. */
 static bool decode_hello(const Hello *proto, struct hello *hello, struct error *error)
 {
@@ -102,8 +106,8 @@ static bool decode_answer(const Answer *proto, struct frame_content *content, st
     return decode_hello(proto->hello, &content->hello, error);
 }
 
-/* Within one protocol version there are no unknown fields: what we would silently leave out might
- * be what makes the message safe. */
+/* Returns true if the message has no unknown fields. Nodes with the same protocol version never
+ * send any, and ignoring one could be unsafe. */
 static bool knows_all(const ProtobufCMessage *message)
 {
     return message->n_unknown_fields == 0;
@@ -122,7 +126,7 @@ static bool decode_clock(const Clock *proto, struct peer_clock *clock, struct er
     return true;
 }
 
-/* Whatever a message says of Unix time must be one that this project can count with. */
+/* Returns true if a Unix time is within the supported range. */
 static bool is_time(int64_t time_ms)
 {
     return time_ms >= 0 && time_ms <= LIMIT_TIME_MS;
@@ -191,7 +195,8 @@ static bool decode_append_entries(const AppendEntries *proto, struct bytes body,
         message->append_entries.entries =
             memory_alloc(proto->n_entries * sizeof *message->append_entries.entries);
     }
-    /* The one copy: an entry outlives the receive buffer and must not pin all of it. */
+    /* Copy each entry, because it outlives the receive buffer and must not keep the whole buffer
+     * allocated. */
     struct reader in = reader_of(body);
     for (size_t i = 0; i < proto->n_entries; i++) {
         const Entry *entry = proto->entries[i];
@@ -249,7 +254,8 @@ static bool decode_checkpoint_part(const CheckpointPart *proto, struct bytes bod
     return true;
 }
 
-/* Reports stand at indexes that an entry can have; what they say of them, the owner judges. */
+/* Checks only the ranges of the index and the lineage. node/core/digests.c evaluates the report
+ * itself. */
 static bool decode_digest_report(const DigestReport *proto, struct peer_message *message,
                                  struct error *error)
 {
@@ -289,8 +295,8 @@ static bool decode_digest_borne_out(const DigestBorneOut *proto, struct peer_mes
            error_set(error, "a digest confirmation has the invalid index %" PRIu64, proto->index);
 }
 
-/* A wall clock may show anything, and one that shows what nobody can count with must not cost the
- * node its connections: it is told as what it is nearest to. */
+/* Clamps an out-of-range wall clock reading instead of rejecting it, so that a node with a wrong
+ * clock does not lose its connections. */
 static void decode_pong(const Pong *proto, struct peer_message *message)
 {
     int64_t wall_ms = proto->wall_ms < 0 ? 0 : proto->wall_ms;
@@ -463,7 +469,7 @@ bool frame_decode(struct bytes frame, struct frame_content *content, struct erro
 {
     assert(frame.len >= FRAME_PREFIX_BYTES);
     struct reader in = reader_of(frame);
-    read_u32(&in); /* the magic was measured */
+    read_u32(&in); /* frame_measure has checked the magic */
     uint32_t header_bytes = read_u32(&in);
     uint32_t body_bytes = read_u32(&in);
     uint32_t expected = read_u32(&in);

@@ -1,10 +1,10 @@
 /*
- * frame_encode.c - frames out of messages.
+ * frame_encode.c - encodes messages as frames.
  *
- * The happy path: a message's fields go into a Header, which is packed after the 16 bytes that
- * begin a frame; entries follow by reference, and the CRC covers them all.
+ * A message's fields are copied into a protobuf Header, which is packed after the 16-byte prefix.
+ * The frame refers to the entries instead of copying them, and the CRC covers their data too.
  *
- * What can fail: nothing. A message beyond the limits is our own mistake, and asserted.
+ * Encoding cannot fail. A message that exceeds the limits is a bug, and fails an assertion.
  */
 #include "frame.h"
 
@@ -307,7 +307,7 @@ static struct frame *build_digest_report(Header *header, const struct peer_messa
     report.index = message->digest_report.index;
     report.digest_low = message->digest_report.digest.low;
     report.digest_high = message->digest_report.digest.high;
-    uint64_t ids[LIMIT_LINEAGE]; /* protobuf-c wants them to be writable */
+    uint64_t ids[LIMIT_LINEAGE]; /* a copy, because protobuf-c takes a non-const pointer */
     report.n_lineage = message->digest_report.lineage.count;
     memcpy(ids, message->digest_report.lineage.ids, sizeof ids);
     report.lineage = ids;

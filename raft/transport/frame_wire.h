@@ -1,6 +1,6 @@
 /*
- * frame_wire.h - what frame_encode.c and frame_decode.c have in common: how a frame begins, and
- * short names for peer.proto's messages.
+ * frame_wire.h - definitions that frame_encode.c and frame_decode.c share: the magic number, and
+ * short names for the messages of peer.proto.
  */
 #ifndef RAFT_TRANSPORT_FRAME_WIRE_H
 #define RAFT_TRANSPORT_FRAME_WIRE_H

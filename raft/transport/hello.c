@@ -1,7 +1,9 @@
 /*
- * hello.c - the tests a hello must pass, in the order that gives the most useful reason: first what
- * makes the rest unreadable (protocol), then where the sender belongs (cluster), then who it is.
- * Whether the id is a member and its incarnation the registered one, the transport asks its owner.
+ * hello.c - validates a hello.
+ *
+ * The checks are ordered to give the most useful error. The protocol version comes first, because
+ * the other fields depend on it. The cluster id and the node ids follow. The removal and
+ * incarnation of a node are checked separately, by transport_admits.
  */
 #include "hello.h"
 

@@ -1,6 +1,6 @@
 /*
- * hello.h - who a member is, and whether two members belong together. Pure: what they say to each
- * other in, a verdict out.
+ * hello.h - the hello, with which a node identifies itself at the start of a connection, and the
+ * checks that it must pass. The checks are pure functions.
  */
 #ifndef RAFT_TRANSPORT_HELLO_H
 #define RAFT_TRANSPORT_HELLO_H
@@ -12,25 +12,26 @@
 #include "base/error.h"
 #include "base/limits.h"
 
-/* What the caller will use its connection for; others are refused. */
+/* The purpose of a connection. A hello with any other value is refused. */
 enum hello_purpose {
     HELLO_MESSAGES = 0,
-    HELLO_BULK = 1, /* questions for parts of a checkpoint, and the parts: bulk.c */
+    HELLO_BULK = 1, /* checkpoint requests and parts (bulk.c) */
 };
 
 struct hello {
     uint32_t protocol_version;
     uint64_t cluster_id;
     uint64_t node_id;
-    uint64_t to_node_id; /* whom the sender means to speak to */
+    uint64_t to_node_id; /* the node that the sender intends to reach */
     uint64_t incarnation;
-    uint64_t session;                             /* random, one per opened transport */
-    uint64_t connection;                          /* counts the connections of a session */
-    char client_address[LIMIT_ADDRESS_BYTES + 1]; /* empty: none */
-    char peer_address[LIMIT_ADDRESS_BYTES + 1];   /* where to answer it; empty: as members do */
+    uint64_t session;    /* chosen at random each time a transport is opened */
+    uint64_t connection; /* sequence number of the connection within the session */
+    char client_address[LIMIT_ADDRESS_BYTES + 1]; /* empty if there is none */
+    char peer_address[LIMIT_ADDRESS_BYTES + 1];   /* where to dial the sender; may be empty */
     uint32_t purpose;
-    uint64_t predecessor_id;   /* 0: none, or unknown to the sender */
-    bool checks_hosts;         /* the sender understands member_hosts and temporary refusals */
+    uint64_t
+        predecessor_id; /* the cluster that the sender's was recovered from; 0 if none or unknown */
+    bool checks_hosts;  /* the sender understands member_hosts and temporary refusals */
     bool replaces_predecessor; /* the predecessor's nodes must fence themselves */
     bool is_fenced;
 };
@@ -39,19 +40,22 @@ struct hello {
 
 /* The hosts of the members' peer addresses, in the format of tls/hosts.h. */
 struct member_hosts {
-    uint64_t index; /* of the configuration entry; 0: none is known */
+    uint64_t index; /* log index of the configuration; 0 if unknown */
     char hosts[MEMBER_HOSTS_BYTES + 1];
 };
 
-/* Does `theirs` come from another node of our cluster that means us and speaks our protocol? False
- * and the reason, worded so that it reads right in the logs of both. */
+/* Returns true if `theirs` comes from another node of the same cluster, uses the same protocol
+ * version, and is addressed to this node. Otherwise stores the reason in `why`, worded so that it
+ * makes sense in the logs of both nodes. */
 bool hello_check(const struct hello *ours, const struct hello *theirs, struct error *why);
 
-/* Returns whether the cluster of `successor` was restored or forced from that of `predecessor`. */
+/* Returns true if the cluster of `successor` was created from that of `predecessor`, by a restore
+ * or a forced recovery. */
 bool hello_succeeds(const struct hello *successor, const struct hello *predecessor);
 
-/* Was the hello sent before the session's connection of this number? Of different sessions nothing
- * is known: the one heard last counts as the newer. */
+/* Returns true if the hello belongs to `session` and is not newer than that session's connection
+ * with the number `connection`. Different sessions cannot be ordered, so a hello from another
+ * session always counts as newer. */
 bool hello_is_older(const struct hello *hello, uint64_t session, uint64_t connection);
 
 #endif

@@ -21,7 +21,8 @@ static void append_hosts(struct buffer *list, const char *hosts)
     }
 }
 
-/* An empty or invalid address has no host. The code that dials it reports the problem. */
+/* Appends the host of an address. An empty or invalid address is skipped; the code that dials it
+ * reports the problem. */
 static void append_host_of(struct buffer *list, const char *text)
 {
     struct address address;
@@ -37,7 +38,7 @@ void node_hosts_update(struct transport *transport)
     struct buffer *all = &hosts->all;
     buffer_clear(all);
     append_hosts(all, hosts->latest.hosts);
-    append_hosts(all, hosts->committed.hosts); /* a removal may still be overwritten */
+    append_hosts(all, hosts->committed.hosts); /* an uncommitted removal may be undone */
     append_host_of(all, transport->self.peer_address);
     for (size_t i = 0; i < transport->peer_count; i++) {
         if (transport->peers[i].is_member) {
@@ -108,7 +109,7 @@ void node_hosts_announce(struct peer *peer)
     if (peer->state == DIAL_CONNECTED && peer->checks_hosts && peer->outgoing->tls != NULL &&
         committed->index != 0 &&
         !connection_send(peer->outgoing, frame_of_member_hosts(committed))) {
-        /* The next connection begins with the announcement. */
+        /* Reconnect, because every new connection begins with the announcement. */
         connection_fail(peer->outgoing, CONNECTION_LOST, "the send queue is full");
     }
 }
@@ -142,8 +143,8 @@ bool transport_is_node(const struct transport *transport, struct tls_session *se
     return tls_session_is_node_at(session, (const char *)transport->node_hosts.all.data);
 }
 
-/* The hello comes from a member that we cannot reach at its listed address, and the certificate is
- * valid for the address that the hello gives instead. */
+/* Returns true if the hello comes from a member that this node cannot reach, and the certificate is
+ * valid for the address that the hello advertises. */
 static bool has_moved(const struct transport *transport, struct tls_session *session,
                       const struct hello *theirs)
 {
@@ -155,8 +156,10 @@ static bool has_moved(const struct transport *transport, struct tls_session *ses
            tls_session_is_node_at(session, address.host);
 }
 
-/* No list can name the hosts that a joining node or a moved member will meet. Unless the operator
- * has named them, a certificate that the CA issued expressly for a node is accepted there. */
+/* Returns true if a certificate is accepted although its host is not listed. A joining node cannot
+ * know the members' hosts in advance, and no node knows the new host of a member that has moved. In
+ * these two cases, a certificate that the CA issued specifically for a node is enough, unless the
+ * operator has listed the allowed hosts. */
 static bool is_accepted_unlisted(const struct transport *transport, struct tls_session *session,
                                  const struct hello *theirs)
 {

@@ -1,25 +1,28 @@
 /*
- * peer_list.c - who is a peer: members, whom we dial until we are told otherwise, and guests, who
- * came to us and are dialled back where their hello says.
+ * peer_list.c - the table of peers, which holds members and admitted non-members.
  *
- * Why guests: a node hears whoever belongs to its cluster, member by its own list or not, for a
- * later list may have made them members, and its leader even (dissertation, section 4.1); and it
- * must be able to answer. A node that joins knows nobody but guests.
+ * A member comes from transport_follow, and is dialed for as long as it is on the list. A member
+ * that is taken off the list stays as a non-member if it has an incoming connection and is still
+ * admitted.
  *
- * A member that has moved says so in its hello: where the list's address does not lead to it, the
- * one that it gives is tried in turn (dial.c). Who is there is known by its id and incarnation.
+ * A non-member is added by peers_host after accept.c has validated its hello. It is dialed back at
+ * the address in the hello, and removed when its last connection ends. Non-members are needed
+ * because such a node may be a member, or even the leader, of a newer configuration (dissertation,
+ * section 4.1), so this node must be able to reply to it. A joining node has only non-member peers.
  *
- * Happy path: transport_follow -> set_address -> dial_begin; of a guest: accept.c has judged its
- * hello -> peers_host -> dial_begin. Who is followed no longer becomes a guest, if it is admitted
- * still, and goes with its last connection.
+ * A member that has moved advertises its new address in its hello. If the configured address fails,
+ * dial.c tries the two addresses alternately. The node that answers is identified by its id and
+ * incarnation.
  *
  * Invariants:
- * - at most LIMIT_PEERS_KNOWN; members always find a place, a guest goes if need be.
- * - a guest has a connection to us, or ours to it is being made or stands; peer_rest ends it else.
- * - a place that is free (id 0) has no connection, no look-up and no deadline.
+ * - The table has LIMIT_PEERS_KNOWN slots. A member always gets one, if necessary by evicting a
+ *   non-member.
+ * - A non-member has an incoming connection, or an outgoing one that is established or in progress.
+ *   Otherwise peer_rest removes it.
+ * - A free slot (id 0) has no connection, no lookup and no deadline.
  *
- * What can fail: a member's address that nobody can use: it is told as the reason why it is not
- * connected; nothing else happens.
+ * If a member's address is invalid, the `disconnected` callback reports it and the member is not
+ * dialed.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -76,7 +79,8 @@ void peer_rest(struct peer *peer)
     }
 }
 
-/* Free, or a guest's: one that we do not reach rather than one that we do. NULL: only members. */
+/* Returns a free slot, or else the slot of a non-member, preferably one without an outgoing
+ * connection. Returns NULL if all slots hold members. */
 static struct peer *find_place(struct transport *transport)
 {
     struct peer *place = NULL;
@@ -104,7 +108,8 @@ static struct peer *peer_new(struct transport *transport, uint64_t id)
     return peer;
 }
 
-/* From now on it is dialled there; a connection that stands leads to the right node and stays. */
+/* Sets the address for future connection attempts. An established connection is kept, because it
+ * already leads to the right node. */
 static void set_address(struct peer *peer, const char *text, struct error *why)
 {
     bool same = peer->has_address && strcmp(peer->address_text, text) == 0;
@@ -171,12 +176,12 @@ void transport_follow(struct transport *transport, const struct replica_member *
     node_hosts_follow(transport, members, count);
 }
 
-/* ---- guests ---- */
+/* ---- non-members ---- */
 
 struct peer *peers_host(struct transport *transport, const struct hello *theirs, struct error *why)
 {
     struct peer *peer = transport_find_peer(transport, theirs->node_id);
-    struct error ignored; /* hello_check has tried the address */
+    struct error ignored; /* hello_check has validated the address */
     if (peer == NULL && find_place(transport) == NULL) {
         error_set(why, "node %" PRIu64 " already has the maximum of %zu peers",
                   transport->self.node_id, transport->peer_count);

@@ -1,11 +1,12 @@
 /*
- * transport.c - the parts put together: open, the turn's end, timers, sending, close.
+ * transport.c - opens and closes the transport, runs its timer, and sends messages.
  *
- * One uv_timer serves all deadlines (the nearest is armed), one uv_prepare the flush: it runs right
- * before the loop waits, when everything that this turn had to say is queued.
+ * A single uv_timer serves all deadlines, and is set to the earliest one. A uv_prepare handle
+ * flushes the send queues just before the loop polls, when all messages of the current iteration
+ * have been queued.
  *
- * Invariant of memory: `held` counts the handles and requests that libuv has; the transport is
- * freed when it is closing and the last of them came back. What can fail: only opening.
+ * `held` counts the active libuv handles and requests. After transport_close, the transport is
+ * freed when that count reaches 0.
  */
 #include "raft/transport.h"
 
@@ -33,7 +34,8 @@ bool transport_admits(struct transport *transport, const struct hello *theirs,
                          " of cluster %016" PRIx64 "; stop it, because its id cannot be reused",
                          theirs->node_id, *removed_index, transport->self.cluster_id);
     }
-    /* An empty reason would be read as a welcome: there is one whatever the owner says. */
+    /* Set a default reason in case the callback gives none, because an empty refusal means
+     * acceptance. */
     error_set(why, "node %" PRIu64 " is not admitted", theirs->node_id);
     return transport->events.admit(transport->events.context, theirs->node_id, theirs->incarnation,
                                    why);
@@ -47,7 +49,7 @@ void transport_keep_client_address(struct peer *peer, const struct hello *hello)
     peer->transport->self.replaces_predecessor |= hello->replaces_predecessor;
 }
 
-/* ---- timers and the end of the turn ---- */
+/* ---- flushing and timers ---- */
 
 void transport_flush(struct transport *transport)
 {
@@ -217,7 +219,7 @@ struct transport *transport_open(uv_loop_t *loop, const struct transport_config 
     return transport;
 }
 
-/* ---- in between ---- */
+/* ---- sending and status ---- */
 
 void transport_send(struct transport *transport, uint64_t peer_id,
                     const struct peer_message *message)

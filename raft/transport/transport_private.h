@@ -1,7 +1,11 @@
 /*
- * transport_private.h - what the parts of the transport share: transport.c (open, close, timers,
- * sending), peer_list.c (who is a peer), accept.c (who comes to us), dial.c (whom we go to), bulk.c
- * (checkpoints, both ways).
+ * transport_private.h - the private state and functions that the files of the transport share:
+ *
+ *   transport.c  opening, closing, timers and sending
+ *   peer_list.c  the table of peers
+ *   accept.c     incoming connections
+ *   dial.c       outgoing connections
+ *   bulk.c       connections for checkpoint transfers
  */
 #ifndef RAFT_TRANSPORT_PRIVATE_H
 #define RAFT_TRANSPORT_PRIVATE_H
@@ -15,61 +19,63 @@
 #include "node_hosts.h"
 #include "raft/transport.h"
 
-/* What one gathered write can have: the limit, or one frame that alone exceeds it. */
+/* The maximum number of buffers in one vectored write: the regular limit, plus a single frame that
+ * exceeds the limit by itself. */
 #define TRANSPORT_PARTS (LIMIT_PEER_WRITE_PARTS + LIMIT_APPEND_ENTRIES + 1)
 #define NO_DEADLINE     UINT64_MAX
 
-/* dial.c has the transitions. */
+/* The state of the outgoing connection to a peer. dial.c lists the allowed transitions. */
 enum dial_state {
-    DIAL_WAITING = 1, /* until deadline_ms */
-    DIAL_RESOLVING,   /* its host name is being looked up; no deadline, the resolver has its own */
-    DIAL_CONNECTING,  /* to candidates[candidate_next - 1] */
-    DIAL_GREETING,    /* hello sent */
-    DIAL_CONNECTED,   /* welcome: messages may be sent */
+    DIAL_WAITING = 1, /* waiting until deadline_ms for the next attempt */
+    DIAL_RESOLVING,   /* resolving the host name; only the resolver's timeout applies */
+    DIAL_CONNECTING,  /* connecting to candidates[candidate_next - 1] */
+    DIAL_GREETING,    /* hello sent, waiting for the answer */
+    DIAL_CONNECTED,   /* handshake complete; messages may be sent */
 };
 
-/* bulk.c: a connection each way for what is too large to wait behind. */
+/* The state of the outgoing bulk connection, over which this node fetches a checkpoint (bulk.c). */
 enum bulk_state {
     BULK_NONE,
     BULK_CONNECTING,
-    BULK_GREETING, /* hello sent */
+    BULK_GREETING, /* hello sent, waiting for the answer */
     BULK_CONNECTED,
 };
 
 struct bulk {
     enum bulk_state state;
     uint64_t deadline_ms;
-    struct connection *outgoing; /* all states but NONE */
-    struct frame *question;      /* leaves once it is CONNECTED; NULL: none waits */
+    struct connection *outgoing; /* NULL exactly in BULK_NONE */
+    struct frame *question;      /* request to send once connected, or NULL */
 
     struct connection *incoming;
     uint64_t incoming_session;
     uint64_t incoming_number;
 };
 
-/* A host name that is being looked up; libuv has it until it calls back. */
+/* A host name lookup in progress. It must stay allocated until libuv calls back. */
 struct dial_lookup {
     uv_getaddrinfo_t request;
     struct transport *transport;
-    struct peer *peer; /* NULL: it is not wanted any more */
+    struct peer *peer; /* NULL if the lookup was canceled */
 };
 
 struct peer {
     struct transport *transport;
-    uint64_t id;    /* 0: the place is free */
-    bool is_member; /* else a guest: peer_list.c */
+    uint64_t id;    /* 0 if the slot is free */
+    bool is_member; /* false for an admitted non-member (see peer_list.c) */
     char address_text[LIMIT_ADDRESS_BYTES + 1];
     struct address address;
-    bool has_address; /* else it is not dialled */
-    /* Of a member: where it says that it is, if that is not where the list has it: it has moved. */
+    bool has_address; /* a peer without an address is not dialed */
+    /* Members only: the peer address from the member's hello. It differs from address_text if the
+     * member has moved. */
     char told_text[LIMIT_ADDRESS_BYTES + 1];
 
-    /* dial.c: our connection to the peer */
+    /* The outgoing connection (dial.c). */
     enum dial_state state;
     uint64_t deadline_ms;
-    struct connection *outgoing; /* CONNECTING, GREETING, CONNECTED */
-    struct dial_lookup *lookup;  /* RESOLVING */
-    struct address dialled;      /* of the present attempt, or connection */
+    struct connection *outgoing; /* set in CONNECTING, GREETING and CONNECTED */
+    struct dial_lookup *lookup;  /* set in RESOLVING */
+    struct address dialled;      /* address of the current attempt or connection */
     char dialled_text[LIMIT_ADDRESS_BYTES + 1];
     struct sockaddr_storage candidates[LIMIT_PEER_CANDIDATES];
     size_t candidate_count;
@@ -77,10 +83,10 @@ struct peer {
     uint64_t attempt_ms; /* when the last attempt began */
     unsigned failures;
     uint64_t connected_ms;
-    bool checks_hosts;                      /* from its answer to our hello */
-    char told[LIMIT_PEER_REASON_BYTES + 1]; /* the last reason why it is not connected */
+    bool checks_hosts;                      /* from the peer's answer to the hello */
+    char told[LIMIT_PEER_REASON_BYTES + 1]; /* last reported reason for a failure */
 
-    /* accept.c: the peer's connection to us */
+    /* The incoming connection (accept.c). */
     struct connection *incoming;
     uint64_t incoming_session;
     uint64_t incoming_number;
@@ -88,52 +94,53 @@ struct peer {
 
     struct bulk bulk;
 
-    char client_address[LIMIT_ADDRESS_BYTES + 1]; /* from its last hello; empty: none yet */
-    uint64_t incarnation;                         /* from the same hello */
-    uint64_t predecessor_id;                      /* from the same hello */
+    char client_address[LIMIT_ADDRESS_BYTES + 1]; /* from the peer's last hello, or empty */
+    uint64_t incarnation;                         /* from the peer's last hello */
+    uint64_t predecessor_id;                      /* from the peer's last hello */
 };
 
 TAILQ_HEAD(connection_list, connection);
 
-/* Who was turned away, and why (accept.c). */
+/* A recent report of a rejected connection, kept to suppress duplicates (accept.c). */
 struct report {
-    char text[LIMIT_PEER_REASON_BYTES + 1]; /* empty: none */
+    char text[LIMIT_PEER_REASON_BYTES + 1]; /* empty if the slot is unused */
     uint64_t told_ms;
 };
 
 struct transport {
     uv_loop_t *loop;
     struct transport_events events;
-    struct hello self; /* to_node_id and connection are filled in for each hello */
+    struct hello self; /* this node's hello, without the per-connection fields */
     size_t send_bytes;
 
     uv_tcp_t listeners[LIMIT_LISTEN_ADDRESSES];
     size_t listener_count;
     uint16_t port;
-    uv_timer_t timer;     /* the nearest of all deadlines */
-    uv_prepare_t prepare; /* the end of a turn: what was queued in it leaves */
+    uv_timer_t timer;     /* set to the earliest deadline */
+    uv_prepare_t prepare; /* flushes the `dirty` connections before the loop polls */
     struct connection_list dirty;
     uv_buf_t parts[TRANSPORT_PARTS];
 
     struct transport_tls tls;
     struct node_hosts node_hosts;
-    struct connection_list handshakes;  /* that wait for their turn */
-    uint8_t sealed[PEER_RECEIVE_BYTES]; /* of one read, and */
-    struct buffer unsealed;             /* of one write */
+    struct connection_list handshakes;  /* connections queued for a TLS handshake step */
+    uint8_t sealed[PEER_RECEIVE_BYTES]; /* shared buffer for the ciphertext of one read */
+    struct buffer unsealed;             /* shared buffer for the plaintext of one write */
 
-    struct connection_list strangers; /* in the order of their deadlines */
+    /* Accepted connections that have not completed the handshake, ordered by deadline. */
+    struct connection_list strangers;
     size_t stranger_count;
     uint64_t report_window_ms;
     unsigned reports_in_window;
-    struct report reports[PEER_REPORTS_KEPT]; /* the last ones */
+    struct report reports[PEER_REPORTS_KEPT]; /* ring buffer of recent reports */
     size_t report_next;
 
-    struct random random; /* spreads retries */
+    struct random random; /* jitter for reconnection delays */
     uint64_t connections_made;
     struct transport_statistics statistics;
 
     bool closing;
-    size_t held; /* handles and requests that libuv still has */
+    size_t held; /* libuv handles and requests that are still active */
     void (*closed)(void *context);
     void *closed_context;
 
@@ -143,33 +150,35 @@ struct transport {
 
 /* peer_list.c */
 void peers_open(struct transport *transport);
-/* NULL: none has this id. */
+/* Returns the peer with this id, or NULL if there is none. */
 struct peer *transport_find_peer(const struct transport *transport, uint64_t id);
-/* The peer that an acceptable hello is from, known already or new: a guest. NULL and why: there is
- * no room. */
+/* Returns the peer that sent a valid hello, and adds it as a non-member if it is unknown. Returns
+ * NULL and sets `why` if the peer table is full. */
 struct peer *peers_host(struct transport *transport, const struct hello *theirs, struct error *why);
-/* A connection with the peer has ended: a guest may be gone after this. */
+/* Frees the peer's slot if the peer is a non-member without connections. Call it after one of the
+ * peer's connections has ended. */
 void peer_rest(struct peer *peer);
 
 /* transport.c */
 void transport_hold(struct transport *transport);
 void transport_let_go(struct transport *transport);
-void transport_on_handle_closed(uv_handle_t *handle); /* whose data is the transport */
+void transport_on_handle_closed(uv_handle_t *handle); /* handle->data is the transport */
 void transport_flush_soon(struct transport *transport);
-/* Call after any deadline has changed. */
+/* Sets the timer to the earliest deadline. Call it after any deadline has changed. */
 void transport_arm_timer(struct transport *transport);
-/* Asks the owner about a hello that is right in all else. *removed_index: not 0 if it is refused
- * because the node was removed. */
+/* Asks the removed_at and `admit` callbacks whether the sender of an otherwise valid hello may
+ * connect. Sets *removed_index to a value other than 0 if the sender was removed from the
+ * cluster. */
 bool transport_admits(struct transport *transport, const struct hello *theirs,
                       uint64_t *removed_index, struct error *why);
 void transport_keep_client_address(struct peer *peer, const struct hello *hello);
 
-/* What somebody who reached our port, or a peer, did wrong: for the log, within limits (accept.c).
- */
+/* Counts a rejected connection and reports it for logging, subject to a rate limit. Defined in
+ * accept.c. */
 void transport_report(struct transport *transport, const char *who, const char *reason);
 
 /* accept.c */
-/* Listens on every address that the text names. */
+/* Listens on every address that `text` resolves to. */
 bool accept_begin(struct transport *transport, const char *text, struct error *error);
 void accept_expire(struct transport *transport, uint64_t now_ms);
 uint64_t accept_deadline(const struct transport *transport);
@@ -180,23 +189,25 @@ void dial_begin(struct peer *peer);
 void dial_expire(struct peer *peer, uint64_t now_ms);
 void dial_hurry(struct peer *peer);
 void dial_close(struct peer *peer);
-/* So long the peer has to answer our hello. */
+/* Returns how long a peer may take to answer the hello. */
 uint64_t dial_patience_ms(const struct transport *transport);
-/* The connection to the peer that owns it stands: begins to read, and says hello. False: it has
- * failed. */
+/* Starts reading from a newly established outgoing connection and sends the hello. Returns false if
+ * the connection has failed. */
 bool dial_greet(struct connection *connection, enum hello_purpose purpose);
-/* Is the answer to our hello one of the peer we mean, and admitted? */
+/* Returns true if the hello in an answer is valid, comes from the expected peer, and that peer is
+ * admitted. */
 bool dial_accepts(struct peer *peer, const struct hello *theirs, struct error *why);
-/* Where the peer was reached; NULL while it is not connected. */
+/* Returns the socket address of the outgoing connection, or NULL if the peer is not connected. */
 const struct sockaddr *dial_reached(const struct peer *peer);
 
 /* bulk.c */
 void bulk_begin(struct peer *peer);
-/* Takes the frame over. False: it is dropped. */
+/* bulk_ask queues a checkpoint request, and bulk_give queues a checkpoint part. Both take ownership
+ * of the frame, and return false if it was dropped. */
 bool bulk_ask(struct peer *peer, struct frame *question);
 bool bulk_give(struct peer *peer, struct frame *part);
 bool bulk_is_older(const struct peer *peer, const struct hello *hello);
-/* A connection that the peer has made for it: its messages are bulk.c's from now on. */
+/* Takes over an accepted bulk connection after its handshake. */
 void bulk_take(struct peer *peer, struct connection *connection, const struct hello *hello);
 void bulk_expire(struct peer *peer, uint64_t now_ms);
 void bulk_close(struct peer *peer);

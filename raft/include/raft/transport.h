@@ -1,32 +1,37 @@
 /*
- * transport.h - connections between members over TCP, on the node's libuv loop.
+ * transport.h - TCP connections between the nodes of a cluster, on the node's libuv loop.
  *
- * Each member connects to each other one and sends over the connection it made; it receives over
- * those it accepted. The first frame of a connection is a hello {protocol version, cluster id, node
- * id, incarnation, client and peer address}, answered in kind; a stranger (other cluster, other
- * protocol, a removed node, or another incarnation than the log has registered) is refused with a
- * reason that both sides are told. Frames are as raft/transport/frame.h has them.
+ * Each member dials every other member. A node sends messages over the connections that it dialed,
+ * and receives them over the connections that it accepted. Checkpoints use separate connections
+ * (transport_send_bulk). raft/transport/frame.h describes the frames.
  *
- * Members come and go (transport_follow). Who is no member by our list and is admitted is heard all
- * the same, and connected to at the address that its hello gives, for as long as it is connected to
- * us: a later list, which it has, may have made it one.
+ * Handshake: the first frame of a connection is a hello with the sender's protocol version, cluster
+ * id, node id, incarnation, client address and peer address. The answer contains the other node's
+ * hello. A node is refused if it has another cluster id or protocol version, has been removed, or
+ * has an incarnation other than the one registered in the log. Both sides learn the reason.
  *
- * Parts of checkpoints have connections of their own (transport_send_bulk), both ways over the one
- * that who asks has made; its hello says so.
+ * Membership: transport_follow sets the list of members. An admitted node that is not on the list
+ * may connect too, because it may have a newer configuration in which it is a member. While it
+ * stays connected, the transport dials it back at the address in its hello.
  *
- * The same port takes connections in plain and in TLS, told apart by their first byte, while a
- * cluster moves from one to the other.
+ * TLS: one port accepts both plaintext and TLS, so that a cluster can migrate between them. The
+ * first byte of a connection selects the protocol.
  *
- * Delivery: in order within a connection, at most once, with gaps: what is queued when a connection
- * ends, or finds the queue full, is dropped. A peer's newer connection to us ends its older one, so
- * that nothing of the older comes after it (rule 5).
+ * Delivery: messages on a connection arrive in order and at most once, but some may be lost. A
+ * message is dropped if the queue is full, or if the connection ends while it is queued. A new
+ * connection from a peer closes that peer's previous one, so old messages never arrive after newer
+ * ones (rule 5 in docs/internals/replication.md).
  *
- * Threads: the loop's. Callbacks come from the loop, never from within transport_send; they may
- * call anything here, transport_close included. After transport_close none comes but `closed`.
- * Errors: a peer that misbehaves loses its connection, never the process; failing to bind is an
- * error. Writing to a connection that has just ended must not end the process either: opening a
- * transport sets SIGPIPE to be ignored where it still has its default.
- * Bounds: frames, queues and strangers by base/limits.h.
+ * Threads: everything runs on the loop's thread. Callbacks are never invoked from within
+ * transport_send. They may call any function in this header, including transport_close. After
+ * transport_close, only the `closed` callback is invoked.
+ *
+ * Errors: a misbehaving peer loses its connection, but never stops the process. transport_open
+ * ignores SIGPIPE if the signal still has its default action, so that a write to a closed
+ * connection cannot kill the process.
+ *
+ * Limits: base/limits.h limits frames, queues and connections that have not completed the
+ * handshake.
  */
 #ifndef RAFT_TRANSPORT_H
 #define RAFT_TRANSPORT_H
@@ -39,45 +44,50 @@
 
 struct transport;
 
-/* 2: with READ_INDEX and READ_ASK. */
+/* Nodes refuse peers that use a different version. See peer.proto for when to raise it. */
 #define PEER_PROTOCOL_VERSION 3
 
 struct tls_context; /* tls/context.h */
 struct tls_session; /* tls/session.h */
 
-/* Between nodes (tls_config.is_between_nodes). The contexts outlive the transport; who accepts is
- * looked at for new files by their owner, and who dials here. */
+/* TLS settings for connections between nodes (see tls_config.is_between_nodes). The contexts must
+ * outlive the transport. The caller reloads changed certificate files for `accept`, and the
+ * transport does so for `dial`. */
 struct transport_tls {
-    struct tls_context *accept; /* NULL: others connect in plain alone */
-    struct tls_context *dial;   /* NULL: this node does */
-    bool is_required;           /* nobody connects in plain */
+    struct tls_context *accept; /* NULL to accept only plaintext */
+    struct tls_context *dial;   /* NULL to dial in plaintext */
+    bool is_required;           /* refuse incoming plaintext connections */
 };
 
 /* Copied by transport_open. */
 struct transport_config {
     uint64_t cluster_id;
-    uint64_t predecessor_id; /* the cluster that this one was recovered from; 0: none, or unknown */
+    /* The cluster that this one was recovered from; 0 if there is none or it is unknown. */
+    uint64_t predecessor_id;
     bool replaces_predecessor; /* the predecessor's nodes must fence themselves */
     bool is_fenced;
     uint64_t node_id;
     uint64_t incarnation;
-    const char *listen_address; /* host:port; IPv4, [IPv6] or a host name, of which every address is
-                                   listened on; port 0: any free one */
-    const char *client_address; /* advertised to clients; "": none */
-    const char *peer_address; /* where nodes connect that do not have this one among their members,
-                                 or have it where it is no more; NULL: they can't */
+    /* HOST:PORT, where HOST is an IPv4 address, an [IPv6] address or a name. The transport listens
+     * on every address of a name. Port 0 selects any free port. */
+    const char *listen_address;
+    const char *client_address; /* advertised to clients; empty if there is none */
+    /* The address that is advertised to peers whose configuration omits this node or has an
+     * outdated address for it. If it is NULL, those peers cannot dial this node. */
+    const char *peer_address;
     struct transport_tls tls;
-    /* Lists as in tls/hosts.h, or NULL. Certificates for these hosts count as nodes' in addition to
-     * the members': the first always, the second until this node is a member. */
+    /* Host lists in the format of tls/hosts.h, or NULL. Certificates for these hosts are accepted
+     * as node certificates, in addition to those for the members' hosts. join_hosts applies only
+     * until this node is a member. */
     const char *node_hosts;
     const char *join_hosts;
-    const struct replica_member *members; /* to begin with; this node may be among them */
+    const struct replica_member *members; /* initial list; may include this node */
     size_t member_count;
-    size_t send_bytes; /* that may wait for one peer; 0: LIMIT_PEER_SEND_BYTES */
+    size_t send_bytes; /* send queue limit per connection; 0 for LIMIT_PEER_SEND_BYTES */
 };
 
-/* A running node of this cluster's predecessor, or of a cluster that was recovered from this one.
- */
+/* A running node of a related cluster: either the predecessor that this cluster was recovered from,
+ * or a successor that was recovered from this cluster. */
 struct transport_relative {
     uint64_t cluster_id;
     uint64_t node_id;
@@ -88,109 +98,120 @@ struct transport_relative {
 
 struct transport_events {
     void *context;
-    /* A whole, decoded message from a member that said hello. Takes over its entries. */
+    /* Delivers a decoded message from a peer that has completed the handshake. The callback takes
+     * ownership of the message's contents. */
     void (*received)(void *context, uint64_t peer_id, struct peer_message *message);
-    /* Our outgoing connection to the peer is up (again), hello accepted. */
+    /* Called each time the outgoing connection to the peer completes its handshake. */
     void (*connected)(void *context, uint64_t peer_id, uint64_t incarnation,
                       const char *client_address);
-    /* The connection is lost, or could not be made for a reason that was not told yet. */
+    /* Called when the outgoing connection is lost, or when a connection attempt fails for a
+     * different reason than the one last reported. */
     void (*disconnected)(void *context, uint64_t peer_id, const char *reason);
-    /* May a peer with this id and incarnation join? False: refused, and `why` says so to both
-     * sides. */
+    /* Returns true if a peer with this id and incarnation may connect. Otherwise stores the reason
+     * in `why`, which is reported on both nodes. */
     bool (*admit)(void *context, uint64_t peer_id, uint64_t incarnation, struct error *why);
-    /* Was this node removed, by the log's entry at this index or one before? 0: no. A removed one
-     * is not admitted, and told so. May be NULL: none was. */
+    /* Returns 0 if the node has not been removed from the cluster. Otherwise returns a log index at
+     * or before which it was removed. A removed node is refused and is sent that index. May be NULL
+     * if no node has been removed. */
     uint64_t (*removed_at)(void *context, uint64_t peer_id);
-    /* A peer refuses us because we were removed; `refused` is called too. May be NULL. */
-    void (*told_removed)(void *context, uint64_t peer_id, uint64_t removed_index);
-    /* A peer that we admit refuses us because it has registered another incarnation under our id;
-     * `refused` is called too. May be NULL. */
-    void (*told_wiped)(void *context, uint64_t peer_id, const char *reason);
-    /* Another member refuses us, in its words. Told when the words change. */
-    void (*refused)(void *context, uint64_t peer_id, const char *reason);
-    /* We ended a connection that somebody made to us: a stranger that was refused, was silent or
-     * talked rubbish, or a member that talked rubbish. For the log; repetitions are left out. May
+    /* Called, in addition to `refused`, when a peer refuses this node because it was removed. May
      * be NULL. */
+    void (*told_removed)(void *context, uint64_t peer_id, uint64_t removed_index);
+    /* Called, in addition to `refused`, when an admitted peer refuses this node because another
+     * incarnation is registered under its id. May be NULL. */
+    void (*told_wiped)(void *context, uint64_t peer_id, const char *reason);
+    /* Called when a peer refuses this node, with the peer's reason. An unchanged reason is not
+     * reported again. */
+    void (*refused)(void *context, uint64_t peer_id, const char *reason);
+    /* Reports, for logging, that this node rejected an incoming connection: the handshake was
+     * refused or timed out, or the other end violated the protocol. Reports are deduplicated and
+     * rate-limited. May be NULL. */
     void (*turned_away)(void *context, const char *who, const char *reason);
-    /* A node of the predecessor has connected, and is refused. May be NULL. */
+    /* Called when a node of the predecessor cluster connects, before it is refused. May be NULL.
+     * Must not close the transport. */
     void (*met_predecessor)(void *context, const struct transport_relative *node);
-    /* A node of a successor has answered at a member's address. Only a connection that this node
-     * made counts, so with TLS the other end has proved that it is the member's host. `refused` is
-     * called too. May be NULL. Neither of these two may close the transport. */
+    /* Called, in addition to `refused`, when a node of a successor cluster answers at a member's
+     * address. Only outgoing connections trigger it, so with TLS the other end has proved that it
+     * is the member's host. May be NULL. Must not close the transport. */
     void (*met_successor)(void *context, const struct transport_relative *node);
 };
 
-/* Resolves the listen address (this blocks, where it is a host name), binds, listens, begins to
- * connect. NULL and a reason if the address can't be bound or a member's address is none; the loop
- * must then still run until it has nothing left, before it is closed. */
+/* Starts listening and begins to dial the members. Blocks while it resolves a host name in the
+ * listen address. Returns NULL and sets `error` if the address cannot be bound or a configured
+ * address is invalid. In that case the caller must still run the loop until it is idle before
+ * closing it. */
 struct transport *transport_open(uv_loop_t *loop, const struct transport_config *config,
                                  const struct transport_events *events, struct error *error);
-/* These are the members from now on, at most LIMIT_NODES, this node may be among them: they are
- * dialled for as long as they are. Of all others who are connected to us it is asked again whether
- * they are admitted; call it also when that may have changed. */
+/* Replaces the list of members, which the transport keeps dialing. The list has at most LIMIT_NODES
+ * members and may include this node. The `admit` callback is asked again about each connected
+ * non-member, so also call this function when its answer may have changed. */
 void transport_follow(struct transport *transport, const struct replica_member *members,
                       size_t count);
-/* The members last given to transport_follow are committed, by the entry at this index. Their hosts
- * are announced to the peers. */
+/* Reports that the members last given to transport_follow were committed by the entry at `index`.
+ * Their hosts are then announced to the peers. */
 void transport_members_committed(struct transport *transport, uint64_t index);
 /* Replaces transport_config.node_hosts. */
 void transport_set_node_hosts(struct transport *transport, const char *list);
-/* Returns whether the other end's certificate belongs to a node of this cluster now; the rule is in
- * raft/transport/node_hosts.h. */
+/* Returns true if the certificate of the session's other end currently belongs to a node of this
+ * cluster. raft/transport/node_hosts.h describes the rule. */
 bool transport_is_node(const struct transport *transport, struct tls_session *session);
-/* The hosts of the members, separated by commas. */
+/* Returns the members' hosts as a comma-separated list. */
 const char *transport_member_hosts(const struct transport *transport);
-/* Queues, or drops when there is no connection or the queue is full. Frames queued in one turn of
- * the loop leave in one write. The message stays the caller's; its entries are referenced until
- * they are written. To somebody who is no peer (any more): dropped. */
+/* Queues a message, or drops it if the peer is unknown, is not connected or has a full queue. The
+ * frames queued during one event-loop iteration are sent together. The caller keeps ownership of
+ * the message. The transport holds references to its entries until they are written. */
 void transport_send(struct transport *transport, uint64_t peer_id,
                     const struct peer_message *message);
-/* The same for a question for a part of a checkpoint, or a part, over a connection of its own: so
- * that what is large keeps no other message waiting. A question makes that connection, to where the
- * peer is connected already; it is closed when nothing has used it for PEER_BULK_IDLE_MS. A part
- * leaves over the connection that its question came by. Dropped are a question that comes while
- * another one waits for the connection (that one), and a part behind LIMIT_PEER_BULK_BYTES; whoever
- * asked asks again. */
+/*
+ * Like transport_send, but for PEER_CHECKPOINT_ASK and PEER_CHECKPOINT_PART. They use a separate
+ * connection, so that large transfers do not delay other messages.
+ *
+ * A request opens that connection, to the address at which the peer is already connected. Parts
+ * return over the same connection, which is closed after PEER_BULK_IDLE_MS without a request. While
+ * the connection is being opened, only the newest request is kept. A part is dropped if the queue
+ * would exceed LIMIT_PEER_BULK_BYTES. The requesting node must retry in both cases.
+ */
 void transport_send_bulk(struct transport *transport, uint64_t peer_id,
                          const struct peer_message *message);
-/* What is queued leaves now, and not when the turn is over. Events may come of it, so it is not for
- * their handlers, nor for those of a replica. */
+/* Writes the queued frames now instead of at the end of the event-loop iteration. This may invoke
+ * callbacks, so do not call it from a callback of the transport or of a replica. */
 void transport_flush(struct transport *transport);
 bool transport_is_connected(const struct transport *transport, uint64_t peer_id);
-/* Has the peer a connection to us? */
+/* Returns true if the peer has an incoming connection to this node. */
 bool transport_is_reached_by(const struct transport *transport, uint64_t peer_id);
-/* Has any peer a connection to us from this host, an IP address? */
+/* Returns true if any peer has an incoming connection from `host`, which is an IP address. */
 bool transport_is_reached_from(const struct transport *transport, const char *host);
-/* The peer's client address as it said in its hello; NULL if not heard of yet. Valid until the loop
- * runs again. */
+/* Returns the client address from the peer's last hello, or NULL if none is known. The string is
+ * valid until the loop runs again. */
 const char *transport_client_address(const struct transport *transport, uint64_t peer_id);
-/* The incarnation in the same hello; 0 if there was none yet. */
+/* Returns the incarnation from the peer's last hello, or 0 if none has been received. */
 uint64_t transport_incarnation(const struct transport *transport, uint64_t peer_id);
-/* Returns the predecessor cluster: the configured one, or else one that an admitted peer has
- * reported, which is then passed on in this node's hellos. 0: none is known. */
+/* Returns the id of the predecessor cluster, or 0 if none is known. If none is configured, adopts
+ * one that an admitted peer has reported, and includes it in this node's hellos from then on. */
 uint64_t transport_learn_predecessor(struct transport *transport);
-/* Returns whether the configuration or an admitted peer says that the cluster is a replacement. */
+/* Returns true if, according to the configuration or an admitted peer, this cluster replaces its
+ * predecessor. */
 bool transport_replaces_predecessor(const struct transport *transport);
 /* Replaces transport_config.is_fenced. */
 void transport_set_fenced(struct transport *transport, bool is_fenced);
-/* The port that is listened on. */
+/* Returns the port that the transport listens on. */
 uint16_t transport_port(const struct transport *transport);
 
 struct transport_statistics {
     uint64_t frames_sent;
     uint64_t bytes_sent;
-    uint64_t writes; /* gathered writes that carried them */
+    uint64_t writes; /* vectored writes to sockets */
     uint64_t bytes_received;
-    uint64_t frames_dropped; /* no connection, or its queue full */
-    uint64_t turned_away;    /* all, told or not */
-    uint64_t queued_frames;  /* now, for all peers */
+    uint64_t frames_dropped; /* dropped for lack of a connection or of queue space */
+    uint64_t turned_away;    /* rejected connections, including those not reported */
+    uint64_t queued_frames;  /* currently queued, for all peers */
     uint64_t queued_bytes;
 };
 void transport_statistics_get(const struct transport *transport,
                               struct transport_statistics *statistics);
 
-/* Closes everything; `closed` (may be NULL) is called when no handle is left and the transport is
- * freed. */
+/* Closes all connections and listeners. Calls `closed`, unless it is NULL, once all libuv handles
+ * are closed and the transport is freed. */
 void transport_close(struct transport *transport, void (*closed)(void *context), void *context);
 
 #endif
