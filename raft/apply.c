@@ -1,15 +1,18 @@
 /*
- * apply.c - committed entries to the owner (rule 9).
+ * apply.c - passes committed entries to the state machine, through the `apply` callback (rule 9).
  *
- * Invariant: an entry is applied when it is committed and durable here, in log order, each once in
- * a life of the process; the owner stores its applied index with what the entry changed, in one
- * atomic write, so that it is once over all lives. (libraft commits on a majority of followers
- * while the leader's own disk is still writing: the leader must not show what it might lose and see
- * replaced.)
+ * An entry is applied only when it is both committed and locally durable. libraft can commit an
+ * entry on a majority of followers while the leader's own write is still pending, and the leader
+ * must not expose an entry that its own log could still lose.
  *
- * A turn applies a bounded number of entries; a restarted node with a long log to replay goes on in
- * the next turns and hears its leader in between. An entry that takes long is applied beside the
- * turns (REPLICA_APPLYING): all goes on meanwhile, but for the entries after it.
+ * Entries are applied in log order, each once per run of the process. The owner stores the applied
+ * index atomically with the entry's changes, so each entry also takes effect only once across
+ * restarts.
+ *
+ * Each event-loop iteration applies a bounded number of entries, so a restarted node keeps
+ * receiving its leader's messages while it replays a long log. A slow entry is applied in the
+ * background (REPLICA_APPLYING). The replica keeps running meanwhile, and only the later entries
+ * wait.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -33,7 +36,7 @@ static uint64_t may_apply_up_to(const struct replica *replica)
 
 bool replica_has_more_to_apply(const struct replica *replica)
 {
-    /* Rule 12: during an install the state belongs to nobody. */
+    /* Rule 12: nothing is applied while a snapshot install replaces the state. */
     return !replica->install.under_way && replica->applying == NULL && !replica->is_halted &&
            replica->applied_index < may_apply_up_to(replica);
 }
@@ -49,7 +52,7 @@ static void note_applied(struct replica *replica, const struct entry *entry)
     }
 }
 
-/* *goes_on false: nothing more in this turn. */
+/* Passes one entry to the owner. Sets *goes_on to false if later entries must wait. */
 static bool apply_entry(struct replica *replica, struct entry *entry, bool *goes_on,
                         struct error *error)
 {

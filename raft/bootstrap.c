@@ -1,9 +1,10 @@
 /*
- * bootstrap.c - entry 1 of every log: the members that found the cluster (rule 0).
+ * bootstrap.c - entry 1 of the log, which lists the cluster's initial members (rule 0).
  *
- * All members make the same bytes from the same members, in whatever order they were given, and the
- * cluster id is a hash of these bytes: nodes that were told different things have different cluster
- * ids and refuse each other, instead of agreeing on logs that differ in their first entry.
+ * The members are sorted by id, so every node encodes the same list to the same bytes. The cluster
+ * id is a hash of these bytes. Nodes that were configured with different initial members therefore
+ * get different cluster ids and refuse each other's connections. Otherwise they would treat logs
+ * with different first entries as matching.
  */
 #include <stdio.h>
 #include <stdlib.h>

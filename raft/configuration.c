@@ -1,9 +1,10 @@
 /*
- * configuration.c - checks, encodes and decodes the members of a cluster.
+ * configuration.c - validates, encodes and decodes the list of cluster members.
  *
- * Bytes from the network or the disk pass configuration_is_sound before libraft sees them; it walks
- * the layout with a bounds-checked reader and refuses what libraft would only assert. Encoding and
- * decoding proper are libraft's, so that both always agree.
+ * Bytes from the network or the disk must pass configuration_is_sound before libraft sees them.
+ * That function parses them with a bounds-checked reader, and rejects input that libraft checks
+ * only with assertions. The actual encoding and decoding are left to libraft, so the format always
+ * matches libraft's.
  */
 #include "configuration.h"
 

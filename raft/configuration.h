@@ -1,10 +1,11 @@
 /*
- * configuration.h - the members of a cluster, as an ENTRY_CHANGE carries them: libraft's own
- * encoding, checked by us first, for libraft reads it without bounds (configuration.c of 0.22.1:
- * "use 'if' instead of assert for checking buffer boundaries").
+ * configuration.h - the list of cluster members that an ENTRY_CHANGE contains. The encoding is
+ * libraft's. It is validated here first, because libraft decodes it without bounds checks (see the
+ * note in configuration.c of libraft 0.22.1: "use 'if' instead of assert for checking buffer
+ * boundaries").
  *
- * Layout, little-endian: u8 format = 1, u64 count, then for each server u64 id, its address with
- * the closing NUL, u8 role; zeros up to a multiple of eight bytes.
+ * Layout, little-endian: u8 format = 1, u64 count, and then for each server a u64 id, a
+ * NUL-terminated address and a u8 role. Zeros pad the result to a multiple of eight bytes.
  */
 #ifndef RAFT_CONFIGURATION_H
 #define RAFT_CONFIGURATION_H
@@ -15,22 +16,26 @@
 #include "base/error.h"
 #include "raft/replica.h"
 
-/* May these bytes be handed to libraft? One to LIMIT_NODES servers, ids that differ and are not 0,
- * addresses that differ and have 1 to LIMIT_ADDRESS_BYTES bytes, roles VOTER or STANDBY (rule
- * 11: never SPARE), at least one voter, zeros at the end and nothing else. */
+/* Returns true if the bytes are safe to pass to libraft. Otherwise stores the reason in `why`. A
+ * valid configuration has:
+ * - 1 to LIMIT_NODES servers, with distinct ids other than 0;
+ * - distinct addresses of 1 to LIMIT_ADDRESS_BYTES bytes;
+ * - only the roles VOTER and STANDBY, never SPARE (rule 11), and at least one voter;
+ * - nothing but the zero padding at its end. */
 bool configuration_is_sound(struct bytes encoded, struct error *why);
 
-/* Members in the order given, checked as above. The bytes are appended to `out`. */
+/* Encodes the members in the given order and appends the bytes to `out`. Returns false if they do
+ * not form a valid configuration. */
 bool configuration_encode(const struct replica_member *members, size_t count, struct buffer *out,
                           struct error *error);
 
-/* Decodes bytes that configuration_is_sound has passed. The caller closes the result, unless
- * libraft takes it over. */
+/* Decodes bytes that have passed configuration_is_sound. The caller must close the result, unless
+ * libraft takes ownership of it. */
 bool configuration_decode(struct bytes encoded, struct raft_configuration *out,
                           struct error *error);
 
-/* Bytes as libraft takes them: it only reads them (configuration.c, configurationDecode), but asks
- * for a pointer to what may be written. */
+/* Wraps the bytes in a raft_buffer. This drops the const qualifier, which is safe because libraft
+ * only reads the buffer (libraft's configuration.c, configurationDecode). */
 static inline struct raft_buffer configuration_raft_buffer(struct bytes encoded)
 {
     struct raft_buffer buffer = {NULL, encoded.len};

@@ -1,9 +1,10 @@
 /*
- * entry.c - log entries that disk, network and apply share by counting references.
+ * entry.c - reference-counted log entries.
  *
- * Invariant: an entry is freed exactly when its last reference goes; its bytes never change. The
- * count is atomic, so that the log's thread may drop its reference on its own; whoever drops the
- * last one sees everything that the others did before (acquire after release).
+ * An entry is freed when its last reference is released, and its data never changes. The count is
+ * atomic so that the log writer thread can release its own references. Releasing uses
+ * acquire-release ordering, so the thread that frees an entry sees all earlier accesses by other
+ * threads.
  */
 #include "raft/entry.h"
 
@@ -12,11 +13,11 @@
 #include <stddef.h>
 #include <stdlib.h>
 
-/* The public part first, so that a pointer to it is a pointer to the whole. */
+/* The public struct comes first, so a pointer to it can be cast to a pointer to the box. */
 struct entry_box {
     struct entry entry;
     atomic_uint references;
-    void *taken; /* memory of a buffer that was taken over, or NULL: the bytes follow the box */
+    void *taken; /* the buffer from entry_new_take; NULL if the data follows the box */
 };
 
 static struct entry_box *box_of(struct entry *entry)

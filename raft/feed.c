@@ -1,27 +1,31 @@
 /*
- * feed.c - one event into libraft's core, and its update out, in an order that survives a crash at
- * any point of it.
+ * feed.c - passes ("feeds") one event to libraft's core, and processes the resulting update.
  *
- * The order (docs/internals/replication.md, "Processing an event"):
- *   1. term and vote, stored and synced before anything that depends on them leaves (rule 3)
- *   2. state, term, leader: told to the owner
- *   3. a snapshot to install: a new generation, and a log that is empty (snapshot.c)
- *   4. entries: a truncation opens a new generation (rule 4), then the write is queued
- *   5. the commit index, so that no message says more of it than we do; apply follows at the end of
- *      the turn, CONFIGURATION events before the next event (rule 8)
- *   6. messages, which are valid until the next step only
- *   7. the timer (rule 14)
+ * The update is processed in the following order, which is safe if the process crashes at any point
+ * (docs/internals/replication.md, "Processing an event"):
+ *   1. Store and sync the term and vote, before any message that depends on them (rule 3).
+ *   2. Report a change of state, term or leader to the owner.
+ *   3. Begin a snapshot install, which empties the log and starts a new generation (snapshot.c).
+ *   4. Queue the write of new entries. A truncation first starts a new generation (rule 4).
+ *   5. Advance the commit index, so that no message carries a higher one than the replica's.
+ *   6. Send the messages, which are valid only until the next raft_step.
+ *   7. Arm the timer (rule 14).
  *
- * What libraft does with entry bytes (0.22.1): it keeps (index, term) alone in its trail. Only the
- * bytes of RAFT_CHANGE are read, by configurationDecode, which copies (restore.c, RestoreEntries;
- * replication.c, replicationAppend; client.c, ClientSubmit). `buf` of other entries is never looked
- * at, and nothing is freed but `entries[0].batch` of a received message that brings nothing new
- * (recv_append_entries.c, at `reply`). So libraft gets empty buffers and a batch of one byte to
- * free, and our references take the place of the bytes: no entry is copied. Where
- * update.entries.batch points does not matter.
+ * The caller then feeds the CONFIGURATION events before the next event (rule 8). Entries are
+ * applied at the end of the public call.
  *
- * Errors: any failure of raft_step, any failed disk call, any broken contract (rule 2). libraft's
- * own assertions are compiled out, so the contracts are checked here, always.
+ * Entry data is never copied, because libraft 0.22.1 needs almost none of it:
+ * - It keeps only the index and term of each entry, in its `trail`.
+ * - It reads `buf` only for RAFT_CHANGE entries, through configurationDecode, which copies the data
+ *   (restore.c, RestoreEntries; replication.c, replicationAppend; client.c, ClientSubmit).
+ * - It frees only `entries[0].batch`, and only if a received message has no new entries
+ *   (recv_append_entries.c, at `reply`).
+ *
+ * libraft is therefore given empty buffers and a one-byte batch that it can free. The replica
+ * writes its own struct entry objects, and does not depend on where update.entries.batch points.
+ *
+ * Errors: a failure of raft_step, a failed disk call and a broken contract are all fatal (rule 2).
+ * libraft's assertions are compiled out, so this file checks the contracts in every build.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -124,8 +128,9 @@ static uint64_t known_leader(struct replica *replica)
 {
     raft_id leader = 0;
     const char *address;
-    /* libraft keeps the last leader when it takes a new term from elsewhere (recv.c,
-     * recvBumpCurrentTerm): it is this term's leader only if its entries were. */
+    /* libraft still names the previous leader after it learns of a new term from another node
+     * (recv.c, recvBumpCurrentTerm). Trust the name only if a leader has sent an append or a
+     * snapshot in this term. */
     if (replica->state == REPLICA_FOLLOWER && replica->leader_term != replica->term) {
         return 0;
     }
@@ -152,7 +157,7 @@ static void report_state(struct replica *replica)
         replica->env.state_changed(replica->env.context, replica->state, replica->term,
                                    replica->leader_id);
     }
-    /* A leader that hands over names no leader, and is one still. */
+    /* During a leadership transfer libraft reports no leader, although this replica still leads. */
     bool same_leader = replica->state == REPLICA_LEADER || replica->leader_id == old_leader;
     if (replica->state != old_state || replica->term != old_term || !same_leader) {
         replica_reads_fail(replica);
@@ -161,7 +166,7 @@ static void report_state(struct replica *replica)
 
 static void truncate_from(struct replica *replica, uint64_t index)
 {
-    /* Rule 4: completions of writes that were queued before speak of entries that are gone. */
+    /* Rule 4: the completions of earlier writes refer to truncated entries and must be ignored. */
     replica->generation++;
     for (uint64_t i = replica->last_index; i >= index && i > replica->durable_index; i--) {
         struct entry *entry = tail_get(&replica->tail, i);
@@ -208,8 +213,8 @@ void replica_became_durable(struct replica *replica, uint64_t index)
     replica->durable_index = index;
 }
 
-/* Entries that libraft made itself: the no-op of a new leader, in `struct raft` until the next
- * step. */
+/* Copies and writes the entries that libraft created itself. The only such entry is a new leader's
+ * no-op, which is stored in `struct raft` and is valid until the next raft_step. */
 static void take_own_entries(struct replica *replica, const struct raft_update *update)
 {
     for (unsigned i = 0; i < update->entries.n; i++) {
@@ -237,7 +242,7 @@ static bool take_entries(struct replica *replica, const struct raft_update *upda
     if (index <= replica->last_index) {
         truncate_from(replica, index);
     }
-    /* Without a source, the entry is libraft's own. */
+    /* A barrier without a source entry is libraft's own no-op. */
     if (source_count == 0 && count == 1 && update->entries.batch[0].type == RAFT_BARRIER) {
         take_own_entries(replica, update);
     } else {
@@ -278,14 +283,18 @@ static bool note_commit(struct replica *replica, struct error *error)
     return true;
 }
 
-/* Rule 14. The lower bound stands on the last TIMEOUT and not on now: else a stream of events, each
- * arming anew, would put the deadline off for ever.
+/*
+ * Sets the time of the next TIMEOUT event (rule 14). The minimum gap is measured from the last
+ * TIMEOUT rather than from now. Otherwise a steady stream of events would postpone the timeout
+ * forever.
  *
- * A leader's TIMEOUT waits until all its followers are due, for at most one heartbeat. libraft
- * counts a follower that has not answered since the last TIMEOUT as lost (timeout.c,
- * checkContactQuorum), so followers that fall due one by one make it lose each other; and one that
- * is lost gets new entries with its next heartbeat only, until it has acknowledged one (progress.c,
- * progressShouldReplicate): the first write after a quiet spell would wait for it. */
+ * A leader delays its TIMEOUT by up to one heartbeat interval, until heartbeats are due for all
+ * followers at once. The reason is that libraft marks a follower as lost if it has not replied
+ * since the last TIMEOUT (timeout.c, checkContactQuorum). With staggered heartbeats, the TIMEOUT
+ * for one follower would mark the others as lost. A lost follower receives new entries only with
+ * its next heartbeat, until it has acknowledged one (progress.c, progressShouldReplicate). That
+ * would delay the first write after an idle period.
+ */
 static void arm_timer(struct replica *replica)
 {
     uint64_t timeout = raft_timeout(&replica->raft);
@@ -302,7 +311,7 @@ static void arm_timer(struct replica *replica)
     replica->timer_ms = timeout > earliest ? timeout : earliest;
 }
 
-/* What the event came to, in the order that the top of this file gives. */
+/* Processes the update from raft_step, in the order listed at the top of this file. */
 static bool take_update(struct replica *replica, const struct raft_update *update,
                         struct entry *const *source, size_t source_count, struct error *error)
 {
@@ -358,7 +367,7 @@ bool replica_feed(struct replica *replica, struct raft_event *event, struct entr
     bool has_entries = (update.flags & RAFT_UPDATE_ENTRIES) != 0 && update.entries.n > 0;
     void *batch = has_entries ? update.entries.batch[0].batch : NULL;
     bool taken = take_update(replica, &update, source, source_count, error);
-    raft_free(batch); /* ours, whatever became of the entries */
+    raft_free(batch); /* the replica owns the batch, even if take_update failed */
     return taken;
 }
 
@@ -377,7 +386,7 @@ bool replica_settle_changes(struct replica *replica, uint64_t up_to, struct erro
                 replica->change_count * sizeof(struct entry *));
         struct raft_event event = {.type = RAFT_CONFIGURATION,
                                    .configuration = {.index = change->index}};
-        /* libraft takes the configuration over (replication.c,
+        /* libraft takes ownership of the decoded configuration (replication.c,
          * replicationApplyConfigurationChange). */
         bool fed = configuration_decode(change->data, &event.configuration.conf, error) &&
                    replica_feed(replica, &event, NULL, 0, error);

@@ -1,9 +1,9 @@
 /*
- * filter.h - what stands between the network and libraft's core: small, pure functions, one per
- * rule, each for a fault of libraft 0.22.1 that a real network brings out.
- * docs/internals/replication.md has the rules by number.
+ * filter.h - filters between the network and libraft's core. Each one works around a fault of
+ * libraft 0.22.1 that messages from a real network can trigger. The rule numbers refer to
+ * docs/internals/replication.md.
  *
- * Purity: no state, no I/O; a verdict about one message, or a changed copy of it.
+ * The filters keep no state and do no I/O. Each one classifies or rewrites a single message.
  */
 #ifndef RAFT_FILTER_H
 #define RAFT_FILTER_H
@@ -13,62 +13,67 @@
 
 /* ---- filter_shape.c: rule 15 ---- */
 
-/* Could this message come from a sound member with the id peer_id? False and why: ignored. */
+/* Returns true if a correct member with the id peer_id could have sent this message. Otherwise
+ * stores the reason in `why`, and the message must be ignored. */
 bool filter_message_is_sound(uint64_t peer_id, const struct peer_message *message,
                              struct error *why);
 
-/* If it brings entry 1: is that the one which founded this cluster (rule 0)? Else ignored. A node
- * that joins has no other to hold it against. */
+/* Returns false if the append contains an entry 1 whose hash is not cluster_id (rule 0), in which
+ * case it must be ignored. A joining node has no entry 1 of its own to compare with. */
 bool filter_append_is_of_cluster(const struct peer_message *append, uint64_t cluster_id);
 
 /* ---- filter_term.c: rule 5 ---- */
 
-/* An AppendEntries of a leader that has been replaced: not fed, answered with the rejection. */
+/* Returns true if the AppendEntries is from an older term. Such a message must not be passed to
+ * libraft, and is answered with filter_stale_append_rejection. */
 bool filter_append_is_stale(const struct peer_message *append, uint64_t current_term);
 struct peer_message filter_stale_append_rejection(const struct peer_message *append,
                                                   uint64_t current_term);
-/* The same of an InstallSnapshot. */
+/* Like the two functions above, but for an InstallSnapshot. */
 bool filter_offer_is_stale(const struct peer_message *offer, uint64_t current_term);
 struct peer_message filter_stale_offer_rejection(const struct peer_message *offer,
                                                  uint64_t current_term);
 
-/* What the receiver of a reply knows about the question. */
+/* The state of the receiving replica that determines whether a reply is stale. */
 struct filter_asked {
     enum replica_state state;
     uint64_t current_term;
-    bool over_this_connection; /* something was asked of this peer since it was last connected */
-    uint64_t match_index;      /* leader: what the peer is known to have */
+    bool over_this_connection; /* a request was sent to the peer over its current connection */
+    uint64_t match_index;      /* leader only: highest index that the peer is known to have */
 };
-/* Does this reply answer a question that is still open? */
+/* Returns true if the reply must be processed, and false if it is stale. */
 bool filter_reply_counts(const struct peer_message *reply, const struct filter_asked *asked);
 
 /* ---- filter_vote.c: rule 6 ---- */
 
-/* Puts our own current term into a denial of a pre-vote. */
+/* If `reply` denies a pre-vote, replaces its term with this node's current term. */
 void filter_mend_pre_vote_denial(struct peer_message *reply, uint64_t current_term);
 
 /* ---- filter_append.c: rules 7, 12 and 14 ---- */
 
-/* One of the AppendEntries that a received one is fed as. */
+/* One of the parts into which a received AppendEntries is split before it is passed to libraft. */
 struct filter_append_part {
-    size_t first; /* position of its first entry in the message */
+    size_t first; /* position of the part's first entry in the message */
     size_t count;
     uint64_t prev_log_index;
     uint64_t prev_log_term;
     uint64_t leader_commit;
 };
-/* The parts in order: start with {0} in *next, feed until false. At least one part. */
+/* An iterator over the parts of an AppendEntries. Initialize it to {0} and call filter_append_next
+ * until that returns false. There is always at least one part. */
 struct filter_append_cursor {
     size_t position;
     bool begun;
 };
 bool filter_append_next(const struct peer_message *append, struct filter_append_cursor *cursor,
                         struct filter_append_part *part);
-/* What stands before our own log is committed, and everybody's: the message begins at the snapshot
- * instead, if it reaches so far, else it is a heartbeat there. `first_index` is that of our log. */
+/* Rewrites an append whose previous entry precedes first_index, the start of the local log, so that
+ * it continues from the snapshot instead. The skipped entries are committed, so they are known to
+ * match. If the append ends before the snapshot, it becomes a heartbeat at the snapshot's index. */
 void filter_append_skip_trimmed(struct peer_message *append, uint64_t first_index,
                                 uint64_t snapshot_index, uint64_t snapshot_term);
-/* Makes a heartbeat of it: the entries are released. For a follower whose disk is behind. */
+/* Releases the append's entries, which turns it into a heartbeat. A follower does this when its
+ * disk cannot keep up. */
 void filter_append_drop_entries(struct peer_message *append);
 
 #endif

@@ -1,29 +1,35 @@
 /*
- * filter_append.c - rule 7: a received AppendEntries is fed in parts.
+ * filter_append.c - splits and rewrites a received AppendEntries before libraft sees it. The files
+ * cited below are libraft's, except for receive.c.
  *
- * Each ENTRY_CHANGE begins a part of its own, and one part at least comes before it: libraft notes
- * the index of a new configuration as that of the first new entry of the message
- * (replication.c, replicationAppend calls membershipUncommittedChange with `index`), and keeps a
- * single uncommitted one, so that the change before must be settled - CONFIGURATION fed - before
- * the next arrives; else, if the next is undone, it goes back to the one before both.
+ * Splitting (rule 7). Each ENTRY_CHANGE begins a new part, and at least one part, possibly empty,
+ * precedes it. There are two reasons:
+ * - libraft records a new configuration under the index of the message's first new entry
+ *   (replication.c, replicationAppend calls membershipUncommittedChange with `index`).
+ * - libraft tracks only one uncommitted configuration. A change must therefore be reported as
+ *   committed, with a CONFIGURATION event, before the next change arrives. Otherwise a rollback of
+ *   the second change would undo both.
  *
- * The message may not say that the one before is committed: a leader that has started again does
- * not know yet. But it is, for whoever made the next one knew that (dissertation, section 4.1: one
- * change at a time); and that it is in our log as in the leader's, the part before has shown, which
- * was accepted (receive.c, settle_before).
+ * The message's commit index may not cover the earlier change, because a restarted leader does not
+ * yet know that it is committed. The change is committed nevertheless, since a leader starts a
+ * change only after the previous one has committed (dissertation, section 4.1). Once the preceding
+ * part has been accepted, the local log is known to match the leader's up to that point, so the
+ * earlier change can be reported (receive.c, settle_before).
  *
- * Each part's leader_commit is at most its own last index: libraft takes min(leader_commit, last
- * index of the message) for the new commit index whenever leader_commit is larger than the old one,
- * and moves back when a heartbeat's previous index lies behind (figure 3.1 says "if leaderCommit >
- * commitIndex", meaning what is known to match).
+ * Commit index. Each part's leader_commit is capped at the part's last index. Whenever
+ * leader_commit exceeds its commit index, libraft sets the commit index to min(leader_commit, last
+ * index of the message). Without the cap, a heartbeat with an old previous index would move the
+ * commit index backward. (Figure 3.1 of the dissertation says "if leaderCommit > commitIndex", but
+ * means only the entries that are known to match.)
  *
- * Rule 12: libraft does not know the terms of what a snapshot has taken out of its log, and rejects
- * what follows such an entry, for ever if the leader knows that we have it (rule 5's rejection that
- * is older than that knowledge). All of it is committed, so the leader of our term has the same
- * (dissertation, section 3.6.3, Leader Completeness): the message counts from the snapshot on.
+ * Trimmed entries (rule 12). libraft does not know the terms of entries that a snapshot has
+ * trimmed, so it rejects an append that follows one of them. If the leader knows that this node has
+ * the entry, it drops the rejection as stale (rule 5) and repeats the append forever. Trimmed
+ * entries are committed, so the current leader has the same ones (dissertation, section 3.6.3,
+ * Leader Completeness). The append is therefore rewritten to continue from the snapshot.
  *
- * Rule 14, from the follower's side: entries that can't be kept are dropped, the heartbeat in the
- * message still counts.
+ * Backpressure (rule 14). A follower drops the entries that it cannot buffer, but still treats the
+ * message as a heartbeat.
  */
 #include <stdlib.h>
 
@@ -40,7 +46,7 @@ bool filter_append_next(const struct peer_message *append, struct filter_append_
     if (cursor->begun && first == count) {
         return false;
     }
-    /* The first part is an empty one when the message begins with a change. */
+    /* If the message begins with a configuration change, the first part is empty. */
     bool may_begin_with_change = cursor->begun || PLANTED(CHANGE_NOT_SETTLED);
     while (end < count && (entries[end]->type != ENTRY_CHANGE ||
                            (end == first && may_begin_with_change) || PLANTED(APPEND_NOT_SPLIT))) {

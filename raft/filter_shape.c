@@ -1,11 +1,15 @@
 /*
- * filter_shape.c - rule 15: nothing malformed reaches libraft, whose assertions are compiled out.
+ * filter_shape.c - keeps malformed messages away from libraft, whose assertions are compiled out
+ * (rule 15).
  *
- * A sound member never sends what is refused here, so refusing costs nothing; each check stands for
- * an assumption that libraft makes without looking: positive terms that do not fall along the log
- * (dissertation, figure 3.2, Log Matching), consecutive indexes, a previous term exactly when there
- * is a previous index, configurations that decode, the candidate asking for itself. Terms and
- * indexes beyond LIMIT_RAFT_NUMBER would let libraft's sums overflow.
+ * A correct member never sends a message that is rejected here. Each check covers an assumption
+ * that libraft makes without verifying it:
+ * - Terms are positive and never decrease along the log (dissertation, figure 3.2, Log Matching).
+ * - Indexes are consecutive.
+ * - The previous term is 0 exactly if the previous index is 0.
+ * - Configurations can be decoded.
+ * - A candidate requests votes only for itself.
+ * - Terms and indexes are below LIMIT_RAFT_NUMBER, so libraft's arithmetic cannot overflow.
  */
 #include <inttypes.h>
 
@@ -21,7 +25,7 @@ static bool is_plausible(uint64_t number)
 static bool request_vote_is_sound(uint64_t peer_id, const struct peer_message *message,
                                   struct error *why)
 {
-    /* A pre-vote asks for the term after the asker's (dissertation, section 9.6). */
+    /* A pre-vote request is for the term after the sender's (dissertation, section 9.6). */
     uint64_t expected = message->sent_term + (message->request_vote.pre_vote ? 1 : 0);
     if (message->request_vote.candidate_id != peer_id) {
         return error_set(why, "peer %" PRIu64 " requested votes for node %" PRIu64, peer_id,
@@ -104,7 +108,7 @@ static bool append_entries_result_is_sound(const struct peer_message *message, s
 {
     uint64_t rejected = message->append_entries_result.rejected;
     uint64_t last = message->append_entries_result.last_log_index;
-    /* A term above the echo is news; one below it would be a reply from before the question. */
+    /* The reply's term may be higher than the term of the request, but never lower. */
     if (!is_plausible(message->append_entries_result.term) ||
         message->append_entries_result.term < message->sent_term || !is_plausible(rejected) ||
         !is_plausible(last) || (rejected != 0 && last >= rejected)) {
@@ -138,7 +142,8 @@ static bool install_snapshot_is_sound(const struct peer_message *message, struct
            error_wrap(why, "a snapshot at %" PRIu64, index);
 }
 
-/* Rounds are counted from 1; terms too, and nobody reads in none. */
+/* Validates a read message. Rounds and terms both start at 1. `number` is the term or index that
+ * the message carries, or 0 if it has neither. */
 static bool read_is_sound(const struct peer_message *message, uint64_t round, uint64_t number,
                           struct error *why)
 {
@@ -188,7 +193,7 @@ bool filter_message_is_sound(uint64_t peer_id, const struct peer_message *messag
     case PEER_DIGEST_BORNE_OUT:
     case PEER_PING:
     case PEER_PONG:
-        break; /* the owners' */
+        break; /* handled by the owner, so invalid for a replica */
     }
     return error_set(why, "unknown message type %d", (int)message->type);
 }

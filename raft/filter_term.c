@@ -1,24 +1,28 @@
 /*
- * filter_term.c - rule 5: requests and replies of other terms.
+ * filter_term.c - filters stale requests and replies (rule 5). The files cited below are libraft's,
+ * except for read_index.c.
  *
- * Requests. libraft answers an AppendEntries of an older term with a rejection whose last_log_index
- * was never set (recv_append_entries.c, `goto reply`), an InstallSnapshot even with a success:
- * whatever lies on the stack may make the leader commit what nobody has. So such a request is not
- * fed. But it must be answered: a node one term ahead of a live leader hears from nobody else, and
- * only its term in a reply makes the leader step down (dissertation, section 3.3 and figure 3.1).
+ * Requests from an older term are not passed to libraft. It would reject such an AppendEntries with
+ * an uninitialized last_log_index (recv_append_entries.c, `goto reply`), and would even answer such
+ * an InstallSnapshot with success. The garbage index could make the leader commit entries that no
+ * follower has.
  *
- * Replies. Every reply echoes the term at which its question was sent. A reply to an earlier term
- * counts for nothing: it speaks of another election, or of a log that has changed since. A vote
- * result reaches only a candidate: libraft looks at candidate_state, and may take the term from the
- * result, before it looks whether it is one (recv_request_vote_result.c), and would leave a healthy
- * leader for the term of a late reply. A rejection of what the peer is known to have is older than
- * that knowledge: on a probed follower libraft would set next_index below match_index and from
- * then on send it empty messages for ever (progress.c, progressMaybeDecrement; replication.c, the
- * unsigned difference in sendAppendEntries). And nothing counts that comes before we asked over the
- * present connection.
+ * The replica sends a rejection itself instead of ignoring the request. A node that is one term
+ * ahead of a live leader gets messages only from that leader, which steps down only if it sees the
+ * higher term in a reply (dissertation, section 3.3 and figure 3.1).
  *
- * What answers a question about reads brings the question's own number back (read_index.c): it may
- * come over any connection.
+ * Every reply echoes the term in which its request was sent. These replies are dropped:
+ * - A reply to a request from an earlier term. It refers to another election, or to a log that may
+ *   have changed since.
+ * - A vote result, unless this node is a candidate. libraft reads candidate_state, and may adopt
+ *   the result's term, before it checks that it is a candidate (recv_request_vote_result.c). A late
+ *   reply could make the node abandon a healthy leader.
+ * - A rejection of entries that the peer is known to have, which must be an old message. For a
+ *   follower in the probe state, libraft would set next_index below match_index and then send only
+ *   empty messages forever (progress.c, progressMaybeDecrement; replication.c, the unsigned
+ *   difference in sendAppendEntries).
+ * - A reply that arrives before any request was sent over the current connection. Replies to read
+ *   requests are exempt, because their round number identifies the request (read_index.c).
  */
 #include <assert.h>
 

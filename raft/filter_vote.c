@@ -1,12 +1,14 @@
 /*
- * filter_vote.c - rule 6: a denied pre-vote tells the asker our term.
+ * filter_vote.c - puts the voter's own term into a pre-vote denial (rule 6).
  *
- * libraft echoes the asker's own term in pre-vote replies (recv_request_vote.c, the last lines), so
- * that a grant of a node that is behind is not ignored. In a denial that hides the one thing the
- * asker has to learn: with two of three nodes alive, the one with the longer log and the lower term
- * is refused for its term, the one with the higher term for its log, and neither ever learns
- * (dissertation, section 9.6; figure 3.1: a reply carries currentTerm, for the candidate to update
- * itself).
+ * libraft echoes the candidate's term in every pre-vote reply (at the end of recv_request_vote.c),
+ * so that a candidate does not ignore a grant from a node with a lower term. In a denial, however,
+ * the echo hides the voter's higher term from the candidate.
+ *
+ * That can block elections forever. Suppose that two of three nodes are alive, one with the longer
+ * log and the other with the higher term. The first is denied because of its term, the second
+ * because of its log, and the first never learns the higher term. In the dissertation, every reply
+ * carries currentTerm so that the candidate can update itself (section 9.6 and figure 3.1).
  */
 #include "base/planted.h"
 #include "filter.h"

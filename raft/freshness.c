@@ -1,36 +1,35 @@
 /*
- * freshness.c - how old the state is that is applied here, for reads that are content with it and
- * want to know.
+ * freshness.c - computes an upper bound on the age of the applied state, which stale reads report.
  *
- * A state is as of a moment when it holds everything that had been committed by then, by whomever.
- * No clock is compared with another one's: each node tells moments by its own, sends its clock with
- * its appends and their results, and gets it back as an echo, from whoever has received it since.
+ * The state is current as of time T if it includes every entry that any leader had committed by T.
+ * Clocks of different nodes are never compared. Each node sends its own monotonic clock with its
+ * appends and append results, and the peer echoes the last reading that it received.
  *
- * A leader: a result that echoes the leader's clock was sent later than that moment, by a node that
- * was in the leader's term still. Once a majority of the voters has done so, nobody else can have
- * led, let alone committed anything, before the earliest of these moments: what was committed by
- * then is behind the leader's commit index. That is its confirmed moment.
+ * On the leader: if a result echoes the leader's clock reading T, the follower was still in the
+ * leader's term at some point after T. When a majority of the voters has echoed T or a later
+ * reading, no newer leader can have been elected before T. Every entry committed by T is then
+ * covered by this leader's commit index. The latest such T is the leader's "confirmed time".
  *
- * A follower: an append carries the leader's commit index, how long ago the leader's confirmed
- * moment lay when it was sent, and the follower's clock as an echo. It was sent later than the
- * moment of the echo; so the leader's confirmed moment is later than that moment less that while.
+ * On a follower: each append carries the leader's commit index, the age A of the leader's confirmed
+ * time, and an echo E of the follower's clock. The append was sent after E, so the confirmed time
+ * is later than E - A on the follower's clock.
  *
- * Invariants:
- * - A moment counts once everything that was known to be committed then is applied here, by
- *   whomever it was made known.
- * - And once an entry of that leader's term, or of a later one, is applied (rule 10): until its own
- *   barrier is committed, a leader may not know what its predecessor has committed.
- * - Only what was sent in the present term counts. And no echo of a clock that we have not reached:
- *   it is of an earlier life, which had another one. For the same reason nobody echoes what a peer
- *   said before it was connected anew.
+ * A time and its commit index form a struct replica_moment. Invariants:
+ * - A moment takes effect only when the highest commit index that any leader had reported by then
+ *   is applied.
+ * - An entry of the leader's term, or of a later term, must also be applied (rule 10). Until its
+ *   barrier commits, a leader may not know what its predecessor committed.
+ * - Only messages from the current term are used.
+ * - An echo that is ahead of the local clock is ignored, because it comes from an earlier run with
+ *   a different clock. For the same reason, a peer's clock reading is discarded when the peer
+ *   reconnects.
  *
- * So neither a message that was long on its way, nor one that waited in the socket of a process
- * that was stopped, nor a leader that has been replaced and does not know it, makes a state look
- * younger than it is. It looks older: by a round trip, and by up to two heartbeats where nothing is
- * written.
+ * The age is therefore never underestimated, even if a message was delayed, a message waited in the
+ * socket of a paused process, or a deposed leader still believes that it leads. The age is
+ * overestimated by a round trip, plus up to two heartbeat intervals in an idle cluster.
  *
- * Two moments at most wait for what must be applied first: the older one, for it comes first, and
- * the newest.
+ * At most two moments wait for their entries to be applied: the oldest, which will take effect
+ * first, and the newest.
  */
 #include <stdlib.h>
 
@@ -66,7 +65,7 @@ static void note(struct replica *replica, uint64_t ms, uint64_t commit_index)
     freshness->waiting_count = place + 1;
 }
 
-/* ---- the leader's confirmed moment ---- */
+/* ---- the leader's confirmed time ---- */
 
 static int later_first(const void *a, const void *b)
 {
@@ -75,7 +74,8 @@ static int later_first(const void *a, const void *b)
     return x < y ? 1 : x > y ? -1 : 0;
 }
 
-/* 0: a majority has not been heard in this term. */
+/* Returns the latest local time that a majority of the voters has echoed in this term, or 0 if no
+ * majority has replied yet. */
 static uint64_t confirmed_ms(const struct replica *replica)
 {
     uint64_t heard_ms[LIMIT_NODES];
@@ -107,7 +107,7 @@ void replica_freshness_tick(struct replica *replica)
     }
 }
 
-/* ---- clocks that travel ---- */
+/* ---- timestamps in messages ---- */
 
 struct peer_clock replica_freshness_for_append(const struct replica *replica,
                                                const struct replica_peer *peer)

@@ -1,10 +1,11 @@
 /*
- * halt.c - a replica whose owner cannot apply entries because its state is damaged, and how it
- * resumes on a copy of another member's state (docs/internals/repair.md).
+ * halt.c - halts a replica whose state machine is damaged, and resumes it on a copy of another
+ * member's state (docs/internals/repair.md).
  *
- * Log, term and vote are intact, so a halted replica still acknowledges entries and votes. It makes
- * a useless leader, but its log may be the only one that can win an election. So it campaigns late
- * rather than never, and its owner then transfers the leadership (replica_abdicate).
+ * The log, term and vote are intact, so a halted replica still acknowledges entries and votes. It
+ * cannot serve requests as leader, but it may have the only log that can win an election. It
+ * therefore still campaigns, after a delay. If it wins, its owner transfers leadership with
+ * replica_abdicate.
  */
 #include <assert.h>
 
@@ -15,7 +16,7 @@ void replica_halt(struct replica *replica, bool may_vote)
 {
     replica->is_halted = true;
     replica->abstains = !may_vote || PLANTED(HALTED_IS_SILENT);
-    /* A transfer under way would wait in vain for its entries to be applied. */
+    /* A transfer in progress must stop waiting for entries to be applied. */
     replica->transfer.is_abdication = replica->transfer.to != 0;
 }
 
@@ -23,7 +24,7 @@ void replica_end_halt(struct replica *replica)
 {
     replica->is_halted = false;
     replica->abstains = false;
-    entry_release(replica->applying); /* the entry that failed in the pool */
+    entry_release(replica->applying); /* the entry whose background apply failed */
     replica->applying = NULL;
 }
 
@@ -42,10 +43,14 @@ bool replica_postpones_campaign(const struct replica *replica)
     return replica->now_ms - since_ms < patience_ms && !PLANTED(HALTED_CAMPAIGNS_EARLY);
 }
 
-/* Normally the replica waits until it knows that the entry is committed. Replicas that abstain may
- * keep the cluster from electing a leader who could tell them, so they take the sender's word. That
- * is safe once our term has reached the sender's: no leader of that term or a later one replaces
- * the entry, and we follow no earlier one. */
+/*
+ * Returns true if the last entry that the copy has applied is known to be committed.
+ *
+ * Normally that requires the local commit index to reach the entry. An abstaining replica cannot
+ * wait for this, because its abstention may prevent the election of a leader. It trusts the sender
+ * instead, once its own term has reached the sender's. This is safe because no leader of that term
+ * or a later one replaces the entry, and the replica no longer follows earlier leaders.
+ */
 static bool is_known_committed(const struct replica *replica, const struct replica_copy *copy)
 {
     return copy->index <= replica->commit_index ||
@@ -88,7 +93,8 @@ bool replica_resume(struct replica *replica, const struct replica_copy *copy, ui
         replica->commit_index = copy->index;
     }
     if (replica->state == REPLICA_LEADER) {
-        /* Like a new leader, it has nothing in flight and serves once its whole log is applied. */
+        /* Like a new leader, start with nothing in flight, and serve requests only once the whole
+         * log is applied. */
         replica->own_first_index = replica->last_index + 1;
         replica->inflight_bytes = 0;
         replica->barrier_index = replica->last_index;

@@ -1,9 +1,9 @@
 /*
- * limits.c - the bounds that one replica goes by: those it was given, and base/limits.h's for the
- * rest.
+ * limits.c - fills in a replica's limits with the defaults from base/limits.h.
  *
- * Invariant: what base/limits.h has the compiler check between its bounds holds between these too.
- * They are our own, so one that breaks it is a mistake of ours.
+ * base/limits.h checks the relations between the defaults at compile time. This file asserts the
+ * same relations for overridden limits. A violation is a programming error, because the overrides
+ * do not come from user input.
  */
 #include <assert.h>
 
@@ -33,20 +33,22 @@ struct replica_limits replica_limits_complete(const struct replica_limits *given
         .apply_turn_bytes = limit_or(given->apply_turn_bytes, LIMIT_APPLY_TURN_BYTES),
         .trailing_entries = limit_or(given->trailing_entries, SNAPSHOT_TRAILING_ENTRIES),
     };
-    /* Others refuse a larger append, and a transport's queue must take a turn's frames. */
+    /* Peers refuse larger appends, and the transport's queue must hold all frames of one append. */
     assert(limits.append_entries <= LIMIT_APPEND_ENTRIES);
     assert(limits.append_bytes <= LIMIT_APPEND_BYTES);
     assert(limits.append_bytes <= limits.append_turn_bytes);
     assert(limits.append_turn_bytes <= LIMIT_APPEND_TURN_BYTES);
-    /* A leader's writes have their places in the log's queue. */
+    /* The queue of log writes must have space for all of a leader's in-flight entries. */
     assert(limits.inflight_entries <= LIMIT_INFLIGHT_ENTRIES);
-    /* We stop before libraft does; and, where both are given, who is not far behind needs no
-     * snapshot (rule 12). Tests of snapshots alone are content with a short log. */
+    /* The replica must reach its in-flight limit before libraft reaches its own. The log must also
+     * keep enough trailing entries that a slightly lagging follower needs no snapshot (rule 12).
+     * The second check applies only if raft_inflight_entries is overridden, so that snapshot tests
+     * can use a short log. */
     assert(limits.inflight_entries < limits.raft_inflight_entries);
     assert(given->raft_inflight_entries == 0 ||
            2 * limits.raft_inflight_entries <= limits.trailing_entries);
-    /* What is not synced fits the tail in memory, for it is nowhere else; one entry that is larger
-     * than a frame's bound is held all the same. */
+    /* Unsynced entries exist only in the in-memory tail, so they must fit into it. A single entry
+     * that is larger than append_bytes is kept regardless. */
     assert(limits.unsynced_entries + limits.append_entries <= limits.tail_entries);
     assert(limits.unsynced_bytes + limits.append_bytes <= limits.tail_bytes);
     assert(limits.inflight_bytes + limits.append_bytes <= limits.tail_bytes);

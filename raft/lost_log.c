@@ -1,26 +1,27 @@
 /*
- * lost_log.c - a replica whose log has lost entries that it had acknowledged (rule 16).
+ * lost_log.c - handles a replica whose log has lost entries that it had acknowledged (rule 16).
  *
- * Its vote could elect a leader that lacks committed entries, so it neither votes nor campaigns. It
- * also leaves the term of the loss, because that term's leader believes that it has the entries and
- * would never send them again. The leader steps down when it sees the higher term. This needs no
- * new message, so it also works with leaders of earlier releases.
+ * Such a replica neither votes nor campaigns, because its vote could elect a leader that lacks
+ * committed entries. It also moves to the next term. The leader of the old term believes that the
+ * replica has the entries and would never resend them, but it steps down when it sees the higher
+ * term. This needs no new message type, so it also works with leaders that run earlier releases.
  *
  * The leader of any later term was elected without this replica, and so has every entry that the
  * lost acknowledgements helped to commit. Those entries precede the leader's own. One durable entry
  * of a later term therefore proves that the log is complete again, however much was lost.
  *
- * The owner finds most losses at startup. It cannot if the whole directory was replaced by an older
- * copy. Then only the leader's behavior shows the loss: it ignores rejections of entries that were
- * acknowledged to it (rule 5), and repeats the same append with the same clock echo. A leader that
- * does not receive the rejections behaves alike, so each one is followed by a request for a read
- * index, whose answer shows that messages arrive.
+ * The owner detects most losses at startup, but not if the whole data directory was replaced by an
+ * older copy. In that case only the leader's behavior reveals the loss. The leader ignores
+ * rejections of entries that were acknowledged earlier (rule 5), so it repeats the same append with
+ * the same clock echo. A leader that never receives the rejections would do the same. To tell the
+ * two cases apart, the replica requests a read index after each rejection. An answer proves that
+ * its messages reach the leader.
  */
 #include "base/planted.h"
 #include "replica_internal.h"
 
-/* A connection delivers in order, so one would do. More rule out messages that a full queue drops.
- */
+/* The number of round trips after which the replica concludes that it has lost entries. One would
+ * be enough on an ordered connection, but a full send queue can drop messages. */
 #define IMPASSE_ROUND_TRIPS 16
 
 bool replica_has_lost_entries(const struct replica *replica)
@@ -39,7 +40,8 @@ void replica_check_caught_up(struct replica *replica)
     }
 }
 
-/* libraft takes a new term only from a message. This one is rejected, and changes nothing else. */
+/* Moves to the next term. libraft adopts a new term only from a message, so this feeds it a
+ * synthetic append. libraft rejects the append, and nothing but the term changes. */
 static bool leave_term(struct replica *replica, struct error *error)
 {
     struct raft_message message = {

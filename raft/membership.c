@@ -1,14 +1,16 @@
 /*
- * membership.c - changes of the cluster's members (rule 11; dissertation, chapter 4): one change at
- * a time, one server per change, the order of the others kept, for libraft finds a server's
- * progress by its place.
+ * membership.c - membership changes (rule 11; dissertation, chapter 4).
  *
- * The happy path: this replica leads and its own barrier is applied (section 4.1 with the
- * correction of 2015: a leader must have committed an entry of its own term before it changes
- * members - rule 10); no other change is uncommitted; the new configuration follows from the latest
- * one; it is submitted like any entry and counts from the moment it is in the log.
+ * Each change affects one server. It keeps the order of the other servers, because libraft looks up
+ * a server's replication progress by its position in the list.
  *
- * What is refused leaves everything as it was: the caller is told why in words for an operator.
+ * A change is accepted only if no other change is uncommitted, and this replica is the leader and
+ * has applied its barrier. The barrier is required because a leader must commit an entry of its own
+ * term before it changes the membership (rule 10; section 4.1, as corrected in 2015). The new
+ * configuration is derived from the latest one and is submitted like any other entry. It takes
+ * effect as soon as it is in the log.
+ *
+ * A refused change has no effect, and returns a message that is meant for the operator.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -59,7 +61,7 @@ static bool promote(const struct replica *replica, struct replica_member *member
     if (members[i].role == REPLICA_VOTER) {
         return error_set(why, "node %" PRIu64 " is already a voter", change->id);
     }
-    /* A voter that is far behind makes the others' majority wait for it (section 4.2.1). */
+    /* A voter that is far behind could stall commits until it catches up (section 4.2.1). */
     uint64_t match = replica_match_index(replica, change->id);
     if (replica->last_index - match > LIMIT_PROMOTION_LAG) {
         return error_set(why,
@@ -67,7 +69,7 @@ static bool promote(const struct replica *replica, struct replica_member *member
                          " entries behind (maximum: %d); try again when it has caught up",
                          change->id, replica->last_index - match, LIMIT_PROMOTION_LAG);
     }
-    /* However few they are: those that are gone from the log come with a whole state. */
+    /* Even a small lag requires a full snapshot if the missing entries have been trimmed. */
     if (match + 1 < replica->first_index) {
         return error_set(why,
                          "node %" PRIu64 " needs a snapshot for the entries up to %" PRIu64
@@ -107,7 +109,8 @@ static bool may_change(const struct replica *replica, struct error *why)
     return true;
 }
 
-/* The members after the change, encoded. */
+/* Encodes the configuration that results from the change. Returns false if the change is
+ * refused. */
 static bool make_configuration(const struct replica *replica, const struct replica_change *change,
                                struct buffer *out, struct error *why)
 {

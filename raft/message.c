@@ -1,6 +1,6 @@
 /*
- * message.c - the messages that own memory: AppendEntries with its entries, InstallSnapshot with
- * its configuration, CheckpointPart with its bytes.
+ * message.c - frees and copies peer messages. Only AppendEntries, InstallSnapshot and
+ * CheckpointPart own memory.
  */
 #include "raft/message.h"
 

@@ -1,43 +1,46 @@
 /*
- * read_index.c - linearizable reads without a write to the log (dissertation, section 6.4).
+ * read_index.c - linearizable reads with the ReadIndex protocol, which does not write to the log
+ * (dissertation, section 6.4).
  *
- * What has to be known before a read may be answered from a state: that the state holds everything
- * that was acknowledged before the read came. A leader that has committed an entry of its own term
- * (rule 10) knows an index after all of that, its commit index, for as long as nobody else leads;
- * and whether somebody else does it learns from the voters, for a later leader has the word of a
- * majority of them.
+ * A read may be answered only from a state that includes every write acknowledged before the read
+ * arrived. Once a leader has committed an entry of its own term (rule 10), its commit index covers
+ * all those writes, provided that no newer leader exists. A newer leader needs the votes of a
+ * majority, so the leader can rule one out by asking the voters for their terms.
  *
- * The happy path, a round: reads join (replica_read_join) while the round before is under way; at
- * the end of a turn of the owner's loop the leader notes its commit index and asks the voters "is
- * your term still mine?" (READ_INDEX); with a majority of yes, itself included, the round is
- * confirmed: read_confirmed, and whoever joined may be answered when the index is applied. A
- * follower asks its leader for an index instead (READ_ASK); such questions join the leader's rounds
- * as its own reads do, and the confirmed index goes back as READ_ANSWER. It tells the follower,
- * besides, what is committed.
+ * Reads are batched into rounds:
+ *   1. Reads join the next round (replica_read_join) while the previous round is in flight.
+ *   2. In replica_tick, the leader records its commit index and sends READ_INDEX to the voters.
+ *   3. When a majority, including the leader, confirms the term, read_confirmed is called.
+ *   4. The owner answers the round's reads once it has applied the recorded index.
+ *
+ * A follower sends READ_ASK to its leader instead. The request joins the leader's next round like a
+ * local read, and the confirmed index comes back in READ_ANSWER. That index also tells the follower
+ * what is committed.
  *
  * Invariants:
- * - A read joins only a round that has not been sent. Else the commit index could have been noted,
- *   and a yes been given, before the read came - and the answer be older than what was acknowledged
- *   in between.
- * - A yes counts for the round it was asked in, and no other. Rounds are numbered; the number of an
- *   answer must be that of the round under way, and its echo our present term (rule 5). Numbers are
- *   not used twice in one term, not even over restarts: a leader that restarts leads in a later
- *   term, and followers begin to count at a random place (the seed).
- * - A yes is a term equal to ours. A voter with a higher one may have elected somebody; one with a
- *   lower one has not, but it is behind and soon says yes.
- * - The voters are those of the latest configuration as it was when the round was sent. Two that
- *   follow each other differ by one voter, so that their majorities overlap. A leader of a later
- *   term that was elected before had its votes from that configuration or from the one before it,
- *   for a change is only made when the one before is committed (rule 11). So one of those who
- *   elected it is among the majority that says yes, and would not have said it. What changes while
- *   a round is under way does not make it wrong. But it can make it endless, for a voter that was
- *   removed may be switched off: then the round is sent anew, to those who are voters now.
- * - Each round of the owner's ends exactly once, with read_confirmed or with read_failed.
+ * - A read joins only a round that has not been sent. Otherwise the index could have been recorded
+ *   and confirmed before the read arrived, and the read could miss a write that was acknowledged in
+ *   between.
+ * - A confirmation counts only for its own round. It must carry the number of the round in flight
+ *   and echo the current term (rule 5). Round numbers are not reused within a term, even after a
+ *   restart: a restarted leader leads in a later term, and a follower starts counting at a random
+ *   number (the seed).
+ * - A voter confirms by replying with the leader's term. A voter with a higher term may have
+ *   elected a new leader. A voter with a lower term has not, and confirms once it has caught up.
+ * - A round uses the voters of the configuration that was the latest when the round was sent. A
+ *   change starts only after the previous one has committed (rule 11), so any newer leader that
+ *   existed by then was elected by that configuration or by the one before it. The two differ by
+ *   one voter, so their majorities overlap. At least one voter in any confirming majority would
+ *   therefore have a higher term, and would not confirm.
+ * - A membership change during a round does not affect the round's safety. It could stall the
+ *   round, however, because a removed voter may be shut down. The round is therefore sent again to
+ *   the new set of voters.
+ * - Each round that a local read has joined ends exactly once, with read_confirmed or read_failed.
  *
- * What can fail: messages are lost: a question is asked again after a heartbeat's time, of those
- * who have not answered it. Leadership is lost, or the leader whom a follower asked: every round of
- * the owner's fails. A leader that reaches no majority steps down after an election timeout, and a
- * follower that hears nothing from its leader drops it after one, so that no round waits for ever.
+ * Failures: messages can be lost, so unanswered requests are repeated after each heartbeat
+ * interval. A change of leader fails all rounds. No round waits forever, because a leader without a
+ * majority steps down after an election timeout, and a follower gives up on a silent leader after
+ * the same time.
  */
 #include <assert.h>
 
@@ -113,7 +116,7 @@ static void end_confirmed(struct replica *replica, uint64_t index)
     }
 }
 
-/* The round is confirmed once a majority agrees. */
+/* Completes the round in flight if a majority has confirmed it. */
 static void count_majority(struct replica *replica)
 {
     struct replica_reads *reads = &replica->reads;
@@ -149,10 +152,10 @@ static void send_round(struct replica *replica)
         reads->agreed[i] = reads->voters[i] == replica->id;
     }
     ask_voters(replica);
-    count_majority(replica); /* a lone voter is one */
+    count_majority(replica); /* a sole voter is a majority by itself */
 }
 
-/* Those who collect are under way now. */
+/* Moves all waiting reads, both local ones and those of followers, into the round in flight. */
 static void close_collecting(struct replica *replica)
 {
     struct replica_reads *reads = &replica->reads;
@@ -204,7 +207,7 @@ void replica_receive_read_index_result(struct replica *replica, uint64_t peer_id
     count_majority(replica);
 }
 
-/* A follower's question joins the round that collects. One that it repeats is there already. */
+/* Adds a follower's request to the next round, unless it repeats a request that is in flight. */
 void replica_receive_read_ask(struct replica *replica, struct replica_peer *peer,
                               const struct peer_message *ask)
 {
@@ -224,7 +227,7 @@ void replica_receive_read_index(struct replica *replica, uint64_t peer_id,
         .sent_term = question->sent_term,
         .read_index_result = {.round = question->read_index.round, .term = replica->term},
     };
-    /* Rule 15: a second leader of our own term is none. */
+    /* Rule 15: ignore a request from a second leader in this replica's own term. */
     if (replica->state != REPLICA_LEADER || question->sent_term != replica->term) {
         replica_send_message(replica, peer_id, &result);
     }
@@ -255,11 +258,14 @@ static void follow_rounds(struct replica *replica)
     }
 }
 
-/* The index is a commit index, and the next append may be a heartbeat away: what we are known to
- * share with the leader is applied now. libraft gets to know it as from an empty append of the
- * leader after that entry, for nothing may be applied of which it does not know that it is
- * committed (snapshot.c); its answer to that nobody has asked for. During an install there is no
- * such entry: nothing is written, so the tail is empty. */
+/*
+ * Advances a follower's commit index to a read index from the leader, if the log is known to match
+ * the leader's up to that index. Otherwise the read might wait for the next heartbeat.
+ *
+ * An entry must not be applied before libraft knows that it is committed (snapshot.c). The index is
+ * therefore fed to libraft as a synthetic empty append from the leader, and libraft's reply is
+ * discarded. During a snapshot install the tail is empty, so this function does nothing.
+ */
 static bool feed_commit(struct replica *replica, uint64_t index, struct error *error)
 {
     const struct entry *entry = tail_get(&replica->tail, index);
@@ -304,7 +310,7 @@ bool replica_receive_read_answer(struct replica *replica, uint64_t peer_id,
     return true;
 }
 
-/* ---- both ---- */
+/* ---- leader and follower ---- */
 
 void replica_reads_tick(struct replica *replica)
 {

@@ -1,17 +1,18 @@
 /*
- * receive.c - a message from a peer: through the filters, then into libraft.
+ * receive.c - filters a message from a peer and passes it to libraft.
  *
- * Happy path: a sound message of our term or a later one is fed; an AppendEntries
- * in parts, with the CONFIGURATION events that each part's commit index brings in between (rules 7
- * and 8).
+ * A valid message from the current term or a later one is fed to libraft. An AppendEntries is fed
+ * in parts, and each part is followed by the CONFIGURATION events for the changes that it commits
+ * (rules 7 and 8). The replica itself rejects an AppendEntries from an older term.
  *
- * What is refused is ignored and harms nobody: a malformed message (rule 15), a reply that answers
- * nothing (rule 5), a second leader of our own term (libraft would write its follower's state over
- * the leader's: recv_append_entries.c asserts only). An AppendEntries of an older term is answered
- * by us.
+ * These messages are ignored:
+ * - malformed messages (rule 15);
+ * - stale replies (rule 5);
+ * - appends from a second leader in this leader's own term. libraft only asserts against them
+ *   (recv_append_entries.c), and would overwrite its leader state with follower state.
  *
- * What fails: libraft finds entries that contradict committed ones (RAFT_SHUTDOWN). Some member's
- * log is wrong then, and it may be ours: stop.
+ * If libraft finds entries that conflict with committed ones, it returns RAFT_SHUTDOWN. Some
+ * member's log is then corrupt, possibly this node's, so the process must stop.
  */
 #include <stdio.h>
 
@@ -20,11 +21,12 @@
 #include "filter.h"
 #include "replica_internal.h"
 
-/* Room for what a leader itself writes: its submits in flight, a no-op, a barrier. */
+/* The slots of the write queue that a follower leaves free in case it becomes the leader. A leader
+ * needs them for its in-flight entries, libraft's no-op and the barrier. */
 #define WRITES_KEPT_FREE (LIMIT_INFLIGHT_ENTRIES + 8)
 _Static_assert(WRITES_KEPT_FREE < LIMIT_LOG_WRITES, "a follower must be able to write too");
 
-/* Is so much waiting for the disk that entries from a leader are dropped? */
+/* Returns true if so many entries are waiting for the disk that new ones must be dropped. */
 static bool backlog_is_full(const struct replica *replica)
 {
     return replica->unsynced_bytes > replica->limits.unsynced_bytes ||
@@ -46,7 +48,7 @@ static const char *address_of(const struct replica *replica, uint64_t peer_id)
 bool replica_feed_message(struct replica *replica, uint64_t peer_id, struct raft_message *message,
                           struct entry *const *source, size_t source_count, struct error *error)
 {
-    /* A copy: the event itself may replace the configuration that the address stands in. */
+    /* Copy the address, because the event may replace the configuration that contains it. */
     char address[LIMIT_ADDRESS_BYTES + 1];
     snprintf(address, sizeof address, "%s", address_of(replica, peer_id));
     message->server_id = peer_id;
@@ -86,8 +88,8 @@ static bool feed_append_part(struct replica *replica, uint64_t peer_id,
                                 part->count, error);
 }
 
-/* What has the same index and term in two logs is the same, and so is everything before it
- * (dissertation, section 3.5: Log Matching). */
+/* Records how far the log is known to match the leader's. If two logs have an entry with the same
+ * index and term, they are identical up to that entry (dissertation, section 3.5, Log Matching). */
 static void note_match(struct replica *replica, const struct peer_message *append)
 {
     size_t count = append->append_entries.entry_count;
@@ -102,7 +104,9 @@ static void note_match(struct replica *replica, const struct peer_message *appen
     }
 }
 
-/* Rule 7. Our log is the leader's up to here: the part before was accepted. */
+/* If the part begins with a configuration change, first reports all earlier changes to libraft as
+ * committed (rule 7). The previous part was accepted, so the log matches the leader's up to this
+ * part. */
 static bool settle_before(struct replica *replica, const struct peer_message *append,
                           const struct filter_append_part *part, struct error *error)
 {
@@ -137,7 +141,7 @@ static bool receive_append_entries(struct replica *replica, uint64_t peer_id,
     }
     struct filter_append_cursor cursor = {0};
     struct filter_append_part part;
-    /* Before it is fed: the result, which is sent meanwhile, echoes it. */
+    /* Store the leader's clock first, because feeding the append sends a result that echoes it. */
     replica_peer_slot(replica, peer_id)->clock_ms = append->append_entries.clock.now_ms;
     replica->answering = append;
     replica->rejected = false;
@@ -204,7 +208,7 @@ static bool receive_reply(struct replica *replica, struct replica_peer *peer,
     if (reply->type == PEER_REQUEST_VOTE_RESULT) {
         message.type = RAFT_REQUEST_VOTE_RESULT;
         message.request_vote_result = (struct raft_request_vote_result){
-            .version = 2, /* from 2 on libraft tells pre-votes from votes */
+            .version = 2, /* libraft distinguishes pre-votes from version 2 on */
             .term = reply->request_vote_result.term,
             .vote_granted = reply->request_vote_result.vote_granted,
             .pre_vote = reply->request_vote_result.pre_vote,
@@ -225,7 +229,8 @@ static bool receive_reply(struct replica *replica, struct replica_peer *peer,
     return replica_feed_message(replica, peer->id, &message, NULL, 0, error);
 }
 
-/* libraft knows no reads; what is committed they may tell it. */
+/* Handles a reply to a read request. libraft does not implement reads, so it sees only the commit
+ * index that a READ_ANSWER implies. */
 static bool receive_read_reply(struct replica *replica, const struct replica_peer *peer,
                                const struct peer_message *reply, struct error *error)
 {
@@ -252,8 +257,8 @@ static bool receive_timeout_now(struct replica *replica, uint64_t peer_id,
                 .last_log_term = request->timeout_now.last_log_term,
             },
     };
-    /* Only the leader of this very term may tell us to take over; libraft would take the term from
-     * anyone whom it followed last. */
+    /* Accept TimeoutNow only from the leader of the current term. libraft would accept it from the
+     * node that it last followed, and adopt the term in the message. */
     if (request->timeout_now.term != replica->term || replica->leader_id != peer_id) {
         return true;
     }
@@ -300,7 +305,7 @@ bool replica_receive_message(struct replica *replica, uint64_t peer_id,
     case PEER_DIGEST_BORNE_OUT:
     case PEER_PING:
     case PEER_PONG:
-        break; /* not sound: the owner's, and the owner has not taken it */
+        break; /* handled by the owner; filter_message_is_sound rejects them */
     }
     return true;
 }

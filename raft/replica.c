@@ -1,13 +1,17 @@
 /*
- * replica.c - the public calls, and the turn around each.
+ * replica.c - the public entry points of a replica.
  *
- * A turn: what happened is fed to libraft; then the CONFIGURATION events that it committed (rule
- * 8), the barrier if we have become leader and owe it (rule 10), what may be applied (rule 9), and
- * the tail is brought back to its bounds. Each call runs a whole turn; none may be made from within
- * one (rule 1).
+ * Each call that feeds events to libraft is enclosed in replica_turn_begin and replica_turn_end.
+ * Calls must not be nested (rule 1). After the event has been fed, replica_turn_end does the
+ * follow-up work:
+ *   1. It reports newly committed configurations to libraft (rule 8).
+ *   2. It submits the barrier if the replica has just become the leader (rule 10).
+ *   3. It applies committed entries (rule 9).
+ *   4. It advances a leadership transfer or a snapshot install.
+ *   5. It evicts entries from the in-memory tail.
  *
- * A turn that fails has broken the replica: every later call fails with the same words, for the
- * process must stop (rule 2).
+ * A failed call breaks the replica. Every later call fails with the same error, and the process
+ * must stop (rule 2).
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -18,7 +22,7 @@
 
 bool replica_turn_begin(struct replica *replica, uint64_t now_ms, struct error *error)
 {
-    assert(!replica->in_turn); /* a callback of the env has called back: rule 1 */
+    assert(!replica->in_turn); /* rule 1: callbacks must not call the replica */
     if (replica->broken) {
         *error = replica->failure;
         return false;
@@ -54,7 +58,7 @@ static bool submit_barrier_if_owed(struct replica *replica, struct error *error)
 
 bool replica_turn_end(struct replica *replica, bool succeeded, struct error *error)
 {
-    /* The configurations come before and after the barrier: a lone voter's commits at once. */
+    /* Report configurations again after the barrier, because a sole voter commits immediately. */
     succeeded = succeeded && replica_feed_configurations(replica, error) &&
                 submit_barrier_if_owed(replica, error) &&
                 replica_feed_configurations(replica, error) &&
@@ -103,11 +107,12 @@ void replica_peer_connected(struct replica *replica, uint64_t peer_id)
     struct replica_peer *peer = replica_peer_slot(replica, peer_id);
     if (peer != NULL) {
         peer->asked = false;
-        peer->clock_ms = 0; /* it may have started anew, with its machine and its clock */
+        peer->clock_ms = 0; /* the peer may have rebooted, which resets its clock */
     }
 }
 
-/* Takes the completed write out of the queue: those before it are done too, for the log is FIFO. */
+/* Removes the completed write from the queue, along with all earlier writes, since writes complete
+ * in order. Returns false if the write was not in the queue. */
 static bool complete_writes(struct replica *replica, uint64_t generation, uint64_t last_index)
 {
     while (replica->write_count > 0) {
@@ -130,12 +135,12 @@ static bool log_written(struct replica *replica, uint64_t generation, uint64_t l
             last_index, generation);
     }
     if (generation != replica->generation && !PLANTED(OLD_GENERATION_COMPLETION)) {
-        return true; /* rule 4: of entries that are gone */
+        return true; /* rule 4: the log was truncated after this write was queued */
     }
     assert(last_index > replica->durable_index && last_index <= replica->last_index);
     replica_became_durable(replica, last_index);
     if (last_index <= replica->raft.last_stored) {
-        return true; /* entry 1 of a new node, durable for libraft since START */
+        return true; /* a new node's entry 1, which START already counted as durable */
     }
     if (replica->state == REPLICA_CANDIDATE) {
         return error_set(error,
@@ -161,7 +166,7 @@ static bool tick(struct replica *replica, struct error *error)
         replica->leaderless_ms = replica->now_ms;
     }
     if (replica->now_ms < replica->timer_ms && !PLANTED(EARLY_TIMEOUT)) {
-        return true; /* rule 14: never early */
+        return true; /* rule 14: never feed TIMEOUT early */
     }
     if (replica_postpones_campaign(replica) || replica_has_lost_entries(replica)) {
         replica->timer_ms = replica->now_ms + replica->heartbeat_ms;
@@ -176,7 +181,7 @@ static bool tick(struct replica *replica, struct error *error)
 bool replica_tick(struct replica *replica, uint64_t now_ms, struct error *error)
 {
     assert(replica->started);
-    /* A new turn of the owner's loop: a new allowance for this call and the others. */
+    /* A new event-loop iteration begins, so renew the budget for applying entries. */
     replica->applied_entries = 0;
     replica->applied_bytes = 0;
     if (!replica_turn_begin(replica, now_ms, error)) {
@@ -215,7 +220,7 @@ bool replica_can_submit(const struct replica *replica)
            (replica->transfer.to == 0 || PLANTED(SUBMIT_WHILE_TRANSFERRING)) &&
            inflight_entries(replica) < replica->limits.inflight_entries &&
            replica->inflight_bytes < replica->limits.inflight_bytes &&
-           /* What earlier leaderships wrote may still wait for a slow disk. */
+           /* Writes from earlier terms may still be waiting for a slow disk. */
            replica->write_count < LIMIT_LOG_WRITES / 2;
 }
 
@@ -316,8 +321,9 @@ uint64_t replica_members_index(const struct replica *replica)
     return uncommitted != 0 ? uncommitted : replica->raft.configuration_committed_index;
 }
 
-/* The last one up to the commit index, which may be ahead of the cursor of rule 8: what the owner
- * had applied when this life began was committed. */
+/* Returns the last configuration entry up to the commit index, or NULL if there is none. The entry
+ * may still be in `changes`: commit_index includes everything applied before startup, so it can be
+ * ahead of libraft's commit index (rule 8). */
 static const struct entry *committed_members(const struct replica *replica)
 {
     const struct entry *latest = NULL;
@@ -347,7 +353,7 @@ bool replica_is_committed_member(const struct replica *replica, uint64_t id)
         return false;
     }
     bool decoded = configuration_decode(latest->data, &configuration, &error);
-    assert(decoded); /* it was found sound when it came */
+    assert(decoded); /* the entry was validated when it was received */
     bool is_member = configuration_has(&configuration, id);
     raft_configuration_close(&configuration);
     return is_member;

@@ -1,23 +1,24 @@
 /*
- * replica_internal.h - what a replica is made of, shared by the files that are parts of it:
+ * replica_internal.h - the private state and functions of a replica, which these files implement:
  *
- *   replica.c   the public calls and the turn around them
- *   start.c     opening, checking what the disk held, START (rules 0 and 11)
- *   receive.c   a message from a peer: filters, then libraft
- *   feed.c      one event into raft_step, its update out, in the stated order
- *   send.c      messages out: entries filled in, split into frames, echo and term put right
- *   vote.c      votes of those who have none (rule 11)
- *   membership.c  changes of members (rule 11)
- *   snapshot.c  snapshots, taken, sent and installed (rule 12)
- *   transfer.c  handing over the leadership (rule 13)
- *   halt.c      a replica whose owner cannot apply
- *   lost_log.c  a replica that has lost acknowledged entries (rule 16)
- *   read_index.c  reads without a write to the log
- *   freshness.c   how old the state is
- *   apply.c     committed and durable entries to the owner (rule 9)
- *   limits.c    the bounds it goes by
+ *   replica.c     the public entry points, and the work that ends each call
+ *   start.c       opening, validation of the state on disk, and startup (rules 0 and 11)
+ *   receive.c     filters incoming messages and passes them to libraft
+ *   feed.c        passes ("feeds") one event to raft_step and processes the resulting update
+ *   send.c        converts libraft's outgoing messages and attaches their entries
+ *   vote.c        voting workarounds for standbys and sole voters (rule 11)
+ *   membership.c  membership changes (rule 11)
+ *   snapshot.c    taking, sending and installing snapshots (rule 12)
+ *   transfer.c    leadership transfer (rule 13)
+ *   halt.c        operation while the state machine is damaged
+ *   lost_log.c    operation after acknowledged entries were lost (rule 16)
+ *   read_index.c  linearizable reads
+ *   freshness.c   the age of the applied state, for stale reads
+ *   apply.c       passes committed, durable entries to the state machine (rule 9)
+ *   limits.c      default limits
  *
- * Tests that drive a single replica look inside through this header too.
+ * The "owner" is the code that embeds the replica (see raft/replica.h). The rule numbers refer to
+ * docs/internals/replication.md. Unit tests also include this header to inspect a replica.
  */
 #ifndef RAFT_REPLICA_INTERNAL_H
 #define RAFT_REPLICA_INTERNAL_H
@@ -28,86 +29,86 @@
 #include "raft/replica.h"
 #include "tail.h"
 
-/* TIMEOUT events are at least so far apart: a deadline of libraft's that lies in the past must not
- * turn the loop into a busy one (rule 14). */
+/* The minimum interval between TIMEOUT events. It prevents a busy loop when libraft's deadline
+ * stays in the past (rule 14). */
 #define REPLICA_TIMER_GAP_MS 5
 
-/* A write handed to the log and not yet reported as synced. */
+/* A log write that was queued but has not been reported as synced. */
 struct replica_write {
     uint64_t generation;
     uint64_t last_index;
 };
 
 struct replica_peer {
-    uint64_t id; /* 0: free */
-    bool asked;  /* anything since its connection was made (rule 5) */
-    /* As leader: the peer's question for an index that waits for the next round, and the one that
-     * is part of the round under way. 0: none. */
-    uint64_t read_waits;
-    uint64_t read_under_way;
-    /* Its clock, as it told it last; and the latest of our own that it has echoed in this term, in
-     * which it was heard (freshness.c). */
+    uint64_t id; /* 0 if the slot is free */
+    bool asked;  /* a request was sent over the current connection (rule 5) */
+    /* Leader only: the round numbers in the peer's READ_ASK requests; 0 if there is no request. */
+    uint64_t read_waits;     /* the request that waits for the leader's next round */
+    uint64_t read_under_way; /* the request that is part of the round in flight */
+    /* Timestamps for freshness.c. clock_ms is the last clock reading that the peer sent. heard_ms
+     * is the latest reading of our own clock that the peer echoed in the term heard_term. */
     uint64_t clock_ms;
     uint64_t heard_ms;
     uint64_t heard_term;
 };
 
-/* Reads (read_index.c): one round is under way, what comes meanwhile collects for the next. */
+/* The state of read rounds (read_index.c). At most one round is in flight. Reads that arrive
+ * meanwhile join the next round. */
 struct replica_reads {
-    uint64_t number;     /* of the question that was sent last */
-    uint64_t collecting; /* the owner's next round */
-    bool wanted;         /* somebody has joined it */
+    uint64_t number;     /* round number in the last request sent to peers */
+    uint64_t collecting; /* round number that replica_read_join gives to new reads */
+    bool wanted;         /* a local read has joined the next round */
     bool under_way;
-    uint64_t own_round; /* the owner's in the round under way; 0: it has no part in it */
+    uint64_t own_round; /* the owner's number for the round in flight; 0 if no local read joined */
     uint64_t asked_ms;
-    /* As leader, of the round under way. */
-    uint64_t index; /* the commit index when it was sent */
+    /* Leader only: the round in flight. */
+    uint64_t index; /* commit index when the round was sent */
     uint64_t voters[LIMIT_NODES];
     bool agreed[LIMIT_NODES];
     size_t voter_count;
 };
 
-/* By this moment no more than this was committed, as a leader of this term knew. */
+/* Records that at time `ms`, the leader of `term` had committed nothing beyond commit_index. */
 struct replica_moment {
     uint64_t ms;
     uint64_t commit_index;
     uint64_t term;
 };
 
-/* How old the state is (freshness.c). */
+/* Tracks the age of the applied state (freshness.c). */
 struct replica_freshness {
-    uint64_t as_of_ms;                /* 0: not known */
-    struct replica_moment waiting[2]; /* for what must be applied first */
+    uint64_t as_of_ms; /* the state has all entries committed by this time; 0 if unknown */
+    struct replica_moment waiting[2]; /* moments whose commit index is not applied yet */
     size_t waiting_count;
-    uint64_t commit_index; /* the highest that anybody has told */
+    uint64_t commit_index; /* highest commit index that any leader has reported */
 };
 
-/* A snapshot (snapshot.c). */
+/* The log position and configuration of a snapshot (snapshot.c). */
 struct replica_point {
-    uint64_t index; /* 0: none */
+    uint64_t index; /* 0 if there is no snapshot */
     uint64_t term;
-    struct entry *configuration; /* a reference; NULL: none */
+    struct entry *configuration; /* owned reference; NULL if there is no snapshot */
 };
 
-/* An install: from the moment in which libraft has taken the message until the owner has done it.
- */
+/* A snapshot install. It begins when libraft accepts the InstallSnapshot message, and ends with
+ * replica_snapshot_installed. */
 struct replica_install {
     bool under_way;
-    bool asked;                             /* the owner has been */
+    bool asked;                             /* the install_snapshot callback has been called */
     struct raft_snapshot_metadata metadata; /* owns its configuration */
 };
 
-/* A hand-over (transfer.c). */
+/* A leadership transfer (transfer.c). */
 struct replica_transfer {
-    uint64_t to;        /* 0: none */
-    bool begun;         /* libraft has been told */
-    bool is_abdication; /* it does not wait for entries to be applied */
+    uint64_t to;        /* target node; 0 if no transfer is in progress */
+    bool begun;         /* the TRANSFER event has been fed to libraft */
+    bool is_abdication; /* do not wait for entries to be applied */
     uint64_t deadline_ms;
 };
 
-/* An append that the leader repeats although it was rejected (lost_log.c). */
+/* Tracks an AppendEntries that the leader keeps repeating although it was rejected (lost_log.c). */
 struct replica_impasse {
-    uint64_t term; /* 0: there is none */
+    uint64_t term; /* 0 if no append is being tracked */
     uint64_t prev_index;
     uint64_t echo_ms;
     bool is_asking;
@@ -120,103 +121,110 @@ struct replica {
     uint64_t id;
     uint32_t election_timeout_ms;
     uint32_t heartbeat_ms;
-    struct buffer bootstrap; /* the bytes of entry 1; empty: of a node that joins */
-    uint64_t cluster_id;     /* their hash */
+    struct buffer bootstrap; /* data of entry 1; empty on a joining node */
+    uint64_t cluster_id;     /* hash of entry 1 */
     struct replica_limits limits;
 
     bool started;
-    bool in_turn; /* rule 1: no re-entrancy */
-    bool broken;  /* rule 2: every further call fails with the same text */
+    bool in_turn; /* a public call is running; detects re-entry (rule 1) */
+    bool broken;  /* every further call fails with `failure` (rule 2) */
     struct error failure;
     uint64_t now_ms;
 
-    /* On disk. */
+    /* The term and vote that are stored on disk. */
     uint64_t stored_term;
     uint64_t stored_vote;
 
-    /* As last reported to the owner. */
+    /* The values that were last reported to the owner. */
     enum replica_state state;
     uint64_t term;
     uint64_t leader_id;
-    uint64_t leader_term;     /* the term in which a leader's entries were last accepted */
-    uint64_t leader_heard_ms; /* and when */
+    uint64_t leader_term;     /* term of the last append or snapshot from a leader */
+    uint64_t leader_heard_ms; /* time of the last append from a leader */
 
-    /* As follower: up to here our log is known to be that of the leader of this term. */
+    /* Follower only: the log is known to match that of the leader of matched_term up to
+     * matched_index. */
     uint64_t matched_index;
     uint64_t matched_term;
 
-    /* The log: last >= durable, last >= commit >= applied; ours is libraft's commit index. */
+    /* The log. raft_commit_index is libraft's commit index, which can lag behind commit_index.
+     * Invariants: durable_index <= last_index, and applied_index <= commit_index <= last_index. */
     struct tail tail;
-    uint64_t first_index; /* of libraft's log: what lies before is trimmed, or never was */
+    uint64_t first_index; /* first index in libraft's log */
     uint64_t last_index;
     uint64_t durable_index;
     uint64_t commit_index;
     uint64_t applied_index;
-    uint64_t applied_term;  /* of the entry there */
-    struct entry *applying; /* the one after it, if it is under way to the state; else NULL */
+    uint64_t applied_term;  /* term of the entry at applied_index */
+    struct entry *applying; /* entry being applied in the background, or NULL */
     uint64_t raft_commit_index;
-    size_t unsynced_bytes;                         /* of the entries in (durable, last] */
-    uint64_t generation;                           /* rule 4: grows with each truncation */
-    struct replica_write writes[LIMIT_LOG_WRITES]; /* a ring */
+    size_t unsynced_bytes; /* total size of the entries after durable_index */
+    uint64_t generation;   /* incremented by each truncation (rule 4) */
+    struct replica_write writes[LIMIT_LOG_WRITES]; /* ring buffer of pending writes */
     size_t write_head;
     size_t write_count;
 
-    /* Rule 8: the changes after the cursor, whose CONFIGURATION is still to be fed. */
+    /* The ENTRY_CHANGE entries that have not yet been reported to libraft as committed, oldest
+     * first. A CONFIGURATION event reports, or "settles", each one (rule 8). */
     struct entry **changes;
     size_t change_count;
     size_t change_capacity;
 
-    uint64_t members_version; /* grows with each change that comes, goes, or is installed */
+    uint64_t members_version; /* incremented when a configuration is added or removed */
 
-    /* Rule 12. The committed configurations, oldest first: the snapshot's, or entry 1, and those
-     * after it up to the cursor of rule 8. Of a node that joins: none yet. */
+    /* The settled configurations, oldest first (rule 12). The first is the snapshot's
+     * configuration, or entry 1. The array is empty on a joining node that has no configuration
+     * yet. */
     struct entry **settled;
     size_t settled_count;
     size_t settled_capacity;
     struct replica_point snapshot;
-    struct peer_message offer; /* an InstallSnapshot that the owner fetches; term 0: none */
+    /* The InstallSnapshot whose checkpoint is being fetched. Its term is 0 if there is none. */
+    struct peer_message offer;
     uint64_t offer_peer;
     struct replica_install install;
 
-    /* As leader. */
-    uint64_t barrier_term; /* the term whose barrier was submitted (rule 10) */
+    /* Leader state. */
+    uint64_t barrier_term; /* last term in which a barrier was submitted (rule 10) */
     uint64_t barrier_index;
-    uint64_t own_first_index; /* the first entry of this leadership */
-    size_t inflight_bytes;    /* of its entries that are not applied */
+    uint64_t own_first_index; /* first index appended as the current leader */
+    size_t inflight_bytes;    /* size of the unapplied entries from own_first_index on */
     struct replica_transfer transfer;
 
-    /* halt.c */
+    /* State of halt.c. */
     bool is_halted;
-    bool abstains;            /* it neither votes nor campaigns */
-    uint64_t leaderless_ms;   /* when it started, or last led */
-    uint64_t discarded_index; /* replica_discard_entries */
+    bool abstains;            /* the replica neither votes nor campaigns */
+    uint64_t leaderless_ms;   /* when the replica started or was last the leader */
+    uint64_t discarded_index; /* set by replica_discard_entries */
 
-    /* lost_log.c */
+    /* State of lost_log.c. */
     uint64_t lost_term;
     struct replica_impasse impasse;
 
     uint64_t timer_ms;
     uint64_t last_timeout_ms;
-    uint64_t last_append_ms; /* when an AppendEntries was last sent to anyone */
+    uint64_t last_append_ms; /* when an AppendEntries was last sent to any peer */
 
     struct replica_peer peers[LIMIT_PEERS_KNOWN];
     struct replica_reads reads;
     struct replica_freshness freshness;
 
-    uint64_t refused_count; /* messages (rule 15) */
-    uint64_t evicted_count; /* the others: struct replica_status */
+    uint64_t refused_count; /* malformed messages (rule 15) */
+    /* These counters are described in struct replica_status. */
+    uint64_t evicted_count;
     uint64_t dropped_count;
     uint64_t split_count;
     uint64_t cut_count;
 
-    /* During one turn. */
-    const struct peer_message *answering; /* the request that is being fed: its echo */
-    bool rejected;                        /* an AppendEntries was answered with a rejection */
-    bool is_silent;                       /* what libraft says goes to nobody */
+    /* Temporary state, valid within one public call. applied_entries and applied_bytes last until
+     * the next replica_tick. */
+    const struct peer_message *answering; /* the request being fed, whose term replies echo */
+    bool rejected;                        /* the current AppendEntries was rejected */
+    bool is_silent;                       /* discard libraft's outgoing messages */
     size_t applied_entries;
     size_t applied_bytes;
 
-    struct raft_entry *scratch; /* entries as libraft wants them */
+    struct raft_entry *scratch; /* buffer for replica_raft_entries */
     size_t scratch_capacity;
 };
 
@@ -224,34 +232,40 @@ struct replica {
 bool replica_start_from(struct replica *replica, const struct replica_disk *disk,
                         struct error *error);
 
-/* feed.c. `source`: our entries after the ones the event carries, or NULL. */
+/* feed.c */
+/* Passes one event to libraft and processes the resulting update. If the event carries entries,
+ * `source` must hold the struct entry for each of them. Otherwise it is NULL. */
 bool replica_feed(struct replica *replica, struct raft_event *event, struct entry *const *source,
                   size_t source_count, struct error *error);
-/* CONFIGURATION for each committed change after the cursor (rule 8): up to libraft's own commit
- * index, whatever has been applied. */
+/* Feeds a CONFIGURATION event for each pending change up to libraft's commit index, regardless of
+ * the applied index (rule 8). */
 bool replica_feed_configurations(struct replica *replica, struct error *error);
-/* The same up to an index that is known to be committed, though libraft does not know it yet. */
+/* Feeds a CONFIGURATION event for each pending change up to `up_to`. The caller must know that this
+ * index is committed, even if libraft does not. */
 bool replica_settle_changes(struct replica *replica, uint64_t up_to, struct error *error);
-/* Remembers a change after the cursor. */
+/* Adds an ENTRY_CHANGE to the pending changes, and takes a reference to it. */
 void replica_remember_change(struct replica *replica, struct entry *entry);
-/* Our entries in libraft's form; valid until the next call. All share one batch, which libraft or
- * the update's consumer frees. */
+/* Converts entries to libraft's form. The result is valid until the next call, and is NULL if
+ * memory runs out. The converted entries share one `batch` allocation, which libraft or
+ * replica_feed frees. */
 struct raft_entry *replica_raft_entries(struct replica *replica, struct entry *const *entries,
                                         size_t count, struct error *error);
-/* Hands entries to the log's writer and notes the write. */
+/* Appends entries to the in-memory tail and queues their write to the log. */
 void replica_write(struct replica *replica, struct entry *const *entries, size_t count);
-/* Entries up to `index` are synced. */
+/* Advances the durable index to `index`. */
 void replica_became_durable(struct replica *replica, uint64_t index);
 
 /* send.c */
 bool replica_send(struct replica *replica, const struct raft_message *message, struct error *error);
 void replica_send_message(struct replica *replica, uint64_t peer_id,
                           const struct peer_message *message);
-/* The slot of a peer; NULL: nobody (0), or ourselves. */
+/* Returns the peer's slot, and assigns one if necessary. Returns NULL if peer_id is 0 or this
+ * replica's own id. */
 struct replica_peer *replica_peer_slot(struct replica *replica, uint64_t peer_id);
 
 /* vote.c */
-/* Before a TIMEOUT: a lone voter that is about to lead does so in a new term. */
+/* Starts a new term if this replica is a sole voter that is about to elect itself. Call it before
+ * feeding a TIMEOUT event. */
 void replica_begin_lone_term(struct replica *replica);
 struct replica_lent_vote {
     bool is_lent;
@@ -259,13 +273,15 @@ struct replica_lent_vote {
     struct raft_server self;
     raft_id leader_id;
 };
-/* Before libraft's step of this event, and after it. */
+/* Lets a standby or a halted voter answer a vote request, by temporarily changing libraft's state.
+ * Call replica_lend_vote before raft_step, and replica_take_vote_back afterwards to restore the
+ * state. */
 void replica_lend_vote(struct replica *replica, const struct raft_event *event,
                        struct replica_lent_vote *lent);
 void replica_take_vote_back(struct replica *replica, const struct replica_lent_vote *lent);
 
 /* receive.c */
-/* An event from this peer. Of `source` as in replica_feed. */
+/* Feeds a message from the peer to libraft. See replica_feed for `source`. */
 bool replica_feed_message(struct replica *replica, uint64_t peer_id, struct raft_message *message,
                           struct entry *const *source, size_t source_count, struct error *error);
 bool replica_receive_message(struct replica *replica, uint64_t peer_id,
@@ -274,13 +290,14 @@ bool replica_receive_message(struct replica *replica, uint64_t peer_id,
 /* apply.c */
 bool replica_apply_committed(struct replica *replica, struct error *error);
 bool replica_has_more_to_apply(const struct replica *replica);
-/* Entries from `first`, from the tail or the log, at most max_count and max_bytes, at least one.
- * Gives references. 0: error. */
+/* Reads entries starting at `first`, from the in-memory tail or from disk. Reads at least one
+ * entry, and otherwise at most max_count entries and max_bytes. Returns the number of entries, or 0
+ * on error. The caller must release each entry. */
 size_t replica_entries_get(struct replica *replica, uint64_t first, size_t max_count,
                            size_t max_bytes, struct entry **out, struct error *error);
 
 /* snapshot.c */
-/* The term of an entry of the log. */
+/* Looks up the term of the log entry at `index`. Returns false if the log cannot be read. */
 bool replica_term_of(struct replica *replica, uint64_t index, uint64_t *term, struct error *error);
 void replica_settle_configuration(struct replica *replica, struct entry *configuration);
 void replica_set_snapshot(struct replica *replica, uint64_t index, uint64_t term,
@@ -289,40 +306,44 @@ bool replica_send_snapshot(struct replica *replica, uint64_t peer_id,
                            const struct raft_install_snapshot *install, struct error *error);
 void replica_receive_snapshot(struct replica *replica, uint64_t peer_id,
                               const struct peer_message *offer);
-/* libraft installs the snapshot that it was fed. */
+/* Begins installing the snapshot that libraft has accepted in `update`. */
 bool replica_take_snapshot(struct replica *replica, const struct raft_update *update,
                            struct error *error);
-/* Asks the owner, once the log has nothing left to write. */
+/* Calls the install_snapshot callback if an install is waiting and no log write is pending. */
 void replica_install_when_quiet(struct replica *replica);
 void replica_snapshots_close(struct replica *replica);
 
 /* halt.c */
-/* Must this TIMEOUT be kept from libraft, which would campaign? */
+/* Returns true if the TIMEOUT event must be withheld from libraft, so that a halted replica does
+ * not campaign yet. */
 bool replica_postpones_campaign(const struct replica *replica);
-/* The owner has a usable state again. */
+/* Clears the halted state, after the owner has obtained a usable state. */
 void replica_end_halt(struct replica *replica);
 
 /* lost_log.c */
-/* The leader's append has been fed. Detects a leader that counts on entries which the log lacks. */
+/* Detects a leader that relies on entries that this log has lost. Call it after feeding the
+ * leader's append. */
 bool replica_check_impasse(struct replica *replica, const struct peer_message *append,
                            struct error *error);
-/* The leader has answered a request for a read index. */
+/* Records that the leader has answered a read index request. */
 void replica_note_round_trip(struct replica *replica);
-/* Ends the abstention if the log has caught up. Call it before entries are evicted. */
+/* Ends the abstention if the log has caught up. Call it before entries are evicted from the
+ * tail. */
 void replica_check_caught_up(struct replica *replica);
-/* True if lost entries keep the replica from voting and campaigning. */
+/* Returns true if the replica must not vote or campaign because it has lost entries. */
 bool replica_has_lost_entries(const struct replica *replica);
 
 /* transfer.c */
-/* What a hand-over waits for may have come, or the time for it may be over. */
+/* Advances a leadership transfer: starts it in libraft once the target is ready, and clears it when
+ * it has finished or timed out. */
 bool replica_transfer_step(struct replica *replica, struct error *error);
 
 /* read_index.c */
 void replica_reads_open(struct replica *replica, uint32_t seed);
-/* Sends what is to be sent now; when that will be, at the latest. */
+/* Sends the read requests that are due. replica_reads_next_ms returns when the next one is due. */
 void replica_reads_tick(struct replica *replica);
 uint64_t replica_reads_next_ms(const struct replica *replica);
-/* Nobody leads any more, or somebody else: all rounds fail. */
+/* Fails all read rounds, after a change of state, term or leader. */
 void replica_reads_fail(struct replica *replica);
 void replica_receive_read_index(struct replica *replica, uint64_t peer_id,
                                 const struct peer_message *question);
@@ -334,28 +355,34 @@ bool replica_receive_read_answer(struct replica *replica, uint64_t peer_id,
                                  const struct peer_message *answer, struct error *error);
 
 /* freshness.c */
-/* What goes with a message to the peer; and one that came from it, in the present term. */
+/* These two functions return the timestamps to attach to an outgoing message. */
 struct peer_clock replica_freshness_for_append(const struct replica *replica,
                                                const struct replica_peer *peer);
 struct peer_clock replica_freshness_for_result(const struct replica *replica,
                                                const struct replica_peer *peer);
+/* These two functions process the timestamps of an incoming message from the current term. */
 void replica_freshness_heard_leader(struct replica *replica, const struct peer_message *append);
 void replica_freshness_heard_follower(struct replica *replica, struct replica_peer *peer,
                                       const struct peer_message *result);
-/* Of a leader: time has passed. */
+/* On the leader, records the latest time at which a majority confirmed its leadership. */
 void replica_freshness_tick(struct replica *replica);
-/* Something was applied. */
+/* Updates the age of the state after entries have been applied. */
 void replica_freshness_settle(struct replica *replica);
 
 /* replica.c */
-/* The turn around what a call feeds. */
+/* These two functions enclose each public call that feeds events. replica_turn_begin returns false
+ * if the replica is broken. replica_turn_end runs the follow-up work, and marks the replica as
+ * broken if the call or that work failed. */
 bool replica_turn_begin(struct replica *replica, uint64_t now_ms, struct error *error);
 bool replica_turn_end(struct replica *replica, bool succeeded, struct error *error);
-/* The voters of the latest configuration; room for LIMIT_NODES. */
+/* Stores the ids of the voters in the latest configuration, and returns their number. `voters` must
+ * have space for LIMIT_NODES ids. */
 size_t replica_voters(const struct replica *replica, uint64_t *voters);
-/* Leader, and an entry of this leadership is applied (rule 10). */
+/* Returns true if the replica is the leader, is not halted, and has applied its barrier (rule
+ * 10). */
 bool replica_barrier_is_applied(const struct replica *replica);
-/* A whole turn that submits the entry; needs replica_can_submit. */
+/* Submits the entry, enclosed in replica_turn_begin and replica_turn_end. Requires
+ * replica_can_submit. */
 bool replica_submit_in_turn(struct replica *replica, struct entry *entry, uint64_t now_ms,
                             uint64_t *index, struct error *error);
 bool replica_submit_entry(struct replica *replica, struct entry *entry, uint64_t *index,

@@ -1,18 +1,21 @@
 /*
- * send.c - libraft's messages out to the peers.
+ * send.c - converts libraft's outgoing messages and sends them to the peers.
  *
- * libraft gives an AppendEntries as (previous index, number of entries): the entries are filled in
- * here, from the tail or from disk, and leave in as many frames as the bounds on one frame ask for,
- * in order, each with the previous entry of its own. What a turn's bound (LIMIT_APPEND_TURN_BYTES)
- * leaves out, or a full queue drops, counts as lost: libraft has moved next_index past all of it
- * (replication.c, sendAppendEntries, in the pipeline state), the follower rejects what comes after
- * the gap, and libraft begins again after what it knows to match (progress.c,
- * progressMaybeDecrement). A follower that is being probed answers a shortened message by what it
- * has, and the rest follows at once.
+ * libraft describes an AppendEntries only by its previous index and its number of entries. This
+ * file reads the entries from the in-memory tail or from disk. It splits them into as many frames
+ * as the frame limits require, and gives each frame its own previous index and term.
  *
- * Echo (rule 5): requests carry our term; a reply carries the term its request was sent at. Results
- * that libraft sends when a write completes answer no single request: they speak of entries of the
- * current term's leader (replication.c, followerPersistEntriesDone), so their echo is that term.
+ * Entries beyond LIMIT_APPEND_TURN_BYTES are not sent, and a full send queue can drop frames. Both
+ * cases are handled like message loss. In the pipeline state, libraft has already moved next_index
+ * past the missing entries (replication.c, sendAppendEntries). The follower rejects the append
+ * after the gap, and libraft resumes from the match index (progress.c, progressMaybeDecrement). In
+ * the probe state, the follower acknowledges the entries that it received, and libraft sends the
+ * rest immediately.
+ *
+ * A request carries the current term, and a reply echoes the term of its request (rule 5). The
+ * append result that libraft sends when a write completes does not answer a particular request. It
+ * acknowledges entries from the current term's leader (replication.c, followerPersistEntriesDone),
+ * so it echoes the current term.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -21,10 +24,9 @@
 #include "filter.h"
 #include "replica_internal.h"
 
-/* Who is no member of our latest configuration may be one of a later one, and its leader even
- * (dissertation, section 4.1: a server uses whatever configuration its log has, and accepts
- * requests of those outside of it). The transport has seen to it that it is a node of this cluster,
- * and which (rule 15). */
+/* Nodes outside the latest configuration also get a slot, because such a node may be a member, or
+ * even the leader, of a later configuration (dissertation, section 4.1). The transport has already
+ * verified the node's id and cluster (rule 15). */
 struct replica_peer *replica_peer_slot(struct replica *replica, uint64_t peer_id)
 {
     struct replica_peer *vacant = NULL;
@@ -36,7 +38,8 @@ struct replica_peer *replica_peer_slot(struct replica *replica, uint64_t peer_id
         if (peer->id == peer_id) {
             return peer;
         }
-        /* A stranger that was heard of once makes room; members are at most LIMIT_NODES. */
+        /* Prefer a free slot, or else reuse that of a non-member. One of the two exists, because
+         * there are at most LIMIT_NODES members. */
         if (vacant == NULL || (vacant->id != 0 && peer->id == 0)) {
             if (peer->id == 0 || !configuration_has(&replica->raft.configuration, peer->id)) {
                 vacant = peer;
@@ -59,7 +62,7 @@ void replica_send_message(struct replica *replica, uint64_t peer_id,
 {
     struct replica_peer *peer = replica_peer_slot(replica, peer_id);
     if (peer == NULL) {
-        return; /* nobody, or ourselves */
+        return; /* peer_id is 0 or this replica's own id */
     }
     if (is_request(message->type)) {
         peer->asked = true;
@@ -81,7 +84,7 @@ size_t replica_entries_get(struct replica *replica, uint64_t first, size_t max_c
     size_t bytes = 0;
     struct entry *entry = tail_get(&replica->tail, first);
     if (entry == NULL) {
-        /* Not in the tail means durable: the tail evicts nothing else. */
+        /* The tail evicts only durable entries, so this one is on disk. */
         uint64_t on_disk = replica->tail.first_index - first;
         if (max_count > on_disk) {
             max_count = (size_t)on_disk;
@@ -143,7 +146,8 @@ static bool send_append_entries(struct replica *replica, uint64_t peer_id,
                 return false;
             }
             if (count == 0) {
-                end = prev_index; /* only a heartbeat, until the owner has trimmed the damage */
+                /* Send only a heartbeat until the owner has trimmed the damaged entries. */
+                end = prev_index;
             }
         }
         struct peer_message message = {

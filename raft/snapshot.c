@@ -1,38 +1,41 @@
 /*
- * snapshot.c - snapshots: what a log that does not begin at 1 begins after (rule 12; dissertation,
- * chapter 5).
+ * snapshot.c - takes, sends and installs snapshots (rule 12; dissertation, chapter 5).
  *
- * Of a snapshot this folder knows a point of the log {index, term, configuration}. The state that
- * stands there is the owner's: taking, keeping, carrying and installing it are calls of struct
- * replica_env.
+ * The replica knows only a snapshot's index, term and configuration. The owner stores, transfers
+ * and installs the state itself, through the callbacks in struct replica_env.
  *
- * Taking: the owner makes its state durable at some applied index, asks what that point is
- * (replica_snapshot_at), stores it, and says so (replica_snapshot_taken): libraft's log then begins
- * after it, less the trailing entries, and the owner may remove what lies before that from the
- * disk. In this order a crash leaves a log that is too long, never one that is too short.
+ * Taking: the owner makes its state durable at some applied index, gets the metadata from
+ * replica_snapshot_at, stores it, and calls replica_snapshot_taken. libraft then trims its log up
+ * to the snapshot, except for the trailing entries, and the owner may trim the log on disk to
+ * match. With this order, a crash can leave a log that is too long, but never one that is too
+ * short.
  *
- * Sending: a follower lacks what our log begins after. libraft says so again and again, for as
- * long as it is true (replication.c, sendSnapshot: after a rejection at the snapshot's index, or
- * install_snapshot_timeout). What leaves is a descriptor; without a checkpoint to name, nothing.
+ * Sending: if a follower needs trimmed entries, libraft asks for a snapshot to be sent. It asks
+ * again after a rejection at the snapshot's index, and after install_snapshot_timeout
+ * (replication.c, sendSnapshot). The message, called an offer, only describes the snapshot. No
+ * offer is sent until the owner has a checkpoint of that state.
  *
- * Receiving: an offer of the leader whom we follow goes to the owner, who fetches the checkpoint
- * out of band; the same offer again only brings its term up to date. Once all is staged the message
- * is fed, if it is still wanted. libraft then forgets its log at once (TrailRestore), and waits
- * (snapshot.installing); so do we, until the log's writer has nothing to do, and until the owner
- * has made the switch; PERSISTED_SNAPSHOT ends it.
+ * Receiving: an offer from the current leader is passed to the owner, which fetches the checkpoint
+ * separately. A repeated offer only updates the stored offer's term. When the checkpoint is staged,
+ * the offer is fed to libraft if it is still needed. libraft discards its log immediately
+ * (TrailRestore) and waits (snapshot.installing). The replica waits for the pending log writes, and
+ * then has the owner install the state. The PERSISTED_SNAPSHOT event completes the install.
  *
  * Invariants:
- * - What is told about a snapshot - its configuration, libraft's commit index - is committed as
- *   far as libraft knows: else replicationSnapshot would take a configuration for committed and
- *   keep the index of another one.
- * - libraft's log never begins before the one on disk: what it gives to send can be read.
- * - While an install is under way, nothing is applied, no entries are written, the commit index
- *   stands still and no SNAPSHOT event is fed. libraft would take a heartbeat at the snapshot's
- *   index for a commit of it, before it is durable; it leaks a second install message; and it
- *   answers neither.
- * - An install never takes back what is committed here: checked.
+ * - A snapshot is taken only if libraft knows that its index and configuration are committed.
+ *   Otherwise replicationSnapshot would record one configuration as committed but keep the index of
+ *   another.
+ * - libraft's log never begins before the log on disk, so every entry that libraft sends can be
+ *   read.
+ * - During an install, no entry is applied or written, the commit index does not change, and
+ *   neither a SNAPSHOT event nor another offer is fed. libraft would treat a heartbeat at the
+ *   snapshot's index as committing the snapshot before it is durable. It would also leak a second
+ *   InstallSnapshot message, and it answers neither message.
+ * - An install never discards committed entries that the snapshot does not cover.
+ *   replica_take_snapshot checks this.
  *
- * What can fail: libraft, or the owner's disk: final (rule 2). A fetch that fails is forgotten.
+ * Errors: a failure of libraft or of the owner's disk is fatal (rule 2). After a failed fetch, the
+ * offer is discarded.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -43,7 +46,7 @@
 #include "filter.h"
 #include "replica_internal.h"
 
-/* ---- the point ---- */
+/* ---- metadata ---- */
 
 void replica_settle_configuration(struct replica *replica, struct entry *configuration)
 {
@@ -55,7 +58,7 @@ void replica_settle_configuration(struct replica *replica, struct entry *configu
     replica->settled[replica->settled_count++] = entry_reference(configuration);
 }
 
-/* Forgets the first `count`. */
+/* Removes the `count` oldest settled configurations. */
 static void drop_settled(struct replica *replica, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
@@ -63,7 +66,7 @@ static void drop_settled(struct replica *replica, size_t count)
     }
     replica->settled_count -= count;
     if (replica->settled_count == 0) {
-        return; /* a node that joins may never have had one */
+        return; /* on a joining node, the array may still be NULL */
     }
     memmove((void *)replica->settled, (void *)(replica->settled + count),
             replica->settled_count * sizeof(struct entry *));
@@ -77,7 +80,7 @@ void replica_set_snapshot(struct replica *replica, uint64_t index, uint64_t term
     entry_release(before);
 }
 
-/* The members as of this index: the last configuration up to it. */
+/* Returns the position in `settled` of the configuration that is in effect at `index`. */
 static size_t settled_at(const struct replica *replica, uint64_t index)
 {
     size_t place = 0;
@@ -161,7 +164,7 @@ static bool feed_snapshot(struct replica *replica, const struct replica_snapshot
                          snapshot->index, configuration->index,
                          replica->raft.configuration_committed_index);
     }
-    /* libraft takes the configuration over (replication.c, replicationSnapshot). */
+    /* libraft takes ownership of the configuration (replication.c, replicationSnapshot). */
     if (!configuration_decode(configuration->data, &event.snapshot.metadata.configuration, error) ||
         !replica_feed(replica, &event, NULL, 0, error)) {
         return false;
@@ -267,8 +270,8 @@ void replica_receive_snapshot(struct replica *replica, uint64_t peer_id,
         replica_send_message(replica, peer_id, &rejection);
         return;
     }
-    /* A leader offers nothing before it has heard from us in its term; so we know that term, and
-     * from its heartbeats that it leads. */
+    /* A leader offers a snapshot only after this node has replied to it in the current term. The
+     * term and the leader are therefore already known, and any other offer can be ignored. */
     if (!is_wanted(replica, peer_id, offer)) {
         return;
     }
@@ -341,7 +344,7 @@ bool replica_snapshot_staged(struct replica *replica, uint64_t now_ms, bool *wan
 
 static void forget_log(struct replica *replica)
 {
-    replica->generation++; /* rule 4: nothing of what is being written counts any more */
+    replica->generation++; /* rule 4: ignore the completions of pending writes */
     replica->matched_term = 0;
     tail_free(&replica->tail);
     replica->unsynced_bytes = 0;
@@ -393,7 +396,8 @@ void replica_install_when_quiet(struct replica *replica)
     replica->env.install_snapshot(replica->env.context, &snapshot);
 }
 
-/* Everything up to the snapshot is committed, durable and applied: that is what was installed. */
+/* Updates the replica after an install. All entries up to the snapshot count as committed, durable
+ * and applied. */
 static void stand_at_snapshot(struct replica *replica)
 {
     const struct peer_message *offer = &replica->offer;
@@ -414,7 +418,8 @@ static void stand_at_snapshot(struct replica *replica)
 static bool feed_installed(struct replica *replica, struct error *error)
 {
     struct replica_install *install = &replica->install;
-    /* libraft takes the configuration over (restore.c, RestoreSnapshot), and tells the leader. */
+    /* libraft takes ownership of the configuration (restore.c, RestoreSnapshot), and sends the
+     * result to the leader. */
     struct raft_event event = {
         .type = RAFT_PERSISTED_SNAPSHOT,
         .persisted_snapshot = {.metadata = install->metadata, .offset = 0, .last = true},

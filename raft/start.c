@@ -1,29 +1,30 @@
 /*
- * start.c - from what the disk held to a running core.
+ * start.c - opens a replica, validates the state found on disk, and feeds libraft the START event.
+ * The files cited below are libraft's.
  *
- * Happy path: the log's entries are consecutive, their terms do not fall, entry 1 - if the log
- * begins there - is the configuration whose hash is our cluster's id (rule 0), snapshot, hard state
- * and state machine agree with the log; then START. Neither log nor snapshot: a new node; one that
- * founds the cluster gets entry 1, one that joins it gets nothing, and has no vote, no members and
- * no election until a leader has brought it some (timeout.c: "server not in current
- * configuration").
+ * The log must have consecutive indexes and non-decreasing terms. If it begins at index 1, that
+ * entry must be the configuration whose hash is the cluster id (rule 0). The snapshot, the stored
+ * term and the applied index must be consistent with the log. If the data is damaged or belongs to
+ * another cluster, startup fails with an error that describes the problem.
  *
- * Entry 1 of a new node is fed with START, which takes it for durable before its write is: every
- * node makes the same entry 1 of the same members, so a crash in between only makes it again. Our
- * own durable index waits for the write, and so does apply.
+ * A node with neither a log nor a snapshot is new. If it is an initial member, it creates entry 1.
+ * If it joins an existing cluster, it starts with an empty log, and has no configuration and does
+ * not campaign until a leader sends it one (timeout.c: "server not in current configuration").
  *
- * A lone voter elects itself in START, in the term that the disk gave (raft.c, maybeSelfElect;
- * convert.c, convertToCandidate): entries of two lives would share a term, and a follower could not
- * tell them apart. So the next term and the vote for itself are stored first (rule 11).
+ * A new node's entry 1 is passed with START, so libraft considers it durable before it is written.
+ * This is safe because the node would create the same entry again after a crash. The replica's own
+ * durable index waits for the write, so the entry is not applied early.
  *
- * START begins at what the state has applied, as if that were a snapshot: it is durable, and it is
- * committed, which libraft does not find out by itself before a leader tells it, or a majority has
- * answered. A leader whose only other follower needs a snapshot would wait for that majority for
- * ever: the state is beyond the last snapshot, and no other one can be taken before libraft knows
- * that it is committed.
+ * A sole voter elects itself during START, in the term that was stored on disk (raft.c,
+ * maybeSelfElect; convert.c, convertToCandidate). Entries from two runs would then share a term,
+ * and a follower could not tell them apart. The replica therefore stores the next term and a vote
+ * for itself first (rule 11).
  *
- * What can fail: anything that shows the disk to be damaged, or another cluster's. The text names
- * it; the node must not start.
+ * The applied state is presented to libraft as a snapshot, because it is durable and committed.
+ * Otherwise libraft would learn that it is committed only from a leader or from a majority's
+ * replies. That could deadlock a leader whose only follower needs a snapshot. The leader's state is
+ * ahead of its last snapshot, so it must take a new one. It cannot do so until libraft knows that
+ * the state is committed, which requires that follower.
  */
 #include <inttypes.h>
 #include <limits.h>
@@ -120,7 +121,7 @@ void replica_close(struct replica *replica)
     free(replica);
 }
 
-/* Where the entries begin: after the snapshot, if there are none. */
+/* Returns the first index of the log, or the index after the snapshot if the log is empty. */
 static uint64_t first_index_of(const struct replica_disk *disk)
 {
     return disk->entry_count > 0 ? disk->entries[0]->index : disk->snapshot.index + 1;
@@ -131,7 +132,7 @@ static uint64_t last_index_of(const struct replica_disk *disk)
     return first_index_of(disk) + disk->entry_count - 1;
 }
 
-/* NULL: it is not in the log. */
+/* Returns the entry at `index`, or NULL if the log does not contain it. */
 static struct entry *entry_at(const struct replica_disk *disk, uint64_t index)
 {
     uint64_t first = first_index_of(disk);
@@ -183,8 +184,8 @@ static bool check_applied(const struct replica_disk *disk, struct error *error)
     return true;
 }
 
-/* A log that begins at 1 shows who founded it. Of one that was trimmed the data directory knows:
- * its cluster id is the hash of entry 1. */
+/* Checks that entry 1 matches the cluster id. If entry 1 has been trimmed, there is nothing to
+ * check: the cluster id in the data directory is already its hash. */
 static bool check_founders(const struct replica *replica, const struct replica_disk *disk,
                            struct error *error)
 {
@@ -198,7 +199,7 @@ static bool check_founders(const struct replica *replica, const struct replica_d
                             "configured; start this node with its original initial members");
 }
 
-/* Do snapshot and log tell one history? */
+/* Checks that the snapshot is valid and consistent with the log. */
 static bool check_snapshot(const struct replica_disk *disk, struct error *error)
 {
     const struct replica_snapshot *snapshot = &disk->snapshot;
@@ -244,8 +245,8 @@ static bool check_snapshot(const struct replica_disk *disk, struct error *error)
                               snapshot->index, snapshot->term);
 }
 
-/* Rule 11: is this replica the only voter of the latest configuration, in the log or, if it has
- * none, in the snapshot? */
+/* Sets *lone to true if this replica is the only voter in the latest configuration (rule 11). That
+ * configuration comes from the log, or from the snapshot if the log contains none. */
 static bool is_lone_voter(const struct replica *replica, const struct replica_disk *disk,
                           bool *lone, struct error *error)
 {
@@ -258,7 +259,7 @@ static bool is_lone_voter(const struct replica *replica, const struct replica_di
     }
     *lone = false;
     if (latest.len == 0) {
-        return true; /* it joins */
+        return true; /* a joining node has no configuration yet */
     }
     if (!configuration_decode(latest, &configuration, error)) {
         return false;
@@ -295,14 +296,14 @@ static bool feed_start(struct replica *replica, const struct replica_disk *disk,
         .term = disk->snapshot.term,
         .configuration_index = disk->snapshot.configuration_index,
     };
-    /* libraft takes the configuration over (restore.c, RestoreSnapshot). */
+    /* libraft takes ownership of the configuration (restore.c, RestoreSnapshot). */
     bool has_snapshot = disk->snapshot.index > 0;
     if (has_snapshot &&
         !configuration_decode(disk->snapshot.configuration, &metadata.configuration, error)) {
         return false;
     }
-    /* If START fails, libraft frees the array and the batch (restore.c, entryBatchesDestroy), else
-     * they stay ours; a failure stops the process. */
+    /* If START fails, libraft frees the array and the batch (restore.c, entryBatchesDestroy), and
+     * the process stops. On success this function frees them. */
     void *batch = raft_malloc(1);
     struct raft_entry *array = disk->entry_count > 0 ? start_entries(disk, batch) : NULL;
     if (batch == NULL || (array == NULL && disk->entry_count > 0)) {
@@ -320,7 +321,8 @@ static bool feed_start(struct replica *replica, const struct replica_disk *disk,
                 .n_entries = (unsigned)disk->entry_count,
             },
     };
-    /* Rule 16: a lone voter would elect itself here, unless libraft takes it for a non-member. */
+    /* Rule 16: a sole voter that has lost entries must not elect itself during START. With the id
+     * 0, libraft treats the node as a non-member. */
     replica->raft.id = replica_has_lost_entries(replica) ? 0 : replica->id;
     bool fed = replica_feed(replica, &event, NULL, 0, error);
     replica->raft.id = replica->id;
@@ -332,7 +334,7 @@ static bool feed_start(struct replica *replica, const struct replica_disk *disk,
     return true;
 }
 
-/* The disk as START is told of it: what is applied is a snapshot. */
+/* Returns a copy of `disk` whose snapshot is advanced to the applied index, for the START event. */
 static struct replica_disk as_of_applied(const struct replica_disk *disk)
 {
     struct replica_disk as_of = *disk;
@@ -353,8 +355,8 @@ static struct replica_disk as_of_applied(const struct replica_disk *disk)
     return as_of;
 }
 
-/* The cursor of rule 8: START takes the snapshot for committed, or entry 1, and nothing else
- * (raft.c, stepStart). */
+/* Initializes the lists of settled and pending configurations (rule 8). START treats only the
+ * snapshot, or else entry 1, as committed (raft.c, stepStart). All later changes are pending. */
 static void set_cursor(struct replica *replica, const struct replica_disk *disk)
 {
     uint64_t cursor = disk->snapshot.index > 0 ? disk->snapshot.index : 1;
@@ -368,7 +370,7 @@ static void set_cursor(struct replica *replica, const struct replica_disk *disk)
     } else if (disk->entry_count > 0) {
         replica_settle_configuration(replica, disk->entries[0]);
     } else {
-        return; /* it joins: entry 1 comes as any other change does */
+        return; /* a joining node receives entry 1 like any other change */
     }
     for (size_t i = 0; i < disk->entry_count; i++) {
         struct entry *entry = disk->entries[i];
@@ -378,7 +380,8 @@ static void set_cursor(struct replica *replica, const struct replica_disk *disk)
     }
 }
 
-/* A founder's entry 1 is still to be written. */
+/* Stores the term, initializes the log indexes and feeds START. `is_new` means that `disk` holds a
+ * newly created entry 1, which still has to be written. */
 static bool start_log(struct replica *replica, const struct replica_disk *disk, bool is_new,
                       struct error *error)
 {
@@ -407,8 +410,8 @@ static bool start_log(struct replica *replica, const struct replica_disk *disk, 
         replica->stored_term = term;
         replica->stored_vote = vote;
     }
-    /* The log after the hard state: a log whose terms are above the stored one counts as damaged.
-     */
+    /* The log is written after the term, because a log with a term above the stored one would be
+     * rejected as damaged. */
     uint64_t found = is_new ? 0 : last_index_of(disk);
     tail_init(&replica->tail, found + 1, replica->limits.tail_entries, replica->limits.tail_bytes);
     replica->first_index = first_index_of(disk);

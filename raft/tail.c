@@ -1,6 +1,4 @@
-/*
- * tail.c - a ring of references to the last entries of the log.
- */
+/* tail.c - a ring buffer of references to the newest log entries. */
 #include "tail.h"
 
 #include <assert.h>

@@ -1,9 +1,9 @@
 /*
- * tail.h - the last entries of the log in memory, by reference: what followers are fed from, what
- * apply reads, and the only place of entries that are not synced yet.
+ * tail.h - an in-memory cache of the newest log entries. The replica sends and applies entries from
+ * it, and it holds the only readable copy of entries that are not synced yet.
  *
- * Invariant: the entries are consecutive, the last one is the log's last one. Entries that are not
- * durable are never evicted; what was evicted is read from disk.
+ * Invariants: the entries are consecutive and end with the last entry of the log. Only durable
+ * entries are evicted, so an evicted entry can be read from disk.
  */
 #ifndef RAFT_TAIL_H
 #define RAFT_TAIL_H
@@ -11,28 +11,28 @@
 #include "raft/entry.h"
 
 struct tail {
-    struct entry **slots; /* a ring */
+    struct entry **slots; /* ring buffer of references */
     size_t capacity;
     size_t head;
     size_t count;
     size_t bytes;
-    uint64_t first_index; /* of the first entry held, or of the next one to come */
+    uint64_t first_index; /* index of the first entry, or of the next one if the tail is empty */
     size_t max_entries;
     size_t max_bytes;
 };
 
-/* An empty tail after a log that ends before next_index. */
+/* Initializes an empty tail. The first entry appended must have the index next_index. */
 void tail_init(struct tail *tail, uint64_t next_index, size_t max_entries, size_t max_bytes);
 void tail_free(struct tail *tail);
 
-/* Adds the next entry; takes a reference of its own. */
+/* Appends the next entry and takes a reference to it. */
 void tail_append(struct tail *tail, struct entry *entry);
-/* Drops the entries from this index on; the next one appended has this index. */
+/* Removes the entries from from_index on. The next entry appended must have that index. */
 void tail_truncate(struct tail *tail, uint64_t from_index);
-/* NULL if the entry is not in memory. The reference stays the tail's. */
+/* Returns a borrowed pointer to the entry, or NULL if the entry is not in the tail. */
 struct entry *tail_get(const struct tail *tail, uint64_t index);
-/* Evicts from the front while a bound is exceeded, but nothing after durable_index; returns how
- * many. */
+/* Evicts the oldest entries while the tail exceeds a limit, but keeps all entries after
+ * durable_index. Returns the number of entries evicted. */
 size_t tail_evict(struct tail *tail, uint64_t durable_index);
 
 static inline uint64_t tail_next_index(const struct tail *tail)

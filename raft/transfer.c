@@ -1,20 +1,20 @@
 /*
- * transfer.c - handing over the leadership (rule 13; dissertation, section 3.10).
+ * transfer.c - leadership transfer (rule 13; dissertation, section 3.10).
  *
- * The happy path: this replica leads and its barrier is applied; the other one is a voter, not this
- * one, and not far behind. From now on replica_can_submit says no. When everything in the log is
- * applied here - so that whoever proposed it has its answer - and the other one is known to have
- * all of it, libraft gets TRANSFER and tells it to stand for election at once. It is elected in a
- * later term, or this replica goes on leading.
+ * The replica must be the leader and have applied its barrier. The target must be another voter
+ * that is not far behind. During the transfer, replica_can_submit returns false. The leader waits
+ * until it has applied its whole log, so that every proposal has its result, and until the target
+ * has all entries. It then feeds TRANSFER to libraft, which tells the target to start an election
+ * immediately. If the target does not win, this replica can remain the leader.
  *
- * Why not leave the waiting to libraft, which offers it: it takes any acknowledgement for the last
- * one (replication.c, replicationUpdate, compares the match index with the message's own), sends
- * its only TIMEOUT_NOW too early, and the other one ignores it.
+ * libraft can wait for the target itself, but it mistakes any acknowledgement for the final one
+ * (replication.c, replicationUpdate, compares the match index with the message's own index). It
+ * then sends its only TIMEOUT_NOW too early, and the target ignores it.
  *
- * Bounded: WAIT_TIMEOUTS election timeouts for the other one to catch up (the heartbeats that it is
- * sent are clock enough); then libraft's own, one election timeout from TRANSFER (timeout.c,
- * timeoutLeader). What is lost on the way is not
- * repeated: the hand-over ends, and may be asked for again.
+ * The target has WAIT_TIMEOUTS election timeouts to catch up. This deadline needs no timer of its
+ * own, because it is checked with every heartbeat. After TRANSFER, libraft allows one more election
+ * timeout (timeout.c, timeoutLeader). A lost TIMEOUT_NOW is not resent: the transfer ends, and the
+ * caller may request another.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -35,7 +35,7 @@ static const struct raft_server *find(const struct replica *replica, uint64_t id
     return NULL;
 }
 
-/* The voter that has most of the log; 0: there is no other one. */
+/* Returns the other voter with the highest match index, or 0 if there is no other voter. */
 static uint64_t best_voter(const struct replica *replica)
 {
     uint64_t voters[LIMIT_NODES];

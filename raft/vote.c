@@ -1,24 +1,28 @@
 /*
- * vote.c - rule 11: two votes that libraft does not see to once members change.
+ * vote.c - works around two voting problems in libraft that arise from membership changes (rule
+ * 11). The files cited below are libraft's, except for start.c.
  *
- * The vote of who has none. A vote is given to whoever asks for it with a good log, whatever
- * configuration the voter goes by (dissertation, section 4.1: servers process requests without
- * consulting their own configurations; who counts is the candidate's affair).
- * libraft denies a vote when its own latest configuration gives it none (election.c, electionVote).
- * Then a leader that promotes a standby, has the change on its disk and crashes before the standby
- * has heard of it may never lead again: it needs that vote, if it was the only voter or others are
- * down. The standby does not know that it has one, and learns of it from nobody but a leader. A
- * follower without a vote also never forgets a leader: only who becomes a candidate does
- * (timeout.c, convert.c); so it denies because it has one, for ever.
+ * 1. A standby must be able to vote. A server grants its vote to any candidate with an up-to-date
+ *    log, regardless of its own configuration. The candidate decides whose votes count
+ *    (dissertation, section 4.1). libraft, however, denies the vote if its latest configuration
+ *    does not list it as a voter (election.c, electionVote).
  *
- * So, for the one step in which it is asked, such a follower is given a configuration in which it
- * has a vote; and its leader is forgotten if that has been silent for an election timeout (section
- * 4.2.3: within it, nobody is disturbed). Both are put back right afterwards. The vote is stored
- * before it leaves, as any other is.
+ * Suppose that a leader stores the promotion of a standby, and crashes before the standby receives
+ * it. If the leader was the only voter, or other voters are down, it needs the standby's vote to be
+ * elected again. The standby can learn of its promotion only from a leader, so the cluster is
+ * stuck. In addition, libraft clears a follower's current leader only when the follower becomes a
+ * candidate (timeout.c, convert.c). A standby never does, so it would deny votes forever because it
+ * believes that it has a leader.
  *
- * The vote of a lone voter for itself. One that has stepped down for somebody's higher term leads
- * again at its timeout in that very term, without a vote (convert.c, convertToCandidate), though
- * others may have stood for it. So it begins a term of its own first, as at a start (start.c).
+ * While libraft handles a vote request, such a follower is therefore given a temporary
+ * configuration in which it is a voter. Its current leader is also cleared if that leader has been
+ * silent for an election timeout (section 4.2.3 protects a live leader for that long). Both are
+ * restored immediately afterwards. As usual, the vote is stored before the reply is sent.
+ *
+ * 2. A sole voter must elect itself in a new term. After it has stepped down because of a higher
+ *    term, libraft would make it the leader of that same term without an election (convert.c,
+ *    convertToCandidate). Other nodes may have campaigned in that term. The replica therefore
+ *    increments the term first, as it does at startup (start.c).
  */
 #include "base/planted.h"
 #include "configuration.h"
@@ -39,7 +43,7 @@ void replica_lend_vote(struct replica *replica, const struct raft_event *event,
                        struct replica_lent_vote *lent)
 {
     struct raft *raft = &replica->raft;
-    /* A halted voter becomes a candidate late, so it too must forget a silent leader here. */
+    /* A halted voter delays becoming a candidate, so its silent leader must be cleared here too. */
     lent->is_lent = event->type == RAFT_RECEIVE &&
                     event->receive.message->type == RAFT_REQUEST_VOTE &&
                     raft_state(raft) == RAFT_FOLLOWER &&
@@ -68,7 +72,7 @@ void replica_take_vote_back(struct replica *replica, const struct replica_lent_v
 void replica_begin_lone_term(struct replica *replica)
 {
     struct raft *raft = &replica->raft;
-    /* What libraft asks before it makes a follower a candidate (timeout.c). */
+    /* These are libraft's conditions for turning a follower into a candidate (timeout.c). */
     bool stands = raft_state(raft) == RAFT_FOLLOWER && has_vote(replica) &&
                   replica->now_ms >= raft_timeout(raft) &&
                   raft->last_stored == raft_last_index(raft);

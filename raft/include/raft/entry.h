@@ -1,8 +1,8 @@
 /*
- * entry.h - one log entry, its bytes shared by disk, network and apply through a reference count:
- * nobody copies them.
+ * entry.h - a reference-counted log entry. The log writer, the network and the state machine share
+ * its data instead of copying it.
  *
- * Threads: the count is atomic; an entry is immutable once it has an index.
+ * Threads: the reference count is atomic. An entry is immutable once it has an index.
  */
 #ifndef RAFT_ENTRY_H
 #define RAFT_ENTRY_H
@@ -10,23 +10,24 @@
 #include "base/bytes.h"
 
 enum entry_type {
-    ENTRY_COMMAND = 1, /* the owner's bytes: a ledger entry */
-    ENTRY_BARRIER = 2, /* libraft's own no-op: nothing to apply */
-    ENTRY_CHANGE = 3,  /* a configuration, as libraft encodes it */
+    ENTRY_COMMAND = 1, /* a ledger entry, opaque to Raft */
+    ENTRY_BARRIER = 2, /* libraft's own no-op, with nothing to apply */
+    ENTRY_CHANGE = 3,  /* a cluster configuration, in libraft's encoding */
 };
 
 struct entry {
-    uint64_t index; /* 0 until submitted */
+    uint64_t index; /* 0 until the entry is submitted */
     uint64_t term;
     enum entry_type type;
     struct bytes data;
 };
 
-/* A new entry with one reference. _take takes the buffer's memory over and leaves it empty. */
+/* Creates an entry with one reference. entry_new_take takes ownership of the buffer's memory and
+ * leaves the buffer empty. entry_new_copy copies the data. */
 struct entry *entry_new_take(enum entry_type type, struct buffer *data);
 struct entry *entry_new_copy(uint64_t index, uint64_t term, enum entry_type type,
                              struct bytes data);
 struct entry *entry_reference(struct entry *entry);
-void entry_release(struct entry *entry); /* NULL is allowed */
+void entry_release(struct entry *entry); /* accepts NULL */
 
 #endif

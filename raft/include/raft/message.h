@@ -1,9 +1,9 @@
 /*
- * message.h - what members say to each other, as plain structs; raft/transport/frame.h turns them
- * into frames and back with bounds checks (rule 15).
+ * message.h - the messages that nodes exchange, as plain structs. raft/transport/frame.h encodes
+ * them as frames, and decodes frames with bounds checks (rule 15).
  *
- * Every request carries the sender's current term at sending, every reply echoes the request's
- * (rule 5).
+ * Every request carries the sender's current term, and every reply echoes the term of its request
+ * (rule 5). The rule numbers refer to docs/internals/replication.md.
  */
 #ifndef RAFT_MESSAGE_H
 #define RAFT_MESSAGE_H
@@ -12,8 +12,9 @@
 #include "base/lineage.h"
 #include "raft/entry.h"
 
-/* Part of the protocol: a refusal that contains this text is one of a wiped node. Released nodes
- * send no code for it, and accept no new field. */
+/* A handshake refusal that contains this text means that the refused node's data directory was
+ * wiped. The text is part of the protocol, because released nodes send no error code for this case
+ * and accept no new field. */
 #define PEER_REFUSAL_WIPED " is registered with incarnation "
 
 enum peer_message_type {
@@ -22,35 +23,40 @@ enum peer_message_type {
     PEER_APPEND_ENTRIES = 3,
     PEER_APPEND_ENTRIES_RESULT = 4,
     PEER_TIMEOUT_NOW = 5,
-    PEER_INSTALL_SNAPSHOT = 6, /* answered by an AppendEntries result */
-    PEER_READ_INDEX = 7,       /* a leader to the voters: is your term still mine? */
+    PEER_INSTALL_SNAPSHOT = 6, /* answered by PEER_APPEND_ENTRIES_RESULT */
+    PEER_READ_INDEX = 7,       /* leader to voter: confirm that the term is still current */
     PEER_READ_INDEX_RESULT = 8,
-    PEER_READ_ASK = 9, /* a follower to its leader: at which index may I read? */
+    PEER_READ_ASK = 9, /* follower to leader: request for a read index */
     PEER_READ_ANSWER = 10,
-    /* 14 and 15 carry a checkpoint (rule 12), from owner to owner: the replicas have no part in
-     * it. */
+
+    /* The remaining messages are handled by the replica's owner (node/core), not by the replica. */
+
+    /* Checkpoint transfer (rule 12). */
     PEER_CHECKPOINT_ASK = 14,
     PEER_CHECKPOINT_PART = 15,
-    /* 16 and 17 compare states (node/core/digests.h), from owner to owner as well. */
-    PEER_DIGEST_REPORT = 16,  /* a member to its leader: my state at this index */
-    PEER_DIGEST_DIFFERS = 17, /* a leader to a member: a majority's is another one */
-    /* What a node tells of itself when it is asked, from owner to owner too. */
+    /* Comparison of state digests (node/core/digests.h). */
+    PEER_DIGEST_REPORT = 16,  /* member to leader: the digest of its state at an index */
+    PEER_DIGEST_DIFFERS = 17, /* leader to member: the majority has a different digest */
+    /* Exchange of clock readings and supported ledger versions. */
     PEER_PING = 18,
     PEER_PONG = 19,
-    PEER_DIGEST_BORNE_OUT = 20, /* a leader to a member: a majority's is the same; beside 16, 17 */
+    PEER_DIGEST_BORNE_OUT = 20, /* like PEER_DIGEST_DIFFERS, but the majority's digest matches */
 };
 
-/* By the sender's own clock, and what it has heard of the receiver's (freshness.c). 0: nothing. */
+/* Monotonic timestamps from which nodes compute the age of their state (freshness.c). now_ms is the
+ * sender's clock. A timestamp of 0 means unknown. */
 struct peer_clock {
     uint64_t now_ms;
-    uint64_t echo_ms;          /* the receiver's, as it came last */
-    uint64_t confirmed_ago_ms; /* append: when a majority was last known to follow the sender */
+    uint64_t echo_ms; /* the last now_ms that the sender got from the receiver */
+    /* AppendEntries only: the time since a majority last confirmed that the sender is the
+     * leader. */
+    uint64_t confirmed_ago_ms;
 };
 
 struct peer_message {
     enum peer_message_type type;
-    uint64_t sent_term; /* request: the sender's current term at sending; reply: the echo of the
-                           request's */
+    /* In a request, the sender's current term. In a reply, the sent_term of the request. */
+    uint64_t sent_term;
     union {
         struct {
             uint64_t term;
@@ -71,14 +77,15 @@ struct peer_message {
             uint64_t prev_log_term;
             uint64_t leader_commit;
             struct peer_clock clock;
-            int64_t ledger_time_ms; /* the owner's: what time it is for the ledger; 0: not told */
-            struct entry *
-                *entries; /* references; array and references owned by the message's owner */
+            /* The leader's ledger time, set by the replica's owner; 0 if absent. */
+            int64_t ledger_time_ms;
+            /* The message owns this array and one reference to each entry. */
+            struct entry **entries;
             size_t entry_count;
         } append_entries;
         struct {
             uint64_t term;
-            uint64_t rejected; /* 0: success */
+            uint64_t rejected; /* the rejected index; 0 on success */
             uint64_t last_log_index;
             uint32_t capacity;
             struct peer_clock clock;
@@ -88,25 +95,25 @@ struct peer_message {
             uint64_t last_log_index;
             uint64_t last_log_term;
         } timeout_now;
-        /* What the leader's log begins after. A descriptor only: the state itself is fetched out
-         * of band, by the checkpoint's name (rule 12). */
+        /* Describes the snapshot that precedes the leader's log. The message does not contain the
+         * state: the receiver fetches it separately, by the checkpoint's id (rule 12). */
         struct {
             uint64_t term;
             uint64_t index;
-            uint64_t last_term; /* of the entry at index */
-            /* The ENTRY_CHANGE, with index and bytes, that made the members what they are at index;
-             * a reference owned by the message's owner. */
+            uint64_t last_term; /* term of the entry at `index` */
+            /* The ENTRY_CHANGE that is in effect at `index`, including its own index and data. The
+             * message owns a reference to it. */
             struct entry *configuration;
-            struct hash128 checkpoint; /* of the sender's */
+            struct hash128 checkpoint; /* id of the sender's checkpoint */
         } install_snapshot;
-        /* `round` names the question among all that its asker has asked in this term, in this life
-         * and in earlier ones: the answer brings it back. */
+        /* In the four read messages, `round` identifies a request, and the reply echoes it. A
+         * sender does not reuse a round number within a term, even after a restart. */
         struct {
             uint64_t round;
         } read_index;
         struct {
             uint64_t round;
-            uint64_t term; /* of the voter, when it answered */
+            uint64_t term; /* the voter's term when it replied */
         } read_index_result;
         struct {
             uint64_t round;
@@ -117,8 +124,7 @@ struct peer_message {
         } read_answer;
         struct {
             struct hash128 checkpoint;
-            uint32_t file; /* 0: the list of its files; else the file at this place of the list,
-                              counted from 1 */
+            uint32_t file; /* position in the file list, from 1; 0 for the list itself */
             uint64_t offset;
             uint32_t max_bytes;
         } checkpoint_ask;
@@ -126,40 +132,43 @@ struct peer_message {
             struct hash128 checkpoint;
             uint32_t file;
             uint64_t offset;
-            uint64_t size;      /* of the whole file */
-            struct entry *data; /* its bytes from offset on, a reference owned by the message's
-                                   owner; NULL: there is no such checkpoint here (any more) */
+            uint64_t size; /* size of the whole file */
+            /* The file's bytes from `offset` on, or NULL if the sender does not have the
+             * checkpoint. The message owns a reference to them. */
+            struct entry *data;
         } checkpoint_part;
         struct {
             uint64_t index;
             struct hash128 digest;
-            struct lineage lineage; /* of the state */
+            struct lineage lineage; /* the nodes that the state was copied from */
         } digest_report;
         struct {
             uint64_t index;
-            struct hash128 digest;   /* the receiver's, as it has reported it */
-            struct hash128 majority; /* of the voters */
+            struct hash128 digest;   /* the digest that the receiver reported */
+            struct hash128 majority; /* the digest of a majority of the voters */
         } digest_differs;
         struct {
             uint64_t index;
             struct hash128 digest;
         } digest_borne_out;
         struct {
-            uint64_t clock_ms; /* the sender's, monotonic: comes back as an echo */
+            uint64_t clock_ms; /* the sender's monotonic clock, echoed in the pong */
         } ping;
         struct {
             uint64_t echo_ms;
-            int64_t wall_ms; /* the wall clock when it was answered: Unix time */
+            int64_t wall_ms; /* Unix time when the ping was answered */
             uint32_t ledger_version_known;
-            int64_t ledger_time_ms; /* as in append_entries, continued by the sender; 0: none */
+            /* The last ledger time that the sender learned, advanced by its own clock; 0 if
+             * absent. */
+            int64_t ledger_time_ms;
         } pong;
     };
 };
 
-/* Releases what the message owns: the entries of an AppendEntries and their array, the
- * configuration of an InstallSnapshot, the bytes of a CheckpointPart. */
+/* Releases the memory that the message owns: the entries and entry array of an AppendEntries, the
+ * configuration of an InstallSnapshot, or the data of a CheckpointPart. */
 void peer_message_free(struct peer_message *message);
-/* A message of its own, with references of its own. */
+/* Returns a copy of the message that holds its own references. */
 struct peer_message peer_message_copy(const struct peer_message *message);
 
 #endif

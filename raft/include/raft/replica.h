@@ -1,22 +1,26 @@
 /*
- * replica.h - one member of the replicated log: libraft's I/O-free core (raft_step) behind the
- * rules that make it safe.
+ * replica.h - one member of a Raft cluster. A replica wraps libraft's I/O-free core (raft_step) and
+ * enforces the rules that make the core safe to use.
  *
- * Purpose: agree on a sequence of entries. The replica neither reads a clock nor touches a disk, a
- * socket or the ledger: everything outside is a call of struct replica_env, so that the simulator
- * and the real node run the same code.
+ * The replica does not access a clock, a disk, a socket or the ledger. The code that embeds it,
+ * called its owner, provides these through struct replica_env. The simulator and a real node
+ * therefore run the same code.
  *
- * The turn: the owner calls replica_receive, replica_log_written and replica_tick as things happen,
- * and replica_submit when it has something to propose. Each call runs to its end: it may call any
- * function of the env, and those must not call back into the replica. `now_ms` is monotonic and
- * never goes back (rule 1).
+ * Usage: the owner calls replica_receive, replica_log_written and replica_tick as events occur, and
+ * replica_submit to propose an entry. Each call runs to completion and may invoke any callback in
+ * struct replica_env. Callbacks must not call back into the replica. `now_ms` is a monotonic clock
+ * and must never decrease (rule 1).
  *
- * Ownership: env and config are copied; entry bytes are shared by reference count (raft/entry.h).
- * Threads: all calls from one thread.
- * Errors: a call that returns false has broken the replica for good - a disk or libraft failed, or
- * a contract of libraft was about to be violated. The process must stop with the error's text (rule
- * 2). Nothing is retried onto a disk that has failed. Source: Ongaro, Consensus: Bridging Theory
- * and Practice (2014); libraft 0.22.1; docs/internals/replication.md for the rules by number.
+ * Ownership: the replica copies its env and config. Entries are reference-counted (raft/entry.h).
+ *
+ * Threads: all calls must come from one thread.
+ *
+ * Errors: if a call fails with `error`, the replica is permanently broken. Either the disk or
+ * libraft failed, or a contract of libraft was about to be violated. The process must stop and
+ * report the error (rule 2). A failed disk operation is never retried.
+ *
+ * Sources: Ongaro, Consensus: Bridging Theory and Practice (2014), cited as "the dissertation", and
+ * libraft 0.22.1. The numbered rules are in docs/internals/replication.md.
  */
 #ifndef RAFT_REPLICA_H
 #define RAFT_REPLICA_H
@@ -38,292 +42,351 @@ struct replica_member {
     const char *address; /* peer address, host:port */
 };
 
-/* A point of the log that a state has reached, and the members as of it. */
+/* Snapshot metadata: the log position that a state has reached, and the configuration in effect at
+ * that position. */
 struct replica_snapshot {
-    uint64_t index;               /* 0: none */
-    uint64_t term;                /* of the entry there */
-    uint64_t configuration_index; /* of the entry that made the members what they are there */
-    struct bytes configuration;   /* its bytes */
+    uint64_t index;               /* 0 if there is no snapshot */
+    uint64_t term;                /* term of the entry at `index` */
+    uint64_t configuration_index; /* index of the last ENTRY_CHANGE up to `index` */
+    struct bytes configuration;   /* data of that ENTRY_CHANGE */
 };
 
-/* What a replica needs from outside. `context` is passed to each. */
-/* What the owner makes of an entry that it is to apply. */
+/* The result of the `apply` callback. */
 enum replica_apply {
-    REPLICA_APPLY_FAILED, /* with an error: the process stops */
+    REPLICA_APPLY_FAILED, /* `error` is set, and the process must stop */
     REPLICA_APPLIED,
-    REPLICA_APPLYING,    /* under way: replica_applied will follow, and nothing is applied before */
-    REPLICA_APPLY_LATER, /* not in this turn: it is offered again in the next one */
+    REPLICA_APPLYING,    /* running in the background; later entries wait for replica_applied */
+    REPLICA_APPLY_LATER, /* not applied; offer the entry again in the next loop iteration */
 };
 
+/* The callbacks through which a replica reaches its owner. Each one receives `context`. */
 struct replica_env {
     void *context;
 
-    /* Stores term and vote, atomically and synced, before it returns (rule 3). */
+    /* Stores the term and vote atomically, and syncs them before it returns (rule 3). */
     bool (*store_hard_state)(void *context, uint64_t term, uint64_t voted_for, struct error *error);
 
-    /* Queues a write: drop everything from first_index on, then append the entries (consecutive
-     * from first_index). In the order of the calls; one replica_log_written with the same
-     * generation when it is synced. The env takes its own references. Any failure stops the
-     * process. */
+    /* Queues a log write, which truncates the log at first_index and then appends the entries. The
+     * entries have consecutive indexes from first_index. Writes must complete in the order of the
+     * calls. When a write is synced, the owner calls replica_log_written with the same generation.
+     * The owner takes its own references to the entries. A failed write must stop the process. */
     void (*write_log)(void *context, uint64_t generation, uint64_t first_index,
                       struct entry *const *entries, size_t count);
 
-    /* Reads entries that are durable: up to max_count and max_bytes, at least one, starting at
-     * first_index, for a follower that is behind the tail kept in memory. Gives references. Returns
-     * how many; 0 and an error: the process stops. One exception: ERROR_DAMAGED while sending means
-     * that the owner will trim these entries, and the follower gets a snapshot then. */
+    /*
+     * Reads durable entries that are no longer cached in memory, starting at first_index. Reads at
+     * least one entry, and otherwise at most max_count entries and max_bytes. Returns the number of
+     * entries, and the replica owns a reference to each.
+     *
+     * Returns 0 and sets `error` on failure, which stops the process. The exception is
+     * ERROR_DAMAGED for entries that are read for a follower. In that case the owner will trim the
+     * damaged entries, and the follower then receives a snapshot.
+     */
     size_t (*read_log)(void *context, uint64_t first_index, size_t max_count, size_t max_bytes,
                        struct entry **entries, struct error *error);
 
-    /* Queues a message to a peer, or drops it: Raft expects no more. The message and its entries
-     * are valid during the call only. */
+    /* Queues a message to a peer. The message may be dropped, since Raft tolerates loss. The
+     * message and its entries are valid only during the call. */
     void (*send)(void *context, uint64_t peer_id, const struct peer_message *message);
 
-    /* A committed and durable entry, in log order, each index once in a life of the replica (rule
-     * 9). Entries of type ENTRY_COMMAND are the owner's, its barriers among them; the others carry
-     * no meaning for it and are passed so that the applied index is dense. An entry is the owner's
-     * own proposal if index and term are those that replica_submit and the status gave. */
+    /*
+     * Applies an entry that is committed and locally durable. Entries arrive in log order, and each
+     * index is applied once per run of the replica (rule 9). Only ENTRY_COMMAND entries, which
+     * include the owner's barriers, mean anything to the owner. The other types are passed so that
+     * the applied index has no gaps.
+     *
+     * An entry is the owner's own proposal if it has the index that replica_submit returned and the
+     * term in which it was submitted.
+     */
     enum replica_apply (*apply)(void *context, struct entry *entry, struct error *error);
 
-    /* This replica has become leader of `term`: give the bytes of the barrier that it submits first
-     * (rule 10), an ENTRY_COMMAND that changes nothing. */
+    /* Called when the replica has become the leader of `term`. Writes to `out` the data of the
+     * barrier, an ENTRY_COMMAND that changes nothing and that the leader submits first (rule
+     * 10). */
     void (*make_barrier)(void *context, uint64_t term, struct buffer *out);
 
-    /* Leader, follower or candidate; term; who leads (0: unknown). Called after each change, before
-     * anything is sent that depends on it. When the state is no longer LEADER, proposals that were
-     * not applied have an unknown outcome. */
+    /* Called after each change of state, term or leader, before any message that depends on the
+     * change is sent. leader_id is 0 if the leader is unknown. If the replica is no longer the
+     * leader, the outcome of its unapplied proposals is unknown. */
     void (*state_changed)(void *context, enum replica_state state, uint64_t term,
                           uint64_t leader_id);
 
-    /* The end of a round of reads, one of the two for each (replica_read_join): whoever joined it
-     * may be answered once `index` is applied. */
+    /* Called when a read round (see replica_read_join) is confirmed. The reads that joined the
+     * round may be answered once `index` is applied. Each round ends with exactly one call of
+     * read_confirmed or read_failed. */
     void (*read_confirmed)(void *context, uint64_t round, uint64_t index);
-    /* Leadership was lost, or there is another leader now: nobody has vouched for an index. Called
-     * after state_changed. */
+    /* Called, after state_changed, when a read round fails because the leader or the term has
+     * changed. */
     void (*read_failed)(void *context, uint64_t round);
 
-    /* Snapshots (rule 12; snapshot.c). */
+    /* Snapshots (rule 12; see snapshot.c). */
 
-    /* A leader: the peer lacks what the log begins after, and needs the snapshot at this index,
-     * the last one that was taken or found. Names the checkpoint of exactly this state, which the
-     * peer can fetch from this node. False: there is none yet; it is asked for again soon. */
+    /* Called on the leader when a peer needs entries that have been trimmed from the log. `index`
+     * is that of the latest snapshot, whether taken or found at startup. Stores in *checkpoint the
+     * id of a checkpoint of exactly that state, which the peer can fetch from this node. Returns
+     * false if there is no such checkpoint yet; the replica asks again soon. */
     bool (*describe_snapshot)(void *context, uint64_t peer_id, uint64_t index,
                               struct hash128 *checkpoint);
-    /* A follower: its leader offers this. Fetch the checkpoint from it, in place of any other that
-     * is being fetched; then replica_snapshot_staged, or replica_snapshot_forget. The snapshot is
-     * valid during the call. */
+    /* Called on a follower when its leader offers a snapshot. The owner cancels any fetch in
+     * progress and fetches this checkpoint from the leader. It then calls replica_snapshot_staged
+     * on success, or replica_snapshot_forget on failure. `snapshot` is valid only during the
+     * call. */
     void (*fetch_snapshot)(void *context, uint64_t peer_id, const struct replica_snapshot *snapshot,
                            struct hash128 checkpoint);
-    /* What is staged replaces state and log from now on: make it so, for good, then
-     * replica_snapshot_installed. No write to the log waits or is under way, none comes meanwhile,
-     * and nothing is applied. A failure stops the process. The snapshot is valid until then. */
+    /* Asks the owner to replace the state and the log durably with the staged snapshot, and then to
+     * call replica_snapshot_installed. `snapshot` stays valid until that call. In the meantime no
+     * log write is pending or issued, and no entry is applied. A failure must stop the process. */
     void (*install_snapshot)(void *context, const struct replica_snapshot *snapshot);
 
-    /* The leader of `term` counts on entries up to `index` that the log no longer has (rule 16).
-     * Store the term, synced, and pass it as replica_disk.lost_term until the status clears it. */
+    /* Called when the replica detects that its log has lost entries up to `index` that it
+     * acknowledged to the leader of `term` (rule 16). The owner must store and sync the term. It
+     * passes the term as replica_disk.lost_term at each start, until replica_status.lost_term is 0
+     * again. */
     bool (*log_lost)(void *context, uint64_t term, uint64_t index, struct error *error);
 };
 
-/* Bounds; 0: that of base/limits.h, which also says what each is for. Smaller ones are for a
- * simulation, which would hardly come to those. How they lie to each other is asserted. */
+/* The limits of a replica. A member that is 0 takes its default from base/limits.h, which also
+ * documents each limit. Simulations set smaller limits, because they would rarely reach the
+ * defaults. replica_limits_complete asserts the required relations between the limits. */
 struct replica_limits {
-    size_t tail_entries; /* LIMIT_LOG_TAIL_... */
+    size_t tail_entries; /* LIMIT_LOG_TAIL_* */
     size_t tail_bytes;
-    size_t unsynced_entries; /* LIMIT_UNSYNCED_... */
+    size_t unsynced_entries; /* LIMIT_UNSYNCED_* */
     size_t unsynced_bytes;
-    size_t inflight_entries; /* LIMIT_INFLIGHT_... */
+    size_t inflight_entries; /* LIMIT_INFLIGHT_* */
     size_t inflight_bytes;
     size_t raft_inflight_entries; /* LIMIT_RAFT_INFLIGHT_ENTRIES */
-    size_t append_entries;        /* LIMIT_APPEND_... */
+    size_t append_entries;        /* LIMIT_APPEND_* */
     size_t append_bytes;
     size_t append_turn_bytes;
-    size_t apply_turn_entries; /* LIMIT_APPLY_TURN_... */
+    size_t apply_turn_entries; /* LIMIT_APPLY_TURN_* */
     size_t apply_turn_bytes;
     size_t trailing_entries; /* SNAPSHOT_TRAILING_ENTRIES */
 };
-/* These, with the defaults where there is a 0. */
+/* Returns a copy of `given` in which each 0 is replaced by its default. */
 struct replica_limits replica_limits_complete(const struct replica_limits *given);
 
-/* A follower that needs a snapshot is offered it again after so many election timeouts, if nothing
- * is heard of it. Another offer costs a small message. */
+/* The leader repeats a snapshot offer after this many election timeouts without a result. An offer
+ * is only a small message. */
 #define REPLICA_OFFER_ELECTION_TIMEOUTS 4
 
 struct replica_config {
     uint64_t id;
     const char *address;
-    /* Those who found the cluster: entry 1 of every log is made of these (rule 0); sorted inside.
-     * None: a node that joins one. Whoever has no log then waits for a leader to bring it. */
+    /* The initial members, in any order. They form entry 1 of every log (rule 0). The list is empty
+     * for a node that joins an existing cluster. If such a node has no log, it waits to receive one
+     * from a leader. */
     const struct replica_member *members;
     size_t member_count;
-    uint64_t cluster_id;          /* the hash of entry 1; 0: that of the founders */
-    uint32_t election_timeout_ms; /* 0: DEFAULT_ELECTION_TIMEOUT_MS */
-    uint32_t heartbeat_ms;        /* 0: a quarter of the timeout, the longest that is allowed */
-    uint32_t seed; /* random, and another one in each life: spreads elections (rule 1), and tells
-                      what this life asks from what an earlier one did (read_index.c) */
+    uint64_t cluster_id;          /* hash of entry 1; 0 to compute it from `members` */
+    uint32_t election_timeout_ms; /* 0 for DEFAULT_ELECTION_TIMEOUT_MS */
+    uint32_t heartbeat_ms;        /* 0 for the maximum, a quarter of the election timeout */
+    /* A random number that differs in each run. It randomizes election timeouts (rule 1), and keeps
+     * read round numbers distinct from those of earlier runs (read_index.c). */
+    uint32_t seed;
     struct replica_limits limits;
 };
 
-/* What was found on disk. entries: every entry of the log in order, beginning at 1 or, where there
- * is a snapshot, anywhere up to the one after it; only term, type, index and - of ENTRY_CHANGE -
- * the bytes are looked at. Neither entries nor snapshot: a new node; one that founds writes entry 1
- * itself, one that joins has no members until a leader reaches it. */
+/*
+ * The persistent state that the owner found at startup.
+ *
+ * `entries` lists the whole log in order. It begins at index 1 or, if there is a snapshot, at any
+ * index up to snapshot.index + 1. The replica reads only each entry's index, term and type, and the
+ * data of ENTRY_CHANGE entries.
+ *
+ * A node with neither entries nor a snapshot is new. If it has initial members, it writes entry 1
+ * itself. Otherwise it has no configuration until a leader contacts it.
+ */
 struct replica_disk {
     uint64_t term;
     uint64_t voted_for;
-    struct replica_snapshot snapshot; /* the bytes are read during the call */
+    struct replica_snapshot snapshot; /* its bytes are read only during replica_start */
     struct entry *const *entries;
     size_t entry_count;
-    uint64_t applied_index; /* of the state machine; apply begins after it */
-    uint64_t lost_term;     /* entries acknowledged in this term or before are lost; 0: none */
+    uint64_t applied_index; /* last entry that the state machine has applied */
+    /* If not 0, entries that this node acknowledged in this term or earlier are lost (rule 16). */
+    uint64_t lost_term;
 };
 
-/* The bytes of entry 1 for these members, and the cluster id that is the hash of them (rule 0). */
+/* Appends to `out` the data of entry 1 for these initial members, and stores its hash in
+ * *cluster_id (rule 0). Returns false if the members are invalid. */
 bool replica_bootstrap_entry(const struct replica_member *members, size_t count, struct buffer *out,
                              uint64_t *cluster_id, struct error *error);
-/* The cluster that these bytes of entry 1 found. */
+/* Returns the id of the cluster whose entry 1 has this data. */
 uint64_t replica_cluster_id(struct bytes bootstrap);
-/* Which address do the bytes of a configuration give this node? False: it is not in it. */
+/* Copies the address of node `id` from an encoded configuration. Returns false if the configuration
+ * is invalid or does not list the node. */
 bool replica_address_in(struct bytes configuration, uint64_t id,
                         char address[LIMIT_ADDRESS_BYTES + 1]);
 
-/* How many members the bytes of a configuration list; 0 if they cannot be decoded. */
+/* Returns the number of members in an encoded configuration, or 0 if it cannot be decoded. */
 size_t replica_count_members(struct bytes configuration);
 
+/* Creates a replica, which must then be started. Returns NULL if the config is invalid. */
 struct replica *replica_open(const struct replica_config *config, const struct replica_env *env,
                              struct error *error);
-/* Feeds START (and, for a lone voter, term + 1 before it: rule 11). */
+/* Validates `disk` and starts the replica from it. A sole voter first stores a new term (rule
+ * 11). */
 bool replica_start(struct replica *replica, const struct replica_disk *disk, uint64_t now_ms,
                    struct error *error);
 void replica_close(struct replica *replica);
 
-/* A message from the peer with this id (the connection's, rule 15), decoded. Takes over
- * message->entries' references. */
+/* Handles a decoded message. peer_id must be the id from the connection's handshake (rule 15).
+ * Releases the message's contents with peer_message_free, even on failure. */
 bool replica_receive(struct replica *replica, uint64_t peer_id, struct peer_message *message,
                      uint64_t now_ms, struct error *error);
-/* The connection to the peer was made anew: replies do not count until something has been asked
- * over it (rule 5). */
+/* Reports a new connection to the peer. The replica ignores the peer's replies until it has sent a
+ * request over the new connection (rule 5). */
 void replica_peer_connected(struct replica *replica, uint64_t peer_id);
-/* The write of this generation is synced up to last_index. */
+/* Reports that the write_log call with this generation is synced up to last_index. */
 bool replica_log_written(struct replica *replica, uint64_t generation, uint64_t last_index,
                          uint64_t now_ms, struct error *error);
-/* The entry whose application was under way is applied. */
+/* Reports that the entry for which `apply` returned REPLICA_APPLYING has been applied. */
 bool replica_applied(struct replica *replica, uint64_t now_ms, struct error *error);
-/* Timers, and what is left to apply. Call it once in each turn of the owner's loop, and at
- * replica_next_ms at the latest: from one call to the next a bounded amount is applied, by this and
- * all other calls together, so that the owner hears the others in between. */
+/*
+ * Runs the timers and applies pending entries. Call it once in each event-loop iteration, and no
+ * later than replica_next_ms.
+ *
+ * Each tick renews the budget for applying entries, which all calls share until the next tick. The
+ * budget keeps a backlog of entries from delaying the messages of peers.
+ */
 bool replica_tick(struct replica *replica, uint64_t now_ms, struct error *error);
-/* When replica_tick wants to be called next. */
+/* Returns the time at which replica_tick must be called next. */
 uint64_t replica_next_ms(const struct replica *replica);
 
-/* May an entry be submitted: leader, the term's barrier submitted, in-flight limits not reached? */
+/* Returns true if an entry may be submitted. The replica must be the leader, have submitted the
+ * term's barrier, and be below its in-flight limits. It must not be halted or transferring
+ * leadership. */
 bool replica_can_submit(const struct replica *replica);
-/* Submits one ENTRY_COMMAND; needs replica_can_submit. The index it will have, if it ever commits.
- * Takes over the reference. */
+/* Submits an ENTRY_COMMAND and takes over the caller's reference to it. Stores in *index the index
+ * that the entry will have if it commits. Requires replica_can_submit. */
 bool replica_submit(struct replica *replica, struct entry *entry, uint64_t now_ms, uint64_t *index,
                     struct error *error);
 
-/* A linearizable read without a write to the log (read_index.c): on the leader, and on a follower
- * that knows one. Joins the round that is sent next, at the latest in the next replica_tick, and
- * ends with read_confirmed or read_failed of this round; any number of reads may join one. False:
- * no leader is known. */
+/*
+ * Begins a linearizable read, which does not write to the log (read_index.c). Works on the leader
+ * and on a follower that knows its leader. Returns false if no leader is known.
+ *
+ * The read joins the next read round, whose number is stored in *round. Any number of reads may
+ * share a round. replica_tick sends the round once the previous round has ended. The round ends
+ * with the read_confirmed or read_failed callback.
+ */
 bool replica_read_join(struct replica *replica, uint64_t *round);
 
-/* How old the applied state is: it holds everything that was committed so long ago, as far as who
- * led then knew (freshness.c says what is not counted). False: no leader has been heard of in this
- * life. */
+/* Stores in *age_ms an upper bound on the age of the applied state: the state includes every entry
+ * that was committed at least that long ago. freshness.c explains the computation. Returns false if
+ * the age is unknown because no leader has been confirmed since startup. */
 bool replica_state_age(const struct replica *replica, uint64_t now_ms, uint64_t *age_ms);
 
 /* ---- snapshots (rule 12) ---- */
 
-/* May a snapshot of the state be taken: would what the state holds from now on be a point that
- * replica_snapshot_at knows? Once yes, it stays so until replica_snapshot_taken or an install. */
+/* Returns true if a snapshot may be taken, which means that replica_snapshot_at accepts the current
+ * applied index and later ones. The result then stays true until replica_snapshot_taken is called
+ * or a snapshot install begins. */
 bool replica_can_snapshot(const struct replica *replica);
-/* The snapshot of a state that has applied this much: not more than is applied here, and more than
- * the last snapshot. The bytes are valid until replica_snapshot_taken. False: the log can't be
- * read, the process must stop. */
+/* Fills in the snapshot metadata for a state that has applied the entries up to `index`. The index
+ * must be above that of the last snapshot, and at most the applied index. The configuration bytes
+ * stay valid until replica_snapshot_taken. Returns false if the log cannot be read, in which case
+ * the process must stop. */
 bool replica_snapshot_at(struct replica *replica, uint64_t index, struct replica_snapshot *snapshot,
                          struct error *error);
-/* The snapshot that replica_snapshot_at gave is stored for good: the log needs what lies before it
- * no longer, but for some entries that followers may lack (limits.trailing_entries).
- * Gives the last index that may be removed from the log on disk; 0: none. */
+/* Reports that the snapshot from replica_snapshot_at is stored durably. The entries up to the
+ * snapshot are then obsolete, except for the last limits.trailing_entries, which are kept for slow
+ * followers. Stores in *trim_up_to the last index that may be removed from the log on disk, or 0 if
+ * there is none. */
 bool replica_snapshot_taken(struct replica *replica, const struct replica_snapshot *snapshot,
                             uint64_t now_ms, uint64_t *trim_up_to, struct error *error);
 
-/* What env->fetch_snapshot asked for last is here: whole, verified and synced. No entry may be
- * under way to the state (REPLICA_APPLYING). *wanted false: it is not needed any more, and
- * forgotten; drop it. Else env->install_snapshot follows, at once or when the log has written what
- * it is writing. */
+/*
+ * Reports that the checkpoint from the last fetch_snapshot callback is complete, verified and
+ * synced. No entry may be in the REPLICA_APPLYING state.
+ *
+ * If *wanted is set to false, the snapshot is no longer needed and the owner must discard it.
+ * Otherwise the install_snapshot callback follows as soon as no log write is pending.
+ */
 bool replica_snapshot_staged(struct replica *replica, uint64_t now_ms, bool *wanted,
                              struct error *error);
-/* It could not be fetched: the next offer is as good as a new one. */
+/* Reports that the checkpoint could not be fetched. The next offer starts a new fetch, even if it
+ * is for the same snapshot. */
 void replica_snapshot_forget(struct replica *replica);
-/* What env->install_snapshot asked for is done: the state stands at the snapshot, and so does the
- * log, which is empty. */
+/* Reports that the install_snapshot callback has finished. The state is at the snapshot's index,
+ * and the log is empty and continues from there. */
 bool replica_snapshot_installed(struct replica *replica, uint64_t now_ms, struct error *error);
 
-/* ---- a damaged state (halt.c) ---- */
+/* ---- damaged state (halt.c) ---- */
 
-/* A halted replica campaigns only after so many election timeouts without a leader. */
+/* A halted replica campaigns only after this many election timeouts without a leader. */
 #define REPLICA_HALTED_ELECTION_TIMEOUTS 5
 
-/* The owner cannot apply entries until replica_resume or a snapshot install. The replica goes on
- * writing and acknowledging entries. As leader it submits nothing but its barrier. Without
- * `may_vote` it neither votes nor campaigns. May be called before replica_start and from a callback
- * of the env. */
+/* Stops applying entries until replica_resume is called or a snapshot is installed. The replica
+ * continues to write and acknowledge entries. As leader, it submits only its barrier. If `may_vote`
+ * is false, it neither votes nor campaigns. May be called before replica_start, and from a
+ * replica_env callback. */
 void replica_halt(struct replica *replica, bool may_vote);
 
-/* Another member's state, offered in place of a damaged one. */
+/* Describes a copy of another member's state, offered as a replacement for a damaged state. */
 struct replica_copy {
-    uint64_t index;       /* the last entry that it has applied */
-    uint64_t term;        /* of that entry */
-    uint64_t sender_term; /* the member's current term when it made the offer */
+    uint64_t index;       /* last entry that the copy has applied */
+    uint64_t term;        /* term of that entry */
+    uint64_t sender_term; /* the sending member's term when it made the offer */
 };
 enum replica_fit {
     REPLICA_COPY_FITS,
-    REPLICA_COPY_IS_AHEAD, /* it may fit when the log has caught up */
-    REPLICA_COPY_UNUSABLE, /* it is older than the snapshot, or the log has another term there */
+    REPLICA_COPY_IS_AHEAD, /* the copy may fit once the log has caught up */
+    REPLICA_COPY_UNUSABLE, /* the copy predates the snapshot, or conflicts with the log */
 };
-/* Can the log carry on from this copy? A copy that fits keeps fitting until the next snapshot.
- * Returns false if the log cannot be read. */
+/* Checks whether the replica can resume applying its log on top of this copy, and stores the result
+ * in *fit. A copy that fits remains usable until the next snapshot. Returns false if the log cannot
+ * be read. */
 bool replica_check_copy(struct replica *replica, const struct replica_copy *copy,
                         enum replica_fit *fit, struct error *error);
-/* The halted owner has replaced its state by a copy that fits: applying resumes after copy->index,
- * which may be before what was applied. Log, term, vote and members do not change. */
+/* Ends a halt after the owner has replaced its state with a copy that fits. Applying resumes after
+ * copy->index, which may be below the previous applied index. The log, term, vote and configuration
+ * do not change. */
 bool replica_resume(struct replica *replica, const struct replica_copy *copy, uint64_t now_ms,
                     struct error *error);
-/* As replica_transfer_leadership, for a leader that may never apply its log: it waits only until
- * the other voter's log matches. The outcome of unapplied proposals is then unknown. */
+/* Like replica_transfer_leadership, but for a leader that may never apply its log. Waits only until
+ * the target's log matches the leader's. The outcome of unapplied proposals is then unknown. */
 bool replica_abdicate(struct replica *replica, uint64_t to, uint64_t now_ms, bool *accepted,
                       struct error *why, struct error *error);
-/* Snapshots beyond this index keep no trailing entries up to it, because they are damaged on disk.
- * 0: none are. */
+/* Marks the entries up to `up_to` as damaged on disk, so that a snapshot at a higher index does not
+ * keep them as trailing entries. 0 clears the mark. */
 void replica_discard_entries(struct replica *replica, uint64_t up_to);
 
-/* ---- members ---- */
+/* ---- membership ---- */
 
-/* A change of members: one server, one at a time. */
+/* A membership change affects one node, and only one change can be in progress at a time. */
 enum replica_change_kind {
-    REPLICA_ADD_STANDBY = 1, /* id and address: gets the log, has no vote */
-    REPLICA_PROMOTE = 2,     /* id: a standby that has caught up gets a vote */
-    REPLICA_REMOVE = 3,      /* id: not the leader's own */
+    REPLICA_ADD_STANDBY = 1, /* adds `id` at `address` as a non-voting member */
+    REPLICA_PROMOTE = 2,     /* makes `id`, a standby that has caught up, a voter */
+    REPLICA_REMOVE = 3,      /* removes `id`, which must not be the leader */
 };
 struct replica_change {
     enum replica_change_kind kind;
     uint64_t id;
     const char *address;
 };
-/* Submits the change. *accepted false: it is refused, nothing has changed, and why. It counts from
- * the moment it is in the log, here and on everybody, and may still be lost with the leadership:
- * replica_members tells. */
+/*
+ * Submits a membership change. If the change is refused, sets *accepted to false, stores the reason
+ * in `why` and changes nothing.
+ *
+ * An accepted change takes effect on each node as soon as it is in that node's log. It can still be
+ * rolled back if the leader changes before it commits. replica_members returns the current result.
+ */
 bool replica_change_members(struct replica *replica, const struct replica_change *change,
                             uint64_t now_ms, bool *accepted, struct error *why,
                             struct error *error);
 
-/* Hands the leadership to this voter, or, with 0, to the one that has most of the log (rule 13).
- * *accepted false: refused, nothing has changed, and why. Else nothing is submitted any more until
- * everything that was is committed and the other one has it; then it is told to stand for election,
- * and state_changed tells how that went. When that takes longer than a few election timeouts this
- * replica goes on leading. */
+/*
+ * Transfers leadership to the voter `to` (rule 13). If `to` is 0, the voter with the highest match
+ * index is chosen. If the transfer is refused, sets *accepted to false, stores the reason in `why`
+ * and changes nothing.
+ *
+ * Otherwise the leader stops accepting new entries, waits until all entries are applied and the
+ * target has them, and then tells the target to start an election. The state_changed callback
+ * reports the outcome. If the transfer takes more than a few election timeouts, it is abandoned and
+ * this replica remains the leader.
+ */
 bool replica_transfer_leadership(struct replica *replica, uint64_t to, uint64_t now_ms,
                                  bool *accepted, struct error *why, struct error *error);
 
@@ -335,37 +398,42 @@ struct replica_status {
     uint64_t applied_index;
     uint64_t last_index;
     uint64_t durable_index;
-    uint64_t snapshot_index;   /* of the last snapshot, or of what a start found applied; 0: none */
-    uint64_t snapshot_term;    /* of the entry there */
-    uint64_t first_index;      /* where the log begins */
-    bool installing;           /* a snapshot from another node */
-    uint64_t transferring_to;  /* leader that hands over; 0: it does not */
-    uint64_t refused_count;    /* messages that were malformed */
-    uint64_t tail_first_index; /* entries before it are read from disk */
-    uint64_t lost_term; /* it abstains until it has an entry of a later term (rule 16); or 0 */
-    /* How often a bound was met. */
-    uint64_t evicted_count; /* entries out of the tail */
-    uint64_t dropped_count; /* appends whose entries the full backlog did not take */
-    uint64_t split_count;   /* appends that left in several frames */
-    uint64_t cut_count;     /* appends that a turn's bound cut short */
-    bool barrier_applied; /* leader whose own barrier is applied: reads and commands may be answered
-                           */
+    /* Index of the last snapshot, or the applied index at startup if that is higher; 0 if neither
+     * exists. */
+    uint64_t snapshot_index;
+    uint64_t snapshot_term;    /* term of the entry at snapshot_index */
+    uint64_t first_index;      /* first index in the log */
+    bool installing;           /* a snapshot from another node is being installed */
+    uint64_t transferring_to;  /* target of a leadership transfer; 0 if there is none */
+    uint64_t refused_count;    /* malformed messages received */
+    uint64_t tail_first_index; /* entries below this index are read from disk */
+    /* If not 0, the replica abstains until it has an entry of a later term (rule 16). */
+    uint64_t lost_term;
+    /* Counters of how often a limit was reached. */
+    uint64_t evicted_count; /* entries evicted from the in-memory tail */
+    uint64_t dropped_count; /* received appends that lost entries to a full write backlog */
+    uint64_t split_count;   /* appends that were sent in several frames */
+    uint64_t cut_count;     /* appends that were cut short by append_turn_bytes */
+    /* True on a leader that has applied its barrier, and may therefore answer reads and
+     * commands. */
+    bool barrier_applied;
 };
 void replica_status_get(const struct replica *replica, struct replica_status *status);
-/* On the leader: what the member is known to have; else 0. */
+/* Returns the highest index that the member is known to have, or 0 if this replica is not the
+ * leader. */
 uint64_t replica_match_index(const struct replica *replica, uint64_t member_id);
-/* The latest configuration, committed or not, for it counts from the moment it is in the log: fills
- * up to `capacity`, returns how many there are; 0: a node that joins, and has none yet. Addresses
- * are valid until the next call. */
+/* Copies up to `capacity` members of the latest configuration, which is in effect even if it is not
+ * committed. Returns the total number of members, which is 0 on a joining node that has no
+ * configuration yet. The addresses are valid until the next call into the replica. */
 size_t replica_members(const struct replica *replica, struct replica_member *members,
                        size_t capacity);
-/* Another number whenever the latest configuration may be another one. */
+/* Returns a counter that changes whenever the latest configuration may have changed. */
 uint64_t replica_members_version(const struct replica *replica);
-/* The entry that made the latest configuration; 0: there is none. */
+/* Returns the log index of the latest configuration, or 0 if there is none. */
 uint64_t replica_members_index(const struct replica *replica);
-/* The same of the latest committed one. */
+/* Returns the log index of the latest committed configuration, or 0 if there is none. */
 uint64_t replica_committed_members_index(const struct replica *replica);
-/* Is the node in it? */
+/* Returns true if the latest committed configuration lists the node. */
 bool replica_is_committed_member(const struct replica *replica, uint64_t id);
 
 #endif
