@@ -1,14 +1,14 @@
 /*
- * disk.c - ext4 in a file: a sparse file, a loop device on it, mkfs.ext4, a mount.
+ * disk.c - creates a node's disk: an ext4 file system on a loop device, backed by a sparse file.
  *
- * A power cut is ext4's own "shutdown" with the flag that leaves the journal where it is: from then
- * on nothing reaches the file, and what ext4 had in memory goes with the unmount. The next mount
- * replays the journal as after a crash. What was synced stays, what was not is gone;
- * tests/unit/jepsen/test_nodes.c proves both.
+ * A power cut is simulated with ext4's shutdown ioctl, using the flag that skips flushing the
+ * journal. After the ioctl no write reaches the backing file, and the unmount discards the data
+ * that ext4 had in memory. The next mount replays the journal as it would after a crash. Synced
+ * data survives and unsynced data is lost. tests/unit/jepsen/test_nodes.c verifies both.
  *
- * What can fail: no loop device is to be had, no mkfs.ext4, no room for the file. The device that
- * LOOP_CTL_GET_FREE names may be taken by somebody else before it is ours (EBUSY): then the next
- * one is asked for.
+ * Creating a disk fails if there is no free loop device, no mkfs.ext4, or no space for the file.
+ * Another process may take the device that LOOP_CTL_GET_FREE returns before we configure it
+ * (EBUSY). In that case we ask for the next one.
  */
 #include "disk.h"
 
@@ -31,7 +31,7 @@
 #define LOOP_CONTROL "/dev/loop-control"
 #define LOOP_TRIES   100
 
-/* linux/ext4.h, where the kernel's headers have it. */
+/* Copied from linux/ext4.h, which not all kernel headers include. */
 #define EXT4_SHUTDOWN            _IOR('X', 125, uint32_t)
 #define EXT4_SHUTDOWN_NO_JOURNAL 2
 
@@ -59,7 +59,7 @@ bool disk_run_program(const char *const *arguments, struct error *error)
         (void)close(output[0]);
         return error_set(error, "can't run %s: %s", arguments[0], strerror(code));
     }
-    /* To its end, or it would be stopped by a full pipe; the beginning is kept. */
+    /* Read all output, so that the program does not block on a full pipe. Keep only the start. */
     char piece[256];
     for (;;) {
         ssize_t got = read(output[0], piece, sizeof piece);
@@ -84,7 +84,7 @@ bool disk_run_program(const char *const *arguments, struct error *error)
            error_set(error, "%s failed: %s", arguments[0], words[0] != '\0' ? words : "no words");
 }
 
-/* A sparse file that has no name any more. */
+/* Creates a sparse file and unlinks it. Returns its descriptor, or -1 on error. */
 static int make_file(const char *path, uint64_t bytes, struct error *error)
 {
     struct buffer name = {0};
@@ -206,7 +206,8 @@ void disk_close(struct disk *disk)
         return;
     }
     if (disk->is_mounted) {
-        (void)umount2(disk->path, MNT_DETACH); /* whoever is there still, holds it until he ends */
+        /* A lazy unmount completes when no process uses the disk any longer. */
+        (void)umount2(disk->path, MNT_DETACH);
     }
     if (disk->loop_fd >= 0) {
         (void)close(disk->loop_fd);

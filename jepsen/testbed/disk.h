@@ -1,14 +1,13 @@
 /*
- * disk.h - the disk of one node: an ext4 in a file, behind a loop device, mounted at a directory.
- * It can be full, and its power can be cut.
+ * disk.h - the disk of one node: an ext4 file system on a loop device, mounted at a directory.
+ * Tests can fill the disk and simulate a power cut.
  *
- * Nothing of it has a name outside of the mount: the file is unlinked as soon as it is there, and
- * the loop device clears itself once neither the mount nor `loop_fd` holds it. So nothing is left
- * when the processes of the run have ended, however they did; in a mount namespace of the run's own
- * (sandbox.h), that is.
+ * The backing file is unlinked as soon as it is created, and the loop device detaches itself when
+ * neither the mount nor `loop_fd` refers to it. If the run has its own mount namespace (sandbox.h),
+ * nothing is therefore left behind, no matter how its processes exit.
  *
- * Threads: one at a time. Errors: root, loop devices and e2fsprogs are needed; the error says which
- * one is missing.
+ * Only one thread may use a disk at a time. Disks require root, loop devices and e2fsprogs. If one
+ * of these is missing, the error message names it.
  */
 #ifndef JEPSEN_DISK_H
 #define JEPSEN_DISK_H
@@ -19,24 +18,26 @@
 #include "base/error.h"
 
 struct disk {
-    char *path; /* where it is mounted */
+    char *path; /* mount point */
     char device[32];
     int loop_fd;
     bool is_mounted;
 };
 
-/* Makes the directory `path`, and mounts a new disk there; its file lies beside it for a moment. */
+/* Creates the directory `path` and mounts a new disk there. The backing file exists briefly next to
+ * `path`. */
 bool disk_open(struct disk *disk, const char *path, uint64_t bytes, struct error *error);
-/* As if the power had gone: what was not synced will never be. Processes that use it get EIO. */
+/* Simulates a power cut. Unsynced data is lost, and processes that use the disk get EIO. */
 bool disk_cut_power(struct disk *disk, struct error *error);
-/* Nobody may have a file open there any more; waits a moment for the kernel to see it. */
+/* Unmounts the disk. All files on it must be closed. Retries for a few seconds while the kernel
+ * reports that the disk is busy. */
 bool disk_unmount(struct disk *disk, struct error *error);
 bool disk_mount(struct disk *disk, struct error *error);
-/* Its contents are gone, and the directory is. A zeroed or closed one is fine. */
+/* Destroys the disk and removes its mount point. Does nothing if the disk is zeroed or closed. */
 void disk_close(struct disk *disk);
 
-/* Runs a program to its end; false: it failed, the error has its words. `arguments` up to a NULL.
- */
+/* Runs a program and waits for it to exit. `arguments` is NULL-terminated. Returns false if the
+ * program fails, with the first line of its output in `error`. */
 bool disk_run_program(const char *const *arguments, struct error *error);
 
 #endif

@@ -1,18 +1,20 @@
 /*
- * network.c - the switch: a thread that carries packets between hosts.
+ * network.c - a userspace switch: a thread that forwards packets between hosts.
  *
- * The happy path is short: a packet is read from one host's device, its destination looked at, and
- * it is written to the other's. Whether it is, and when, is the link's fault's to say; a packet
- * that has to wait is copied and kept in a heap, by the time at which it is due.
+ * The switch reads a packet from one host's TUN device and writes it to the device of the
+ * destination host. The fault settings of the link decide whether and when the packet is delivered.
+ * A delayed packet is copied into a heap that is ordered by delivery time.
  *
- * Invariants: faults change only while the switch handles no packet (the mutex is held for a turn),
- * so that a cut holds from the moment in which network_set_fault returns. A link is cut when a
- * packet would leave and when it would arrive. Without jitter, and while the fault stays the same,
- * packets of a link keep their order.
+ * Invariants:
+ * - Faults change only while the switch is not handling a packet, because the switch holds the
+ *   mutex for each loop iteration. A cut is therefore in effect as soon as network_set_fault
+ *   returns.
+ * - The switch checks for a cut both when a packet is sent and when it is delivered.
+ * - The packets of a link stay in order if the link has no jitter and its fault does not change.
  *
- * What can fail: opening. After that: memory for waiting packets is bounded, by link and
- * altogether, and what finds no room is lost, as is what the kernel has no room for; both are
- * counted.
+ * Only opening the network can fail. The memory for delayed packets is limited per link and in
+ * total. A packet is dropped and counted if it exceeds these limits or if the kernel has no buffer
+ * space for it.
  */
 #include "network.h"
 
@@ -39,25 +41,26 @@
 #define NS_PER_SECOND UINT64_C(1000000000)
 
 #define PACKET_BYTES (sizeof(struct virtio_net_hdr) + NETWORK_MTU)
-/* Read from one host before the next one has its turn. */
+/* Maximum number of packets read from one host before the switch moves on to the next. */
 #define TURN_PACKETS 64
-/* Waiting packets: what ten connections have under way at most, and what a test machine can spare.
- */
+/* Memory limits for delayed packets. The limit per link is the most that ten connections can have
+ * in flight. The total is what a test machine can spare. */
 #define LINK_HELD_BYTES    ((size_t)16 << 20)
 #define NETWORK_HELD_BYTES ((size_t)256 << 20)
-/* A router does not keep packets for longer: they would only come twice. */
+/* Maximum queuing delay on a rate-limited link. A real router would not queue packets for longer,
+ * because the sender retransmits them by then. */
 #define RATE_QUEUE_NS NS_PER_SECOND
 
 struct link {
     struct network_fault fault;
-    uint64_t free_at_ns; /* the wire of a limited rate is taken until then */
+    uint64_t free_at_ns; /* a rate-limited link is busy until this time */
     size_t held_bytes;
 };
 
 struct held {
     uint64_t due_ns;
-    uint64_t number; /* of equal times the first comes first */
-    uint32_t from;   /* from 0, as `to` */
+    uint64_t number; /* sequence number, which orders packets with equal due_ns */
+    uint32_t from;   /* zero-based host index, as is `to` */
     uint32_t to;
     size_t len;
     uint8_t *data;
@@ -69,11 +72,11 @@ struct network {
     pthread_t thread;
     int epoll_fd;
     int end_fd;
-    pthread_mutex_t mutex; /* all below */
+    pthread_mutex_t mutex; /* protects all members below */
     struct link links[NETWORK_HOSTS][NETWORK_HOSTS];
     struct network_counts counts;
     struct random random;
-    /* A binary heap, the earliest first. Only the switch's. */
+    /* Binary heap of delayed packets, earliest first. Only the switch thread uses it. */
     struct held *heap;
     size_t heap_count;
     size_t heap_room;
@@ -81,7 +84,7 @@ struct network {
     uint64_t held_number;
 };
 
-/* ---- packets that wait ---- */
+/* ---- delayed packets ---- */
 
 static bool is_before(const struct held *a, const struct held *b)
 {
@@ -138,7 +141,7 @@ static void hold(struct network *network, uint32_t from, uint32_t to, const void
               (struct held){due_ns, network->held_number++, from, to, len, memory_copy(data, len)});
 }
 
-/* ---- what becomes of a packet ---- */
+/* ---- forwarding ---- */
 
 static void deliver(struct network *network, uint32_t from, uint32_t to, const void *data,
                     size_t len)
@@ -159,7 +162,7 @@ static void deliver_due(struct network *network)
         struct held held = heap_pop(network);
         network->links[held.from][held.to].held_bytes -= held.len;
         network->held_bytes -= held.len;
-        /* The analyzer does not see that the heap holds each packet once.
+        /* The analyzer does not see that the heap holds each packet only once.
          * NOLINTNEXTLINE(clang-analyzer-unix.Malloc) */
         deliver(network, held.from, held.to, held.data, held.len);
         free(held.data);
@@ -171,8 +174,8 @@ static bool draw(struct network *network, uint32_t permille)
     return permille > 0 && random_next(&network->random) % 1000 < permille;
 }
 
-/* When the last byte has left, where the rate is limited. False: the queue before it is too long.
- */
+/* Applies the link's rate limit, if any, by advancing *at_ns to the time when the packet's last
+ * byte has been sent. Returns false if the link's queue is too long to accept the packet. */
 static bool take_wire(struct link *link, size_t len, uint64_t *at_ns)
 {
     if (link->fault.bytes_per_second == 0) {
@@ -208,7 +211,7 @@ static void send_once(struct network *network, uint32_t from, uint32_t to, const
     hold(network, from, to, data, len, due_ns);
 }
 
-/* The host that a packet goes to, from 0; host_count: none. */
+/* Returns the zero-based index of the packet's destination host, or host_count if there is none. */
 static uint32_t destination_of(const struct network *network, const uint8_t *data, size_t len)
 {
     struct iphdr header;
@@ -244,7 +247,7 @@ static void carry(struct network *network, uint32_t from, const uint8_t *data, s
     }
 }
 
-/* ---- the thread ---- */
+/* ---- the switch thread ---- */
 
 static void take_from(struct network *network, uint32_t from)
 {
@@ -252,7 +255,7 @@ static void take_from(struct network *network, uint32_t from)
     for (int i = 0; i < TURN_PACKETS; i++) {
         ssize_t len = read(network->hosts[from].device_fd, packet, sizeof packet);
         if (len <= 0) {
-            /* EAGAIN; anything else is a device that is no more, which nobody misses. */
+            /* Usually EAGAIN. Other errors mean that the device is gone, and can be ignored. */
             return;
         }
         carry(network, from, packet, (size_t)len);
@@ -296,7 +299,8 @@ struct hosts_work {
     bool ok;
 };
 
-/* On a thread of its own, which wanders from namespace to namespace. */
+/* Creates all hosts. Runs on a separate thread, because creating a host moves the calling thread
+ * into that host's namespace. */
 static void *make_hosts(void *argument)
 {
     struct hosts_work *work = argument;
@@ -326,7 +330,7 @@ static bool open_descriptors(struct network *network, struct error *error)
     return ok || error_set(error, "can't watch the hosts' devices: %s", strerror(errno));
 }
 
-/* No signal's handler runs on the switch's thread. */
+/* Starts a thread with all signals blocked, so that no signal handler runs on it. */
 static int start_quiet_thread(pthread_t *thread, void *(*run)(void *), void *argument)
 {
     sigset_t all;

@@ -1,12 +1,12 @@
 /*
- * network_host.c - a network namespace with a TUN device, set up by ioctls: no program is started
- * for it, and nothing is written outside of the namespace.
+ * network_host.c - creates a network namespace with a TUN device. The setup uses ioctls, so it runs
+ * no external program and writes nothing outside the namespace.
  *
- * A TUN device carries IP packets, not Ethernet frames: there are no hardware addresses, so there
- * is no ARP whose packets could be lost too, and no broadcast. Its route says that all of
- * 10.77.0.0/24 is behind it. IPv6 is switched off, where the kernel has it.
+ * A TUN device carries IP packets rather than Ethernet frames. There are no hardware addresses, and
+ * therefore no broadcasts and no ARP packets that faults could drop. All of 10.77.0.0/24 is routed
+ * through the device. IPv6 is disabled if the kernel supports it.
  *
- * What can fail: no root, no /dev/net/tun, no more namespaces or descriptors.
+ * The setup fails without root or /dev/net/tun, or if namespaces or file descriptors run out.
  */
 #include "network_host.h"
 
@@ -23,7 +23,8 @@
 #include <unistd.h>
 
 #define TUN_DEVICE "/dev/net/tun"
-/* What the kernel keeps for the switch, which has to share the processors with the nodes. */
+/* Length of the device's transmit queue. It is long because the switch competes with the nodes for
+ * CPU time. */
 #define QUEUE_PACKETS 4000
 #define IPV6_OFF      "/proc/sys/net/ipv6/conf/all/disable_ipv6"
 
@@ -71,7 +72,7 @@ static bool set_address(int control, unsigned long what, const char *device, con
     return ioctl(control, what, &request) == 0;
 }
 
-/* The device belongs to the namespace of whoever opens it. */
+/* Creates the TUN device in the calling thread's network namespace. */
 static bool open_device(struct network_host *host, const char *device, struct error *error)
 {
     struct ifreq request = request_for(device);

@@ -1,10 +1,10 @@
 /*
- * network_host.h - one host of a run's network: a network namespace, and the device that leads out
- * of it, whose other end is a descriptor of ours. Used by network.c alone.
+ * network_host.h - one host of a run's network: a network namespace and its TUN device. The switch
+ * holds the device's file descriptor. Only network.c uses this header.
  *
- * What is read from the descriptor, and written to it, is one packet each: a struct
- * virtio_net_hdr, then the IP packet. That header says what a network card would still have to do -
- * a checksum that is not filled in yet - and given to the other host as it came, nobody has to.
+ * Each read or write on the descriptor transfers one packet: a struct virtio_net_hdr followed by
+ * the IP packet. The virtio header describes work left for a network card, such as filling in the
+ * checksum. The switch passes it on unchanged, so the checksum never has to be computed.
  */
 #ifndef JEPSEN_NETWORK_HOST_H
 #define JEPSEN_NETWORK_HOST_H
@@ -16,11 +16,11 @@
 
 struct network_host {
     int namespace_fd;
-    int device_fd; /* does not block */
+    int device_fd; /* non-blocking */
     char address[16];
 };
 
-/* The calling thread is left in the new host's namespace. */
+/* Creates a host. Leaves the calling thread in the new host's namespace. */
 bool network_host_open(struct network_host *host, uint32_t number, uint32_t mtu,
                        struct error *error);
 void network_host_close(struct network_host *host);

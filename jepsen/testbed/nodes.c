@@ -1,16 +1,18 @@
 /*
- * nodes.c - lives and disks of the nodes under test.
+ * nodes.c - manages the life cycle and the disks of the nodes under test.
  *
- * A node is a child process (nodes_spawn.c). What ends it is noticed by waitpid alone; whoever
- * ended without having been told to leaves a line in its log, which names the signal, so that
- * check_logs sees a crash that said nothing itself.
+ * Each node is a child process (nodes_spawn.c), and its exit is detected only through waitpid. If a
+ * node exits unexpectedly, a line with its exit status or signal is appended to its log. This lets
+ * check_logs detect a crash that printed nothing.
  *
- * Invariants: a pid is signalled only while it is not reaped, so it is ours. An id is given once.
- * Lives change under the mutex.
+ * Invariants:
+ * - A pid is signalled only before it is reaped, so it cannot belong to another process.
+ * - Node ids are never reused.
+ * - A node's `life` changes only under the mutex.
  *
- * What can fail: disks (disk.c), a new process, the control files. A node that does not end by
- * SIGTERM in time is no failure of the testbed, but a finding: it is aborted, for its core, and its
- * log says so.
+ * Operations on disks (disk.c), starting a process and writing the control files can fail. A node
+ * that does not exit in time after SIGTERM is a test finding rather than a testbed error. It is
+ * aborted to produce a core dump, and the abort is noted in its log.
  */
 #include "nodes.h"
 
@@ -34,8 +36,8 @@
 
 #define CLIENT_PORT 7070
 #define PEER_PORT   7071
-#define END_MS      60000 /* under sanitizers, on a busy machine */
-#define ABORT_MS    20000 /* a core is written meanwhile */
+#define END_MS      60000 /* time allowed for an exit, enough for sanitizers on a busy machine */
+#define ABORT_MS    20000 /* time allowed for writing a core dump */
 
 struct node *nodes_of(struct nodes *nodes, uint32_t id)
 {
@@ -61,7 +63,7 @@ char *nodes_format(const char *format, ...)
     int len = vasprintf(&text, format, arguments);
     va_end(arguments);
     if (len < 0) {
-        abort(); /* no memory: as memory_alloc */
+        abort(); /* out of memory; memory_alloc aborts too */
     }
     return text;
 }
@@ -80,7 +82,7 @@ static bool write_file(const char *path, int flags, const char *text, struct err
     return ok;
 }
 
-/* Whoever reads it finds the old or the new text. */
+/* Replaces the contents of a file atomically. */
 static bool replace_file(const char *path, const char *text, struct error *error)
 {
     char *beside = nodes_format("%s.new", path);
@@ -92,17 +94,19 @@ static bool replace_file(const char *path, const char *text, struct error *error
     return ok;
 }
 
-/* ---- ends ---- */
+/* ---- stopping nodes ---- */
 
-/* Whom we kill dies of that signal and no other; who is told to end does so in order, or, if it had
- * just been started, of the signal. A crash meanwhile is a crash. */
+/* Returns true if the wait status is the expected result of sending `signal`. A killed node must
+ * die of exactly that signal. After SIGTERM a node must exit with status 0, or die of SIGTERM if it
+ * had only just started. Anything else is a crash. */
 static bool is_as_told(int status, int signal)
 {
     return WIFSIGNALED(status) ? WTERMSIG(status) == signal
                                : signal == SIGTERM && WEXITSTATUS(status) == 0;
 }
 
-/* It was waited for: what it left as a status is this. `signal` is what we had sent; 0: nothing. */
+/* Records the wait status of a node that has been reaped, and notes an unexpected exit in its log.
+ * `signal` is the signal that we sent, or 0 if we sent none. */
 static void ended(struct nodes *nodes, struct node *node, int status, int signal)
 {
     node->exit_status = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
@@ -139,7 +143,7 @@ static void notice_end(struct nodes *nodes, struct node *node)
     }
 }
 
-/* False: it has not ended within the time. */
+/* Waits for the node to exit. Returns false on timeout. */
 static bool wait_end(struct nodes *nodes, struct node *node, int timeout_ms, int signal)
 {
     struct pollfd process = {.fd = pidfd_open(node->pid, 0), .events = POLLIN};
@@ -156,7 +160,8 @@ static bool wait_end(struct nodes *nodes, struct node *node, int timeout_ms, int
     return got == node->pid;
 }
 
-/* Of one that runs. `told` is the signal that it may end by, or in order, without a word. */
+/* Sends `signal` to a running or paused node, and waits for it to exit. Returns false on timeout.
+ * The exit is noted in the node's log unless it is the expected result of the signal `told`. */
 static bool end_by(struct nodes *nodes, struct node *node, int signal, int told,
                    uint32_t timeout_ms)
 {
@@ -241,7 +246,7 @@ bool nodes_resume(struct nodes *nodes, uint32_t id, struct error *error)
     return signal_and_set(nodes, id, NODE_PAUSED, SIGCONT, NODE_RUNNING, error);
 }
 
-/* ---- starts ---- */
+/* ---- starting nodes ---- */
 
 bool nodes_start(struct nodes *nodes, uint32_t id, struct error *error)
 {
@@ -295,8 +300,9 @@ bool nodes_cut_power_of(struct nodes *nodes, const uint32_t *ids, uint32_t count
                              ids[i]);
         }
     }
-    /* A process without power tells nobody anything. One that went on would: ext4 now and then
-     * answers a sync that its shutdown has overtaken with success, and the bytes are gone. */
+    /* Stop the processes first, because a machine without power sends no more messages. ext4
+     * sometimes reports success for a sync that races with the shutdown, although the data is lost.
+     * A node that kept running would acknowledge that data. */
     for (uint32_t i = 0; i < count; i++) {
         struct node *node = nodes_of(nodes, ids[i]);
         notice_end(nodes, node);
@@ -335,7 +341,7 @@ bool nodes_set_clock(struct nodes *nodes, uint32_t id, const char *offset, struc
 {
     bool none = offset == NULL || offset[0] == '\0';
     char text[64];
-    /* libfaketime keeps a rate until it reads another one: so there always is one. */
+    /* Always write a rate, because libfaketime keeps the previous rate until it reads a new one. */
     snprintf(text, sizeof text, "%s%s", none ? "+0" : offset,
              none || strchr(offset, 'x') == NULL ? " x1" : "");
     return nodes->faketime_library == NULL
@@ -343,7 +349,7 @@ bool nodes_set_clock(struct nodes *nodes, uint32_t id, const char *offset, struc
                : replace_file(nodes_of(nodes, id)->clock, text, error);
 }
 
-/* ---- all of them ---- */
+/* ---- the set of nodes ---- */
 
 uint32_t nodes_most(const struct nodes *nodes)
 {
@@ -376,7 +382,7 @@ uint32_t nodes_add(struct nodes *nodes, struct error *error)
     ok = ok &&
          (nodes->disk_faults_library == NULL || nodes_set_disk_faults(nodes, id, "", error)) &&
          (nodes->faketime_library == NULL || nodes_set_clock(nodes, id, "", error));
-    /* Also where it has failed: nodes_close frees what there is of it. */
+    /* Count the node even on failure, so that nodes_close frees what was allocated for it. */
     atomic_store(&nodes->last, id);
     if (ok) {
         set_life(nodes, node, NODE_DOWN);
@@ -384,7 +390,7 @@ uint32_t nodes_add(struct nodes *nodes, struct error *error)
     return ok ? id : 0;
 }
 
-/* NULL stays NULL. */
+/* Stores the absolute form of `path` in *resolved, or NULL if `path` is NULL. */
 static bool resolve(const char *path, char **resolved, struct error *error)
 {
     *resolved = path != NULL ? realpath(path, NULL) : NULL;
@@ -417,7 +423,7 @@ struct nodes *nodes_open(const struct nodes_options *options, struct error *erro
               resolve(options->program, &nodes->program, error) &&
               resolve(options->disk_faults_library, &nodes->disk_faults_library, error) &&
               resolve(options->faketime_library, &nodes->faketime_library, error);
-    /* Their addresses are in each other's flags: all are there before the first one starts. */
+    /* Add all initial nodes before any starts, because each needs the others' addresses. */
     for (uint32_t i = 1; i <= options->count && ok; i++) {
         ok = nodes_add(nodes, error) != 0;
     }
@@ -431,12 +437,12 @@ struct nodes *nodes_open(const struct nodes_options *options, struct error *erro
     return nodes;
 }
 
-/* The disk's contents, as an ordinary directory in its place. */
+/* Replaces the node's mounted disk with a plain directory that holds a copy of its contents. */
 static bool keep_contents(struct node *node, struct error *error)
 {
     char *kept = nodes_format("%s.kept", node->directory);
     const char *const copy[] = {"cp", "-a", "--sparse=always", "--", node->directory, kept, NULL};
-    bool ok = disk_run_program(copy, error); /* where it fails, what there is of it stays */
+    bool ok = disk_run_program(copy, error); /* a partial copy is kept too */
     disk_close(&node->disk);
     if (rename(kept, node->directory) != 0 && ok) {
         ok = error_set(error, "can't rename %s: %s", kept, strerror(errno));

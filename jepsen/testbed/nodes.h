@@ -1,18 +1,19 @@
 /*
- * nodes.h - the nodes under test: real processes of holdfastd, one a host, each with a disk of its
- * own (an ext4 image on a loop device, so that it can be full and its power can be cut), its log
- * file in the store, and what makes its disk and clock fail (preloaded libraries that read control
- * files).
+ * nodes.h - the nodes under test. Each is a real holdfastd process on its own host, with:
+ * - its own disk, an ext4 image on a loop device, which can be filled or lose power;
+ * - a log file in the run's directory;
+ * - optional preloaded libraries, which read control files and inject disk and clock faults.
  *
- * Node ids are 1 to NODES_MOST and never used again: who replaces a node has the next id. The first
- * `count` found the cluster. Node I lives on host I of the network; the network's last host is the
- * operator's, that no fault may touch: the questions of this header come from there.
+ * Node ids range from 1 to NODES_MOST and are never reused, so a replacement node gets the next id.
+ * The first `count` nodes bootstrap the cluster. Node N runs on host N of the network. The last
+ * host belongs to the operator. It must be kept free of faults, because the status queries in this
+ * header are sent from it.
  *
- * Nodes are killed by the end of the run's sandbox (sandbox.h), not by nodes_close alone.
+ * If nodes_close is never reached, the nodes are killed when the run's sandbox ends (sandbox.h).
  *
- * Threads: one at a time (the nemesis'), but for nodes_endpoints, nodes_endpoint, nodes_present and
- * nodes_leader. Errors: what can't be done says what and why; a run whose nodes can't be handled
- * any more must end.
+ * Only one thread at a time, the nemesis thread, may call these functions. The exceptions are
+ * nodes_endpoints, nodes_endpoint, nodes_present and nodes_leader, which are thread-safe. An error
+ * message states what failed and why. A run must end if it can no longer control its nodes.
  */
 #ifndef JEPSEN_NODES_H
 #define JEPSEN_NODES_H
@@ -21,89 +22,106 @@
 
 #include "network.h"
 
-#define NODES_MOST 64 /* in the life of a run */
+#define NODES_MOST 64 /* maximum number of nodes over a whole run */
 
 struct nodes;
 
 struct nodes_options {
     struct network *network;
     uint32_t count;
-    const char *directory;           /* logs as n1.log; disks as n1/ */
-    const char *program;             /* holdfastd */
-    const char *planted;             /* HOLDFAST_PLANTED of the nodes; NULL: none */
-    uint32_t election_timeout_ms;    /* 0: the program's own */
-    uint32_t end_timeout_ms;         /* of SIGTERM; 0: a minute */
-    uint64_t disk_bytes;             /* a quarter is its --disk-reserve. 0: no disks of their own,
-                                      * but directories in the store; their power can't be cut */
-    const char *disk_faults_library; /* NULL: not preloaded */
-    const char *faketime_library;    /* NULL: not preloaded */
-    const hf_tls *tls;               /* of clients; outlives the nodes. NULL: plain */
-    const char *const *flags;        /* further ones of holdfastd, up to a NULL; NULL: none */
+    const char *directory;        /* holds the logs (n1.log, ...) and the disks (n1/, ...) */
+    const char *program;          /* path of holdfastd */
+    const char *planted;          /* value of HOLDFAST_PLANTED for the nodes, or NULL */
+    uint32_t election_timeout_ms; /* 0 for holdfastd's default */
+    uint32_t end_timeout_ms;      /* time allowed for exiting after SIGTERM; 0 for one minute */
+    /* Size of each disk. A quarter of it is passed as --disk-reserve. If 0, the nodes use plain
+     * directories, which do not support power cuts. */
+    uint64_t disk_bytes;
+    const char *disk_faults_library; /* path of the library to preload, or NULL */
+    const char *faketime_library;    /* path of the library to preload, or NULL */
+    /* TLS settings for clients, or NULL for plaintext. Must outlive the nodes. */
+    const hf_tls *tls;
+    const char *const *flags; /* NULL-terminated extra flags for holdfastd, or NULL */
 };
 
-enum node_life { NODE_ABSENT, NODE_RUNNING, NODE_PAUSED, NODE_DOWN, NODE_GONE };
-/* ABSENT: never was. DOWN: does not run, has its disk. GONE: removed or wiped, never comes back. */
+enum node_life {
+    NODE_ABSENT, /* never created */
+    NODE_RUNNING,
+    NODE_PAUSED,
+    NODE_DOWN, /* not running, but still has its disk */
+    NODE_GONE  /* removed or wiped; never comes back */
+};
 
-/* The founders' disks; nobody runs yet. The network needs a host for each node that will ever be,
- * and one more. */
+/* Creates the initial nodes and their disks, but does not start them. The network needs one host
+ * for each node that the run will ever have, plus one for the operator. Returns NULL on error. */
 struct nodes *nodes_open(const struct nodes_options *options, struct error *error);
-/* Ends all processes, keeps logs, takes the disks' contents into the store where `keep_data`. NULL
- * is fine. */
+/* Kills all nodes and frees `nodes`. The logs are kept. If `keep_data` is true, the contents of the
+ * disks are copied into the run's directory. Accepts NULL. */
 void nodes_close(struct nodes *nodes, bool keep_data);
 
-uint32_t nodes_last(const struct nodes *nodes); /* ids that have been given are 1 to this */
-/* The most that may ever be: NODES_MOST, or what the network has hosts for. */
+/* Returns the highest node id assigned so far. */
+uint32_t nodes_last(const struct nodes *nodes);
+/* Returns the highest possible node id: NODES_MOST, or less if the network has fewer hosts. */
 uint32_t nodes_most(const struct nodes *nodes);
-enum node_life nodes_life(struct nodes *nodes, uint32_t id);   /* notices who has ended by itself */
-int nodes_exit_status(const struct nodes *nodes, uint32_t id); /* of the last end; 128 + signal */
-/* It is DOWN, and was not killed or told to end. */
+/* Returns the node's state, after checking whether its process has exited. */
+enum node_life nodes_life(struct nodes *nodes, uint32_t id);
+/* Returns the node's last exit status, or 128 + N if signal N killed it. */
+int nodes_exit_status(const struct nodes *nodes, uint32_t id);
+/* Returns true if the node is down although the testbed did not kill or terminate it. */
 bool nodes_ended_by_itself(struct nodes *nodes, uint32_t id);
 const char *nodes_data(const struct nodes *nodes, uint32_t id);
-const char *nodes_log(const struct nodes *nodes, uint32_t id);      /* the path of its log */
-const char *nodes_endpoint(const struct nodes *nodes, uint32_t id); /* "10.77.0.1:7070" */
+const char *nodes_log(const struct nodes *nodes, uint32_t id);      /* path of the log file */
+const char *nodes_endpoint(const struct nodes *nodes, uint32_t id); /* such as "10.77.0.1:7070" */
 const char *nodes_peer_address(const struct nodes *nodes, uint32_t id);
-/* Of those that are not gone, as for hf_options; lives as long as `nodes`. */
+/* Returns the endpoints of all nodes that are not gone, in the format of hf_options. The string
+ * lives as long as `nodes`. */
 const char *nodes_endpoints(struct nodes *nodes);
-/* The id of one that is not gone: of the n-th, where they are counted from 0 and over again. */
+/* Returns the id of the n-th node that is not gone. `n` counts from 0 and wraps around. */
 uint32_t nodes_present(struct nodes *nodes, uint32_t n);
 
-/* It runs when this returns, but need not serve yet: nodes_wait_healthy. */
+/* Starts the node's process. Use nodes_wait_healthy to wait until the node serves requests. */
 bool nodes_start(struct nodes *nodes, uint32_t id, struct error *error);
-/* Of one that does not run any more: fine, too. */
-bool nodes_kill(struct nodes *nodes, uint32_t id, struct error *error); /* SIGKILL, waits */
-/* SIGTERM, waits. Who has not ended in time is aborted, for its core: the log has it, as a crash.
- */
+/* Sends SIGKILL and waits for the node to exit. Does nothing if the node is not running. */
+bool nodes_kill(struct nodes *nodes, uint32_t id, struct error *error);
+/* Sends SIGTERM and waits for the node to exit. A node that does not exit in time is aborted to
+ * produce a core dump, and its log records that as a crash. Does nothing if the node is not
+ * running. */
 bool nodes_terminate(struct nodes *nodes, uint32_t id, struct error *error);
 bool nodes_pause(struct nodes *nodes, uint32_t id, struct error *error);
 bool nodes_resume(struct nodes *nodes, uint32_t id, struct error *error);
-/* Waits for a node that is expected to end by itself. False: it runs on. */
+/* Waits for a node that is expected to exit on its own. Returns false on timeout. */
 bool nodes_wait_end(struct nodes *nodes, uint32_t id, uint32_t timeout_ms, struct error *error);
-/* Its disk is lost; it is killed, where it runs. Its id is GONE. */
+/* Kills the node if it is running, and destroys its disk. The node becomes NODE_GONE. */
 bool nodes_wipe(struct nodes *nodes, uint32_t id, struct error *error);
-/* A new disk, for a node that joins: the next id, not started yet. 0: the error tells. */
+/* Creates a node with the next id and a new disk, but does not start it. Returns the id, or 0 on
+ * error. */
 uint32_t nodes_add(struct nodes *nodes, struct error *error);
-/* The image goes as if its power had: un-synced data is gone. Kills the node, mounts anew. */
+/* Simulates a power cut: kills the node, discards unsynced data and remounts its disk. */
 bool nodes_cut_power(struct nodes *nodes, uint32_t id, struct error *error);
-/* The same, of several at one moment. */
+/* Like nodes_cut_power, but for several nodes at the same moment. */
 bool nodes_cut_power_of(struct nodes *nodes, const uint32_t *ids, uint32_t count,
                         struct error *error);
-/* Writes the control files: rules of disk_faults.c; libfaketime's offset ("+2.5" or "+0 x1.02", a
- * rate since the process' start); NULL or "": none. The clock is looked at once a second. */
+/* These two functions write the control files of the preloaded libraries. `rules` has the format of
+ * disk_faults.c. `offset` has libfaketime's format, such as "+2.5" or "+0 x1.02", where the rate
+ * applies from the start of the process. NULL or "" clears the fault. A node rereads its clock file
+ * once per second. */
 bool nodes_set_disk_faults(struct nodes *nodes, uint32_t id, const char *rules,
                            struct error *error);
 bool nodes_set_clock(struct nodes *nodes, uint32_t id, const char *offset, struct error *error);
 
-/* Asks the nodes; 0: nobody that runs says that it leads, or it does not get a word through. */
+/* Queries the running nodes and returns the leader's id. Returns 0 if no node that responds claims
+ * to be the leader. */
 uint32_t nodes_leader(struct nodes *nodes);
-/* All nodes that are not gone run, are members that vote, and have applied what the leader has
- * committed; waits for it. False: not within the time; the error says who is not. */
+/* Waits until every node that is not gone is running, is a voter, and has applied everything that
+ * the leader has committed. Returns false on timeout, with the reason in `error`. */
 bool nodes_wait_healthy(struct nodes *nodes, uint32_t timeout_ms, struct error *error);
-/* Raises the ledger as far as all nodes know it, or finds it there; waits until that is this
- * version or a later one. */
+/* Raises the ledger version to the highest that all nodes support. Retries until the ledger version
+ * is at least `version`, and returns false on timeout. */
 bool nodes_raise_ledger(struct nodes *nodes, uint32_t version, uint32_t timeout_ms,
                         struct error *error);
-/* For questions of operators: hf_get_status and the membership calls. On a host of its own that no
- * fault touches. Until the next nodes_add or nodes_wipe; NULL: the error tells. */
+/* Returns a client for operator calls, such as hf_get_status and membership changes. It connects
+ * from the operator's host, which has no faults. The client is valid until the next nodes_add or
+ * nodes_wipe. Returns NULL on error. */
 hf_client *nodes_operator(struct nodes *nodes, struct error *error);
 
 #endif

@@ -1,11 +1,12 @@
 /*
- * nodes_ask.c - what the nodes say of themselves, asked through the client library from the
- * operator's host, which no fault touches.
+ * nodes_ask.c - queries the nodes' status through the client library. The queries come from the
+ * operator's host, which has no faults.
  *
- * The library's connections live on its own thread, in the network that this thread was started in:
- * so a client is opened by a thread that has moved to the operator's host, and used from anywhere.
+ * The library opens its connections on its own thread, which inherits the network namespace of the
+ * thread that opened the client. A client is therefore opened by a temporary thread that has
+ * entered the operator's host. After that, any thread can use it.
  *
- * What can fail: a node that does not answer within ASK_MS counts as saying nothing.
+ * A node that does not respond within ASK_MS is treated as having no status.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -20,16 +21,16 @@
 #include "nodes_internal.h"
 
 #define ASK_MS  1000
-#define LOOK_MS 50 /* between two looks at a cluster that is not healthy yet */
+#define LOOK_MS 50 /* polling interval while waiting for the cluster */
 
 /* ---- endpoints ---- */
 
-/* Under the mutex. */
+/* Returns a new comma-separated list of endpoints. The caller must hold the mutex. */
 static char *format_endpoints(const struct nodes *nodes)
 {
     struct buffer text = {0};
     uint32_t count = 0;
-    /* The newest, where there are more than a client takes. */
+    /* Start with the newest nodes, in case there are more than a client accepts. */
     for (uint32_t id = nodes->last; id >= 1 && count < LIMIT_CLIENT_GIVEN_ENDPOINTS; id--) {
         if (nodes->nodes[id].life != NODE_GONE && nodes->nodes[id].life != NODE_ABSENT) {
             buffer_printf(&text, "%s%s", count++ > 0 ? "," : "", nodes->nodes[id].endpoint);
@@ -118,9 +119,9 @@ hf_client *nodes_operator(struct nodes *nodes, struct error *error)
     return nodes->operator_client;
 }
 
-/* ---- questions ---- */
+/* ---- status queries ---- */
 
-/* What one node says; NULL: nothing. Free it with hf_free. */
+/* Returns a node's status, or NULL if it does not respond. Free the result with hf_free. */
 static hf_status *ask(struct nodes *nodes, uint32_t id)
 {
     const hf_call_options options = {.timeout_ms = ASK_MS, .attempt_timeout_ms = ASK_MS};
@@ -132,7 +133,8 @@ static hf_status *ask(struct nodes *nodes, uint32_t id)
     return NULL;
 }
 
-/* Who runs, as far as is known without waiting for anybody's end. */
+/* Stores the ids of the nodes last known to be running, and returns their number. Does not check
+ * for processes that have exited. */
 static uint32_t running_ids(struct nodes *nodes, uint32_t *ids)
 {
     uint32_t count = 0;
@@ -146,7 +148,7 @@ static uint32_t running_ids(struct nodes *nodes, uint32_t *ids)
     return count;
 }
 
-/* For ever: who joins while nobody answers needs it too. */
+/* Caches the cluster id, because a joining node needs it even while no other node responds. */
 static void keep_cluster_id(struct nodes *nodes, const hf_status *status)
 {
     if (nodes->cluster_id[0] == '\0') {
@@ -169,7 +171,7 @@ bool nodes_learn_cluster_id(struct nodes *nodes, struct error *error)
            error_set(error, "no node that runs tells the cluster's id");
 }
 
-/* What the leader of the highest term says; NULL: nobody leads. */
+/* Returns the status of the leader with the highest term, or NULL if there is no leader. */
 static hf_status *ask_leader(struct nodes *nodes)
 {
     uint32_t ids[NODES_MOST];

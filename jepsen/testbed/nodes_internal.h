@@ -1,6 +1,6 @@
 /*
- * nodes_internal.h - what nodes.c (lives and disks), nodes_spawn.c (processes) and nodes_ask.c
- * (questions) share.
+ * nodes_internal.h - definitions shared by nodes.c (life cycle and disks), nodes_spawn.c
+ * (processes) and nodes_ask.c (status queries).
  */
 #ifndef JEPSEN_NODES_INTERNAL_H
 #define JEPSEN_NODES_INTERNAL_H
@@ -14,16 +14,16 @@
 
 struct node {
     enum node_life life;
-    bool joins;        /* it did not found the cluster */
-    pid_t pid;         /* RUNNING, PAUSED */
-    int exit_status;   /* of its last end; 0: none yet */
-    bool by_itself;    /* ... which nobody had told it to */
-    struct disk disk;  /* path NULL: none of its own */
-    char *directory;   /* the disk's mount, or a plain directory */
-    char *data;        /* in it */
-    char *log;         /* files in the store */
-    char *disk_faults; /* control files */
-    char *clock;
+    bool joins;        /* true if the node is not one of the initial members */
+    pid_t pid;         /* valid in NODE_RUNNING and NODE_PAUSED */
+    int exit_status;   /* status of the last exit; 0 before the first */
+    bool by_itself;    /* true if the last exit was not requested */
+    struct disk disk;  /* disk.path is NULL if the node uses a plain directory */
+    char *directory;   /* the disk's mount point, or a plain directory */
+    char *data;        /* data directory, inside `directory` */
+    char *log;         /* path of the log file, in the run's directory */
+    char *disk_faults; /* path of the control file for disk faults */
+    char *clock;       /* path of the control file for clock faults */
     char endpoint[32];
     char peer_address[32];
 };
@@ -41,30 +41,31 @@ struct nodes {
     char *disk_faults_library;
     char *faketime_library;
     char **flags;
-    char cluster_id[32]; /* "": not asked for yet */
+    char cluster_id[32]; /* empty until a node has reported it */
     uint32_t operator_host;
 
-    /* Lives change under it, and are read under it by those who may ask at any time. */
+    /* Held to change a node's `life`, and by the thread-safe functions to read it. */
     pthread_mutex_t mutex;
     atomic_uint last;
-    struct node nodes[NODES_MOST + 1]; /* by id */
-    char *endpoints;                   /* NULL: to be made anew */
-    char **endpoints_given;            /* all that were ever handed out */
+    struct node nodes[NODES_MOST + 1]; /* indexed by id */
+    char *endpoints;                   /* cached endpoint list; NULL if it must be rebuilt */
+    char **endpoints_given;            /* all lists ever returned, kept until nodes_close */
     size_t endpoints_given_count;
 
-    hf_client *watcher;         /* for questions to one node; any thread */
-    hf_client *operator_client; /* knows the endpoints; the nemesis' thread */
+    hf_client *watcher;         /* client for status queries to single nodes; used by any thread */
+    hf_client *operator_client; /* client with the current endpoints; nemesis thread only */
     char *operator_endpoints;
 };
 
 struct node *nodes_of(struct nodes *nodes, uint32_t id);
-/* The caller frees it. */
+/* Formats a string like printf. The caller frees the result. */
 char *nodes_format(const char *format, ...) __attribute__((format(printf, 1, 2)));
-/* A new process, that is the node; -1: none, and the error tells. */
+/* Starts the node's process. Returns its pid, or -1 on error. */
 pid_t nodes_spawn(struct nodes *nodes, uint32_t id, struct error *error);
-/* A client of the library whose connections begin on the operator's host. */
+/* Opens a libholdfast client that connects from the operator's host. Returns NULL on error. */
 hf_client *nodes_open_client(struct nodes *nodes, const char *endpoints, struct error *error);
-/* Sets nodes->cluster_id. */
+/* Asks the running nodes for the cluster id if it is not known yet, and stores it in
+ * nodes->cluster_id. Returns false if no node reports it. */
 bool nodes_learn_cluster_id(struct nodes *nodes, struct error *error);
 
 #endif

@@ -1,9 +1,10 @@
 /*
- * nodes_spawn.c - a node's process: forked, moved to its host's network, its output appended to its
- * log, its libraries preloaded, its words and environment made of what the run and the node are.
+ * nodes_spawn.c - starts a node's process. It builds the arguments and the environment, including
+ * the preloaded libraries, and forks. The child enters its host's network namespace and appends its
+ * output to the node's log.
  *
- * What can fail: the log, fork. After fork nobody is left to tell but the log: a program that
- * can't be run, or a host that can't be entered, leaves a line there and ends with 127.
+ * Errors from opening the log or from fork are returned to the caller. If the child cannot enter
+ * the host or execute the program, it writes the error to the log and exits with status 127.
  */
 #include <assert.h>
 #include <errno.h>
@@ -22,7 +23,7 @@
 
 #define WORDS_MOST 128
 
-/* A list of strings up to a NULL; owns them. */
+/* A NULL-terminated list that owns its strings. */
 struct words {
     char *items[WORDS_MOST + 1];
     size_t count;
@@ -98,7 +99,7 @@ static void environment_of(const struct nodes *nodes, const struct node *node, s
         words_add(words, nodes_format("LD_PRELOAD=%s%s%s", disk_faults != NULL ? disk_faults : "",
                                       disk_faults != NULL && faketime != NULL ? ":" : "",
                                       faketime != NULL ? faketime : ""));
-        /* Its own library has to come first, says the sanitizer; it works behind these too. */
+        /* AddressSanitizer insists on being loaded first, but also works after these libraries. */
         words_add(words,
                   nodes_format("ASAN_OPTIONS=%s%sverify_asan_link_order=0",
                                sanitizer != NULL ? sanitizer : "", sanitizer != NULL ? ":" : ""));
@@ -114,8 +115,9 @@ static void environment_of(const struct nodes *nodes, const struct node *node, s
         words_add(words, memory_strdup("FAKETIME_DONT_FAKE_MONOTONIC=1"));
         words_add(words, memory_strdup("NO_FAKE_STAT=1"));
     }
-    /* The nodes share this machine, and larger write buffers would be flushed less often during a
-     * run. An earlier release would refuse the flag. */
+    /* Limit the memory, because the nodes share this machine and larger write buffers would be
+     * flushed less often during a run. Use the environment, because an earlier release would reject
+     * the flag. */
     uint64_t memory = machine_default_memory(nodes->founders);
     memory = memory < FULL_BUFFERS_MEMORY_BYTES ? memory : FULL_BUFFERS_MEMORY_BYTES;
     words_add(words, nodes_format("HOLDFAST_MEMORY=%uMiB", (unsigned)(memory >> 20)));
@@ -124,7 +126,7 @@ static void environment_of(const struct nodes *nodes, const struct node *node, s
     }
 }
 
-/* In the child: nothing that takes a lock. */
+/* Executes holdfastd in the forked child. Must not call anything that takes a lock. */
 static _Noreturn void become(struct nodes *nodes, uint32_t id, int log, int nothing,
                              const struct words *arguments, const struct words *environment)
 {
@@ -135,7 +137,7 @@ static _Noreturn void become(struct nodes *nodes, uint32_t id, int log, int noth
     if (dup2(log, STDOUT_FILENO) >= 0 && dup2(log, STDERR_FILENO) >= 0 &&
         dup2(nothing, STDIN_FILENO) >= 0 && network_enter(nodes->network, id, &error)) {
         (void)sigprocmask(SIG_SETMASK, &none, NULL);
-        (void)setrlimit(RLIMIT_CORE, &core); /* what can't be had is no reason not to run */
+        (void)setrlimit(RLIMIT_CORE, &core); /* best effort: run even without core dumps */
         if (chdir(nodes->directory) == 0) {
             (void)execve(nodes->program, arguments->items, environment->items);
         }

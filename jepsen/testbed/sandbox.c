@@ -1,24 +1,25 @@
 /*
- * sandbox.c - a run's namespaces.
+ * sandbox.c - creates the namespaces of a run.
  *
- * Three processes:
+ * There are three processes:
  *
- *   outside   the one that people started: passes signals on, waits, exits as the run did
- *   init      the first of the PID namespace: reaps orphans, passes signals on, and ends with the
- *             run. The kernel ends all others of the namespace with it
- *   run       sandbox_enter returns here
+ *   outside   The process that the user started. It forwards signals, waits, and exits with the
+ *             run's status.
+ *   init      The first process of the PID namespace. It reaps orphans, forwards signals, and
+ *             exits with the run. The kernel then kills all other processes in the namespace.
+ *   run       The process in which sandbox_enter returns.
  *
- * The run is not the namespace's first process itself, for the kernel keeps signals without a
- * handler from that one: an abort() would not end it, nor would SIGTERM.
+ * The run cannot be the first process of the namespace, because the kernel only delivers signals to
+ * that process if it has a handler for them. Neither abort() nor SIGTERM would end it.
  *
- * Whoever is killed takes the others along: init dies with its parent (PR_SET_PDEATHSIG), all
- * others with init. Init leads a session of its own, so that a terminal's signals come through the
- * outside alone, once.
+ * Killing any of the three ends the others. Init dies with its parent (PR_SET_PDEATHSIG), and all
+ * other processes die with init. Init starts a new session, so that a signal from the terminal
+ * arrives only once, through the outside process.
  *
- * What can fail: clone, unshare and mount without root (EPERM), fork without room. Setting up takes
- * place in init; its words come back through a pipe, so that the caller gets them as an error. The
- * same pipe tells init that its parent is there: a parent that died before PR_SET_PDEATHSIG took
- * hold has closed its end.
+ * clone, unshare and mount fail without root (EPERM), and fork fails if resources run out. Init
+ * performs the setup and sends any error message to the caller through a socket pair. The socket
+ * also shows init whether its parent died before PR_SET_PDEATHSIG took effect, because the parent's
+ * end is closed in that case.
  */
 #include "sandbox.h"
 
@@ -36,7 +37,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* What is waited for, with sigwaitinfo, by the two that only wait. */
+/* Returns the signals that the outside process and init wait for with sigwaitinfo. */
 static sigset_t waited_signals(void)
 {
     sigset_t set;
@@ -48,14 +49,14 @@ static sigset_t waited_signals(void)
     return set;
 }
 
-/* As a shell tells it. */
+/* Converts a wait status to an exit code, as a shell does. */
 static int exit_code(int status)
 {
     return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
-/* Until `child` ends; the children of others that end meanwhile are reaped. Returns its exit code.
- */
+/* Waits for `child` and returns its exit code. Meanwhile, forwards signals to it and reaps
+ * orphans. */
 static int wait_for(pid_t child)
 {
     const sigset_t set = waited_signals();
@@ -74,7 +75,7 @@ static int wait_for(pid_t child)
         }
         int signal = sigwaitinfo(&set, NULL);
         if (signal > 0 && signal != SIGCHLD) {
-            (void)kill(child, signal); /* it is not reaped yet: its id is nobody else's */
+            (void)kill(child, signal); /* not reaped yet, so the pid cannot have been reused */
         }
     }
 }
@@ -84,7 +85,7 @@ static bool set_up(struct error *error)
     if (unshare(CLONE_NEWNS | CLONE_NEWNET) != 0) {
         return error_set(error, "can't make a mount and a network namespace: %s", strerror(errno));
     }
-    /* Nothing of ours goes out; what is mounted outside later does not come in. */
+    /* Keep mounts from propagating into or out of the namespace. */
     if (mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL) != 0) {
         return error_set(error, "can't make the mounts private: %s", strerror(errno));
     }
@@ -94,7 +95,7 @@ static bool set_up(struct error *error)
     return true;
 }
 
-/* The first process of the namespace. Returns in the run only. */
+/* Runs as the first process of the PID namespace. Returns only in the forked run process. */
 static void be_init(int channel, const sigset_t *signals_before)
 {
     struct error error = {.text = ""};
@@ -102,7 +103,7 @@ static void be_init(int channel, const sigset_t *signals_before)
     if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || poll(&parent, 1, 0) < 0) {
         error_set(&error, "can't ask to end with the parent: %s", strerror(errno));
     } else if ((parent.revents & POLLHUP) != 0) {
-        _exit(EXIT_FAILURE); /* nobody is there to be told */
+        _exit(EXIT_FAILURE); /* the parent has already died */
     }
     pid_t run = -1;
     if (error.text[0] == '\0' && set_up(&error)) {
@@ -133,12 +134,12 @@ bool sandbox_enter(struct error *error)
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, channel) != 0) {
         return error_set(error, "can't make a pair of sockets: %s", strerror(errno));
     }
-    (void)fflush(NULL); /* what is buffered must not be written by both */
+    (void)fflush(NULL); /* otherwise both processes would write the buffered output */
     (void)sigprocmask(SIG_BLOCK, &set, &before);
 
-    /* Not unshare and fork: that would leave the caller, where this fails, unable to fork ever
-     * again. What the C library does around a fork is not needed by init, and the run is forked by
-     * it. */
+    /* Use clone rather than unshare and fork. After a failure, unshare would leave the caller
+     * unable to fork again. Init does not need the C library's fork handling, and it creates the
+     * run process with a normal fork. */
     long init = syscall(SYS_clone, (unsigned long)(CLONE_NEWPID | SIGCHLD), NULL, NULL, NULL, 0UL);
     if (init == 0) {
         (void)close(channel[0]);

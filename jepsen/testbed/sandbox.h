@@ -1,17 +1,19 @@
 /*
- * sandbox.h - namespaces in which a whole run lives, so that nothing is left of it, however it
+ * sandbox.h - confines a run to its own namespaces, so that it leaves nothing behind however it
  * ends.
  *
- * sandbox_enter makes a process in a PID, mount and network namespace of its own and goes on there.
- * When that process ends - by itself, by Ctrl-C, by kill -9, by a crash - the kernel ends every
- * process of the run, and with them go its namespaces, devices, addresses, mounts and loop devices.
- * Two runs can't meet: each has its own 10.77.0.0/24 and its own mounts.
+ * sandbox_enter creates a process in new PID, mount and network namespaces, and continues in that
+ * process. When the inner process exits, crashes or is killed, the kernel kills every other process
+ * of the run. That also removes the run's namespaces, network devices, addresses, mounts and loop
+ * devices. Concurrent runs cannot interfere, because each has its own 10.77.0.0/24 and its own
+ * mounts.
  *
- * The process outside waits, passes SIGINT, SIGTERM and SIGHUP on, and exits as the one inside did
- * (128 + N for signal N). If it is killed, so is the one inside. Inside, signals have their usual
- * effects, and a terminal's Ctrl-C reaches the entering process alone, not what it has started.
+ * The outer process waits, forwards SIGINT, SIGTERM and SIGHUP, and exits with the status of the
+ * inner process (128 + N for signal N). If the outer process is killed, so is the inner one.
+ * Signals have their usual effects inside the sandbox. Ctrl-C reaches only the inner process, not
+ * its children.
  *
- * Threads: the caller must have no other yet.
+ * The caller must be single-threaded.
  */
 #ifndef JEPSEN_SANDBOX_H
 #define JEPSEN_SANDBOX_H
@@ -20,8 +22,8 @@
 
 #include "base/error.h"
 
-/* Returns in the inner process only. False: it is not permitted here (no root), or has failed; then
- * nothing has changed. */
+/* Enters the sandbox. On success, returns true in the inner process and never returns in the outer
+ * one. Returns false, with nothing changed, if the caller is not root or the setup fails. */
 bool sandbox_enter(struct error *error);
 
 #endif
