@@ -1,13 +1,14 @@
 /*
- * clocks.c - wall clocks that are wrong: they jump, run too fast or too slowly, or can't make up
- * their mind.
+ * clocks.c - nemeses that make wall clocks jump, run at the wrong rate, or alternate between two
+ * offsets.
  *
- * Only a minority's: ledger time goes by what a majority's clocks show
- * (docs/internals/replication.md), and what holds is promised against that. A node that is
- * replaced, or restarted, keeps its number's clock until the fault is over. After it all clocks are
- * right again. The value of `stop` tells how far off one of the others has found them, before.
+ * Only a minority of the nodes is affected. Ledger time follows the clocks of a majority
+ * (docs/internals/replication.md), and the guarantees about holds are stated in ledger time. A
+ * clock fault belongs to a node id, so it survives a restart of the node. Stopping the fault resets
+ * all clocks. Before the reset, `stop` records the clock offsets that an unaffected node has
+ * measured.
  *
- * Fails: the control file of a clock can't be written; the run ends.
+ * The run ends with an error if a clock's control file cannot be written.
  */
 #include "ground.h"
 
@@ -25,7 +26,8 @@ static struct ground_ids a_minority(struct nemesis_ground *ground)
     return nodes;
 }
 
-/* Seconds, minutes or hours, each as likely. */
+/* Returns a random offset in seconds. Its scale is seconds, minutes or hours, with equal
+ * probability. */
 static double draw_offset_s(struct nemesis_ground *ground)
 {
     static const double scales_s[] = {1, 60, 3600};
@@ -41,7 +43,7 @@ static bool set_clock(struct nemesis_ground *ground, uint32_t id, const char *of
            nodes_set_clock(ground->nodes, id, offset, error);
 }
 
-/* Each a clock of its own. */
+/* Gives each node of a minority its own random offset or, if `rate` is true, its own rate. */
 static bool start(struct nemesis_ground *ground, bool rate, void **state, struct buffer *value,
                   struct error *error)
 {
@@ -77,7 +79,7 @@ static bool start_skew(struct nemesis_ground *ground, void **state, struct buffe
     return start(ground, true, state, value, error);
 }
 
-/* NULL: it is not among them, or nobody has heard of its clock. */
+/* Returns the member with this id, or NULL if it is missing or its clock offset is unknown. */
 static const hf_member *find_member(const hf_status *status, uint32_t id)
 {
     for (size_t i = 0; i < status->member_count; i++) {
@@ -88,7 +90,7 @@ static const hf_member *find_member(const hf_status *status, uint32_t id)
     return NULL;
 }
 
-/* One that runs, and whose clock is right; 0: there is none. */
+/* Returns a running node whose clock is correct, or 0 if there is none. */
 static uint32_t find_asked(struct nemesis_ground *ground, const struct ground_ids *wrong)
 {
     struct ground_ids running = ground_living(ground, NODE_RUNNING);
@@ -104,7 +106,8 @@ static uint32_t find_asked(struct nemesis_ground *ground, const struct ground_id
     return 0;
 }
 
-/* {:seen {"n1" 19987 "n3" nil}}, in ms; nil: nobody knows. */
+/* Writes the measured clock offsets in milliseconds, as in {:seen {"n1" 19987 "n3" nil}}. An
+ * unknown offset is written as nil. */
 static void write_seen(struct nemesis_ground *ground, const struct ground_ids *nodes,
                        struct buffer *value)
 {
@@ -143,13 +146,14 @@ static bool stop(struct nemesis_ground *ground, void *state, struct buffer *valu
     return fine;
 }
 
-/* To and fro, as fast as the nodes' clocks follow: they are looked at once a second (nodes.h). */
+/* Ticks between two changes of the clocks. Nodes reread their clock file once per second (nodes.h),
+ * so faster changes would be missed. */
 #define STROBE_TURNS (1200 / NEMESIS_TURN_MS)
 
 struct strobe {
     struct ground_ids nodes;
     char offset[64];
-    bool off; /* right, at this moment */
+    bool off; /* true if the clocks are correct now, so that the next change applies the offset */
     uint32_t turns;
 };
 

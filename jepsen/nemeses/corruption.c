@@ -1,10 +1,10 @@
 /*
- * corruption.c - changes bytes in the state files of up to two nodes, but never of all, and kills
- * nodes while the damage is found and repaired.
+ * corruption.c - a nemesis that corrupts the state files of up to two nodes, but never of all
+ * nodes. It also kills nodes while they detect and repair the damage.
  *
- * Unlike in flips.c, nobody helps: the nodes keep their ids, the scrubber has to find the damage,
- * and no node may stop. The fault is over when every changed file has left the disk and no node
- * reports damage. Each node must then pass a verification.
+ * Unlike in flips.c, the nodes are not replaced. The scrubber has to find the damage, and no node
+ * may exit. The fault is over when every corrupted file has been deleted and no node reports
+ * damage. Each node must then pass a verification.
  */
 #include <glob.h>
 #include <inttypes.h>
@@ -20,7 +20,7 @@
 #include "ground.h"
 
 #define MAX_VICTIMS      2
-#define MAX_FILES        3 /* of each victim */
+#define MAX_FILES        3 /* per victim */
 #define TURNS_PER_KILL   12
 #define TURNS_PER_START  4
 #define CALL_TIMEOUT_MS  10000
@@ -30,11 +30,12 @@
 struct corruption {
     char *paths[MAX_VICTIMS * MAX_FILES];
     uint32_t path_count;
-    uint32_t down_id; /* 0: every node is running */
+    uint32_t down_id; /* the node that is currently killed, or 0 */
     uint32_t kills;
 };
 
-/* A table, or one time in four RocksDB's MANIFEST or CURRENT. NULL if there is none. */
+/* Picks a state file: usually a table, but one time in four RocksDB's MANIFEST or CURRENT. Returns
+ * its path, which the caller frees, or NULL if there is no such file. */
 static char *draw_file(struct nemesis_ground *ground, uint32_t id)
 {
     static const char *const names[] = {"MANIFEST-*", "CURRENT", "[0-9]*.sst"};
@@ -58,8 +59,8 @@ static bool corrupt_file(struct nemesis_ground *ground, struct corruption *corru
     char *path = draw_file(ground, id);
     bool is_usable = path != NULL && stat(path, &status) == 0 && status.st_size > 0;
     for (uint32_t i = 0; is_usable && i < corruption->path_count; i++) {
-        is_usable =
-            strcmp(corruption->paths[i], path) != 0; /* a second flip could undo the first */
+        /* A second flip in the same file could undo the first. */
+        is_usable = strcmp(corruption->paths[i], path) != 0;
     }
     if (!is_usable) {
         free(path);
@@ -73,7 +74,8 @@ static bool corrupt_file(struct nemesis_ground *ground, struct corruption *corru
     return flip_bits(path, offset, mask, error);
 }
 
-/* One time in three the node is down meanwhile, so that it meets the damage when it starts. */
+/* Corrupts some files of one node. One time in three the node is killed first and restarted
+ * afterwards, so that it encounters the damage during startup. */
 static bool corrupt_node(struct nemesis_ground *ground, struct corruption *corruption, uint32_t id,
                          struct buffer *value, struct error *error)
 {
@@ -82,7 +84,7 @@ static bool corrupt_node(struct nemesis_ground *ground, struct corruption *corru
     if (client == NULL) {
         return false;
     }
-    /* It writes tables, if the node can take one now. */
+    /* A snapshot writes table files. It does not matter if the node cannot take one now. */
     (void)!hf_take_snapshot(client, nodes_endpoint(ground->nodes, id), &options, NULL);
     bool is_down = ground_draw(ground, 3) == 0;
     bool ok = !is_down || nodes_kill(ground->nodes, id, error);
@@ -130,7 +132,8 @@ static bool restart(struct nemesis_ground *ground, struct corruption *corruption
     return id == 0 || nodes_start(ground->nodes, id, error);
 }
 
-/* Any node may be killed, including the only one with a sound state. */
+/* Randomly kills or restarts a node. Any node may be killed, even the only one with an intact
+ * state. */
 static bool turn(struct nemesis_ground *ground, void *state, struct error *error)
 {
     struct corruption *corruption = state;
@@ -159,7 +162,7 @@ static bool stop(struct nemesis_ground *ground, void *state, struct buffer *valu
 static bool is_repaired(struct nemesis_ground *ground, const struct corruption *corruption,
                         struct error *error)
 {
-    /* Health includes that no node reports damage. */
+    /* The health check also fails while any node reports damage. */
     if (!nodes_wait_healthy(ground->nodes, 0, error)) {
         return false;
     }

@@ -1,15 +1,17 @@
 /*
- * disks.c - disks that are full, fail, or are slow, and power that goes.
+ * disks.c - nemeses for full, failing and slow disks, and for power cuts. Bit flips are in flips.c.
  *
- * None of these loses what was synced, so they may hit all nodes at once: a node that can't write
- * must stop, and say so; after the fault it is started, and must know all that it has promised.
- * Bits that flip are flips.c's.
+ * None of these faults loses synced data, so they may hit all nodes at once. A node that cannot
+ * write must log the error and exit. It is restarted after the fault, and must still have
+ * everything that it acknowledged.
  *
- * The state is the nodes that were hit. After the fault each runs again, unless it is gone. A node
- * that met an error may still be about to end when the disk is well again: where the fault ends
- * nodes, all that were hit are restarted; where it need not, they are given a moment to end.
+ * The state of each nemesis is the list of affected nodes. After the fault, all of them run again
+ * unless they are gone. A node that has seen an I/O error may still be about to exit when its disk
+ * recovers. After injected errors, all affected nodes are therefore restarted. After a full disk,
+ * which a node may survive, they get a moment to exit first.
  *
- * Fails: a disk that can't be filled, cut or mended; a process that can't be started; the run ends.
+ * The run ends with an error if a disk fault cannot be injected or removed, or if a node cannot be
+ * started.
  */
 #include "ground.h"
 
@@ -23,7 +25,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-#define MOMENT_MS 2000 /* for nodes that are about to end */
+#define MOMENT_MS 2000 /* total time to wait for nodes that are about to exit */
 #define MEBIBYTE  ((uint64_t)1 << 20)
 
 static bool is_there(struct nemesis_ground *ground, uint32_t id)
@@ -32,13 +34,13 @@ static bool is_there(struct nemesis_ground *ground, uint32_t id)
     return life != NODE_GONE && life != NODE_ABSENT;
 }
 
-/* One, a minority, a majority or all, each as likely. */
+/* Picks one node, a minority, a majority or all nodes, with equal probability. */
 static struct ground_ids some_members(struct nemesis_ground *ground)
 {
     struct ground_ids hits = ground_leader_first(ground);
     const uint32_t counts[] = {1, (hits.count - 1) / 2, hits.count / 2 + 1, hits.count};
     uint32_t count = counts[ground_draw(ground, 4)];
-    /* The leader in half of the cases; who is hit besides, is drawn. */
+    /* Half of the time the leader stays first in the list, and so is certain to be hit. */
     if (ground_draw(ground, 2) == 0) {
         ground_shuffle(ground, &hits);
     }
@@ -54,7 +56,8 @@ static void keep_hits(struct nemesis_ground *ground, const struct ground_ids *hi
     *state = memory_copy(hits, sizeof *hits);
 }
 
-/* Those of them that do not run, and are not gone. The value tells who had ended by itself. */
+/* Starts the nodes in `hits` that are down. Records in `value` which nodes were started, and which
+ * of them had exited on their own. */
 static bool start_ended(struct nemesis_ground *ground, const struct ground_ids *hits,
                         struct buffer *value, struct error *error)
 {
@@ -78,11 +81,11 @@ static bool start_ended(struct nemesis_ground *ground, const struct ground_ids *
     return fine;
 }
 
-/* ---- errors, slowness: rules of the preloaded library ---- */
+/* ---- errors and delays, injected by the preloaded library ---- */
 
 struct rule {
     const char *call;
-    const char *where; /* below the data directory */
+    const char *where; /* path prefix, relative to the data directory */
     const char *fault;
 };
 
@@ -161,14 +164,15 @@ static bool stop_error(struct nemesis_ground *ground, void *state, struct buffer
     return fine;
 }
 
-/* ---- no room ---- */
+/* ---- full disks ---- */
 
 struct filled {
     struct ground_ids hits;
     uint64_t left_bytes;
 };
 
-/* Beside the node's data: one that has never been started has none yet. */
+/* Returns the path of the file that fills the node's disk, or NULL if the path is too long. The
+ * file is next to the data directory, which does not exist until the node first starts. */
 static char *filler_of(struct nemesis_ground *ground, uint32_t id, char path[PATH_MAX])
 {
     const char *data = nodes_data(ground->nodes, id);
@@ -177,8 +181,8 @@ static char *filler_of(struct nemesis_ground *ground, uint32_t id, char path[PAT
     return len > 0 && len < PATH_MAX ? path : NULL;
 }
 
-/* So that no more than `left` bytes are free: of all that there is, for nodes are root's, and root
- * may take the last blocks too. What other processes take meanwhile is theirs. */
+/* Grows the filler file until at most `left` bytes are free. Blocks reserved for root count as
+ * free, because the nodes run as root. Other processes may allocate space at the same time. */
 static bool fill(struct nemesis_ground *ground, uint32_t id, uint64_t left, struct error *error)
 {
     char path[PATH_MAX];
@@ -191,7 +195,7 @@ static bool fill(struct nemesis_ground *ground, uint32_t id, uint64_t left, stru
     bool fine = fd >= 0 && fstatvfs(fd, &disk) == 0 && fstat(fd, &filler) == 0;
     uint64_t free_bytes = fine ? (uint64_t)disk.f_bfree * disk.f_frsize : 0;
     if (free_bytes > left && fallocate(fd, 0, filler.st_size, (off_t)(free_bytes - left)) != 0) {
-        fine = errno == ENOSPC; /* then it has got what there was */
+        fine = errno == ENOSPC; /* the disk is as full as it can get */
     }
     if (!fine) {
         error_set(error, "can't fill the disk of node %u: %s: %s", id, path, strerror(errno));
@@ -219,21 +223,21 @@ static bool start_filled(struct nemesis_ground *ground, uint64_t left_bytes, voi
     return fine;
 }
 
-/* None at all, or so little that it is gone soon, in the middle of something. */
+/* Leaves no free space, or so little that a node runs out in the middle of an operation. */
 static bool start_full(struct nemesis_ground *ground, void **state, struct buffer *value,
                        struct error *error)
 {
     return start_filled(ground, ground_draw(ground, 4) * (MEBIBYTE / 4), state, value, error);
 }
 
-/* Below what a node keeps in reserve, and far from full: nobody has to stop. */
+/* Leaves less free space than a node's disk reserve, but enough that no node has to exit. */
 static bool start_low(struct nemesis_ground *ground, void **state, struct buffer *value,
                       struct error *error)
 {
     return start_filled(ground, (32 + ground_draw(ground, 32)) * MEBIBYTE, state, value, error);
 }
 
-/* Trimmed logs, and the journal, give room back: it is taken again. */
+/* Refills the disks, because trimming the log and committing the journal free some space. */
 static bool turn_filled(struct nemesis_ground *ground, void *state, struct error *error)
 {
     struct filled *filled = state;
@@ -263,7 +267,7 @@ static bool stop_filled(struct nemesis_ground *ground, void *state, struct buffe
     for (uint32_t i = 0; fine && i < filled->hits.count; i++) {
         uint32_t id = filled->hits.ids[i];
         if (nodes_life(ground->nodes, id) == NODE_PAUSED) {
-            fine = nodes_kill(ground->nodes, id, error); /* it may be about to end, when resumed */
+            fine = nodes_kill(ground->nodes, id, error); /* it might exit as soon as it resumes */
         } else if (is_there(ground, id)) {
             (void)nodes_wait_end(ground->nodes, id, MOMENT_MS / filled->hits.count, &runs_on);
         }
@@ -273,7 +277,7 @@ static bool stop_filled(struct nemesis_ground *ground, void *state, struct buffe
     return fine;
 }
 
-/* ---- power ---- */
+/* ---- power cuts ---- */
 
 static bool start_cut(struct nemesis_ground *ground, uint32_t count, void **state,
                       struct buffer *value, struct error *error)

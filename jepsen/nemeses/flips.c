@@ -1,16 +1,19 @@
 /*
- * flips.c - bits that flip in a node's files: in its log, its state, its manifest, while it is
- * down; in the tables of its state, which its snapshots share, while it runs.
+ * flips.c - nemeses that flip bits in a node's files. The log, the state and the manifest are
+ * corrupted while the node is down. The state's table files, which snapshots share, are corrupted
+ * while it runs.
  *
- * A node that reads such a file must not go on as if nothing were wrong: it refuses to start, or
- * stops, with a line that says where; what nobody has read yet does no harm. Whether it has served
- * anything wrong, the checkers see. After the fault the node is replaced under a new id, however
- * it fared: what it has promised may be lost with those bits. So this `destroys`: it is alone.
+ * A node that reads a corrupted file must not ignore the damage. It may refuse to start or exit,
+ * and must log where the damage is. Damage that is never read is harmless. The checkers detect
+ * whether the node served any wrong data.
  *
- * The value tells which file, which bits, and what became of the node: :ended with :exit-status, or
- * what a verification of all that it has says.
+ * After the fault, the node is always replaced under a new id, because it may have lost data that
+ * it acknowledged. These nemeses therefore set `destroys` and run without other faults.
  *
- * Fails: a file that can't be changed, a node that can't be replaced; the run ends.
+ * The history records the file, the flipped bits and the effect on the node. The effect is either
+ * :ended with :exit-status, or the result of a full verification.
+ *
+ * The run ends with an error if a file cannot be changed or the node cannot be replaced.
  */
 #include "flips.h"
 
@@ -31,14 +34,15 @@
 
 #define FILES_MOST  512
 #define FLIPS_MOST  8
-#define LEADER_MS   20000 /* for the others to elect one of them */
+#define LEADER_MS   20000 /* time allowed for the other nodes to elect a leader */
 #define LOOK_MS     100
 #define END_MS      10000
 #define VERIFY_MS   10000
 #define SNAPSHOT_MS 3000
 #define WALK_DEPTH  16
 
-/* What nftw has found: it has no place for a context. Only the nemesis' thread walks. */
+/* The files found by nftw. This is global because nftw has no context argument. Only the nemesis
+ * thread uses it. */
 static struct {
     const char *part;
     char *paths[FILES_MOST];
@@ -57,8 +61,9 @@ static int note_file(const char *path, const struct stat *stat, int type, struct
     return 0;
 }
 
-/* Large files have most of what there is to be hit, and small ones tell what large ones mean:
- * either each byte is as likely as the other, or each file. */
+/* Returns the index of a random file in `found`. Half of the time the choice is weighted by size,
+ * because large files hold most of the data. Otherwise it is uniform, because small files hold the
+ * metadata. */
 static uint32_t draw_found(struct nemesis_ground *ground)
 {
     uint64_t all_bytes = 0;
@@ -69,7 +74,7 @@ static uint32_t draw_found(struct nemesis_ground *ground)
     for (uint32_t i = 0; i < found.count; i++) {
         all_bytes += found.bytes[i];
     }
-    assert(all_bytes > 0); /* empty files are not noted */
+    assert(all_bytes > 0); /* note_file skips empty files */
     uint64_t byte = random_next(&ground->random) % all_bytes;
     while (byte >= found.bytes[drawn]) {
         byte -= found.bytes[drawn++];
@@ -77,7 +82,8 @@ static uint32_t draw_found(struct nemesis_ground *ground)
     return drawn;
 }
 
-/* One file whose path has this part; NULL: there is none. The caller frees it. */
+/* Picks a file under `data` whose path contains `part`, and stores its size in *bytes. Returns its
+ * path, which the caller frees, or NULL if there is no such file. */
 static char *draw_file(struct nemesis_ground *ground, const char *data, const char *part,
                        uint64_t *bytes)
 {
@@ -101,7 +107,7 @@ bool flip_bits(const char *path, uint64_t at, uint8_t mask, struct error *error)
     uint8_t byte;
     int fd = open(path, O_RDWR | O_CLOEXEC);
     if (fd < 0 && errno == ENOENT) {
-        return true; /* a node that runs has done away with it */
+        return true; /* a running node has deleted the file */
     }
     bool fine = fd >= 0 && pread(fd, &byte, 1, (off_t)at) == 1;
     byte = (uint8_t)(fine ? byte ^ mask : 0);
@@ -122,7 +128,7 @@ static bool flip(struct nemesis_ground *ground, uint32_t id, const char *part, s
     uint64_t bytes = 0;
     char *path = draw_file(ground, data, part, &bytes);
     if (path == NULL) {
-        buffer_printf(value, "{:node \"n%u\" :file nil}", id); /* a young node has none yet */
+        buffer_printf(value, "{:node \"n%u\" :file nil}", id); /* a new node may have none yet */
         return true;
     }
     uint32_t count = 1 + ground_draw(ground, FLIPS_MOST);
@@ -142,7 +148,7 @@ static bool flip(struct nemesis_ground *ground, uint32_t id, const char *part, s
 
 struct flipped {
     struct member_plan plan;
-    uint32_t id; /* 0: none, for there would be none to replace it */
+    uint32_t id; /* the victim, or 0 if there is no host for a replacement */
 };
 
 static struct flipped *draw_node(struct nemesis_ground *ground, struct buffer *value)
@@ -158,8 +164,8 @@ static struct flipped *draw_node(struct nemesis_ground *ground, struct buffer *v
     return flipped;
 }
 
-/* Its bits flip while it is down, and while the others have a leader: they hold all that is
- * committed, and bring it up to date. */
+/* Stops a node, flips bits in one of its files, and restarts it. Before the flip it waits for the
+ * other nodes to have a leader. They hold all committed entries and bring the victim up to date. */
 static bool start_down(struct nemesis_ground *ground, const char *part, void **state,
                        struct buffer *value, struct error *error)
 {
@@ -178,7 +184,8 @@ static bool start_down(struct nemesis_ground *ground, const char *part, void **s
            nodes_start(ground->nodes, flipped->id, error);
 }
 
-/* A snapshot, where the node takes one now, writes tables; from then on they don't change. */
+/* Flips bits in a table file of a running node. It first requests a snapshot, which writes table
+ * files. Those files are never modified afterwards. */
 static bool start_tables(struct nemesis_ground *ground, void **state, struct buffer *value,
                          struct error *error)
 {
@@ -196,7 +203,7 @@ static bool start_tables(struct nemesis_ground *ground, void **state, struct buf
     return flip(ground, flipped->id, ".sst", value, error);
 }
 
-/* What it says of all that it has, where it still runs. */
+/* Runs a full verification on a running node and writes the result to `value`. */
 static void write_verification(struct nemesis_ground *ground, uint32_t id, struct buffer *value)
 {
     const hf_call_options options = {.timeout_ms = VERIFY_MS};
@@ -209,7 +216,7 @@ static void write_verification(struct nemesis_ground *ground, uint32_t id, struc
     if (verdict == HF_OK) {
         buffer_printf(value, ":sound %s", answer->sound ? "true" : "false");
     } else {
-        /* It has read what is damaged, and is about to end. */
+        /* The node has presumably read the damaged data and is about to exit. */
         (void)nodes_wait_end(ground->nodes, id, END_MS, &error);
     }
     hf_free(answer);

@@ -1,6 +1,4 @@
-/*
- * ground.c - which nodes there are, and how they are called. Nothing can fail.
- */
+/* ground.c - selects nodes and formats host names for the nemeses. No function here can fail. */
 #include "ground.h"
 
 #include <assert.h>

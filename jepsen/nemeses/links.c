@@ -1,24 +1,24 @@
 /*
- * links.c - networks that carry everything, but badly: late, in another order, twice, slowly, or
- * not all of it.
+ * links.c - nemeses that degrade network links by delaying, reordering, duplicating, dropping or
+ * rate-limiting packets.
  *
- * Either all links are as bad, or those of some nodes, each way, clients' links too; or only what
- * clients send to some. Cuts are another matter (partitions.c) and are left as they are. After the
- * fault links are as new, but for cuts. The value of `stop` tells what befell how many packets
- * meanwhile.
+ * Most faults affect all links of some or all nodes, in both directions and including the links to
+ * clients. links-late affects only the packets from clients to some nodes. Cuts belong to
+ * partitions.c, and neither starting nor stopping a fault here changes them. `stop` records how
+ * many packets were affected in each way.
  *
- * Nothing can fail: the switch does as it is told.
+ * These nemeses cannot fail.
  */
 #include "ground.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 
-/* Hosts whose links are bad. */
+/* The state of a link fault. */
 struct bad_links {
     bool concerned[NETWORK_HOSTS + 1];
-    bool is_from_clients; /* of these, only what clients send them */
-    uint32_t turns;       /* of a fault that comes and goes */
+    bool is_from_clients; /* true if only packets from clients to the affected hosts are hit */
+    uint32_t turns;       /* ticks so far, for a fault that turns on and off */
     struct network_fault fault;
     struct network_counts before;
 };
@@ -143,11 +143,16 @@ static bool start_narrow(struct nemesis_ground *ground, void **state, struct buf
         state, value);
 }
 
-/* Late: some nodes, about half at most, hear what clients ask when these have asked others and have
- * an answer; it takes longer than an attempt of the library waits. The leader is one of them, for
- * clients that know the leader send to no other. It comes and goes: what goes into a connection
- * that waits already comes out together with the word that nobody wants it any more. */
-#define LATE_TURNS 6 /* so many it is on, and so many off */
+/*
+ * links-late delays client requests for longer than the library's attempt timeout. A request then
+ * reaches its node after the client has retried elsewhere and received a response. Up to about half
+ * of the nodes are affected. The leader is always among them, because a client that knows the
+ * leader sends to no other node.
+ *
+ * The fault turns on and off. A request written to a connection that is already stalled would
+ * arrive together with its own cancellation.
+ */
+#define LATE_TURNS 6 /* length of each on and off phase, in ticks */
 
 static bool start_late(struct nemesis_ground *ground, void **state, struct buffer *value,
                        struct error *error)

@@ -1,25 +1,25 @@
 /*
- * member_changes.c - nodes that join and leave while the cluster works, leaders that hand over,
- * snapshots that are taken and logs that are trimmed.
+ * member_changes.c - nemeses that add and remove nodes, transfer leadership, and take snapshots,
+ * which also trims logs.
  *
- * Changes of members go on while other faults do, as far as the cluster takes them; what is left of
- * them then is done by `finish`, when no fault is on any more. A node leaves its disk only once the
- * cluster has let it go, so that none of these loses anything - but for member-lost, which is
- * alone.
+ * Membership changes proceed during other faults, as far as the cluster accepts them. `finish`
+ * completes the remaining steps after all faults have stopped. A node's disk is wiped only after
+ * the node has been removed from the cluster, so no data is lost. The exception is member-lost,
+ * which therefore runs without other faults.
  *
- * Fails: a disk or a process that can't be had, or a change that a cluster without faults does not
- * take; the run ends.
+ * The run ends with an error if a disk or process cannot be created, or if the cluster does not
+ * accept a change while there are no faults.
  */
 #include "member_plan.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
-#define TURN_MS 400 /* of the nemesis' thread, at a turn */
+#define TURN_MS 400 /* time that one tick may spend on membership changes */
 
 struct members {
     struct member_plan plan;
-    uint32_t meanwhile; /* steps that are done while the fault is on; the rest after it */
+    uint32_t meanwhile; /* number of steps to attempt during the fault; the rest follow after it */
 };
 
 static struct members *members_new(void)
@@ -53,7 +53,7 @@ static bool finish(struct nemesis_ground *ground, void *state, struct buffer *va
     return fine;
 }
 
-/* ---- one for another ---- */
+/* ---- replacing a node ---- */
 
 static bool start_replace(struct nemesis_ground *ground, void **state, struct buffer *value,
                           struct error *error)
@@ -96,7 +96,7 @@ static bool start_lost(struct nemesis_ground *ground, void **state, struct buffe
     return nodes_wipe(ground->nodes, id, error);
 }
 
-/* ---- two more, and two less ---- */
+/* ---- adding two nodes, then removing two ---- */
 
 #define GROWTH 2
 
@@ -118,16 +118,16 @@ static bool start_grow(struct nemesis_ground *ground, void **state, struct buffe
     for (uint32_t i = 0; i < leaving.count; i++) {
         member_plan_leave(&members->plan, leaving.ids[i]);
     }
-    members->meanwhile = leaving.count; /* large until it stops */
+    members->meanwhile = leaving.count; /* only the joins happen during the fault */
     buffer_printf(value, "{:join %u :will-leave ", leaving.count);
     ground_write_hosts(value, ground, &leaving);
     buffer_printf(value, "}");
     return true;
 }
 
-/* ---- leaders, snapshots ---- */
+/* ---- leadership transfers and snapshots ---- */
 
-/* Asked for over and over; that it is refused now and then is no error. */
+/* The state of a nemesis that repeats one request. A refused request is not an error. */
 struct asking {
     uint32_t turns;
     uint32_t asked;
@@ -171,7 +171,7 @@ static bool turn_leader(struct nemesis_ground *ground, void *state, struct error
     if (nodes.count == 0 || !is_asking_turn(asking)) {
         return true;
     }
-    uint32_t drawn = ground_draw(ground, nodes.count + 1); /* or whom the leader thinks fit */
+    uint32_t drawn = ground_draw(ground, nodes.count + 1); /* 0 lets the leader choose */
     hf_client *client = nodes_operator(ground->nodes, error);
     if (client == NULL) {
         return false;

@@ -1,14 +1,14 @@
 /*
- * member_plan.c - the steps of a join and of a leave.
+ * member_plan.c - adds and removes nodes with these calls:
  *
  *   join    nodes_add, hf_add_server, nodes_start, hf_promote_server
- *   leave   hf_remove_server - of the leader after hf_transfer_leadership - then nodes_wipe
+ *   leave   hf_remove_server (after hf_transfer_leadership for the leader), nodes_wipe
  *
- * Each call of the library says in the end how it is, whatever became of an earlier attempt ("what
- * is so already is HF_OK"): so a step that was cut off in the middle is simply asked for again.
+ * The membership calls are idempotent: they return HF_OK if the change has already been made. An
+ * interrupted step can therefore simply be retried.
  *
- * What can fail: a disk or a process that can't be had ends the run. A cluster without faults that
- * does not take a step within MEMBER_PLAN_FINISH_MS is a finding, and ends it too.
+ * The run ends with an error if a disk or process cannot be created. It also ends if a cluster
+ * without faults does not complete the plan within MEMBER_PLAN_FINISH_MS, which is a test finding.
  */
 #include "member_plan.h"
 
@@ -47,7 +47,8 @@ void member_plan_leave(struct member_plan *plan, uint32_t id)
     plan_step(plan, false, id);
 }
 
-/* Was it taken? If not, the plan keeps the words. */
+/* Returns true if the cluster accepted the call. Otherwise saves the error message in the plan.
+ * Frees `answer`. */
 static bool is_taken(struct member_plan *plan, hf_verdict verdict, hf_membership *answer)
 {
     if (verdict != HF_OK) {
@@ -59,7 +60,7 @@ static bool is_taken(struct member_plan *plan, hf_verdict verdict, hf_membership
 
 static const hf_call_options call_options = {.timeout_ms = CALL_MS};
 
-/* Sets *done; false: the testbed is at its end. */
+/* Attempts a join, and sets *done if it is complete. Returns false on a testbed error. */
 static bool try_join(struct nemesis_ground *ground, struct member_plan *plan, uint32_t *id,
                      bool *done, struct error *error)
 {
@@ -77,7 +78,7 @@ static bool try_join(struct nemesis_ground *ground, struct member_plan *plan, ui
         if (!is_taken(plan, verdict, answer)) {
             return true;
         }
-        /* Another nemesis may have started all that do not run. */
+        /* Another nemesis may already have started the node. */
         if (nodes_life(ground->nodes, *id) == NODE_DOWN &&
             !nodes_start(ground->nodes, *id, error)) {
             return false;
@@ -100,7 +101,7 @@ static bool try_leave(struct nemesis_ground *ground, struct member_plan *plan, u
     hf_verdict verdict = hf_remove_server(client, id, &call_options, &answer);
     if (!is_taken(plan, verdict, answer)) {
         if (nodes_leader(ground->nodes) == id) {
-            /* It is not removed while it leads. What becomes of this, the next try sees. */
+            /* The leader cannot be removed, so transfer leadership before the next attempt. */
             (void)!hf_transfer_leadership(client, 0, &call_options, NULL);
         }
         return true;

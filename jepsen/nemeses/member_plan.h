@@ -1,14 +1,16 @@
 /*
- * member_plan.h - changes of the cluster's members, step by step: nodes that join and nodes that
- * leave, asked for as an operator would, while other faults may be on.
+ * member_plan.h - carries out a series of membership changes as an operator would, while other
+ * faults may be active.
  *
- * A plan is a list of steps, done one after the other. Each call of member_plan_advance tries the
- * present one for a moment; the cluster may not take it now - it has no majority, the joiner lags
- * behind - and then it is tried again by the next call. Who leaves is removed from the cluster
- * before its disk is lost, but for one that was wiped before; who joins gets a new id, a new disk,
- * and its vote once it has caught up.
+ * A plan is a list of steps that run in order. Each call of member_plan_advance works on the
+ * current step for a limited time. The cluster may refuse the step, for example because it has no
+ * quorum or the new node is still catching up. The next call then retries it.
  *
- * Threads: the nemesis'. Errors: only what the testbed can't do; that the cluster refuses is none.
+ * A leaving node is removed from the cluster and then wiped, unless it was wiped earlier. A joining
+ * node gets a new id and a new disk, and becomes a voter when it has caught up.
+ *
+ * Only the nemesis thread may call these functions. They fail on testbed errors. Only
+ * member_plan_finish also fails if the cluster keeps refusing a step.
  */
 #ifndef JEPSEN_MEMBER_PLAN_H
 #define JEPSEN_MEMBER_PLAN_H
@@ -19,28 +21,32 @@
 
 struct member_plan {
     struct {
-        bool joins;  /* else leaves */
-        uint32_t id; /* of one that joins: 0, until it has one */
+        bool joins;  /* true for a join, false for a removal */
+        uint32_t id; /* node id; 0 for a join whose node has not been created yet */
     } steps[MEMBER_PLAN_STEPS];
     uint32_t count;
     uint32_t done;
-    bool added;        /* the present joiner is a member, and runs */
-    char refusal[256]; /* why the present step was not taken last time */
+    bool added;        /* true once the currently joining node has been added and started */
+    char refusal[256]; /* the cluster's most recent error message */
 };
 
-/* Are there hosts for so many more nodes? If not, the value says that the fault is left out: no
- * node's number is used again, and a long run has had them all in the end (nodes_most). */
+/* Returns true if there are hosts for `joins` more nodes. Otherwise records in `value` that the
+ * fault is skipped. Node ids are never reused, so a long run eventually exhausts them
+ * (nodes_most). */
 bool member_plan_has_room(struct nemesis_ground *ground, uint32_t joins, struct buffer *value);
 void member_plan_join(struct member_plan *plan);
 void member_plan_leave(struct member_plan *plan, uint32_t id);
-/* Tries until `until` steps of the plan are done, for about that long. */
+/* Works on the plan until `until` steps are done or about `timeout_ms` has passed. A timeout is not
+ * an error. */
 bool member_plan_advance(struct nemesis_ground *ground, struct member_plan *plan, uint32_t until,
                          uint32_t timeout_ms, struct error *error);
-/* The same, but it must be done within MEMBER_PLAN_FINISH_MS: no fault is on any more. */
+/* member_plan_finish completes the plan after all faults have stopped, and fails if that takes
+ * longer than this. */
 #define MEMBER_PLAN_FINISH_MS 120000
 bool member_plan_finish(struct nemesis_ground *ground, struct member_plan *plan,
                         struct error *error);
-/* {:left ["n1"] :joined ["n4"] :open 1}: what has been done, and how many steps have not. */
+/* Writes the completed steps and the number of remaining ones, as in {:left ["n1"] :joined ["n4"]
+ * :open 1}. */
 void member_plan_write(struct buffer *out, const struct nemesis_ground *ground,
                        const struct member_plan *plan);
 

@@ -1,6 +1,4 @@
-/*
- * nemeses.c - all nemeses, in the order in which they are listed.
- */
+/* nemeses.c - the table of all nemeses, in the order in which `chaos --list` prints them. */
 #include "nemesis.h"
 
 extern const struct nemesis nemesis_partition_one, nemesis_partition_leader,

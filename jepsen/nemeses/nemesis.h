@@ -1,17 +1,19 @@
 /*
- * nemesis.h - what goes wrong. A nemesis is a `struct nemesis` in a file of its concept
- * (partitions.c, processes.c, clocks.c, links.c, disks.c, member_changes.c), and a line in
+ * nemesis.h - the interface of a nemesis, which injects one kind of fault. To add one, define a
+ * `struct nemesis` in the file for its topic, such as partitions.c or disks.c, and list it in
  * nemeses.c.
  *
- * The runner calls `start`, lets it be for a while, and calls `stop`; around each it records the
- * events :start-NAME and :stop-NAME, with the EDN that the nemesis wrote as their value. `stop`
- * leaves nothing of the fault behind: who was killed runs again, who stopped itself because of the
- * fault too. After all faults have been stopped the runner waits for a healthy cluster.
+ * The runner calls `start`, leaves the fault active for a while, and calls `stop`. It records a
+ * :start-NAME or :stop-NAME event before and after each call. The second event carries the EDN
+ * value that the nemesis wrote. `stop` must undo the fault completely, which includes restarting
+ * nodes that were killed or that exited because of it. After all faults have stopped, the runner
+ * waits for the cluster to become healthy.
  *
- * Several at once: one of each kind. Invariant: at no moment have so many disks lost synced data,
- * or been replaced and not caught up, that a committed entry could be gone (fewer than a majority,
- * at most one at a time); a fault of this kind is `destroys`, and never begins unless the cluster
- * is healthy.
+ * Several nemeses can be active at once, but at most one of each kind.
+ *
+ * Faults must never be able to lose a committed entry. At any time, only a minority of the disks
+ * may have lost synced data, or be replacements that have not caught up. A nemesis that can lose
+ * synced data sets `destroys`. It runs without other faults, and starts only on a healthy cluster.
  */
 #ifndef JEPSEN_NEMESIS_H
 #define JEPSEN_NEMESIS_H
@@ -23,39 +25,42 @@
 
 #define NEMESIS_TURN_MS 200
 
-/* What nemeses act on. */
+/* The context that is passed to a nemesis. */
 struct nemesis_ground {
     struct network *network;
     struct nodes *nodes;
-    uint32_t first_client_host; /* client hosts are this one and those after it */
+    uint32_t first_client_host; /* client hosts are numbered consecutively from here */
     uint32_t client_host_count;
-    struct random random; /* the fault's own, from the run's seed */
+    struct random random; /* the current fault's own generator, derived from the run's seed */
 };
 
 struct nemesis {
-    const char *name; /* "partition-halves": an EDN keyword */
-    const char *kind; /* "partition": two of a kind are never on at once */
-    const char *help; /* one line */
+    const char *name; /* such as "partition-halves"; must be a valid EDN keyword */
+    const char *kind; /* such as "partition"; two nemeses of one kind never overlap */
+    const char *help; /* one-line description */
     bool destroys;
-    bool ends_nodes; /* those that it hits may end by themselves: a disk that fails; no member */
-    bool needs_disk_faults; /* the preloaded libraries */
+    /* True if affected nodes may exit on their own, for example after a disk error or after removal
+     * from the cluster. */
+    bool ends_nodes;
+    bool needs_disk_faults; /* this flag and the next request the preloaded libraries */
     bool needs_clock_faults;
-    uint32_t least_nodes; /* of the cluster; with fewer it would be nothing */
-    /* False: it can't be done, and the run ends with this error. `value`: EDN of what was done.
-     * `state` is the nemesis' own until stop, which frees it. */
+    uint32_t least_nodes; /* minimum cluster size for the fault to have an effect */
+    /* `start` and `stop` write an EDN description of what they did to `value`. They return false on
+     * an error, which ends the run. `start` allocates *state and `stop` frees it. */
     bool (*start)(struct nemesis_ground *ground, void **state, struct buffer *value,
                   struct error *error);
     bool (*stop)(struct nemesis_ground *ground, void *state, struct buffer *value,
                  struct error *error);
-    /* While the fault is on: every NEMESIS_TURN_MS or so. NULL: nothing to do. */
+    /* Called about every NEMESIS_TURN_MS (one tick) while the fault is active. May be NULL. */
     bool (*turn)(struct nemesis_ground *ground, void *state, struct error *error);
-    /* Once no fault is on any more, before the cluster is looked at: what the cluster may not have
-     * taken while others were on. It frees the state, then, and not `stop`. NULL: nothing to do. */
+    /* Called after all faults have stopped and before the health check, to complete work that the
+     * cluster may have refused during other faults. May be NULL. If it is set, it frees the state
+     * instead of `stop`. */
     bool (*finish)(struct nemesis_ground *ground, void *state, struct buffer *value,
                    struct error *error);
 };
 
-extern const struct nemesis *const nemeses[]; /* up to a NULL */
+extern const struct nemesis *const nemeses[]; /* NULL-terminated */
 
 static inline bool nemesis_is_among(const struct nemesis *nemesis,
                                     const struct nemesis *const *list, uint32_t count)

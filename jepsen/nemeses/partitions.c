@@ -1,15 +1,15 @@
 /*
- * partitions.c - who can't talk to whom.
+ * partitions.c - nemeses that partition the network.
  *
- * A partition is a set of directed cuts between hosts. Most are made of sides: a host is on one, or
- * on several, and two hosts that share none are cut off from each other. Clients' hosts are spread
- * over the sides at random, so that somebody asks each of them.
+ * A partition is a set of directed cuts between hosts. Most partitions assign each host to one or
+ * both of two sides, and cut the links between hosts that share no side. Client hosts are spread
+ * randomly over the sides, so that both sides receive requests.
  *
- * A cut is one property of a link among others (links.c has the rest): only that is changed, and
- * only what was cut here is mended. Nodes that join meanwhile are cut off from nobody.
+ * This file changes only the `cut` flag of a link, and links.c controls the other faults. A
+ * partition heals only the links that it cut. Nodes that join during a partition are not affected
+ * by it.
  *
- * The value of `stop` tells how many packets met a cut. Nothing can fail: the switch does as it is
- * told.
+ * `stop` records how many packets the cuts dropped. These nemeses cannot fail.
  */
 #include "ground.h"
 
@@ -17,9 +17,11 @@
 #include <stdlib.h>
 
 struct partition {
-    bool cut[NETWORK_HOSTS + 1][NETWORK_HOSTS + 1]; /* from, to */
+    bool cut[NETWORK_HOSTS + 1][NETWORK_HOSTS + 1]; /* indexed by source and destination host */
     uint32_t count;
-    uint64_t packets; /* that the switch had cut before: only partitions cut, one at a time */
+    /* The switch's count of cut packets when the partition began. Only partitions cut links, and
+     * only one is active at a time, so any increase is due to this one. */
+    uint64_t packets;
 };
 
 static struct partition *partition_new(struct nemesis_ground *ground)
@@ -71,7 +73,7 @@ static void mend_all(struct nemesis_ground *ground, struct partition *partition)
 #define SIDE_BOTH 3u
 
 struct sides {
-    uint8_t of[NETWORK_HOSTS + 1]; /* bits; 0: not concerned */
+    uint8_t of[NETWORK_HOSTS + 1]; /* each host's SIDE_ bits; 0 if it is unaffected */
 };
 
 static void put_clients(struct nemesis_ground *ground, struct sides *sides)
@@ -96,7 +98,8 @@ static void write_side(struct buffer *value, struct nemesis_ground *ground,
     ground_write_hosts(value, ground, &hosts);
 }
 
-/* `both`: no word passes either way; else none from side one to side two. */
+/* Cuts the links from side one to side two, and also the reverse links if `both` is true. Returns
+ * the new partition. */
 static void *cut_sides(struct nemesis_ground *ground, const struct sides *sides, bool both,
                        struct buffer *value)
 {
@@ -119,7 +122,7 @@ static void *cut_sides(struct nemesis_ground *ground, const struct sides *sides,
     return partition;
 }
 
-/* The first `few` on side one, the rest on side two. */
+/* Assigns the first `few` nodes to side one and the rest to side two. */
 static struct sides split(const struct ground_ids *nodes, uint32_t few)
 {
     struct sides sides = {{0}};
@@ -169,7 +172,7 @@ static bool start_halves(struct nemesis_ground *ground, void **state, struct buf
     return true;
 }
 
-/* One node is on both sides: it sees everybody, and nobody else sees the other side. */
+/* Splits the cluster in two, except for one bridge node that can reach both sides. */
 static bool start_bridge(struct nemesis_ground *ground, void **state, struct buffer *value,
                          struct error *error)
 {
@@ -182,8 +185,8 @@ static bool start_bridge(struct nemesis_ground *ground, void **state, struct buf
     return true;
 }
 
-/* From some to the others no word passes, but back. Now and then it is the leader who is not heard,
- * or who does not hear. */
+/* Drops packets from one side to the other, but not in the reverse direction. Sometimes the leader
+ * is on the smaller side, where it either cannot send or cannot receive. */
 static bool start_one_way(struct nemesis_ground *ground, void **state, struct buffer *value,
                           struct error *error)
 {
@@ -202,14 +205,14 @@ static bool start_one_way(struct nemesis_ground *ground, void **state, struct bu
     return true;
 }
 
-/* In a ring everybody sees just a majority, and no two the same one. Three are a chain: two ends
- * that don't see each other. */
+/* Arranges the nodes in a ring, so that each node reaches a different majority. Three nodes form a
+ * chain instead, whose ends cannot reach each other. */
 static bool start_ring(struct nemesis_ground *ground, void **state, struct buffer *value,
                        struct error *error)
 {
     struct ground_ids nodes = shuffled_members(ground);
     struct partition *partition = partition_new(ground);
-    uint32_t reach = (nodes.count / 2 + 1) / 2; /* to each side */
+    uint32_t reach = (nodes.count / 2 + 1) / 2; /* neighbours reachable in each direction */
     (void)error;
     if (2 * reach + 1 >= nodes.count && nodes.count > 1) {
         cut_way(ground, partition, nodes.ids[0], nodes.ids[1]);
@@ -239,7 +242,7 @@ static bool stop(struct nemesis_ground *ground, void *state, struct buffer *valu
     return true;
 }
 
-/* ---- flapping: one link or a few come and go ---- */
+/* ---- flapping: links are cut and restored repeatedly ---- */
 
 struct flapping {
     struct partition partition;

@@ -1,10 +1,11 @@
 /*
- * processes.c - nodes that are killed, restarted or stopped for a while.
+ * processes.c - nemeses that kill, restart or pause nodes.
  *
- * The state is the nodes that were hit. After the fault each runs again, whatever another nemesis
- * has done to it meanwhile: who is down is started, who is paused goes on, who is gone stays so.
+ * The state of each nemesis is the list of affected nodes. Another nemesis may act on these nodes
+ * during the fault, so `stop` checks their current state. It starts killed nodes that are still
+ * down, resumes paused nodes that are still paused, and ignores nodes that are gone.
  *
- * Fails: a process that can't be killed, paused or started; the run ends.
+ * The run ends with an error if a process cannot be killed, paused or started.
  */
 #include "ground.h"
 
@@ -27,7 +28,8 @@ static bool hit(struct nemesis_ground *ground, struct ground_ids hits, node_acti
     return true;
 }
 
-/* Nobody is left out who runs, but what another nemesis holds is left alone. */
+/* Picks up to `most` random running nodes. Nodes that another nemesis has stopped are not
+ * eligible. */
 static struct ground_ids some_running(struct nemesis_ground *ground, uint32_t most)
 {
     struct ground_ids running = ground_living(ground, NODE_RUNNING);
@@ -104,14 +106,15 @@ static bool restart_all(struct nemesis_ground *ground, void **state, struct buff
     return hit(ground, some_running(ground, NODES_MOST), nodes_terminate, state, value, error);
 }
 
-/* One after the other, as an operator does it: the next one when all are well again, or when that
- * has taken too long, for other faults may be on. */
+/* A rolling restart restarts one node at a time, as an operator would. It moves on to the next node
+ * when the cluster is healthy again. Other faults may prevent that, so it also moves on after
+ * ROLL_TURNS ticks. */
 #define ROLL_LOOK_MS 20
 #define ROLL_TURNS   15
 
 struct rolling {
-    struct ground_ids left; /* from the end */
-    uint32_t turns;         /* since the last one */
+    struct ground_ids left; /* nodes still to restart, taken from the end of the list */
+    uint32_t turns;         /* ticks since the last restart */
     uint32_t restarted;
 };
 
