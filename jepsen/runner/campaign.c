@@ -1,8 +1,9 @@
 /*
- * campaign.c - happy path: a child for each run, its result in shared memory, a sum at the end.
+ * campaign.c - executes each run in a child process, collects its result through shared memory, and
+ * prints the totals at the end.
  *
- * Interrupts reach the run through its own handlers, and end the campaign after it. A run that
- * dies of a signal is a RUN_FAILED.
+ * SIGINT and SIGTERM are forwarded to the current run, and end the campaign after that run. A run
+ * that is killed by a signal counts as RUN_FAILED.
  */
 #include "campaign.h"
 
@@ -23,7 +24,7 @@
 
 struct sum {
     uint32_t runs;
-    uint32_t turns[CHAOS_CHOSEN_MOST]; /* as in struct run_result */
+    uint32_t turns[CHAOS_CHOSEN_MOST]; /* how often each nemesis ran, as in struct run_result */
     uint64_t operations;
     uint64_t answered;
     uint64_t unknown;
@@ -38,9 +39,10 @@ struct kept {
 };
 
 static volatile sig_atomic_t interrupted;
-static volatile sig_atomic_t running; /* the child */
+static volatile sig_atomic_t running; /* pid of the current run, or 0 */
 
-/* Passed on: a terminal reaches the child as well, which takes both for one (interrupt.h). */
+/* Forwards the signal to the current run. A signal from the terminal also reaches the run directly,
+ * and the run treats the two as one (interrupt.h). */
 static void on_signal(int number)
 {
     int saved = errno;
@@ -51,7 +53,7 @@ static void on_signal(int number)
     errno = saved;
 }
 
-/* Signals wait while the child is made, so that none is lost between. */
+/* Executes one run in a child process. Signals are blocked during the fork so that none is lost. */
 static enum run_status run_child(const struct run_options *options, struct run_result *result)
 {
     sigset_t ends;
@@ -67,7 +69,7 @@ static enum run_status run_child(const struct run_options *options, struct run_r
     if (child == 0) {
         signal(SIGINT, SIG_DFL);
         signal(SIGTERM, SIG_DFL);
-        prctl(PR_SET_PDEATHSIG, SIGKILL); /* and the sandbox goes with it */
+        prctl(PR_SET_PDEATHSIG, SIGKILL); /* the child's death also ends the sandbox */
         if (getppid() != parent) {
             _exit((int)RUN_FAILED);
         }
@@ -95,7 +97,7 @@ static enum run_status run_child(const struct run_options *options, struct run_r
     return (enum run_status)WEXITSTATUS(status);
 }
 
-/* Of valid runs the newest stay. */
+/* Remembers the directory of a valid run, and deletes the oldest if there are too many. */
 static void keep(struct kept *kept, const char *directory)
 {
     struct error error;
@@ -126,7 +128,7 @@ static void add(struct sum *sum, const struct run_result *result)
     }
 }
 
-/* How many nemeses have had a turn, of all that were chosen. */
+/* Prints how many of the selected nemeses have run, and names those that have not. */
 static void print_met(const struct sum *sum, const struct chaos_options *options)
 {
     uint32_t met = 0;
@@ -166,7 +168,7 @@ static void print_sum(const struct sum *sum, const struct chaos_options *options
 
 static bool fresh_seed(uint64_t *seed)
 {
-    uint32_t random; /* short, for people who type it */
+    uint32_t random; /* only 32 bits, so that the seed is easy to type */
     if (getrandom(&random, sizeof random, 0) != (ssize_t)sizeof random) {
         fprintf(stderr, "chaos: no seed can be drawn: %s\n", strerror(errno));
         return false;
@@ -175,7 +177,7 @@ static bool fresh_seed(uint64_t *seed)
     return true;
 }
 
-/* Run `number` of the campaign. */
+/* Executes the run with the zero-based index `number`. */
 static enum run_status run_one(const struct chaos_options *options, uint32_t number,
                                struct run_result *result, struct kept *kept)
 {
@@ -184,7 +186,7 @@ static enum run_status run_one(const struct chaos_options *options, uint32_t num
         .workload = options->workloads[number % options->workload_count],
         .seed = options->seed + number,
     };
-    *result = (struct run_result){.operations = 0}; /* also for a run that dies */
+    *result = (struct run_result){.operations = 0}; /* in case the child dies before setting it */
     enum run_status status = run_child(&run, result);
     if (status == RUN_VALID && options->soak_ms > 0) {
         keep(kept, result->directory);

@@ -1,12 +1,14 @@
 /*
- * campaign.h - runs, one after the other: each workload once, or, in a soak, again and again until
- * its time is over. It ends at the first that is not valid, whose store stays as it is. The first
- * has the campaign's seed, each other one the next; nemeses that have had fewer turns than others
- * come first in the run that follows (--first), so that a soak has met all of them soon.
+ * campaign.h - executes a series of runs. A campaign runs each workload once, or, in a soak test,
+ * cycles through the workloads until its time is up. It stops at the first run that is not valid,
+ * and keeps that run's directory.
  *
- * Each run is a process of its own, so that nothing of one reaches the next. Of a soak's valid runs
- * the newest CAMPAIGN_KEPT stay, histories and pictures, the older ones are removed: so much, and
- * one run that is not valid, is what it takes on the disk however long it goes.
+ * The first run uses the campaign's seed, and each further run increments it. Nemeses that have run
+ * less often than others are scheduled first in the next run (--first), so that a soak test covers
+ * all of them early.
+ *
+ * Each run is a separate process, so runs cannot affect each other. A soak test keeps the histories
+ * and plots of only its last CAMPAIGN_KEPT valid runs, which bounds its disk usage.
  */
 #ifndef JEPSEN_CAMPAIGN_H
 #define JEPSEN_CAMPAIGN_H
@@ -15,7 +17,7 @@
 
 #define CAMPAIGN_KEPT 10
 
-/* The status of the last run: the others were valid. */
+/* Runs the campaign and returns the status of its last run. All earlier runs were valid. */
 enum run_status campaign_execute(const struct chaos_options *options);
 
 #endif

@@ -1,6 +1,4 @@
-/*
- * certificates.c - see the header. What can fail: files that can't be written.
- */
+/* certificates.c - issues the TLS certificates of a run and writes them to files. */
 #include "certificates.h"
 
 #include <assert.h>
@@ -13,7 +11,7 @@
 #include "nodes.h"
 #include "tls/issue.h"
 
-/* Clocks go wrong by hours. */
+/* Validity period. It is generous because clock faults shift the time by hours. */
 #define DAYS 100
 
 static bool write_file(const char *directory, const char *name, const struct buffer *text,

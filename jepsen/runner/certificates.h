@@ -1,6 +1,6 @@
 /*
- * certificates.h - a run in TLS: a CA of its own, and one certificate for all that nodes and
- * clients are, as files in the run's directory.
+ * certificates.h - the certificates for a run with TLS. Each run has its own CA, and one
+ * certificate that all nodes and clients share. The files are stored in the run's directory.
  */
 #ifndef JEPSEN_CERTIFICATES_H
 #define JEPSEN_CERTIFICATES_H
@@ -14,10 +14,10 @@ struct certificates {
     char authority[PATH_MAX];
     char certificate[PATH_MAX];
     char key[PATH_MAX];
-    hf_tls clients; /* what the library wants; points here */
+    hf_tls clients; /* settings for libholdfast, which point to the paths above */
 };
 
-/* Good for the addresses of the hosts 1 to `host_count`. */
+/* Creates the CA and a certificate that is valid for the addresses of hosts 1 to `host_count`. */
 bool certificates_make(struct certificates *certificates, const char *directory,
                        const struct network *network, uint32_t host_count, struct error *error);
 

@@ -1,9 +1,11 @@
 /*
- * compare_digests.c - asks each node in a thread of its own. Happy path: the leader's applied
- * index, some more, all answers within a second or two.
+ * compare_digests.c - reads the state digest of every node, with one thread per node. The target
+ * index is slightly beyond the highest applied index. All nodes normally respond within a second or
+ * two.
  *
- * A node whose records break the ledger's invariants is a moment of the history, :not-sound, that
- * the checker `digests` calls invalid: others may have the same digest.
+ * If a node's records violate the ledger's invariants, a :not-sound event is added to the history,
+ * and the `digests` checker reports it as invalid. Comparing digests would not be enough, because
+ * other nodes may have the same wrong records.
  */
 #include "compare_digests.h"
 
@@ -12,7 +14,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define AHEAD 200 /* entries; a leader writes up to 1,024 empty ones to get there */
+/* Distance to the target index, in log entries. A leader appends up to 1,024 empty entries to reach
+ * it. */
+#define AHEAD 200
 
 struct question {
     const struct digests_options *options;
@@ -76,7 +80,7 @@ static void *ask(void *context)
     return NULL;
 }
 
-/* The highest that any node says; 0: nobody answers. */
+/* Returns the highest applied index that any node reports, or 0 if no node responds. */
 static uint64_t find_applied(struct nodes *nodes, struct error *error)
 {
     uint64_t applied = 0;

@@ -1,12 +1,12 @@
 /*
- * compare_digests.h - the states of all nodes at one log index, as the checker `digests` compares
- * them.
+ * compare_digests.h - records the state digests of all nodes at one log index, for the `digests`
+ * checker to compare.
  *
- * All nodes are asked at once, for an index a little ahead of what is applied: each waits until it
- * is there. A node that is beyond it already, or that does not answer, is a failed read in the
- * history, and no error here.
+ * All nodes are asked concurrently for an index that is slightly ahead of the applied index. Each
+ * node waits until it reaches that index. If a node is already past the index or does not respond,
+ * the history records a failed read, and digests_read still succeeds.
  *
- * Errors: no thread, no client. Threads: the nemesis'.
+ * digests_read fails if it cannot create a thread or a client. Only the nemesis thread may call it.
  */
 #ifndef JEPSEN_COMPARE_DIGESTS_H
 #define JEPSEN_COMPARE_DIGESTS_H
@@ -20,13 +20,13 @@ struct digests_options {
     struct recorder *recorder;
     struct network *network;
     struct nodes *nodes;
-    atomic_uint *processes; /* whose numbers no other client of the run has */
-    uint32_t host;          /* where the questions come from */
+    atomic_uint *processes; /* counter for process numbers that no other client uses */
+    uint32_t host;          /* the host from which the requests are sent */
     uint32_t timeout_ms;
-    const hf_tls *tls; /* NULL: nodes speak plain */
+    const hf_tls *tls; /* NULL for plaintext */
 };
 
-/* *told: so many nodes have told it. */
+/* Reads the digests, and stores the number of nodes that returned one in `told`. */
 bool digests_read(const struct digests_options *options, uint32_t *told, struct error *error);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * directory.c - directories of runs. Two runs that begin in the same millisecond: the second takes
- * the next one.
+ * directory.c - creates and removes the directories of runs. A directory is named after the run's
+ * start time. If two runs start in the same millisecond, the second uses the next millisecond.
  */
 #include "directory.h"
 
@@ -28,7 +28,8 @@ static bool join(char out[PATH_MAX], const char *directory, const char *name, st
     return (len >= 0 && len < PATH_MAX) || error_set(error, "%s: the path is too long", directory);
 }
 
-/* Made beside and renamed, so that it always leads somewhere. */
+/* Points the `latest` symlink at `target`. The link is replaced by a rename, so it always
+ * exists. */
 static bool link_latest(const char *directory, const char *target, struct error *error)
 {
     char path[PATH_MAX];
@@ -38,7 +39,7 @@ static bool link_latest(const char *directory, const char *target, struct error 
     if (!join(path, directory, "latest", error) || !join(beside, directory, name, error)) {
         return false;
     }
-    (void)unlink(beside); /* of a run that died here */
+    (void)unlink(beside); /* may be left over from a run that crashed */
     if (symlink(target, beside) != 0 || rename(beside, path) != 0) {
         int why = errno;
         (void)unlink(beside);
@@ -47,7 +48,7 @@ static bool link_latest(const char *directory, const char *target, struct error 
     return true;
 }
 
-/* 20261120T171500.123Z */
+/* Formats the current time plus `add_ms`, as in 20261120T171500.123Z. */
 static void format_time(char out[64], int64_t add_ms)
 {
     struct timespec now = {0};

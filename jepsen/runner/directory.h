@@ -1,8 +1,8 @@
 /*
- * directory.h - where a run is kept: STORE/<name>/<time>/, with the links STORE/<name>/latest and
- * STORE/latest.
+ * directory.h - the directory of a run, STORE/<name>/<time>/. The symlinks STORE/<name>/latest and
+ * STORE/latest point to the newest run.
  *
- * Paths are bounded by PATH_MAX. Errors: what can't be made, linked or removed, with its path.
+ * Paths are limited to PATH_MAX. Error messages include the path that caused the failure.
  */
 #ifndef JEPSEN_DIRECTORY_H
 #define JEPSEN_DIRECTORY_H
@@ -11,9 +11,10 @@
 
 #include "base/error.h"
 
-/* Makes it, and the directories above; absolute. The name is that of the runs' kind. */
+/* Creates a run's directory and its parents, and stores its absolute path in `path`. `name`
+ * identifies the workload and the nemeses, as in "orders-all". */
 bool directory_make(const char *store, const char *name, char path[PATH_MAX], struct error *error);
-/* All of it; links are not followed. */
+/* Removes a directory recursively, without following symlinks. */
 bool directory_remove(const char *path, struct error *error);
 
 #endif

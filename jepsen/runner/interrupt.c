@@ -1,6 +1,6 @@
 /*
- * interrupt.c - the handler writes to an eventfd, whose count is never read, so that every later
- * wait returns at once.
+ * interrupt.c - handles SIGINT and SIGTERM. The handler writes to an eventfd that is never read, so
+ * every later wait returns immediately.
  */
 #include "interrupt.h"
 
@@ -29,7 +29,7 @@ static void on_signal(int number)
         }
     } else {
         uint64_t one = 1;
-        ssize_t written = write(event, &one, sizeof one); /* fails only if it is full, of others */
+        ssize_t written = write(event, &one, sizeof one); /* fails only if the counter is full */
         (void)written;
     }
     errno = saved;

@@ -1,7 +1,9 @@
 /*
- * interrupt.h - Ctrl-C and SIGTERM: the first asks for an early end, which every wait of the runner
- * notices; the second ends the process at once. Two within a quarter of a second are one: a
- * terminal sends its own to every process, and the one outside the sandbox passes its own on.
+ * interrupt.h - handles Ctrl-C and SIGTERM. The first signal asks the run to end early, and wakes
+ * up interrupt_wait. A second signal exits the process immediately.
+ *
+ * Two signals within 250 ms count as one. A terminal sends its signal to every process in the
+ * foreground, and these processes forward it to the run, so one Ctrl-C can arrive twice.
  */
 #ifndef JEPSEN_INTERRUPT_H
 #define JEPSEN_INTERRUPT_H
@@ -11,10 +13,12 @@
 
 #include "base/error.h"
 
-/* Once in a process, before it makes threads; a child of it begins without an interrupt. */
+/* Installs the signal handlers and clears any earlier interrupt. Call it once per process, before
+ * creating threads. */
 bool interrupt_watch(struct error *error);
 bool interrupt_came(void);
-/* Waits so long, or until one comes: true. */
+/* Sleeps for `time_ms`, or until an interrupt arrives. Returns true if there has been an
+ * interrupt. */
 bool interrupt_wait(int64_t time_ms);
 
 #endif

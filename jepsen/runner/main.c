@@ -1,6 +1,4 @@
-/*
- * main.c - chaos: runs of the chaos suite. docs/internals/chaos.md tells how to use it.
- */
+/* main.c - the entry point of `chaos`, which runs the chaos suite. See docs/internals/chaos.md. */
 #include <stdio.h>
 
 #include "campaign.h"

@@ -1,6 +1,4 @@
-/*
- * programs.c - where the node's program and the preloaded libraries are.
- */
+/* programs.c - locates holdfastd and the preloaded libraries. */
 #include "programs.h"
 
 #include <errno.h>
@@ -12,7 +10,8 @@
 
 #include "base/planted.h"
 
-/* PATH_MAX bytes at `out`; false: it is not there. */
+/* Resolves `path` into `out`, which must hold PATH_MAX bytes. Returns false if the file is missing
+ * or unreadable. */
 static bool find(char *out, const char *path)
 {
     return realpath(path, out) != NULL && access(out, R_OK) == 0;
@@ -23,7 +22,7 @@ static bool find_named(char *out, const char *option, const char *path, struct e
     return find(out, path) || error_set(error, "--%s %s: %s", option, path, strerror(errno));
 }
 
-/* Relative to the directory that this program lies in; "" if it is not there. */
+/* Resolves a path relative to this program's directory. Stores "" if the file is missing. */
 static void find_built(char *out, const char *relative)
 {
     char self[PATH_MAX];
@@ -36,8 +35,8 @@ static void find_built(char *out, const char *relative)
     }
 }
 
-/* Debian keeps it in a directory that is named by the machine. The one for programs with threads.
- */
+/* Finds the thread-safe variant of libfaketime. Debian installs it in a directory that is named
+ * after the architecture. */
 static void find_faketime(char *out)
 {
     static const char *const places[] = {"/usr/lib/*/faketime/libfaketimeMT.so.1",
@@ -54,8 +53,8 @@ static void find_faketime(char *out)
     }
 }
 
-/* A program that does not know its bug ends at once; who looks for one that is caught must not take
- * that for it. */
+/* Returns true if `name` is a known planted bug. A node exits at once if it is given an unknown
+ * name, and that failure could be mistaken for the bug being detected. */
 static bool is_planted(const char *name)
 {
     static const char *const names[] = {

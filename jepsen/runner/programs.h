@@ -1,8 +1,8 @@
 /*
- * programs.h - the files that a run needs, besides itself: found beside this program in the build
- * directory, or where the system keeps them, unless the options name them.
+ * programs.h - locates the node binary and the libraries that a run needs. Unless the options give
+ * their paths, they are searched for in the build directory or in the system's library directories.
  *
- * Errors: the node's program, or a file that was named, is not there.
+ * It is an error if the node binary, or a file named in the options, does not exist.
  */
 #ifndef JEPSEN_PROGRAMS_H
 #define JEPSEN_PROGRAMS_H
@@ -12,15 +12,15 @@
 #include "run_options.h"
 
 struct programs {
-    char node[PATH_MAX];        /* absolute, all of them */
-    char disk_faults[PATH_MAX]; /* "": there is none */
+    char node[PATH_MAX];        /* all three paths are absolute */
+    char disk_faults[PATH_MAX]; /* empty if the library was not found */
     char faketime[PATH_MAX];
 };
 
 bool programs_find(struct programs *programs, const struct chaos_options *options,
                    struct error *error);
-/* Takes out of the options what needs a library that is not there or more nodes; where they were
- * named one by one: an error. */
+/* Finds the nemeses that need a missing library or more nodes. With `--nemesis all`, removes them
+ * from `options`. If they were selected by name, returns false instead. */
 bool programs_check_nemeses(struct chaos_options *options, const struct programs *programs,
                             struct error *error);
 

@@ -1,6 +1,6 @@
 /*
- * provenance.c - one line each from programs that know. Without a shell: a path is a path, whatever
- * is in it.
+ * provenance.c - collects version information by running git, sha256sum and holdfastd. No shell is
+ * involved, so paths need no quoting.
  */
 #include "provenance.h"
 
@@ -16,7 +16,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* The first line of its output; "unknown" if it can't be run or does not end with 0. */
+/* Runs a command and stores the first line of its output in `out`. Stores "unknown" if the command
+ * cannot be run or fails. */
 static void ask(char *out, size_t size, const char *const *words)
 {
     int ends[2];
@@ -32,7 +33,7 @@ static void ask(char *out, size_t size, const char *const *words)
     posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
     posix_spawn_file_actions_addclose(&actions, ends[0]);
     posix_spawn_file_actions_addclose(&actions, ends[1]);
-    /* posix_spawn changes none of the words, whatever its type says. */
+    /* posix_spawn does not modify the arguments, although its parameter is not const. */
     char *const *argv = (char *const *)(uintptr_t)words;
     bool spawned = posix_spawnp(&child, words[0], &actions, NULL, argv, environ) == 0;
     posix_spawn_file_actions_destroy(&actions);
@@ -74,7 +75,7 @@ void provenance_find(struct provenance *provenance, const char *program, const c
     ask(provenance->sha256, sizeof provenance->sha256, sum);
     provenance->sha256[strcspn(provenance->sha256, " ")] = '\0';
     if (planted != NULL) {
-        (void)setenv("HOLDFAST_PLANTED", planted, 1); /* it says nothing without */
+        (void)setenv("HOLDFAST_PLANTED", planted, 1); /* holdfastd-planted exits if this is unset */
     }
     ask(provenance->version, sizeof provenance->version, version);
     (void)unsetenv("HOLDFAST_PLANTED");

@@ -1,19 +1,21 @@
 /*
- * provenance.h - what exactly was run: the source's commit, the program's SHA-256, the kernel.
+ * provenance.h - identifies what a run tested: the source commit, the node binary and the kernel.
  *
- * Asks git and sha256sum; what can't be found out is "unknown": it does not stop a run.
+ * A value that cannot be determined is set to "unknown", and the run continues.
  */
 #ifndef JEPSEN_PROVENANCE_H
 #define JEPSEN_PROVENANCE_H
 
 struct provenance {
-    char commit[128];  /* "7fa4d1...", with -dirty; of the tree that this program lies in */
-    char sha256[72];   /* of the node's program */
-    char version[128]; /* what it says itself */
+    /* Commit of the source tree that contains this program, with "-dirty" if it is modified. */
+    char commit[128];
+    char sha256[72];   /* checksum of the node binary */
+    char version[128]; /* output of its --version option */
     char kernel[256];
 };
 
-/* `planted`: the bug that the program is to run with; NULL: it is a normal one. */
+/* Fills in `provenance` for the node binary `program`. `planted` names the planted bug, or is NULL
+ * for a normal build. */
 void provenance_find(struct provenance *provenance, const char *program, const char *planted);
 
 #endif

@@ -1,12 +1,16 @@
 /*
- * run.c - one run. Happy path: directory, sandbox, test.edn, recorder, stage, healthy, begin,
- * load and storm, healed and healthy, further rounds if the history is too small, end, digests, all
- * nodes down, their disks kept, analysis, summary.
+ * run.c - executes one run, in these steps:
+ * 1. Create the run's directory, write test.edn, and enter the sandbox.
+ * 2. Start the recorder, the network and the nodes, and wait for a healthy cluster.
+ * 3. Set the initial stock, run the load and the faults, and wait for recovery.
+ * 4. Add further rounds if the history is too small for a verdict.
+ * 5. Read the final state and the digests, stop the nodes, and save their disks.
+ * 6. Analyze the history and print the summary.
  *
- * Fails: what the testbed can't do (no root, no device, a node that can't be started): RUN_FAILED,
- * with words, but what was recorded is analysed all the same, and an invalid history counts for
- * more. A cluster that is not healthy again in time is no failure of the testbed: it is in the
- * history, and invalid.
+ * A testbed error, such as missing root privileges or a node that cannot be started, results in
+ * RUN_FAILED and a message. The recorded history is still analyzed, and RUN_INVALID takes
+ * precedence over RUN_FAILED. A cluster that does not recover in time is not a testbed error. It is
+ * recorded in the history, and makes the run invalid.
  */
 #include "run.h"
 
@@ -30,17 +34,17 @@
 #include "stage.h"
 #include "storm.h"
 
-#define HEALTHY_LIMIT_MS  90000 /* after a fault; installing a state takes its time */
+#define HEALTHY_LIMIT_MS  90000 /* after a fault; installing a snapshot can be slow */
 #define DIGEST_TIMEOUT_MS 30000
-#define DIGEST_PROCESSES  1000000000u /* far from those of the load's clients */
+#define DIGEST_PROCESSES  1000000000u /* first process number, far above the load's */
 #define DIGEST_TRIES      5
 #define LOOK_MS           20
-#define ROUND_MS          10000 /* of an extension: long enough for any schedule to have a storm */
+#define ROUND_MS          10000 /* length of an extension round; enough for at least one storm */
 
 struct run {
     const struct run_options *options;
     struct run_result *result;
-    struct chaos_options chaos; /* without what this machine can't do */
+    struct chaos_options chaos; /* the options, minus nemeses that this machine cannot run */
     struct programs programs;
     struct recorder *recorder;
     struct stage stage;
@@ -49,7 +53,7 @@ struct run {
     struct check_options check;
     struct buffer name;
     char history_path[PATH_MAX + 16];
-    struct error error; /* the first one */
+    struct error error; /* the first error */
     bool failed;
 };
 
@@ -62,7 +66,7 @@ static bool fail(struct run *run, const struct error *error)
     return false;
 }
 
-/* ---- before ---- */
+/* ---- setup ---- */
 
 static bool write_test(struct run *run, struct error *error)
 {
@@ -78,7 +82,8 @@ static bool write_test(struct run *run, struct error *error)
         buffer_printf(&faults, "%s%s", i > 0 ? "," : "", chaos->nemeses[i]->name);
     }
     buffer_append(&faults, "", 1);
-    snprintf(seed, sizeof seed, "%" PRIu64, run->options->seed); /* may be above what EDN reads */
+    /* Write the seed as a string, because it may be too large for an EDN integer. */
+    snprintf(seed, sizeof seed, "%" PRIu64, run->options->seed);
     const struct store_note notes[] = {
         {"name", (const char *)run->name.data, 0},
         {"command", (const char *)again.data, 0},
@@ -106,8 +111,9 @@ static bool write_test(struct run *run, struct error *error)
     return fine;
 }
 
-/* A run that did a fifth of what it was told to is worth its name, and one that was to have faults
- * and had none is not; the search has a minute. */
+/* Sets the checker options. A run needs 100 operations plus a fifth of the requested number. If it
+ * has nemeses, it also needs at least one fault. The linearizability search keeps its default limit
+ * of one minute. */
 static void choose_measure(struct run *run)
 {
     run->check = check_options_default();
@@ -141,7 +147,8 @@ static bool open_recorder(struct run *run, struct error *error)
     return run->recorder != NULL;
 }
 
-/* NULL: not preloaded; only for faults that need it, for a preloaded node is another program. */
+/* Returns the path of the clock or disk fault library if a selected nemesis needs it, and NULL
+ * otherwise. Preloading changes the program under test, so it is avoided if possible. */
 static const char *wanted(const struct run *run, bool clock)
 {
     const char *library = clock ? run->programs.faketime : run->programs.disk_faults;
@@ -189,8 +196,8 @@ static bool open_stage(struct run *run, struct error *error)
 
 /* ---- the run ---- */
 
-/* All nodes' states at one index: a node may have been faster than the question once. A run whose
- * nodes were not compared in the end is none. */
+/* Reads the digests of all nodes at one log index. Retries if a node fails to return one, for
+ * example because it had already passed the index. The run fails without this final comparison. */
 static bool read_digests(struct run *run, struct error *error)
 {
     uint32_t told = 0;
@@ -204,8 +211,8 @@ static bool read_digests(struct run *run, struct error *error)
                      told, run->chaos.node_count);
 }
 
-/* All faults are stopped. Clients go on until all is well, and each has been at it twice since: so
- * the last storm is judged by its recovery as all others are. */
+/* Waits for the cluster to become healthy after all faults have stopped. Then lets the load run for
+ * two more operations per client, so that the recovery from the last storm can be measured too. */
 static enum storm_end heal(struct run *run, struct error *error)
 {
     enum storm_end end = storm_wait_healthy(&run->storm, true, error);
@@ -259,7 +266,7 @@ static enum storm_end extend(struct run *run, struct error *error)
     return end;
 }
 
-/* Healed and healthy: read everything. */
+/* Reads the final state of the healthy cluster, and stops the nodes. */
 static bool finish(struct run *run, struct error *error)
 {
     return load_end(run->stage.load, error) && read_digests(run, error) &&
@@ -286,7 +293,7 @@ static bool work(struct run *run, struct error *error)
         *error = stop_error;
         end = STORM_BROKEN;
     }
-    /* Not healthy: it is in the history, and there is nothing to be read. */
+    /* An unhealthy cluster is already recorded in the history, and its state cannot be read. */
     return end == STORM_NOT_HEALTHY || (end == STORM_OVER && finish(run, error));
 }
 
@@ -299,7 +306,7 @@ static void announce(const struct run *run)
     fflush(stdout);
 }
 
-/* Until all nodes are down and the history is closed. */
+/* Runs the test and records its history. Stops the nodes at the end, even after an error. */
 static void make_history(struct run *run)
 {
     struct error error;
@@ -311,9 +318,10 @@ static void make_history(struct run *run)
     }
 }
 
-/* ---- after ---- */
+/* ---- analysis ---- */
 
-/* By their places in the options, not in what this machine can do of them. */
+/* Counts how often each nemesis ran. The counts are indexed by the original options, which include
+ * the nemeses that this machine cannot run. */
 static void note_turns(struct run *run, const struct history *history)
 {
     const struct chaos_options *chaos = run->options->chaos;
@@ -391,7 +399,7 @@ static enum run_status run_inside(struct run *run)
         if (run->recorder != NULL && !recorder_close(run->recorder, &error)) {
             fail(run, &error);
         }
-        /* Whatever becomes of the analysis: the disks are there to be looked at. */
+        /* Save the disks before the analysis, so that they can be inspected even if it fails. */
         stage_close(&run->stage);
         if (run->recorder != NULL) {
             status = analyse(run);

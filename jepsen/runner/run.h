@@ -1,13 +1,13 @@
 /*
- * run.h - one run from end to end: a sandbox, a network, nodes, clients, faults, then the analysis
- * of what the clients saw.
+ * run.h - one complete run. It sets up a sandbox, a network, nodes and clients, injects faults, and
+ * analyzes the history that the clients recorded.
  *
- * Order of things, so that a run which dies leaves what it had: the directory and test.edn, the
- * history while it goes, nodes' logs, what they had on their disks, then results and pictures. Of a
- * valid run the disks' contents are removed. Nothing else is left behind: the sandbox takes
- * processes, mounts and devices with it.
+ * Files are written as early as possible, so that a crashed run still leaves evidence. The order is
+ * test.edn, the history and the nodes' logs, the contents of the nodes' disks, and finally the
+ * results and plots. The disk contents are deleted if the run is valid. The sandbox removes all
+ * processes, mounts and devices.
  *
- * Threads: run_execute is called in a process without others (the sandbox wants that).
+ * run_execute must be called in a single-threaded process, because the sandbox requires it.
  */
 #ifndef JEPSEN_RUN_H
 #define JEPSEN_RUN_H
@@ -16,20 +16,20 @@
 
 #include "run_options.h"
 
-/* As the program exits. */
+/* The values are the program's exit codes. */
 enum run_status { RUN_VALID = 0, RUN_INVALID = 1, RUN_FAILED = 2, RUN_UNKNOWN = 3 };
 
-/* Shared with the process that has started the run. */
+/* The result of a run. It lives in memory that is shared with the parent process. */
 struct run_result {
-    char directory[PATH_MAX]; /* "": not made yet */
+    char directory[PATH_MAX]; /* empty until the directory has been created */
     bool interrupted;
     uint64_t operations;
-    uint64_t answered; /* ok and refused */
+    uint64_t answered; /* operations that succeeded or were refused */
     uint64_t unknown;
     uint32_t faults;
-    int64_t longest_ms;                /* of recoveries */
-    uint64_t resumptions;              /* of consumers of events */
-    uint32_t turns[CHAOS_CHOSEN_MOST]; /* of the nemeses that the options name */
+    int64_t longest_ms;                /* longest recovery time */
+    uint64_t resumptions;              /* number of times that change feed consumers resumed */
+    uint32_t turns[CHAOS_CHOSEN_MOST]; /* how often each nemesis in the options ran */
 };
 
 struct run_options {
@@ -38,8 +38,9 @@ struct run_options {
     uint64_t seed;
 };
 
-/* Returns in the process inside the sandbox, or outside where there was none; the caller exits with
- * the status. RUN_FAILED has been said on stderr. */
+/* Executes a run. Returns in the process inside the sandbox, or in the calling process if the
+ * sandbox was not entered. The caller must exit with the returned status. The cause of RUN_FAILED
+ * is printed to stderr. */
 enum run_status run_execute(const struct run_options *options, struct run_result *result);
 
 #endif

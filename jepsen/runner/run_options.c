@@ -1,10 +1,8 @@
 /*
- * run_options.c - the command line of `chaos`: a table of options, the words of each, and what they
- * must keep to with one another.
+ * run_options.c - parses and validates the command line of `chaos`, using a table of options.
  *
- * Fails: an unknown option, a value that does not parse or is out of bounds, a name that no
- * workload or nemesis has, options that contradict each other. The error names the word, and what
- * would do.
+ * Parsing fails on an unknown option, a malformed or out-of-range value, an unknown workload or
+ * nemesis, or conflicting options. The error message names the argument and says what is accepted.
  */
 #include "run_options.h"
 
@@ -30,8 +28,9 @@ enum option_kind {
 
 #define HOUR_MS INT64_C(3600000)
 
-/* How long clients are at it where nobody says so; and in a soak, so that each workload has its
- * turn. What a run takes besides, from its nodes' start to the verdict, is a guess. */
+/* TIME_MS is the default for --time. A soak test shortens it, but not below TIME_LEAST_MS, so that
+ * every workload gets to run. TIME_BESIDES_MS estimates a run's overhead for startup and
+ * analysis. */
 #define TIME_MS         120000
 #define TIME_LEAST_MS   15000
 #define TIME_BESIDES_MS 15000
@@ -40,9 +39,9 @@ enum option_kind {
 
 static const struct option {
     const char *name;
-    const char *value; /* NULL: a flag */
+    const char *value; /* placeholder in the help text; NULL if the option takes no value */
     enum option_kind kind;
-    size_t offset; /* in struct chaos_options */
+    size_t offset; /* offset in struct chaos_options, or the chaos_task for KIND_TASK */
     int64_t min;
     int64_t max;
     const char *help;
@@ -147,7 +146,7 @@ static bool add_nemesis(const struct nemesis **list, uint32_t *count, struct byt
                      (const char *)name.data);
 }
 
-/* Names with commas between. */
+/* Parses a comma-separated list of nemesis names. */
 static bool parse_names(const struct nemesis **list, uint32_t *count, const char *text,
                         const struct chaos_catalogue *catalogue, struct error *error)
 {
@@ -253,7 +252,8 @@ static const struct option *find_option(struct bytes name)
     return NULL;
 }
 
-/* Takes argv[*at], and the value after it. */
+/* Parses the option at argv[*at]. If its value is a separate argument, advances *at to the
+ * value. */
 static bool take_word(struct chaos_options *options, int argc, char **argv, int *at, uint64_t *seen,
                       const struct chaos_catalogue *catalogue, struct error *error)
 {
@@ -410,7 +410,8 @@ static void write_duration(struct buffer *out, int64_t ms)
     }
 }
 
-/* In single quotes where a shell would make something else of it. */
+/* Writes an option and its value, quoted for the shell if necessary. Writes nothing if `text` is
+ * NULL. */
 static void write_word(struct buffer *out, const char *option, const char *text)
 {
     if (text == NULL) {

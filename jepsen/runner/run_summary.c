@@ -1,6 +1,6 @@
 /*
- * run_summary.c - shares of operations, faults by name, recoveries, each checker's verdict, and the
- * commands that go on from here.
+ * run_summary.c - prints the summary of a run: operation outcomes, faults, recovery times, each
+ * checker's verdict, and the commands to repeat or recheck the run.
  */
 #include "run_summary.h"
 
@@ -40,7 +40,8 @@ static bool is_same(const struct fault_window *one, const struct fault_window *o
     return bytes_equal(one->name, other->name);
 }
 
-/* Faults by name, and the moments of what the nemesis saw. */
+/* Prints how often each fault occurred. The list includes single events such as :not-healthy, but
+ * the total does not count them. */
 static void print_faults(const struct history *history)
 {
     uint32_t count;

@@ -1,6 +1,4 @@
-/*
- * run_summary.h - what a run was, and what came of it, for people: on stdout.
- */
+/* run_summary.h - prints a human-readable summary of a run to stdout. */
 #ifndef JEPSEN_RUN_SUMMARY_H
 #define JEPSEN_RUN_SUMMARY_H
 

@@ -1,17 +1,18 @@
 /*
- * schedule.c - the plan of a run. Happy path: chapters until the time is used up, each of storms
- * until it is over. Nothing can fail; a plan that breaks a rule of schedule.h is our own mistake.
+ * schedule.c - generates the fault schedule of a run. It fills the run with chapters, and each
+ * chapter with storms (see schedule.h). Generation cannot fail. A schedule that violates an
+ * invariant is a bug, and triggers an assertion.
  */
 #include "schedule.h"
 
 #include <assert.h>
 #include <stdlib.h>
 
-#define FIRST_QUIET_MS 3000 /* clients warm up: what follows is compared with this */
-#define LAST_QUIET_MS  2000 /* the last storm's recovery is seen */
+#define FIRST_QUIET_MS 3000 /* warm-up without faults, which serves as the baseline */
+#define LAST_QUIET_MS  2000 /* time to observe the recovery from the last storm */
 #define AT_ONCE_MOST   4
 
-/* What is left of the nemeses until each has had its turn. */
+/* The nemeses that have not been scheduled since the bag was last filled. */
 struct bag {
     const struct schedule_choice *choice;
     const struct nemesis **left;
@@ -20,7 +21,7 @@ struct bag {
 
 struct chapter {
     int64_t until_ms;
-    uint32_t most; /* at once */
+    uint32_t most; /* maximum number of concurrent faults */
     int64_t storm_ms;
     int64_t quiet_ms;
 };
@@ -42,7 +43,7 @@ static void add(struct schedule *schedule, int64_t at_ms, enum act_kind kind,
         (struct act){.at_ms = at_ms, .kind = kind, .nemesis = nemesis};
 }
 
-/* In a random order. */
+/* Fills the bag, in random order, with the nemeses in `list` that are selected for the run. */
 static void fill_bag(struct bag *bag, const struct nemesis *const *list, uint32_t count,
                      struct random *random)
 {
@@ -70,7 +71,8 @@ static bool goes_with(const struct nemesis *nemesis, const struct nemesis *const
     return true;
 }
 
-/* Up to `most` of different kinds; what does not go with the first ones waits in the bag. */
+/* Takes up to `most` compatible nemeses from the bag, and returns their number. Incompatible ones
+ * stay in the bag. */
 static uint32_t choose(struct bag *bag, struct random *random, uint32_t most,
                        const struct nemesis **chosen)
 {
@@ -89,7 +91,7 @@ static uint32_t choose(struct bag *bag, struct random *random, uint32_t most,
         }
     }
     bag->left_count = kept;
-    assert(count > 0); /* the first one in the bag goes with nobody else */
+    assert(count > 0); /* the first nemesis has nothing to conflict with */
     return count;
 }
 
@@ -100,7 +102,8 @@ static int by_time(const void *left, const void *right)
     if (a->at_ms != b->at_ms) {
         return a->at_ms < b->at_ms ? -1 : 1;
     }
-    return strcmp(a->nemesis->name, b->nemesis->name); /* one kind each, so never equal */
+    /* Break ties by name, which is unique within a storm. */
+    return strcmp(a->nemesis->name, b->nemesis->name);
 }
 
 static void add_storm(struct schedule *schedule, struct random *random,
@@ -121,8 +124,8 @@ static void add_storm(struct schedule *schedule, struct random *random,
     add(schedule, at_ms + length_ms, ACT_HEALTH, NULL);
 }
 
-/* Storms of a short run are short, and so are chapters: it shall have four storms, and more than
- * one mixture. */
+/* Draws the parameters of a chapter. Storms and chapters scale with the length of the run, so that
+ * a short run still has about four storms and more than one chapter. */
 static struct chapter draw_chapter(struct random *random, int64_t at_ms, int64_t time_ms)
 {
     int64_t longest_ms = time_ms / 5;
@@ -136,7 +139,8 @@ static struct chapter draw_chapter(struct random *random, int64_t at_ms, int64_t
     };
 }
 
-/* What one fault draws does not change the next, however long it was on. */
+/* Gives each fault its own random sequence. A fault's choices then do not depend on how many
+ * numbers earlier faults consumed, which varies with timing. */
 static void give_sequences(struct schedule *schedule, uint64_t seed)
 {
     uint64_t number = 0;
@@ -203,7 +207,7 @@ void schedule_free(struct schedule *schedule)
     *schedule = (struct schedule){.acts = NULL};
 }
 
-/* Which of the acts before `at` are starts that nobody has stopped. */
+/* Stores in `on` the faults that are active just before act `at`, and returns their number. */
 static uint32_t find_on(const struct schedule *schedule, uint32_t at, const struct nemesis **on)
 {
     uint32_t count = 0;

@@ -1,20 +1,22 @@
 /*
- * schedule.h - what goes wrong when: the plan of a run, drawn from its seed alone.
+ * schedule.h - the fault schedule of a run, which is derived from the run's seed.
  *
- * Quiet spells and storms take turns. A storm is one nemesis or several of different kinds, each
- * with a beginning and an end of its own; a chapter has a mixture of its own: how many at once, how
- * long, how much quiet between. Nemeses come from a bag that is refilled when it is empty, so that
- * each has its turn before any has its second. A run that goes on where others have ended begins
- * with the rest of their bag.
+ * A schedule alternates between quiet periods and storms. A storm consists of one or more nemeses
+ * of different kinds, each with its own start and stop time. Consecutive storms are grouped into
+ * chapters. Each chapter has its own limits for the number of concurrent faults, the length of
+ * storms, and the length of quiet periods.
  *
- * Invariants, asserted when a plan is made:
- *   - acts stand in the order of time, none after the end;
- *   - each fault that starts is stopped, and never starts twice without a stop;
- *   - no two of a kind are on at once; one that `destroys` is on alone, and starts right after a
- *     check of the cluster's health;
- *   - after each storm the health is checked.
+ * Nemeses are drawn from a bag that is refilled only when it is empty, so each runs once before any
+ * runs twice. In a campaign, a run starts with the nemeses that earlier runs left in the bag.
  *
- * Times are as planned: who waits longer for a healthy cluster is late with all that follows.
+ * schedule_make asserts these invariants:
+ * - Acts are sorted by time, and none is after the end of the run.
+ * - Every fault that starts is stopped, and does not start again before that.
+ * - Two faults of the same kind never overlap. A fault with `destroys` overlaps no other, and
+ *   starts immediately after a health check.
+ * - Every storm is followed by a health check.
+ *
+ * The times are planned times. A long wait for a healthy cluster delays all later acts.
  */
 #ifndef JEPSEN_SCHEDULE_H
 #define JEPSEN_SCHEDULE_H
@@ -22,8 +24,8 @@
 #include "nemesis.h"
 
 enum act_kind {
-    ACT_HEALTH,  /* nothing is on: wait for a healthy cluster */
-    ACT_DIGESTS, /* likewise: compare the nodes' states */
+    ACT_HEALTH,  /* wait for a healthy cluster; no fault is active */
+    ACT_DIGESTS, /* compare the nodes' states; no fault is active */
     ACT_START,
     ACT_STOP
 };
@@ -31,8 +33,8 @@ enum act_kind {
 struct act {
     int64_t at_ms;
     enum act_kind kind;
-    const struct nemesis *nemesis; /* START, STOP */
-    struct random random;          /* START: a sequence of the fault's own */
+    const struct nemesis *nemesis; /* for ACT_START and ACT_STOP */
+    struct random random;          /* for ACT_START: the fault's own random sequence */
 };
 
 struct schedule {
@@ -42,21 +44,21 @@ struct schedule {
 };
 
 struct schedule_choice {
-    const struct nemesis *const *among; /* each once; none: quiet all the time */
+    const struct nemesis *const *among; /* distinct nemeses to choose from; may be empty */
     uint32_t count;
-    const struct nemesis *const
-        *first; /* they have their turn before others; not among: left out */
+    /* Nemeses to schedule before the others. Any that are not in `among` are ignored. */
+    const struct nemesis *const *first;
     uint32_t first_count;
 };
 
 void schedule_make(struct schedule *schedule, const struct schedule_choice *choice, uint64_t seed,
                    int64_t time_ms);
 void schedule_free(struct schedule *schedule);
-/* What is left of the bag of runs that have been: of `count` nemeses those that had fewer turns
- * than others. Returns how many; `owed` has room for all. */
+/* Finds the nemeses in `among` that have run less often than some other, according to `turns`.
+ * Stores them in `owed`, which must have space for `count` entries, and returns their number. */
 uint32_t schedule_owed(const struct nemesis *const *among, const uint32_t *turns, uint32_t count,
                        const struct nemesis **owed);
-/* Which invariant is broken, or NULL. */
+/* Returns a description of the first violated invariant, or NULL if the schedule is valid. */
 const char *schedule_fault(const struct schedule *schedule, int64_t time_ms);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * shortfall.c - see shortfall.h.
+ * shortfall.c - checks whether a run needs more operations or faults (shortfall.h).
  */
 #include "shortfall.h"
 

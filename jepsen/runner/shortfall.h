@@ -1,5 +1,6 @@
 /*
- * shortfall.h - finds out, while clients still run, whether a history is too small for a verdict.
+ * shortfall.h - determines, while the clients are still running, whether the history is too small
+ * for a verdict.
  *
  * It runs the checkers `enough` and `recovery` on the history so far, so that the decision to
  * extend a run and the final analysis apply the same rules.
@@ -10,9 +11,10 @@
 #include "check.h"
 
 struct shortfall {
-    bool found;          /* one of the two checkers would report unknown, and neither invalid */
-    bool needs_quiet;    /* the share of answered operations is too low; faults would lower it */
-    struct error reason; /* the checker's message, if found */
+    bool found; /* true if either checker reports unknown and neither reports invalid */
+    /* True if the share of answered operations is too low. More faults would lower it further. */
+    bool needs_quiet;
+    struct error reason; /* the checker's message, if `found` is true */
 };
 
 /* Reads the history file at `path`, which may still grow. Returns false if it cannot be read. */

@@ -1,5 +1,5 @@
 /*
- * stage.c - happy path: network, nodes, load, in this order; closed the other way round.
+ * stage.c - opens the network, the nodes and the load of a run, and closes them in reverse order.
  */
 #include "stage.h"
 
@@ -10,11 +10,11 @@
 
 #include "directory.h"
 
-#define NODE_HOSTS        NODES_MOST /* members come and go, and no number is used again */
+#define NODE_HOSTS        NODES_MOST /* one host per node id, because ids are never reused */
 #define CLIENT_HOSTS_MOST 8
 #define CLIENT_TIMEOUT_MS 3000
-#define DISK_BYTES        (UINT64_C(1) << 30) /* sparse */
-#define ELECTION_MS       500 /* two cores run all of it: 300, the program's own, is too nervous */
+#define DISK_BYTES        (UINT64_C(1) << 30) /* the image is a sparse file */
+#define ELECTION_MS       500 /* the default of 300 is too short when everything shares two cores */
 
 static bool enter(void *context, uint32_t client_number, struct error *error)
 {
@@ -35,7 +35,7 @@ static const char *endpoints_of(void *context, uint32_t client_number)
 static bool open_nodes(struct stage *stage, const struct stage_options *options,
                        struct error *error)
 {
-    /* Snapshots are taken, logs trimmed and disks scrubbed several times in a run of a minute. */
+    /* These flags make nodes take snapshots, trim logs and scrub disks several times a minute. */
     const struct certificates *files = &stage->certificates;
     const char *flags[] = {"--snapshot-log-entries",
                            "4000",
@@ -43,7 +43,7 @@ static bool open_nodes(struct stage *stage, const struct stage_options *options,
                            "1048576",
                            "--scrub-interval",
                            "2s",
-                           options->chaos->has_tls ? "--tls" : NULL, /* else the end */
+                           options->chaos->has_tls ? "--tls" : NULL, /* NULL ends the list */
                            "require",
                            "--tls-ca",
                            files->authority,

@@ -1,12 +1,11 @@
 /*
- * stage.h - what a run stands on: the network and its hosts, the nodes, the clients' load.
+ * stage.h - the environment of a run: the network, the nodes and the client load.
  *
- * Hosts: one for each node that will ever be, then those of the clients, last the operator's.
- * Clients are spread over their hosts evenly. Every fourth client knows one node only, and finds
- * the leader through it; the others know all.
+ * The network has one host for each possible node, then the clients' hosts, and last the operator's
+ * host. Clients are spread evenly over their hosts. Every fourth client is given the endpoint of
+ * only one node, and finds the leader through it. The other clients are given all endpoints.
  *
- * Errors: what could not be opened or started. Threads: the run's; the load's threads enter their
- * hosts by themselves.
+ * Only the run's main thread may call these functions. Each thread of the load enters its own host.
  */
 #ifndef JEPSEN_STAGE_H
 #define JEPSEN_STAGE_H
@@ -18,7 +17,7 @@
 
 struct stage {
     struct network *network;
-    struct certificates certificates; /* with TLS */
+    struct certificates certificates; /* used only with TLS */
     struct nodes *nodes;
     struct load *load;
     uint32_t first_client_host;
@@ -31,19 +30,20 @@ struct stage_options {
     struct recorder *recorder;
     const char *directory;
     const char *program;
-    const char *disk_faults; /* NULL: without */
+    const char *disk_faults; /* path of the library to preload, or NULL */
     const char *faketime;
     uint64_t seed;
 };
 
-/* All nodes run, but need not be well yet. What was opened before something failed is there for
- * stage_close. */
+/* Opens the stage and starts all nodes, without waiting for them to become healthy. Call
+ * stage_close even if this fails. */
 bool stage_open(struct stage *stage, const struct stage_options *options, struct error *error);
-/* SIGTERM to all nodes that run, so that their logs have an end. */
+/* Sends SIGTERM to all running nodes, so that their logs are complete. */
 bool stage_end_nodes(struct stage *stage, struct error *error);
-/* What the nodes had on their disks is in the run's directory then, as n1, n2, ... */
+/* Closes the stage, and saves the contents of the nodes' disks in the run's directory as n1, n2 and
+ * so on. */
 void stage_close(struct stage *stage);
-/* Removes that again. */
+/* Deletes the disk contents that stage_close saved. */
 bool stage_remove_disks(const char *directory, struct error *error);
 
 #endif

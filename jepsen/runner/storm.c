@@ -1,9 +1,11 @@
 /*
- * storm.c - happy path: wait until the next act of the schedule is due, do it; while faults are on
- * and have turns to make, make them; when the time is up, stop what is on.
+ * storm.c - executes a fault schedule. It waits until each act is due and performs it. Between
+ * acts, it calls the periodic callback of each active fault. When the time is up, it stops all
+ * faults that are still active.
  *
- * A slow act delays all later ones. Storms that would then begin after the end are left out, but a
- * fault that has begun keeps its planned length, so that a busy machine does not make it harmless.
+ * A slow act delays all later ones, and storms that would then begin after the end of the run are
+ * skipped. A fault that has begun keeps its planned length, so that a busy machine does not make it
+ * harmless.
  */
 #include "storm.h"
 
@@ -13,8 +15,10 @@
 #include "clock.h"
 #include "interrupt.h"
 
-#define LOOK_MS  1000 /* a wait for health is cut into pieces, to notice an interrupt */
-#define ENDED_MS 5000 /* clients see what it comes to, before the run ends */
+#define LOOK_MS 1000 /* interval between checks for an interrupt while waiting for health */
+/* How long the run continues after a node exits unexpectedly, so that clients observe the
+ * effects. */
+#define ENDED_MS 5000
 
 static void record(struct storm *storm, const char *prefix, const char *name, struct bytes value)
 {
@@ -71,7 +75,8 @@ static bool stop(struct storm *storm, const struct nemesis *nemesis, struct erro
     return fine || error_wrap(error, "%s can't be stopped", nemesis->name);
 }
 
-/* In the order in which they were stopped. */
+/* Calls `finish` for each stopped fault that has one, in the order in which the faults were
+ * stopped. */
 static bool finish_all(struct storm *storm, struct error *error)
 {
     bool fine = true;
@@ -99,7 +104,8 @@ static enum storm_end not_healthy(struct storm *storm, const struct error *error
     return STORM_NOT_HEALTHY;
 }
 
-/* A fault that makes nodes end is on, or was, and what it left to be done is not done. */
+/* Returns true if nodes are allowed to exit on their own, because a fault with `ends_nodes` is
+ * active or not yet finished. */
 static bool may_end(const struct storm *storm)
 {
     bool may = false;
@@ -119,8 +125,8 @@ static enum storm_end tell_ended(struct storm *storm, struct error *error)
     return not_healthy(storm, error);
 }
 
-/* Other faults are no reason for a node to end by itself. Who has done it stays noted: the next
- * fault may start it again. */
+/* Checks for a node that has exited without cause, and returns STORM_NOT_HEALTHY once ENDED_MS has
+ * passed since then. The node's id is saved because a later fault may restart it. */
 static enum storm_end look_for_ended(struct storm *storm, struct error *error)
 {
     struct nodes *nodes = storm->ground.nodes;
@@ -160,7 +166,7 @@ bool storm_end_nodes(struct storm *storm, struct error *error)
     return true;
 }
 
-/* The first error counts; the others are tried all the same. */
+/* Stops all active faults, even if some fail to stop. Reports the first error. */
 static bool stop_all(struct storm *storm, struct error *error)
 {
     bool fine = true;
@@ -228,7 +234,7 @@ static enum storm_end perform(struct storm *storm, const struct act *act, struct
     abort();
 }
 
-/* Until then, with turns between. */
+/* Waits until `until_ms`, and meanwhile calls the periodic callbacks of the active faults. */
 static enum storm_end wait_until(struct storm *storm, int64_t until_ms, struct error *error)
 {
     while (clock_now_ms() < until_ms) {

@@ -1,13 +1,17 @@
 /*
- * storm.h - the nemesis at work: makes the faults of a schedule, records them, and sees to it that
- * the cluster is well again after them.
+ * storm.h - injects the faults of a schedule, records them in the history, and checks that the
+ * cluster recovers.
  *
- * Events: :start-X and :stop-X, each twice, about to be and done, the second with what was done.
- * What the cluster does wrong to the nemesis' eyes is a moment: :not-healthy, with why; the run has
- * to end then, and the checker `recovery` calls it invalid. That is a cluster that is not well in
- * time after all faults, and a node that has ended by itself while nothing was on that ends nodes.
+ * The events :start-X and :stop-X are each recorded twice, before and after the action. The second
+ * event describes what was done.
  *
- * However it ends, storm_run leaves no fault behind that could be stopped.
+ * A :not-healthy event is recorded, with a reason, in two cases:
+ * - The cluster does not become healthy in time after all faults have stopped.
+ * - A node exits on its own while no fault with `ends_nodes` is active.
+ *
+ * The run must then end, and the `recovery` checker reports it as invalid.
+ *
+ * storm_run always tries to stop all active faults before it returns.
  */
 #ifndef JEPSEN_STORM_H
 #define JEPSEN_STORM_H
@@ -16,39 +20,39 @@
 #include "schedule.h"
 
 enum storm_end {
-    STORM_OVER,        /* the time is up */
-    STORM_INTERRUPTED, /* all faults are stopped, early */
-    STORM_NOT_HEALTHY, /* recorded; the error tells */
-    STORM_BROKEN       /* the testbed can't go on: the error tells */
+    STORM_OVER,        /* completed normally */
+    STORM_INTERRUPTED, /* a signal ended the wait early */
+    STORM_NOT_HEALTHY, /* :not-healthy was recorded; `error` has the reason */
+    STORM_BROKEN       /* the testbed failed; `error` has the reason */
 };
 
 struct storm {
     struct nemesis_ground ground;
     struct recorder *recorder;
     struct digests_options digests;
-    uint32_t healthy_limit_ms; /* from the end of all faults */
+    uint32_t healthy_limit_ms; /* time allowed for recovery after all faults have stopped */
     struct on {
         const struct nemesis *nemesis;
         void *state;
-        struct random random; /* the nemesis' own while it is on */
+        struct random random; /* the fault's own random sequence */
     } on[8];
     uint32_t on_count;
-    struct on unfinished[8]; /* stopped, and to be finished before the cluster is looked at */
+    /* Stopped faults whose `finish` must run before the next health check. */
+    struct on unfinished[8];
     uint32_t unfinished_count;
-    uint32_t ended_id; /* a node that has ended by itself, without a reason; 0: none */
+    uint32_t ended_id; /* a node that exited without cause, or 0 */
     int ended_status;
-    int64_t ended_ms; /* when that was seen */
+    int64_t ended_ms; /* time at which that exit was noticed */
 };
 
-/* Until the time is up, from now on. */
+/* Executes `schedule`, starting now, and returns after at least `time_ms` unless it ends early. */
 enum storm_end storm_run(struct storm *storm, const struct schedule *schedule, int64_t time_ms,
                          struct error *error);
-/* Waits until all nodes are well; nothing may be on. `patient`: whether or not an interrupt has
- * come.
- */
+/* Waits until the cluster is healthy. No fault may be active. If `patient` is true, an interrupt
+ * does not end the wait. */
 enum storm_end storm_wait_healthy(struct storm *storm, bool patient, struct error *error);
-/* The run is over and the cluster is well: ends all nodes. Who had ended before, or does not end in
- * order, is recorded as :not-healthy, too. */
+/* Terminates all nodes at the end of a run. Records :not-healthy for each node that had already
+ * exited or that does not exit cleanly. */
 bool storm_end_nodes(struct storm *storm, struct error *error);
 
 #endif
