@@ -1,6 +1,4 @@
-/*
- * plot.c - paper, axes, legend, faults.
- */
+/* plot.c - draws the parts that all plots share: the canvas, axes, legend and fault windows. */
 #include "plot.h"
 
 #include <math.h>
@@ -10,10 +8,10 @@
 #define LEFT         120
 #define RIGHT        24
 #define TOP          64
-#define HEIGHT       360 /* of the field */
-#define AXIS         52  /* room below it, for numbers and unit */
+#define HEIGHT       360 /* height of the plot area */
+#define AXIS         52  /* space below the plot area for the x axis labels */
 #define LANE         18
-#define LETTER       5.2 /* a letter's width in a lane */
+#define LETTER       5.2 /* approximate width of a character in a lane's label */
 #define FIELD        (WIDTH - LEFT - RIGHT)
 #define LEGEND_WIDTH 150
 
@@ -64,7 +62,7 @@ void plot_escape(struct buffer *out, struct bytes text)
             buffer_printf(out, "&quot;");
             break;
         default:
-            if (text.data[i] >= 0x20) { /* XML has no control characters */
+            if (text.data[i] >= 0x20) { /* XML does not allow control characters */
                 buffer_append(out, &text.data[i], 1);
             }
             break;
@@ -86,7 +84,8 @@ double plot_y(const struct plot *plot, double value)
     return TOP + HEIGHT * (1 - (share > 1 ? 1 : share));
 }
 
-/* 1, 2 or 5 times a power of ten, so that about `parts` of it make `most`. */
+/* Returns a tick step that divides `most` into about `parts` intervals. The step is 1, 2 or 5 times
+ * a power of ten. */
 static double step_of(double most, int parts)
 {
     double rough = most / parts;
@@ -97,7 +96,8 @@ static double step_of(double most, int parts)
 
 /* ---- faults ---- */
 
-/* Kinds that have no lane any more share the last. */
+/* Returns the lane for the window's kind of fault, or the next free lane if the kind is new. If all
+ * lanes are taken, returns the last one. */
 static uint32_t lane_of(const struct plot *plot, const struct fault_window *window)
 {
     struct bytes kind = fault_kind(window);
@@ -117,7 +117,8 @@ static void make_lanes(struct plot *plot)
     }
 }
 
-/* What is left of the name beside its lane's, in the bar where it fits. */
+/* Labels a fault's bar with its name, if the label fits. The kind prefix is omitted because the
+ * lane already shows it. */
 static void name_window(struct plot *plot, const struct fault_window *window, double from,
                         double width, int top)
 {

@@ -1,10 +1,10 @@
 /*
- * plot.h - pictures of a run over time, as SVG that any browser shows and that needs nothing from a
- * network: axes with units, a legend, and the windows of faults, shaded behind the curves and named
- * in lanes below.
+ * plot.h - plots of a run over time, as self-contained SVG files. Each plot has labelled axes and a
+ * legend. The periods with faults are shaded behind the curves, and labelled in lanes below the
+ * plot.
  *
- * A picture's size is bounded whatever the history's: points that fall on the same place of the
- * paper are drawn once.
+ * The file size does not grow with the number of operations, because points that fall on the same
+ * pixel are drawn only once.
  */
 #ifndef JEPSEN_PLOT_H
 #define JEPSEN_PLOT_H
@@ -12,40 +12,42 @@
 #include "faults.h"
 #include "history.h"
 
-#define PLOT_LANES 10 /* kinds of faults that get a lane; more share the last */
+#define PLOT_LANES 10 /* maximum number of lanes; further kinds of faults share the last */
 
 struct plot {
     struct buffer *out;
     const struct history *history;
     struct fault_window *windows;
     uint32_t window_count;
-    struct bytes kinds[PLOT_LANES]; /* of faults: one a lane, in the order of first appearance */
+    struct bytes kinds[PLOT_LANES]; /* each lane's kind of fault, in order of appearance */
     uint32_t lanes;
-    double seconds; /* the x axis ends here */
-    double least;   /* the y axis, in its unit */
-    double most;
+    double seconds; /* upper end of the x axis */
+    double least;   /* lower end of the y axis */
+    double most;    /* upper end of the y axis */
     bool log;
-    uint32_t legend; /* entries so far */
+    uint32_t legend; /* number of legend entries drawn so far */
 };
 
-/* The paper, title, axes with grid, faults. `most` of 0 or less: there is nothing to show. */
+/* Starts a plot by drawing the background, title, faults, axes and grid. The y axis ranges from
+ * `least` to `most`, and is logarithmic if `log` is true. */
 void plot_begin(struct plot *plot, struct buffer *out, const struct history *history,
                 const char *title, const char *unit, double least, double most, bool log);
 void plot_end(struct plot *plot);
-/* Places on the paper. */
+/* These two functions convert data values to SVG coordinates. */
 double plot_x(const struct plot *plot, double seconds);
 double plot_y(const struct plot *plot, double value);
 void plot_legend(struct plot *plot, const char *colour, const char *text);
-/* Text with what HTML and SVG would take for markup written out. */
+/* Appends `text` to `out`, escaped for HTML and SVG. */
 void plot_escape(struct buffer *out, struct bytes text);
 const char *plot_outcome_colour(enum outcome outcome);
 const char *plot_outcome_name(enum outcome outcome);
 
-/* Each operation a point: when it was invoked, how long it took, what became of it. */
+/* Plots each completed operation as a point by invocation time and latency, coloured by outcome. */
 void plot_latency_raw(struct buffer *out, const struct history *history);
-/* The median, 95 and 99 percent and the longest, over time, of what was answered. */
+/* Plots the median, 95th percentile, 99th percentile and maximum latency of answered operations
+ * over time. */
 void plot_latency_quantiles(struct buffer *out, const struct history *history);
-/* Completions a second, by outcome. */
+/* Plots the number of completed operations per second, by outcome. */
 void plot_rate(struct buffer *out, const struct history *history);
 
 #endif

@@ -1,12 +1,10 @@
-/*
- * plot_latency.c - how long operations took.
- */
+/* plot_latency.c - plots the latency of operations. */
 #include <math.h>
 #include <stdlib.h>
 
 #include "plot.h"
 
-#define COLUMNS   860 /* of the paper's grid: a point falls on one of its places */
+#define COLUMNS   860 /* COLUMNS and ROWS define a grid with at most one point per cell */
 #define ROWS      360
 #define LEAST_MS  0.1
 #define QUANTILES 4
@@ -16,7 +14,7 @@ static double latency_ms(const struct operation *operation)
     return (double)(operation->completed_ns - operation->invoked_ns) / 1e6;
 }
 
-/* The power of ten above the longest. */
+/* Returns the smallest power of ten, at least 1, that no latency in milliseconds exceeds. */
 static double most_ms(const struct history *history)
 {
     double most = 1;
@@ -35,7 +33,7 @@ static uint32_t place_in(double share, uint32_t count)
     return place < 0 ? 0 : place >= count ? count - 1 : (uint32_t)place;
 }
 
-/* The points of one outcome, each place of the grid once. */
+/* Draws the operations with this outcome, with at most one point per grid cell. */
 static void draw_points(struct plot *plot, enum outcome outcome)
 {
     const struct history *history = plot->history;
@@ -91,7 +89,7 @@ void plot_latency_raw(struct buffer *out, const struct history *history)
 /* ---- quantiles ---- */
 
 struct sample {
-    uint32_t slice; /* of time */
+    uint32_t slice; /* index of the time slice */
     float ms;
 };
 
@@ -122,7 +120,7 @@ static struct sample *take_samples(const struct plot *plot, uint32_t slices, uin
     return samples;
 }
 
-/* A line through the slices that have samples; it breaks where one has none. */
+/* Draws one quantile as a line. The line has a gap at each time slice without samples. */
 static void draw_quantile(struct plot *plot, const struct sample *samples, uint32_t count,
                           uint32_t slices, double quantile, const char *colour)
 {

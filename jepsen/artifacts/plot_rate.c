@@ -1,9 +1,9 @@
 /*
- * plot_rate.c - completions a second, by outcome.
+ * plot_rate.c - plots the number of completed operations per second, by outcome.
  *
- * The reading of everything at a run's end makes a peak of many times what clients did before. The
- * paper goes up to twice what nine tenths of the time stay below, unless the highest is not much
- * above that; what is higher is cut off, and the title says how high it was.
+ * The final reads of a run cause a peak that is many times the normal rate. If the peak exceeds
+ * three times the 90th percentile, the y axis ends at twice that percentile. Higher values are
+ * clipped, and the title states the peak rate.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -40,7 +40,8 @@ static int by_size(const void *left, const void *right)
     return *a < *b ? -1 : *a > *b;
 }
 
-/* Where the paper ends. */
+/* Returns the upper end of the y axis, in operations per time slice. Stores the peak in
+ * *highest. */
 static double top_of(const uint32_t *counts, uint32_t slices, uint32_t *highest)
 {
     uint32_t *sorted = memory_alloc(slices * sizeof *sorted);

@@ -1,6 +1,4 @@
-/*
- * report.c - see report.h. Happy path: read, analyse, print, write. Fails: reading and writing.
- */
+/* report.c - loads a stored run, analyzes it, and prints and saves the results. */
 #include "report.h"
 
 #include <inttypes.h>

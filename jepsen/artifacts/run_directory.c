@@ -1,6 +1,6 @@
 /*
- * run_directory.c - files of a run's directory. Each is written beside its place and renamed, so
- * that none is ever half there.
+ * run_directory.c - reads and writes the files in a run's directory. Each file is written under a
+ * temporary name and then renamed, so that it is never incomplete.
  */
 #include "run_directory.h"
 
@@ -73,7 +73,7 @@ static const struct {
     {"default-ttl-ms", offsetof(struct check_options, default_ttl_ms)},
 };
 
-/* All of them are 64 bits wide. */
+/* Reads the option at `offset`. All options in option_keys are 64 bits wide. */
 static int64_t get_option(const struct check_options *options, size_t offset)
 {
     int64_t value;

@@ -1,8 +1,8 @@
 /*
- * timeline.c - see timeline.h.
+ * timeline.c - renders a history as an HTML timeline.
  *
- * Time runs down, one row for each event that is shown, so that order can be read off and waiting
- * takes no room; the real times stand in the boxes.
+ * Time runs downward, with one row for each event that is shown. The layout therefore shows the
+ * order of events, and idle time takes no space. The actual times appear in the tooltips.
  */
 #include "timeline.h"
 
@@ -12,29 +12,29 @@
 #include "faults.h"
 #include "plot.h"
 
-#define ROW     19 /* pixels */
+#define ROW     19 /* ROW, COLUMN and NEMESIS are sizes in pixels */
 #define COLUMN  190
 #define NEMESIS 150
-#define LINKS   200 /* to faults */
+#define LINKS   200 /* maximum number of links to faults */
 
 struct row {
     uint32_t event;
-    uint32_t operation; /* NAME_NONE: a fault */
+    uint32_t operation; /* NAME_NONE for a fault event */
 };
 
 struct timeline {
     struct buffer *out;
     const struct history *history;
     const struct analysis *analysis;
-    bool *shown;      /* operations */
-    bool *named;      /* operations that a reason names */
-    uint32_t *row_of; /* event -> row, of events that are shown */
+    bool *shown;      /* per operation: true if it is drawn */
+    bool *named;      /* per operation: true if a checker's finding refers to it */
+    uint32_t *row_of; /* row of each event that is shown */
     uint32_t row_count;
-    uint32_t *column_of; /* operation -> column */
+    uint32_t *column_of; /* column of each operation that is shown */
     uint32_t column_count;
 };
 
-/* ---- what is shown ---- */
+/* ---- selection and layout ---- */
 
 static void show_around(struct timeline *timeline, uint32_t operation, uint32_t *left)
 {
@@ -47,7 +47,8 @@ static void show_around(struct timeline *timeline, uint32_t operation, uint32_t 
     }
 }
 
-/* Those that began last before, and first after, each act of the nemesis. */
+/* Selects the operations around each fault event. *left is the number of operations that may still
+ * be selected. */
 static void show_faults(struct timeline *timeline, uint32_t *left)
 {
     const struct history *history = timeline->history;
@@ -92,8 +93,8 @@ static void number_rows(struct timeline *timeline)
     }
 }
 
-/* A process keeps its column; after an info, or its last operation that is shown, another gets it.
- */
+/* Assigns a column to each process. The column is reused after the last shown operation of that
+ * process has completed. */
 static void number_columns(struct timeline *timeline)
 {
     const struct history *history = timeline->history;
@@ -201,7 +202,7 @@ static void write_reasons(struct timeline *timeline)
     buffer_printf(out, "</table>\n");
 }
 
-/* A link to each, so that nobody has to scroll for them. */
+/* Writes a list of links to the faults, so that the reader can jump to them. */
 static void write_fault_links(struct timeline *timeline)
 {
     struct buffer *out = timeline->out;
@@ -290,7 +291,7 @@ static void write_faults(struct timeline *timeline)
     }
 }
 
-/* Where operations are left out, a line says how many. */
+/* Marks each range of omitted operations with a line that states their number. */
 static void write_gaps(struct timeline *timeline)
 {
     const struct history *history = timeline->history;

@@ -1,19 +1,20 @@
 /*
- * timeline.h - who did what when, as a page of HTML: a column for each process that lives at a
- * time, a box for each operation from its invocation down to its completion, the nemesis on the
- * left, reasons of checkers on top with links to the operations that they name.
+ * timeline.h - renders a history as a self-contained HTML page.
  *
- * The page is bounded: the operations around each one that a reason names, those around each act of
- * the nemesis, and the first ones of the run; what is left out between is said. It needs nothing
- * from a network.
+ * Each concurrent process has a column, and each operation is a box that extends from its
+ * invocation down to its completion. Faults appear on the left. The checkers' findings are listed
+ * at the top, with links to the operations involved.
+ *
+ * To limit its size, the page shows only the first operations of the run and the operations around
+ * each finding and each fault. It marks where operations are omitted.
  */
 #ifndef JEPSEN_TIMELINE_H
 #define JEPSEN_TIMELINE_H
 
 #include "check.h"
 
-#define TIMELINE_FIRST  1000 /* operations from the beginning on */
-#define TIMELINE_AROUND 40   /* before and after each that is named, or fault */
+#define TIMELINE_FIRST  1000 /* number of operations shown from the start of the run */
+#define TIMELINE_AROUND 40   /* operations shown before and after each finding or fault */
 #define TIMELINE_MOST   8000
 
 void timeline_write(struct buffer *out, const struct history *history,
