@@ -1,15 +1,15 @@
 /*
- * backorders.c - what is not there yet is sold, too: orders wait, deliveries come, and who waits
- * gives up, changes the order, pays as soon as the goods are there, or is forgotten and expires.
+ * backorders.c - a workload in which orders wait for stock. Deliveries arrive at random. A waiting
+ * order may be cancelled, edited, replaced, paid once its units are in stock, or left to expire.
  *
- * There are always more wishes than goods, so that each unit that comes free has somebody to go to.
+ * Demand always exceeds supply, so every unit that becomes available goes to a waiting order.
  */
 #include <stdlib.h>
 
 #include "shop.h"
 
-#define PROMISED_MOST 60   /* of a SKU */
-#define SHORT_TTL_MS  4000 /* of every eighth order */
+#define PROMISED_MOST 60   /* backorder limit of each SKU */
+#define SHORT_TTL_MS  4000 /* TTL of every eighth order */
 
 static void *backorders_open(const struct workload_options *options)
 {
@@ -40,7 +40,8 @@ static bool backorders_begin(void *shared, struct client *client, struct error *
     return true;
 }
 
-/* Whoever says the order says it so. `cart`: it takes the place of this one. */
+/* Reserves the order with backorders allowed. All clients send the same request for a given order.
+ * If `cart` is not NULL, the order replaces that cart. */
 static enum client_outcome reserve(struct shop *shop, struct client *client, uint32_t client_number,
                                    const struct shop_order *order, const struct shop_order *cart)
 {
@@ -64,7 +65,7 @@ static void make_order(struct shop *shop, struct client *client, uint32_t client
     }
 }
 
-/* More of it, or less. */
+/* Changes the quantity of one random line. */
 static void edit(struct shop *shop, struct client *client, uint32_t client_number,
                  struct shop_order order)
 {
@@ -78,7 +79,8 @@ static void edit(struct shop *shop, struct client *client, uint32_t client_numbe
     shop_request(shop, client, client_number, &order, edit);
 }
 
-/* Paid, if its goods are there. Who waits on may lose patience. */
+/* Takes the next step with one of the client's open orders: pays, edits, replaces, cancels or
+ * releases it. An order whose payment is refused keeps waiting. */
 static void go_on(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);
@@ -106,7 +108,7 @@ static void go_on(struct shop *shop, struct client *client, uint32_t client_numb
     }
 }
 
-/* At the same moment as its owner. */
+/* Sends a command for any client's recent order, to race with that client. */
 static void meddle(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);

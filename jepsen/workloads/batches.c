@@ -1,11 +1,14 @@
 /*
- * batches.c - three orders at once, of as many units of three SKUs that belong together, in an
- * atomic Execute; and what becomes of them is one, too. Goods come in by one SKU at a time, so that
- * the second or the third order is refused, when the first has been held. Whoever reads the three
- * SKUs at one index sees as many held of each; or a batch in halves.
+ * batches.c - a workload of atomic batches. Each batch is an atomic Execute of three orders, one
+ * for each SKU of a group, all with the same quantity. The three orders are later deducted,
+ * released or cancelled in one batch too.
  *
- * A batch is the number of an order (shop.h), with one line for each SKU. Whoever knows it can say
- * the same again, under the same request id.
+ * SKUs are restocked one at a time, so the second or third order is often refused after the first
+ * was granted. A read of the three SKUs at one log index must show the same reserved quantity for
+ * each. Otherwise a batch was applied partially.
+ *
+ * The contents of a batch derive from an order number (shop.h), with one line per SKU. Any client
+ * can therefore repeat a batch with the same request id.
  */
 #include <stdio.h>
 
@@ -24,7 +27,7 @@ static void *batches_open(const struct workload_options *options)
     return shop_open(&shape, options);
 }
 
-/* ---- the three orders ---- */
+/* ---- sending a batch ---- */
 
 enum act { HOLD, SELL, GIVE_BACK, HAVE_BACK };
 
@@ -53,7 +56,7 @@ static enum client_outcome act_on(struct shop *shop, struct client *client, uint
     return shop_say(shop, client, client_number, requests, order->line_count, id);
 }
 
-/* ---- a turn ---- */
+/* ---- workload steps ---- */
 
 static void make(struct shop *shop, struct client *client, uint32_t client_number)
 {
@@ -76,7 +79,8 @@ static void finish(struct shop *shop, struct client *client, uint32_t client_num
     }
 }
 
-/* What was said of a batch, by whomever; or it comes before that. */
+/* Sends a batch for any client's recent order. It may be a duplicate, or arrive before the
+ * original. */
 static void say_again(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);

@@ -1,14 +1,14 @@
 /*
- * checkout.c - carts on their way to the till. They are edited while somebody pays, held for longer
- * right before their end, and called off while the payment is on its way, which then comes late;
- * some are paid at once.
+ * checkout.c - a workload of shopping carts at checkout. Carts are edited during payment, extended
+ * just before they expire, and cancelled just before a late payment arrives. Some orders are sold
+ * without a hold.
  *
- * Nearly all of that can be undone by what follows. So an attempt that the network held up, and
- * that arrives after the undoing, shows: it would bring back what nobody wants any more.
+ * Most of these commands can be undone by a later one. If the ledger executed a delayed attempt
+ * after its effect had been undone, the effect would reappear and the checkers would notice.
  *
- * As with holds that expire (expiry.c) each client comes back to its carts around the end of their
- * time; and every edit, Extend and Cancel brings a request id, of which checkers keep few for one
- * order, so a cart is soon decided.
+ * As in expiry.c, each client returns to its carts around the time they expire. Carts are finished
+ * quickly, because every edit, Extend and Cancel has a request id and the checkers track only a
+ * limited number of these per order.
  */
 #include "clock.h"
 #include "shop.h"
@@ -28,7 +28,8 @@ static void *checkout_open(const struct workload_options *options)
     return shop_open(&shape, options);
 }
 
-/* Shoppers think, and some until the time is nearly over, or just over. */
+/* Schedules the client's next step for the cart. For some carts it is due just before or after the
+ * hold expires. Releases the cart if the client has too many open orders. */
 static void come_back_to(struct shop *shop, struct client *client, uint32_t client_number,
                          const struct shop_order *cart)
 {
@@ -40,7 +41,7 @@ static void come_back_to(struct shop *shop, struct client *client, uint32_t clie
     }
 }
 
-/* ---- what is done with a cart ---- */
+/* ---- commands on a cart ---- */
 
 static enum client_outcome pay(struct shop *shop, struct client *client, uint32_t client_number,
                                const struct shop_order *cart)
@@ -56,8 +57,8 @@ static enum client_outcome hold_longer(struct shop *shop, struct client *client,
     return shop_command(shop, client, client_number, cart, extend);
 }
 
-/* Another quantity of one line, which may be what it was two edits ago; or another article; or one
- * line less. */
+/* Edits the cart. One line gets a new quantity, which may restore an earlier one. Sometimes the
+ * line also gets another SKU, or the last line is removed. */
 static enum client_outcome edit(struct shop *shop, struct client *client, uint32_t client_number,
                                 const struct shop_order *cart)
 {
@@ -84,7 +85,7 @@ static void sell_at_once(struct shop *shop, struct client *client, uint32_t clie
     }
 }
 
-/* ---- turns ---- */
+/* ---- workload steps ---- */
 
 static void fill_cart(struct shop *shop, struct client *client, uint32_t client_number)
 {
@@ -114,8 +115,8 @@ static void go_on_with(struct shop *shop, struct client *client, uint32_t client
     }
 }
 
-/* The other half of a couple, the payment service, the warehouse: at the same cart, at any moment.
- */
+/* Sends a command for any client's recent cart. This models a second shopper, the payment service
+ * or the warehouse acting on the cart concurrently. */
 static void interfere(struct shop *shop, struct client *client, uint32_t client_number)
 {
     static enum client_outcome (*const deeds[])(struct shop *, struct client *, uint32_t,

@@ -1,10 +1,11 @@
 /*
- * counts.c - stocktaking while selling goes on. Each client counts two SKUs now and then: looks at
- * the shelves, submits what it has found, is held up by other things, and posts it. Others sell,
- * receive and count the same SKUs meanwhile, so that some of it is too old by then.
+ * counts.c - a workload of stock counts during sales. Each client occasionally counts two SKUs. It
+ * opens a count, submits the counted quantities, and posts the count, with other work in between.
+ * Meanwhile other clients sell, receive and count the same SKUs, so some counts are stale when they
+ * are posted.
  *
- * People find a unit more or less, and sometimes that half of a shelf is missing. Then orders hold
- * more than there is, and the first that are paid get it.
+ * A counted quantity is often off by a unit or two, and sometimes half of the stock is missing. The
+ * stock may then be overcommitted, and the orders that are paid first get the remaining units.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -12,16 +13,16 @@
 
 #include "trade.h"
 
-#define SHELVES 2 /* of one count */
+#define SHELVES 2 /* number of SKUs in a count */
 
 enum stage { STAGE_NONE, STAGE_OPEN, STAGE_SUBMITTED };
 
-/* A client's own. */
+/* The count that one client is working on. */
 struct stocktaking {
     enum stage stage;
     uint32_t number;
     char name[SHOP_NAME];
-    uint32_t first; /* SKU; the others follow it */
+    uint32_t first; /* index of the first SKU; the others follow consecutively */
 };
 
 struct counts {
@@ -59,9 +60,9 @@ static bool counts_begin(void *shared, struct client *client, struct error *erro
     return shop_begin(counts->shop, client, error);
 }
 
-/* ---- a count ---- */
+/* ---- counting ---- */
 
-/* Its SKUs; with what was found, or without. */
+/* Fills `lines` with the SKUs of the count, with quantities of 0. */
 static void name_shelves(const struct counts *counts, const struct stocktaking *own, hf_line *lines)
 {
     for (uint32_t i = 0; i < SHELVES; i++) {
@@ -95,7 +96,7 @@ static void open_count(struct counts *counts, struct client *client, uint32_t cl
     }
 }
 
-/* Mostly what there should be. */
+/* Returns a counted quantity, which usually equals `on_hand`. */
 static int64_t draw_found(struct random *random, int64_t on_hand)
 {
     uint32_t draw = draw_below(random, 100);
@@ -122,7 +123,8 @@ static void submit(struct counts *counts, struct client *client, uint32_t client
     own->stage = outcome == CLIENT_OK ? STAGE_SUBMITTED : STAGE_NONE;
 }
 
-/* What is refused as stale is counted again; or nobody cares any more. */
+/* Posts the count. If that is refused, for example as stale, the client recounts or cancels the
+ * count. */
 static void post(struct counts *counts, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);
@@ -155,9 +157,10 @@ static void count(struct counts *counts, struct client *client, uint32_t client_
     }
 }
 
-/* ---- all of it ---- */
+/* ---- workload steps ---- */
 
-/* Paid; or, where somebody has counted that its goods are gone, called off. */
+/* Pays for or releases an open order. Also releases it if the payment is refused, which happens
+ * when a count has found its units missing. */
 static void finish_order(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct shop_order order;

@@ -1,7 +1,7 @@
 /*
- * events.c - half of the clients trade, the others follow what happens. These consumers are killed
- * all the time, now and then before they have kept what they were told, and go on at any node from
- * where they were.
+ * events.c - a workload in which half of the clients place orders and the other half consume the
+ * change feed. The consumers frequently simulate a crash, sometimes before they have stored the
+ * events that they received. They then resume from their stored position on any node.
  */
 #include "clock.h"
 #include "trade.h"
@@ -10,8 +10,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define WAIT_MS 150   /* for events, in a turn */
-#define LATE_MS 60000 /* to come to the end, when all is over */
+#define WAIT_MS 150   /* maximum time that one step waits for events */
+#define LATE_MS 60000 /* time allowed for catching up at the end of the run */
 
 static void *events_open(const struct workload_options *options)
 {
@@ -24,7 +24,8 @@ static void *events_open(const struct workload_options *options)
     return shop_open(&shape, options);
 }
 
-/* Every second client leaves repetition to the library: some of those who trade, too. */
+/* Assigns the roles to pairs of clients. Every second client lets the library retry (load.h), so
+ * both roles get clients with and without retries. */
 static bool is_consumer(uint32_t client_number)
 {
     return client_number / 2 % 2 == 1;
@@ -56,11 +57,12 @@ static void events_turn(void *shared, struct client *client, uint32_t client_num
     bool killed = draw_permille(random, 100);
     follow(shared, client, client_number, killed, &age_ms);
     if (killed || draw_permille(random, 300)) {
-        client_reopen(client, &unused); /* where it can't, it lives on */
+        client_reopen(client, &unused); /* on failure, the old connection stays in use */
     }
 }
 
-/* Nothing is done any more: a stream that is begun now, and has no more to tell, has told all. */
+/* Reads the change feed to its end after all writes have stopped. The consumer has caught up when a
+ * new stream has no more events, and reports a state that is newer than the start of this call. */
 static bool catch_up(const struct shop *shop, struct client *client, uint32_t client_number,
                      struct error *error)
 {

@@ -1,10 +1,10 @@
 /*
- * expiry.c - holds that last a few seconds, while their orders are deducted, released, and taken
- * again, right when they end.
+ * expiry.c - a workload with holds that last a few seconds. Orders are deducted, released and
+ * reserved again just as their holds expire.
  *
- * An expiry has no answer of its own: only the next answer about its order tells that it has been.
- * So each client comes back to every order that it has made, soon after the hold has ended; and
- * holds are not so short that all orders are always in doubt.
+ * No response reports an expiry directly. It shows only in the next response about the same order.
+ * Each client therefore returns to every order soon after its hold has expired. The TTL is long
+ * enough that the state of most orders is certain at any time.
  */
 #include "clock.h"
 #include "shop.h"
@@ -24,7 +24,8 @@ static void *expiry_open(const struct workload_options *options)
     return shop_open(&shape, options);
 }
 
-/* Most are looked after in the last tenth of their time and in as long after it. */
+/* Returns the time at which to return to an order. It is usually between 90% and 120% of the
+ * TTL. */
 static int64_t draw_due_ns(struct random *random)
 {
     int64_t span_ms = TTL_MS / 10;
@@ -57,7 +58,7 @@ static void look(struct shop *shop, struct client *client, uint32_t client_numbe
     }
 }
 
-/* It may have ended, or may end meanwhile. */
+/* Takes the next step with an order whose hold may have expired, or may expire during the call. */
 static void finish_order(struct shop *shop, struct client *client, uint32_t client_number,
                          const struct shop_order *order)
 {

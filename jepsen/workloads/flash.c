@@ -1,7 +1,7 @@
 /*
- * flash.c - a flash sale: everybody wants the same few goods, of which there are next to none. Most
- * orders are refused, and the next moment somebody gives up, or a unit comes in, and the same order
- * would be granted. So an attempt that comes too late, after its refusal, does harm.
+ * flash.c - a flash sale workload, in which all clients compete for a few scarce SKUs. Most orders
+ * are refused. A moment later a release or a restock frees a unit, and the same order would be
+ * granted. This exposes a delayed attempt that is executed after its order was refused.
  */
 #include "trade.h"
 

@@ -1,8 +1,8 @@
 /*
- * fulfilment.c - carts become orders, which come from whichever warehouse has them; and a shipment
- * that fails is held again, for another attempt. Each is one step that names a second order or
- * leaves the warehouse to the ledger, and somebody else pays, calls off or takes the last unit
- * meanwhile.
+ * fulfilment.c - a workload for commands that involve two orders or let the ledger choose the
+ * warehouse. Orders replace carts, orders are sourced from any warehouse with stock, and the units
+ * of a failed shipment are held again for a second attempt. Meanwhile other clients pay for or
+ * release the same carts, or take the last unit.
  */
 #include <stdlib.h>
 
@@ -22,7 +22,8 @@ static void *fulfilment_open(const struct workload_options *options)
     return shop_open(&shape, options);
 }
 
-/* Lines without a warehouse, from two or all of them. */
+/* Lets the ledger choose the warehouses. Clears the warehouse of each line, and lists two or three
+ * warehouses as sources. */
 static void leave_open(struct client *client, hf_request *request, struct shop_order *wish,
                        uint32_t *sources)
 {
@@ -39,7 +40,7 @@ static void leave_open(struct client *client, hf_request *request, struct shop_o
     }
 }
 
-/* A new order; `cart`, where there is one, ends for it. */
+/* Places a new order. If `cart` is not NULL, the order replaces that cart. */
 static enum client_outcome make(struct shop *shop, struct client *client, uint32_t client_number,
                                 struct shop_order *order, const struct shop_order *cart)
 {
@@ -49,7 +50,8 @@ static enum client_outcome make(struct shop *shop, struct client *client, uint32
     hf_request request = HF_REQUEST(draw_permille(random, 250) ? HF_DEDUCT_NOW : HF_RESERVE);
     struct shop_order wish = *order;
     if (cart != NULL) {
-        /* What the cart has, and mostly one more of it: only so the last units can be had. */
+        /* Order the cart's contents, usually plus one unit. If stock is scarce, this succeeds only
+         * because the order takes over the cart's units. */
         request.replaces = cart->id;
         wish.line_count = cart->line_count;
         for (uint32_t i = 0; i < cart->line_count; i++) {
@@ -73,7 +75,8 @@ static void fill_cart(struct shop *shop, struct client *client, uint32_t client_
     }
 }
 
-/* The parcel comes back, and its units are held for a second one, which is paid already. */
+/* Returns the units of a shipped order and holds them for a second order, which is deducted at
+ * once. */
 static void ship_again(struct shop *shop, struct client *client, uint32_t client_number,
                        const struct shop_order *order)
 {
@@ -125,7 +128,7 @@ static void go_on(struct shop *shop, struct client *client, uint32_t client_numb
     }
 }
 
-/* The cart is paid, given up or bought by somebody else, at the same moment. */
+/* Pays for, releases or replaces any client's recent cart, to race with that client. */
 static void interfere(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);

@@ -1,9 +1,10 @@
 /*
- * holds.c - a set: every order holds one unit of one SKU, and there is no end of them. What is read
- * is the stocks' histories, over and over: each hold that was granted is in every later reading,
- * once.
+ * holds.c - a workload that treats holds as the elements of a set. Each order holds one unit of one
+ * SKU, and the stock never runs out. Clients repeatedly read the SKUs' histories. Every granted
+ * hold must appear exactly once in each later read.
  *
- * Histories grow, so readings become rarer: they have at most ROWS rows an operation, all in all.
+ * The histories keep growing, so the reads become less frequent. A client reads at most about ROWS
+ * history rows per operation, averaged over the run.
  */
 #include "shop.h"
 
@@ -13,7 +14,7 @@
 
 struct holds {
     struct shop *shop;
-    uint64_t *rows; /* of each client: that it has read */
+    uint64_t *rows; /* per client: the number of history rows read so far */
 };
 
 static void *holds_open(const struct workload_options *options)
@@ -82,8 +83,8 @@ static bool holds_end(void *shared, struct client *client, uint32_t client_numbe
     return shop_end(holds->shop, client, client_number, error);
 }
 
-/* Without the search: of a stock with fifty thousand holds it costs a minute, and its answers say
- * no more than the set's. */
+/* Skips the linearizability search. It takes a minute for a stock level with 50,000 holds, and
+ * finds nothing that the `set` checker would miss. */
 static void holds_judge(struct check_options *options)
 {
     for (uint32_t i = 0; i < checker_count; i++) {

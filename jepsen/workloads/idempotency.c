@@ -1,10 +1,11 @@
 /*
- * idempotency.c - everything is said again: under the same identity with the same words, which must
- * do nothing new, and with others, which must be refused; by whoever said it first and by others;
- * before and after a failover; by clients that were closed and opened again in between.
+ * idempotency.c - a workload that reuses order ids and request ids. A duplicate with the same
+ * contents must have no further effect, and one with different contents must be refused. Duplicates
+ * come from the original client and from others, before and after failovers, and from clients that
+ * have been reopened.
  *
- * A restock is a number like an order is: its request id and its words are drawn from it, so that
- * every client can say it again.
+ * Restocks are numbered like orders. The request id and the contents of a restock derive from its
+ * number, so any client can repeat it.
  */
 #include <inttypes.h>
 #include <stdatomic.h>
@@ -14,7 +15,7 @@
 #include "trade.h"
 
 #define RECENT 32
-#define PARTS  3 /* deducts of one line, each under a request id of its own, of one order */
+#define PARTS  3 /* number of distinct partial Deducts per order, each with its own request id */
 
 struct idempotency {
     struct shop *shop;
@@ -58,7 +59,7 @@ static bool idempotency_end(void *shared, struct client *client, uint32_t client
 
 /* ---- orders ---- */
 
-/* The same order id, and something else. */
+/* Sends a Reserve with the same order id but different lines. */
 static void reserve_otherwise(struct shop *shop, struct client *client, uint32_t client_number,
                               struct shop_order *order)
 {
@@ -71,7 +72,8 @@ static void reserve_otherwise(struct shop *shop, struct client *client, uint32_t
     shop_reserve(shop, client, client_number, order);
 }
 
-/* One of PARTS: what it says is drawn from the order and its number. Some say something else. */
+/* Sends one of the order's PARTS partial Deducts. Its contents derive from the order and the part
+ * number. If `otherwise` is true, it reuses the request id with a different quantity. */
 static void deduct_part(struct idempotency *idempotency, struct client *client,
                         uint32_t client_number, const struct shop_order *order, bool otherwise)
 {
@@ -134,13 +136,13 @@ static void restock_again(struct idempotency *idempotency, struct client *client
     restock(idempotency, client, client_number, last - back, draw_permille(random, 200));
 }
 
-/* ---- a turn ---- */
+/* ---- workload steps ---- */
 
 static void come_back(struct client *client)
 {
     struct error error;
-    if (!client_reopen(client,
-                       &error)) { /* it goes on as it was: less is tried, nothing is wrong */
+    /* On failure the old connection stays in use, which only reduces coverage. */
+    if (!client_reopen(client, &error)) {
         fprintf(stderr, "a client could not be opened again: %s\n", error.text);
     }
 }

@@ -1,13 +1,13 @@
 /*
- * load.c - threads that make turns.
+ * load.c - runs the clients of a workload, with one thread per client.
  *
- * Happy path: a phase starts a thread for each of its clients; each enters, opens its client if it
- * has none, and does its part; whoever ends the phase joins them. Fails: threads; what a thread
- * says went wrong (the first one's words are told).
+ * Each phase starts a thread for each of its clients. The thread enters its host, opens its client
+ * if necessary, and does the work of the phase. The call that ends the phase joins the threads, and
+ * reports the error of the first client that failed.
  *
- * A bounded rate is kept by operations, not by turns: a client that has made n of them begins its
- * next turn no earlier than n intervals after it started. One that was held up (a fault) does not
- * make up for it: that would be a flood right when the cluster recovers.
+ * The rate limit counts operations rather than workload steps. A client that has made n operations
+ * begins its next step no earlier than n intervals after its start. A client that was stalled by a
+ * fault does not catch up, because that would flood the cluster just as it recovers.
  */
 #include "load.h"
 
@@ -39,17 +39,17 @@ struct load {
     void *shared;
     atomic_uint processes;
     enum phase phase;
-    uint32_t running; /* threads of the phase */
+    uint32_t running; /* number of threads in the current phase */
     pthread_mutex_t lock;
-    pthread_cond_t stopped; /* on the monotonic clock */
+    pthread_cond_t stopped; /* uses the monotonic clock */
     bool stop;
-    atomic_bool stopping; /* the same, to be looked at without the lock */
+    atomic_bool stopping; /* copy of `stop` that can be read without the lock */
     struct worker workers[LOAD_CLIENTS];
 };
 
 /* ---- one client ---- */
 
-/* Or sees to it that the one that there is knows the members. */
+/* Opens the worker's client, or updates its endpoints if it is already open. */
 static bool open_client(struct worker *worker)
 {
     const struct load_options *options = &worker->load->options;
@@ -70,7 +70,7 @@ static bool open_client(struct worker *worker)
     return atomic_load(&worker->client) != NULL;
 }
 
-/* Until this moment, or until the turns are to stop. */
+/* Sleeps until `time_ns` on the recorder's clock, or until the load is stopped. */
 static void wait_until(struct load *load, int64_t time_ns)
 {
     struct timespec until;
@@ -88,7 +88,7 @@ static void wait_until(struct load *load, int64_t time_ns)
     pthread_mutex_unlock(&load->lock);
 }
 
-/* The lower of the two bounds; 0: there is none. */
+/* Returns the lower of the requested rate and the workload's rate limit, or 0 if neither is set. */
 static uint32_t rate_of(const struct load_options *options)
 {
     uint32_t own = options->workload->rate;
@@ -108,7 +108,7 @@ static bool make_turns(struct worker *worker)
     while (!atomic_load(&load->stopping)) {
         int64_t now_ns = recorder_now_ns(options->recorder);
         if (worker->number == 0 && now_ns >= flush_ns) {
-            recorder_flush(options->recorder); /* a failure is kept, and told at its close */
+            recorder_flush(options->recorder); /* recorder_close reports any failure */
             flush_ns = now_ns + FLUSH_NS;
         }
         if (now_ns < due_ns) {
@@ -184,7 +184,8 @@ static void tell_to_stop(struct load *load)
     pthread_mutex_unlock(&load->lock);
 }
 
-/* All the phase's threads, or none. */
+/* Starts `count` threads for the phase. If one cannot be created, stops the others and returns
+ * false. */
 static bool start_phase(struct load *load, enum phase phase, uint32_t count, struct error *error)
 {
     assert(load->running == 0);
@@ -235,7 +236,7 @@ bool load_end(struct load *load, struct error *error)
            join_phase(load, error);
 }
 
-/* ---- life ---- */
+/* ---- opening and closing ---- */
 
 static bool check_options(const struct load_options *options, struct error *error)
 {

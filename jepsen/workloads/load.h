@@ -1,21 +1,24 @@
 /*
- * load.h - the clients of a run: one thread each, that make a workload's turns as fast as they get
- * answers, or at a bounded rate.
+ * load.h - the clients of a run. Each client has a thread that executes workload steps, either as
+ * fast as the cluster responds or at a limited rate. The calls are made in this order:
  *
  *     load_open -> load_begin -> load_start ... load_stop -> load_end -> load_close
  *
- * load_begin has one client begin the workload; from load_start to load_stop every thread makes
- * turns; load_end has all clients read, each its share, what the checkers need at the end. Begin
- * and end want a healthy cluster. Each of these three phases has threads of its own, which are gone
- * when it is over; clients live from their first phase to load_close.
+ * There are three phases:
+ * 1. In load_begin, one client sets up the workload.
+ * 2. From load_start to load_stop, all clients execute steps. The recorder is flushed every second.
+ * 3. In load_end, each client reads its share of the final state for the checkers.
  *
- * `enter`, where it is given, is called first in every such thread, with its client's number, and
- * again in that of the next phase: to go into the network namespace of a client host. The library's
- * own threads and sockets are made after it, and so belong there too.
+ * The first and last phases need a healthy cluster. Each phase has its own threads, but a client
+ * lives from its first phase until load_close.
  *
- * The recorder is flushed every second while turns are made. Errors: what a thread can't do (enter,
- * open its client, begin, end) is told by the phase's last call; calls that the cluster does not
- * answer are no errors. Threads: one owner. Bounds: LOAD_CLIENTS.
+ * Every thread first calls `enter`, if it is set, to move into the network namespace of its
+ * client's host. The library's threads and sockets are created after that, and so belong to the
+ * same namespace.
+ *
+ * The call that ends a phase reports any error from `enter`, from opening a client, or from the
+ * workload's `begin` or `end`. An unanswered request during the steps is not an error. Only one
+ * thread may control a load. There can be at most LOAD_CLIENTS clients.
  */
 #ifndef JEPSEN_LOAD_H
 #define JEPSEN_LOAD_H
@@ -27,33 +30,33 @@
 struct load_options {
     const struct workload *workload;
     struct recorder *recorder;
-    /* Of client i: "host:port,..." from where it is. Copied; asked for by the client's thread,
-     * before each turn, for members may have changed. */
+    /* Returns the endpoints for a client, as "host:port,...". The string is copied. The client's
+     * thread calls this before each step, because the membership may have changed. */
     const char *(*endpoints)(void *context, uint32_t client_number);
-    bool (*enter)(void *context, uint32_t client_number, struct error *error); /* NULL: nothing */
+    bool (*enter)(void *context, uint32_t client_number, struct error *error); /* may be NULL */
     void *context;
     uint32_t client_count;
-    uint32_t stock_count; /* 0: the workload's own */
-    uint32_t rate; /* operations a second, of all clients together; 0: as the workload has it */
-    uint32_t timeout_ms; /* of a call */
-    const hf_tls *tls;   /* outlives the load; NULL: plain */
-    bool resends;        /* every second client leaves repetition to the library */
+    uint32_t stock_count; /* number of SKUs; 0 for the workload's default */
+    uint32_t rate; /* limit on operations per second over all clients; 0 for the workload's limit */
+    uint32_t timeout_ms; /* timeout of each call */
+    const hf_tls *tls;   /* NULL for plaintext; must outlive the load */
+    bool resends;        /* if true, every second client lets the library retry */
     uint64_t seed;
 };
 
 struct load;
 
-/* NULL: an option is out of bounds. */
+/* Creates a load. Returns NULL if an option is out of range. */
 struct load *load_open(const struct load_options *options, struct error *error);
 bool load_begin(struct load *load, struct error *error);
-/* False: no threads; nothing was started. */
+/* Starts the clients. Returns false, with no client running, if a thread cannot be created. */
 bool load_start(struct load *load, struct error *error);
-/* Waits for the turns that are being made. */
+/* Stops the clients, and waits for their current steps to complete. */
 bool load_stop(struct load *load, struct error *error);
 bool load_end(struct load *load, struct error *error);
 void load_close(struct load *load);
 
-/* Operations recorded so far, by all clients; any thread. */
+/* Returns the number of operations that all clients have recorded so far. Thread-safe. */
 uint64_t load_operations(const struct load *load);
 
 #endif

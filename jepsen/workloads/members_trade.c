@@ -1,8 +1,8 @@
 /*
- * members_trade.c - a moderate trade, for runs in which nodes join, leave, and are brought up by
- * snapshots: enough is written that a node which was away is behind the log of the others, and so
- * little that one which joins catches up. Nothing is done line by line, so that every order's end
- * is known exactly, and sums add up.
+ * members_trade.c - a moderate order workload for runs with membership changes and snapshots. The
+ * rate is high enough that a node that was down falls behind the others' logs, and low enough that
+ * a joining node can catch up. There are no partial Deducts or Releases, so the final state of
+ * every order is known exactly and the totals can be checked.
  */
 #include "trade.h"
 

@@ -1,6 +1,6 @@
 /*
- * mixed.c - several workloads at the same time, each with clients, SKUs and orders of its own: for
- * those who have time for one run only.
+ * mixed.c - runs several workloads at once, each with its own clients, SKUs and orders. It gives
+ * broad coverage when there is time for only one run.
  */
 #include <stdlib.h>
 
@@ -12,10 +12,11 @@ extern const struct workload workload_events;
 extern const struct workload workload_orders;
 extern const struct workload workload_settings;
 
-/* The last one bounds what all others do, so it begins when their stocks are set. */
+/* The settings workload comes last. Its settings restrict all other workloads, so their stock must
+ * be set first. */
 static const struct part {
     const struct workload *workload;
-    const char *name; /* in those of SKUs and orders */
+    const char *name; /* tag in the names of the workload's SKUs and orders */
 } parts[] = {
     {&workload_orders, "o"}, {&workload_backorders, "w"}, {&workload_counts, "t"},
     {&workload_events, "n"}, {&workload_settings, "s"},
@@ -57,7 +58,7 @@ static void mixed_turn(void *shared, struct client *client, uint32_t client_numb
     parts[own].workload->turn(((void **)shared)[own], client, client_number);
 }
 
-/* Each client has a share of everything. */
+/* Does the final reads. Each client reads a share of every workload's state. */
 static bool mixed_end(void *shared, struct client *client, uint32_t client_number,
                       struct error *error)
 {

@@ -1,6 +1,7 @@
 /*
- * orders.c - the trade of a whole shop. One SKU is in every third line, the rest are wanted by
- * Zipf's law, and there is a little less than everybody wants: refusals are as usual as grants.
+ * orders.c - the general order workload. One hot SKU appears in about a third of all lines, and
+ * demand for the others follows Zipf's law. Supply is slightly below demand, so refusals are about
+ * as common as grants.
  */
 #include "trade.h"
 

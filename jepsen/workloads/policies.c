@@ -1,7 +1,7 @@
 /*
- * policies.c - what may be sold changes while it is sold: units are kept back, SKUs leave the range
- * and come back, a warehouse takes no new holds for a while. None of that moves a unit; but each
- * decides whether the next order is granted.
+ * policies.c - a workload that changes policies during sales. Safety stock is adjusted, SKUs are
+ * retired and reactivated, and warehouses are disabled and enabled. None of these changes moves any
+ * units, but each affects whether the next order is granted.
  */
 #include "trade.h"
 
@@ -35,7 +35,7 @@ static void keep_back(struct shop *shop, struct client *client, uint32_t client_
     shop_say(shop, client, client_number, &policy, 1, NULL);
 }
 
-/* The first warehouse is hardly ever closed. */
+/* Enables or disables a warehouse. Warehouse 1 is rarely chosen. */
 static void open_or_close(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);
@@ -46,7 +46,8 @@ static void open_or_close(struct shop *shop, struct client *client, uint32_t cli
     shop_say(shop, client, client_number, &warehouse, 1, NULL);
 }
 
-/* A SetStock brings a SKU back, with as many as there are; if nobody has changed that meanwhile. */
+/* Reactivates a retired SKU with a SetStock that keeps its current quantity. The expected version
+ * makes the command fail if the stock level has changed since it was read. */
 static void bring_back(struct shop *shop, struct client *client, uint32_t client_number,
                        hf_line stock)
 {

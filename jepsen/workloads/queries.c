@@ -1,10 +1,10 @@
 /*
- * queries.c - every question there is, at every freshness, while a trade goes on: stocks, one and
- * many; availability; orders; histories. Linearizable, stale, and of an index that the client has
- * been told of, or of one that is yet to come.
+ * queries.c - a workload that reads stock levels, availability, orders and histories while orders
+ * are placed. Reads are linearizable or stale. Some set a minimum log index, which is either the
+ * highest that the client has seen or slightly beyond it.
  *
- * Every third client is an onlooker: it only asks, and never for an index. A client that changes
- * something waits when its node is cut off, and so sees little of what that node answers then.
+ * Every third client only reads, and never sets a minimum index. A client that also writes would
+ * block while its node is partitioned, and so would see few of that node's responses.
  */
 #include "trade.h"
 
@@ -46,7 +46,7 @@ static hf_call_options draw_freshness(struct client *client, bool is_onlooker)
     }
 }
 
-/* Different ones. */
+/* Fills `lines` with distinct random SKUs, and returns their number. */
 static uint32_t draw_stocks(struct shop *shop, struct random *random, hf_line *lines)
 {
     uint32_t wanted = 1 + draw_below(random, STOCKS_MOST);

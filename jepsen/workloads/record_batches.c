@@ -1,9 +1,11 @@
 /*
- * record_batches.c - client_batch: an atomic Execute, as one operation for each of its commands.
+ * record_batches.c - implements client_batch, which records an atomic Execute as one operation per
+ * command.
  *
- * A process does one thing at a time. So all but the first are done by processes that are never
- * heard of before or after: all invoke, then all complete. Their request ids are the batch's, with
- * their number.
+ * A process in the history can have only one operation in progress. Each command after the first is
+ * therefore recorded under a new process that is used only once. All invocations are recorded
+ * before any completion. Each command's request id is the batch's id followed by the command's
+ * index.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -36,7 +38,8 @@ static void invoke(struct client *client, struct batch *batch, const hf_request 
     }
 }
 
-/* The first one last: after an info the client's process is another. */
+/* Records the completions in reverse order. The first command comes last, because an :info
+ * completion for it changes the client's process number. */
 static enum client_outcome complete(struct client *client, const struct batch *batch,
                                     const hf_request *requests, const hf_results *results)
 {

@@ -1,9 +1,10 @@
 /*
- * record_commands.c - client_command, client_request: a command of the ledger, as an operation of
- * the history.
+ * record_commands.c - implements client_command and client_request, which send a command and record
+ * it in the history.
  *
- * With `resends` off, every attempt but the last was surely not executed (no_resend), so the
- * history is told of one. Fails: no answer; then the outcome is an info, or surely nothing.
+ * Without `resends`, the library retries only attempts that were certainly not executed
+ * (no_resend), so the history records a single attempt. A command without a response is recorded as
+ * :info if it may have been executed, and as :fail otherwise.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -64,7 +65,7 @@ static enum event_function function_of(hf_command_kind kind)
         return FUNCTION_UNDO_IMPORT;
     case HF_PUT_ITEM:
         return FUNCTION_PUT_ITEM;
-    case HF_APPROVE_ADJUSTMENT: /* no workload sends them */
+    case HF_APPROVE_ADJUSTMENT: /* no workload sends these commands */
     case HF_REJECT_ADJUSTMENT:
     case HF_SET_USER:
     case HF_REMOVE_USER:
@@ -76,7 +77,8 @@ static enum event_function function_of(hf_command_kind kind)
     return FUNCTION_COUNT;
 }
 
-/* The order, transfer, count, setting, import or item. */
+/* Returns the id of the order, transfer, count, setting, import or item that the request refers
+ * to. */
 static const char *name_of(const hf_request *request)
 {
     if (request->command.kind == HF_PUT_ITEM) {
@@ -104,7 +106,7 @@ static bool needs_request(const hf_request *request)
     }
 }
 
-/* Where none is named, warehouse 1 is meant. */
+/* Returns the request's target warehouse. Commands that require a target default to warehouse 1. */
 static uint32_t target_of(const hf_request *request)
 {
     if (request->command.kind == HF_PUT_WAREHOUSE) {
@@ -172,14 +174,16 @@ struct event recording_asked(struct client *client, const hf_request *request)
     return asked;
 }
 
-/* By the client's clock; 0: it is not held. */
+/* Returns the hold's remaining duration, measured from the time of the request on the client's
+ * clock. Returns 0 if there is no hold. */
 static int64_t held_ms(const hf_result *result)
 {
     bool is_held = result->verdict == HF_OK && result->expires_at_ms > result->requested_at_ms;
     return is_held ? result->expires_at_ms - result->requested_at_ms : 0;
 }
 
-/* Where each line that named no warehouse is, if the order has them all. */
+/* Stores the warehouse that the ledger chose for each requested line. Returns the number of lines,
+ * or 0 if any line is missing from `placed`. */
 static uint32_t find_placed(const struct event *asked, const hf_line *placed, size_t count,
                             uint32_t *warehouses)
 {

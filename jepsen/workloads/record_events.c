@@ -1,12 +1,13 @@
 /*
- * record_events.c - client_read_events: a consumer of the ledger's events.
+ * record_events.c - implements client_read_events, a consumer of the change feed.
  *
- * Happy path: events come, their rows and the last position are kept together, and are one
- * completion. Fails: nothing comes, for no node serves the stream; it is killed before it has kept
- * what came; then the next call gets the same again.
+ * The consumer stores a group of events together with their last position, and records them as one
+ * completion. A call fails if no node serves the stream, or if the consumer simulates a crash
+ * before storing the events. After a crash, the next call receives the same events again.
  *
- * A stream says how old its news are only when it has no more. That is recorded where the stream
- * was begun by the same call: what a later one hears may have waited in the library.
+ * A stream reports the age of its data only when it has no more events. The age is recorded only if
+ * the same call opened the stream. In a later call, the report might have been waiting in the
+ * library's buffer and be out of date.
  */
 #include <assert.h>
 #include <stdlib.h>
@@ -14,13 +15,13 @@
 #include "clock.h"
 #include "recording.h"
 
-#define EVENTS_MOST 500 /* of a call */
+#define EVENTS_MOST 500 /* maximum number of events per call */
 
-/* What a call has been told. */
+/* The result of reading from the stream during one call. */
 struct news {
     uint32_t count;
-    int64_t age_ms; /* -1: not told */
-    char *position; /* NULL: as before */
+    int64_t age_ms; /* -1 if the stream did not report an age */
+    char *position; /* position of the last event, or NULL if none arrived */
     hf_verdict verdict;
 };
 
@@ -34,7 +35,8 @@ static bool begin(struct client *client, const char *sku_prefix)
     return client->watch != NULL;
 }
 
-/* Texts move while there are more: they are found again by their lengths. */
+/* Appends the event as a row. The row holds only the lengths of its strings, because the string
+ * buffer may move as it grows. settle_rows sets the pointers afterwards. */
 static void add_row(struct client *client, const hf_event *event)
 {
     struct event_row row = recording_row(event->change, &event->details);
@@ -58,7 +60,7 @@ static const struct event_row *settle_rows(struct client *client, uint32_t count
     return rows;
 }
 
-/* Until there is no more, or the time is over. */
+/* Reads events until the stream has no more, `wait_ms` has passed, or EVENTS_MOST is reached. */
 static struct news take(struct client *client, uint32_t wait_ms)
 {
     struct news news = {.age_ms = -1, .verdict = HF_OK};
@@ -77,7 +79,7 @@ static struct news take(struct client *client, uint32_t wait_ms)
         }
         const hf_v1_watch_event *message = hf_event_message(event);
         more = message != NULL && (message->change != NULL || message->warehouse_change != NULL);
-        /* The checkers compare events with the history, which has no others. */
+        /* Keep only events that have a history row, because the checkers compare the two. */
         if (more && event->change != NULL && event->op != HF_OP_SOLD_OUT &&
             event->op != HF_OP_BACK_IN_STOCK) {
             add_row(client, event);
@@ -126,7 +128,7 @@ enum client_outcome client_read_events(struct client *client, const struct clien
         told.row_count = news.count;
         told.log_index = news.count > 0 ? told.rows[news.count - 1].log_index : 0;
         *age_ms = begins ? news.age_ms : -1;
-        told.age_ms = *age_ms + 1; /* 0: not told */
+        told.age_ms = *age_ms + 1; /* 0 means that no age was reported */
         outcome = recording_complete(client, &asked, &told);
     }
     bool has_ended = news.verdict != HF_OK && news.verdict != HF_UNREACHABLE;

@@ -1,8 +1,8 @@
 /*
- * record_reads.c - reads of the ledger, as operations of the history.
+ * record_reads.c - sends reads to the cluster and records them in the history.
  *
- * A read that is answered is ok, whatever it says (no such order is an answer). One that is not is
- * a fail: nothing was to be executed, so nothing is unknown.
+ * A read with any response is recorded as :ok, even if the response is "order not found". A read
+ * without a response is recorded as :fail. It is never :info, because reads have no effect.
  */
 #include <assert.h>
 
@@ -45,7 +45,7 @@ enum client_outcome client_read_item(struct client *client, const char *sku)
     return recording_complete(client, &asked, &answer);
 }
 
-/* ---- stocks ---- */
+/* ---- stock levels ---- */
 
 static const struct event_stock *shown_stocks(struct client *client, const hf_stock_list *list)
 {
@@ -189,7 +189,8 @@ static void keep_rows(struct client *client, const hf_history *page)
     }
 }
 
-/* The texts have moved while they grew: only now are they where they stay. */
+/* Points the rows at their order ids, and returns the rows. This is done after the last page,
+ * because the string buffer may move as it grows. */
 static const struct event_row *kept_rows(struct client *client, size_t count)
 {
     struct event_row *rows = (struct event_row *)client->answered.data;
@@ -201,8 +202,8 @@ static const struct event_row *kept_rows(struct client *client, size_t count)
     return rows;
 }
 
-/* Rows are only ever appended, and each page is read at the index of the page before or a later
- * one: all of them together are the history at the last page's index. */
+/* History rows are only ever appended, and each page is read at a log index no lower than that of
+ * the previous page. Together, the pages therefore equal the history at the last page's index. */
 enum client_outcome client_read_history(struct client *client, const char *sku, uint32_t warehouse,
                                         uint32_t *row_count)
 {
@@ -220,7 +221,7 @@ enum client_outcome client_read_history(struct client *client, const char *sku, 
         hf_history *page = NULL;
         hf_verdict verdict =
             hf_list_history(client->library, sku, warehouse, PAGE_ROWS, token, &options, &page);
-        hf_free(client->answer); /* the page before, with the token */
+        hf_free(client->answer); /* the previous page, which owns `token` */
         client->answer = page;
         if (verdict < 0) {
             return recording_give_up(client, &asked, verdict, page->message, false);

@@ -1,9 +1,9 @@
 /*
- * recording.h - the parts of the recording client among themselves: who records, as which process.
+ * recording.h - internal definitions of the recording client (recording_client.h).
  *
- * Invariants. Between recording_invoke and recording_complete nothing else is recorded by this
- * client but what is asked beside it, and the process is the same. After an info the client's
- * process is a new one.
+ * Between recording_invoke and recording_complete, a client keeps its process number and records no
+ * other operations, except through recording_invoke_beside. After an :info completion, the client
+ * takes a new process number.
  */
 #ifndef JEPSEN_RECORDING_H
 #define JEPSEN_RECORDING_H
@@ -20,34 +20,38 @@ struct client {
     bool resends;
     struct random random;
     uint32_t process;
-    uint32_t requests; /* request ids made so far */
+    uint32_t requests; /* number of request ids generated so far */
     uint64_t seed;
-    uint64_t log_index; /* the largest that it was told */
+    uint64_t log_index; /* highest log index in any response */
     atomic_uint_fast64_t operations;
-    hf_watch *watch;         /* NULL: it follows no events now */
-    char *position;          /* of the last event that it has kept; NULL: none yet */
-    void *answer;            /* the last, of the library's */
-    struct buffer lines;     /* struct event_line, of the operation at hand */
-    struct buffer answered;  /* its answer's stocks, lines, failed lines or rows */
-    struct buffer row_texts; /* what rows point into */
+    hf_watch *watch;         /* open change feed stream, or NULL */
+    char *position;          /* position of the last stored event, or NULL */
+    void *answer;            /* the library's last response, owned by the client */
+    struct buffer lines;     /* the current operation's lines, as struct event_line */
+    struct buffer answered;  /* the response's stock levels, lines, failed lines or rows */
+    struct buffer row_texts; /* storage for the strings in those rows */
 };
 
-/* Forgets the last answer, and records that this is asked. */
+/* Frees the previous response, and records the invocation of `asked`. */
 void recording_invoke(struct client *client, struct event *asked);
-/* The same, by a process that does nothing else, while the client's own is at work. */
+/* Records an invocation under a new single-use process, for an operation that overlaps the client's
+ * own. */
 void recording_invoke_beside(struct client *client, struct event *asked);
-/* Records what became of it: `answer` has its type and what was answered; function, process and
- * order are those of `asked`. */
+/* Records the completion of `asked`, and returns its outcome. The caller sets the type and the
+ * response fields of `answer`. The function, process and order are copied from `asked`. */
 enum client_outcome recording_complete(struct client *client, const struct event *asked,
                                        struct event *answer);
-/* There was no answer: an info if it may have been executed, else a fail. */
+/* Records that there was no response: as :info if `may_have_executed` is true, otherwise as
+ * :fail. */
 enum client_outcome recording_give_up(struct client *client, const struct event *asked,
                                       hf_verdict verdict, const char *message,
                                       bool may_have_executed);
 
-/* What the request asks, with lines in the client's buffer. */
+/* Converts a request to an invocation event. The event's lines are stored in the client's
+ * buffer. */
 struct event recording_asked(struct client *client, const hf_request *request);
-/* What became of it, with its parts in the client's buffers and in `room`. */
+/* Storage for recording_answer, which converts a result to a completion event. The event points
+ * into this struct and into the client's buffers. */
 struct recording_room {
     struct event_stock stock;
     uint32_t placed[EVENT_LINES];
@@ -56,10 +60,11 @@ struct event recording_answer(struct client *client, const struct event *asked,
                               const hf_result *result, const hf_line *placed, size_t placed_count,
                               struct recording_room *room);
 struct event_stock recording_stock(const hf_stock *stock, const hf_stock_details *details);
-/* Without its texts. */
+/* Converts a history row, leaving its string fields empty. */
 struct event_row recording_row(const hf_history_row *row, const hf_history_details *details);
 
-/* Copies of the library's, in the client's buffers; valid until the next operation. */
+/* These two functions convert the library's lines to the history's types. The results are stored in
+ * the client's buffers, and are valid until the next operation. */
 const struct event_line *recording_lines(struct client *client, const hf_line *lines, size_t count);
 const struct event_failed_line *recording_failed(struct client *client,
                                                  const hf_failed_line *failed, size_t count);

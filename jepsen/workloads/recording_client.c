@@ -1,13 +1,15 @@
 /*
- * recording_client.c - the recording client's life, and how an operation gets into the history.
+ * recording_client.c - opens and closes recording clients, and writes their operations to the
+ * history.
  *
- * Happy path: recording_invoke stamps the invocation; the library's call; recording_complete stamps
- * the answer. What lies between the two is as little as can be: the wider the interval, the weaker
- * what checkers can say. Fails: opening the library's client.
+ * An operation consists of recording_invoke, the library call, and recording_complete. As little
+ * work as possible happens between the two timestamps, because a wider interval weakens the
+ * checkers' conclusions.
  *
- * Texts of errors stand in the history once for each operation that had no answer. Words that
- * differ each time (an address, a number of attempts) would make it long for nothing, so the
- * verdict's name is recorded, and the library's words only where they say why a node refused.
+ * The history has an error text for every operation without a response. The library's messages
+ * include varying details, such as addresses and attempt counts, which would only inflate the
+ * history. The name of the verdict is recorded instead, unless the message explains why a node
+ * rejected the request.
  */
 #include "recording_client.h"
 
@@ -174,7 +176,7 @@ enum client_outcome recording_give_up(struct client *client, const struct event 
     return recording_complete(client, asked, &answer);
 }
 
-/* ---- the library's, as the history has it ---- */
+/* ---- converting the library's types to the history's ---- */
 
 static void *room_for(struct buffer *buffer, size_t count, size_t size)
 {

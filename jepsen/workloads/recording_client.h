@@ -1,20 +1,26 @@
 /*
- * recording_client.h - a client of the cluster that records what it saw: each call is an invocation
- * and a completion in the history, under a process of its own.
+ * recording_client.h - a cluster client that records each call in the history, as an invocation and
+ * a completion under its own process number.
  *
- * Nothing is retried silently: by default an attempt that may have been executed is not repeated
- * and is an info; a client made with `resends` leaves repetition to the library, as order services
- * do, and the history has `:attempts`. After an info the client goes on as a new process.
+ * By default, the client does not retry an attempt that may have been executed. A client with
+ * `resends` lets the library retry, as a real order service would, and records the number of
+ * attempts as `:attempts`.
  *
- * ok, fail, info: HF_OK is ok; another verdict of the ledger is a fail with a verdict; of negative
- * ones HF_OUTCOME_UNKNOWN and what may have been executed are info, the rest a fail with an error.
- * A read that got no answer is a fail. Repeated reads are one operation: nothing is executed.
+ * The completion of a command has one of these types:
+ * - :ok if the verdict is HF_OK.
+ * - :fail with a verdict if the ledger refused the command.
+ * - :info if there is no verdict and the command may have been executed, as with
+ *   HF_OUTCOME_UNKNOWN. The client then continues as a new process.
+ * - :fail with an error otherwise.
  *
- * Identities: a command that only a request id tells from its repetition gets one here where it
- * names none, for the history has to name what was sent.
+ * A read without a response is recorded as :fail. A read and its retries count as one operation,
+ * because reads have no effect.
  *
- * Threads: one client, one thread; any number of clients on one recorder. Ownership: answers belong
- * to the client and live until its next call.
+ * If a command needs a request id to be idempotent and has none, the client generates one, so that
+ * the history can record it.
+ *
+ * Each client may be used by one thread at a time. Any number of clients can share a recorder.
+ * Responses belong to the client and are valid until its next call.
  */
 #ifndef JEPSEN_RECORDING_CLIENT_H
 #define JEPSEN_RECORDING_CLIENT_H
@@ -26,10 +32,10 @@
 
 struct client_options {
     struct recorder *recorder;
-    atomic_uint *processes; /* the next process' number; shared by all clients of a run */
+    atomic_uint *processes; /* next free process number, shared between clients */
     const char *endpoints;
     uint32_t timeout_ms;
-    const hf_tls *tls; /* outlives the client; NULL: plain */
+    const hf_tls *tls; /* NULL for plaintext; must outlive the client */
     bool resends;
     uint64_t seed;
 };
@@ -39,27 +45,31 @@ struct client;
 struct client *client_open(const struct client_options *options, struct error *error);
 void client_close(struct client *client);
 struct random *client_random(struct client *client);
-/* Ends the library's client and goes on with another, as a program that has been restarted. False:
- * there can't be another, and it stays as it is. */
+/* Replaces the underlying libholdfast client with a new one, as if the program had restarted.
+ * Returns false and keeps the old one if that fails. */
 bool client_reopen(struct client *client, struct error *error);
-/* The cluster's members have changed: the same, with these; nothing, where it has them already. */
+/* Reopens the client with new endpoints after a membership change. Does nothing if the endpoints
+ * are unchanged. */
 bool client_set_endpoints(struct client *client, const char *endpoints, struct error *error);
-/* The largest log index that it has been told; 0: none. */
+/* Returns the highest log index in any response so far, or 0 if there was none. */
 uint64_t client_log_index(const struct client *client);
-/* Operations that it has recorded; any thread. */
+/* Returns the number of operations that the client has recorded. Thread-safe. */
 uint64_t client_operations(const struct client *client);
 
 enum client_outcome { CLIENT_OK, CLIENT_REFUSED, CLIENT_FAILED, CLIENT_UNKNOWN };
 
-/* A command; recorded, and answered in *answer (NULL where there was none). */
+/* Sends a command and records it. If `answer` is not NULL, *answer is set to the result, or to NULL
+ * if there was no response. */
 enum client_outcome client_command(struct client *client, const hf_command *command,
                                    const hf_result **answer);
-/* The same, with what hf_command can't say. Of a policy the history has the safety stock, of a
- * warehouse whether it is enabled: a request names that, and nothing else of them. */
+/* Like client_command, but for requests with fields beyond hf_command. For a policy, the history
+ * records only the safety stock. For a warehouse, it records only whether it is enabled. Such
+ * requests should set that field, because the checkers see no others. */
 enum client_outcome client_request(struct client *client, const hf_request *request,
                                    const hf_result **answer);
-/* An atomic Execute of up to CLIENT_BATCH commands; one outcome, and an operation for each. No two
- * of them are the same request again: `request_id` is for all. */
+/* client_batch sends up to CLIENT_BATCH commands as one atomic Execute. It records one operation
+ * per command, and returns a single outcome. `request_id` identifies the whole batch, and the
+ * commands are not deduplicated individually. */
 #define CLIENT_BATCH 8
 enum client_outcome client_batch(struct client *client, const hf_request *requests, uint32_t count,
                                  const char *request_id, const hf_results **answer);
@@ -71,32 +81,36 @@ enum client_outcome client_check_stock(struct client *client, const hf_line *lin
 enum client_outcome client_read_order(struct client *client, const char *order,
                                       const hf_call_options *options, const hf_order **answer);
 enum client_outcome client_read_item(struct client *client, const char *sku);
-/* All pages, as one operation, at one index or later ones; recorded with the last page's index.
- * row_count may be NULL. */
+/* Reads all pages of a stock level's history, and records them as one operation at the last page's
+ * log index. `row_count` may be NULL. */
 enum client_outcome client_read_history(struct client *client, const char *sku, uint32_t warehouse,
                                         uint32_t *row_count);
-/* Follows the ledger's events, from the oldest on, as one consumer: takes what there is of these
- * SKUs, and waits for the first if there is none. What it has taken it has kept, with its position;
- * but if it is `killed` before that, it has neither. One operation. CLIENT_FAILED: it was told
- * nothing.
- *
- * client_reopen ends its stream as a killed process does. The next call goes on from its position,
- * at any node. */
+/* The parameters of client_read_events. `consumer` is the consumer's name in the history. If
+ * `killed` is true, the consumer simulates a crash before it stores the events and its position. */
 struct client_feed {
     const char *consumer;
     const char *sku_prefix;
     uint32_t wait_ms;
     bool killed;
 };
-/* age_ms: it has everything that had been acknowledged so long before the call; -1: there may be
- * more. */
+/*
+ * Reads the available change feed events for the feed's SKUs, and records them as one operation.
+ * Waits up to `wait_ms` if there are none. The first call starts at the oldest change, and later
+ * calls continue from the stored position. Returns CLIENT_FAILED if the stream failed before any
+ * event arrived, or if `killed` is set.
+ *
+ * On return, the consumer has every change that was acknowledged at least *age_ms before the call.
+ * *age_ms is -1 if there may be more events.
+ *
+ * client_reopen closes the stream, as a crash would. The next call then resumes on any node.
+ */
 enum client_outcome client_read_events(struct client *client, const struct client_feed *feed,
                                        int64_t *age_ms);
-/* Has it been told anything so? */
+/* Returns true if the client has stored a change feed position. */
 bool client_follows_events(const struct client *client);
-/* One node's digest at exactly this index, recomputed from its records (hf_verify_at); 0: at what
- * it has applied. Look at `sound` too: a node whose records break an invariant may be equal to
- * others that do. */
+/* Reads one node's digest at exactly `at_index`, or at its applied index if `at_index` is 0. The
+ * node recomputes the digest from its records (hf_verify_at). Callers should also check `sound` in
+ * the response, because nodes with equal digests may all violate the same invariant. */
 enum client_outcome client_read_digest(struct client *client, uint32_t node, const char *endpoint,
                                        uint64_t at_index, uint32_t timeout_ms,
                                        const hf_verification **answer);

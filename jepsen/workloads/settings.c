@@ -1,9 +1,9 @@
 /*
- * settings.c - the numbers that the ledger goes by change all the time, and orders and corrections
- * that they bound come meanwhile, about half of them beyond.
+ * settings.c - a workload that keeps changing ledger settings, while clients send orders and
+ * adjustments that these settings limit. About half of the commands exceed a limit.
  *
- * Holds last for hours, so that none ends here, and which default an order was given is told from
- * its end, whatever the clocks.
+ * Holds last for hours, so none expires during the run. An order's expiry time then shows which
+ * default TTL it was given, even if the clocks are inaccurate.
  */
 #include <stdlib.h>
 
@@ -11,7 +11,8 @@
 
 #define HOUR_MS INT64_C(3600000)
 
-/* The last column is what a cluster has that nobody has set otherwise. */
+/* The settings that the workload changes. Values range from `least` to `most` times `unit`.
+ * `normal` is the ledger's default. */
 static const struct bound {
     const char *name;
     int64_t unit;
@@ -51,7 +52,7 @@ static int64_t draw_value(struct random *random, const struct bound *bound)
     return bound->unit * (bound->least + draw_below(random, bound->most - bound->least + 1));
 }
 
-/* `normal`: back to what it was. */
+/* Sets every setting to a random value, or to its default if `normal` is true. */
 static bool set_all(struct client *client, bool normal, struct error *error)
 {
     for (size_t i = 0; i < BOUNDS; i++) {
@@ -80,7 +81,8 @@ static void change_one(struct shop *shop, struct client *client, uint32_t client
     shop_say(shop, client, client_number, &request, 1, NULL);
 }
 
-/* For a time that is named, which may be too long. */
+/* Extends or reserves an order with an explicit TTL, which may exceed longest_ttl. Then releases
+ * the order. */
 static void hold(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);
@@ -123,7 +125,8 @@ static void settings_turn(void *shared, struct client *client, uint32_t client_n
     }
 }
 
-/* The cluster may go on to be used. */
+/* Restores the default settings, because the cluster may remain in use, and does the final
+ * reads. */
 static bool settings_end(void *shared, struct client *client, uint32_t client_number,
                          struct error *error)
 {

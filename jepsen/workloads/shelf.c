@@ -1,12 +1,15 @@
 /*
- * shelf.c - a shop with an ERP: stock levels and movements are reported late and out of order,
- * orders are confirmed long before they ship, returns and receipts come back damaged, and goods are
- * lost in transit. Wrong feed rows are undone, and items are renamed. All clients share a few stock
- * levels, except that each split order has a scarce SKU of its own. check_shelf.c says what it
- * relies on.
+ * shelf.c - a workload that models a shop connected to an ERP system:
+ * - Stock levels and movements are reported late and out of order.
+ * - Orders are confirmed long before they ship.
+ * - Returns and receipts arrive damaged, and goods are lost in transit.
+ * - Wrong feed rows are undone, and items are renamed.
  *
- * Each client takes one order or transfer at a time through its steps, and repeats each request
- * until it has an answer.
+ * All clients share a few stock levels, except that each split order has a scarce SKU of its own.
+ * check_shelf.c lists the assumptions that the checker makes about this workload.
+ *
+ * Each client takes one order or transfer at a time through its stages, and retries each request
+ * until it gets a response.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -17,7 +20,7 @@
 
 enum {
     UNITS = 1000000,
-    /* Reports are this late at least, so that none is ahead of a slow ledger clock. */
+    /* Minimum age of a report, so that none is in the future for a slow ledger clock. */
     LAG_MS = 10000,
     CART_TTL_MS = 1000,
     END_ATTEMPTS = 20,
@@ -32,7 +35,7 @@ enum stage {
     PARTLY_RECEIVED,
     MARKED,
     IMPORTED,
-    /* A split order. From SPLIT on, its stock levels are read after each request. */
+    /* The stages of a split order. From SPLIT on, its stock levels are read after each request. */
     ONE_SOURCE_STOCKED,
     BOTH_SOURCES_STOCKED,
     SPLIT,
@@ -42,7 +45,7 @@ enum stage {
 
 static const uint32_t sources[] = {2, 1};
 
-/* What a client is working on. */
+/* The order, transfer or other task that one client is working on. */
 struct task {
     enum stage stage;
     uint32_t number;
@@ -50,8 +53,8 @@ struct task {
     hf_line line;
     hf_v1_condition condition;
     int64_t marked_ms;
-    bool is_unanswered; /* `request` is to be sent again */
-    enum stage next;    /* if it is granted */
+    bool is_unanswered; /* true if `request` must be sent again */
+    enum stage next;    /* the stage to enter if `request` succeeds */
     hf_request request;
     char request_id[SHOP_NAME];
 };
@@ -61,7 +64,7 @@ struct shelf {
     struct task *tasks;
     uint64_t seed;
     int64_t start_ms;
-    atomic_int_fast64_t next_ms; /* after start_ms */
+    atomic_int_fast64_t next_ms; /* next unused report time, relative to start_ms */
 };
 
 static int64_t lagging_ms(void)
@@ -89,8 +92,9 @@ static void shelf_close(void *shared)
     free(shelf);
 }
 
-/* A different time for each report, shuffled within blocks of 256. It catches up with the clock
- * every second, and the workload's rate keeps it from running ahead. */
+/* Returns a unique timestamp for a report. Timestamps are shuffled within blocks of 256 ms, so that
+ * reports arrive out of order. The counter catches up with the clock every second, and the
+ * workload's rate limit keeps it from running ahead. */
 static int64_t next_time(struct shelf *shelf)
 {
     int_fast64_t next_ms = atomic_load(&shelf->next_ms);
@@ -122,7 +126,7 @@ static bool shelf_begin(void *shared, struct client *client, struct error *error
 
 /* ---- requests ---- */
 
-/* Starts the task's next request; if it is granted, the task is at that stage. */
+/* Initializes the task's next request. The task enters the stage `next` if the request succeeds. */
 static hf_request *prepare(struct task *task, hf_command_kind kind, enum stage next)
 {
     task->request = (hf_request)HF_REQUEST(kind);
@@ -178,7 +182,8 @@ static void start_task(struct shelf *shelf, struct task *task, struct random *ra
         request = prepare(task, HF_SET_STOCK, IMPORTED);
         request->import_id = task->name;
         request->as_of_ms = next_time(shelf);
-        /* Far from every other observation, so that it makes a correction. */
+        /* Use a quantity far from every other observation, so that it always causes a
+         * correction. */
         request->command.quantity = UNITS * (1 + request->as_of_ms - shelf->start_ms);
         request->net_of_unsellable = draw_permille(random, 300);
     } else if (draw < 35) {
@@ -207,7 +212,8 @@ static void start_task(struct shelf *shelf, struct task *task, struct random *ra
     }
 }
 
-/* Stocks the second source, orders nearly all of both, observes the first, and ships. */
+/* Prepares the next request of a split order. The steps are to stock the second source, order
+ * nearly all units of both sources, observe the first source, and ship. */
 static void continue_split(struct shelf *shelf, struct task *task, struct random *random)
 {
     hf_request *request;
@@ -263,7 +269,7 @@ static void continue_task(struct shelf *shelf, struct task *task, struct random 
         request = prepare(task, HF_MARK_STOCK, IDLE);
         request->from_condition = task->condition;
         request->condition = HF_V1_CONDITION_SELLABLE;
-        request->occurred_at_ms = task->marked_ms; /* a new time might be an earlier one */
+        request->occurred_at_ms = task->marked_ms; /* next_time might return an earlier time */
         return;
     case PAID:
         if (draw_permille(random, 200)) {
@@ -337,7 +343,7 @@ static bool shelf_end(void *shared, struct client *client, uint32_t client_numbe
     return shop_end_stocks(shelf->shop, client, client_number, error);
 }
 
-/* The other checkers of commands know neither times nor conditions. */
+/* Skips the checkers that do not model observation times or the condition of units. */
 static void shelf_judge(struct check_options *options)
 {
     for (uint32_t i = 0; i < checker_count; i++) {

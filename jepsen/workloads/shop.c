@@ -1,9 +1,10 @@
 /*
- * shop.c - names and draws of workloads, their beginning and end.
+ * shop.c - generates the SKUs and orders of a shop, sets the initial stock, and does the final
+ * reads.
  *
- * Fails: the beginning, where a stock can't be set, for a SetStock of unknown outcome would leave
- * much undecided; the end, where a cluster that should be healthy gives no answer in ATTEMPTS
- * calls.
+ * The setup fails if any SetStock does not succeed, because one with an unknown outcome would make
+ * much of the history undecidable. The final reads fail if the cluster, which should be healthy by
+ * then, does not respond in ATTEMPTS tries.
  */
 #include "shop_parts.h"
 
@@ -13,10 +14,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define RECENT   64 /* orders that anybody may meddle with */
+#define RECENT   64 /* number of newest orders that shop_recent_order chooses from */
 #define ATTEMPTS 10
 
-/* ---- names and draws ---- */
+/* ---- SKUs and orders ---- */
 
 uint32_t draw_below(struct random *random, uint32_t bound)
 {
@@ -77,7 +78,8 @@ uint32_t shop_draw_sku(const struct shop *shop, struct random *random)
     return low;
 }
 
-/* Zipf's law with the exponent 1: the k-th most wanted SKU is wanted 1/k as often. */
+/* Returns the cumulative distribution of demand over the SKUs. Unless `even` is true, it follows
+ * Zipf's law with exponent 1: the k-th SKU is chosen 1/k as often as the first. */
 static double *weight_table(uint32_t count, bool even)
 {
     double *sums = memory_alloc(count * sizeof *sums);
@@ -97,7 +99,8 @@ static uint32_t warehouses_of(const struct shop *shop)
     return shop->shape.warehouses > 0 ? shop->shape.warehouses : 1;
 }
 
-/* 0 is 1, where there is one. */
+/* Returns a random warehouse. If there is only one, returns 0, which the ledger treats as warehouse
+ * 1. */
 static uint32_t draw_warehouse(const struct shop *shop, struct random *random)
 {
     return shop->shape.warehouses > 1 ? 1 + draw_below(random, shop->shape.warehouses) : 0;
@@ -158,7 +161,7 @@ bool shop_recent_order(struct shop *shop, struct random *random, struct shop_ord
     return true;
 }
 
-/* ---- beginning and end ---- */
+/* ---- setup and final reads ---- */
 
 static bool set_stock(struct shop *shop, struct client *client, uint32_t sku, uint32_t warehouse,
                       struct error *error)
@@ -258,7 +261,7 @@ bool shop_end(void *shared, struct client *client, uint32_t client_number, struc
     return shop_end_stocks(shop, client, client_number, error);
 }
 
-/* ---- life ---- */
+/* ---- opening and closing ---- */
 
 struct shop *shop_open(const struct shop_shape *shape, const struct workload_options *options)
 {

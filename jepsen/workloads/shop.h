@@ -1,85 +1,87 @@
 /*
- * shop.h - what workloads share: SKUs, orders made of them, and what a shopkeeper does with both.
+ * shop.h - the basis of all workloads: a set of SKUs, generated orders, and commands on both.
  *
- * Orders are numbers, 1, 2, 3, ...; the lines of order n are drawn from the seed and n, so that any
- * client that knows the number can say the same as any other. Names carry the seed: two runs on one
- * cluster have nothing in common.
+ * Orders are numbered from 1. The lines of an order derive from the seed and its number, so any
+ * client can reproduce any order. All names include the seed, so that two runs on one cluster do
+ * not collide.
  *
- * Doubts. A command on an order whose outcome is unknown makes the order a doubt of its client: the
- * client, by then a new process, reads or releases it before it does anything else, again and again
- * until there is an answer. What only a request id tells from its repetition - a command on a
- * stock, a transfer, a batch - is given again, under that id. So what nobody knows is known soon,
- * or surely at the end, when all is read (docs/internals/chaos.md).
+ * A command with an unknown outcome is "in doubt". Its client resolves the doubt before it does
+ * anything else, and keeps trying until it gets a response. For a command on an order, it reads or
+ * releases the order. Commands on stock levels, transfers and batches are retried with the same
+ * request id. Most unknown outcomes are therefore resolved quickly, and the final reads resolve the
+ * rest (docs/internals/chaos.md).
  *
- * Threads: all calls with a client's number come from that client's thread; what is shared is
- * locked. Ownership: the shop owns all.
+ * A function that takes a client number must be called from that client's thread. State shared
+ * between clients is constant or atomic. The shop owns all strings that it returns.
  */
 #ifndef JEPSEN_SHOP_H
 #define JEPSEN_SHOP_H
 
 #include "workload.h"
 
-#define SHOP_LINES      4  /* of an order */
-#define SHOP_NAME       48 /* bytes of a name */
+#define SHOP_LINES      4  /* maximum number of lines in an order */
+#define SHOP_NAME       48 /* size of a buffer for a name */
 #define SHOP_OPEN       64
-#define SHOP_PARTS      4 /* commands of a batch */
+#define SHOP_PARTS      4 /* maximum number of commands in a batch */
 #define SHOP_WAREHOUSES 4
 
 struct shop_shape {
     uint32_t stock_count;
-    bool even;             /* all SKUs are wanted alike; else by Zipf's law */
-    uint32_t hot_permille; /* of all lines are for the first SKU, before the rest is drawn */
-    uint32_t lines_most;   /* of an order: 1 to this, to SHOP_LINES */
-    int64_t quantity_most; /* of a line */
-    int64_t on_hand;       /* at the beginning; a hot SKU has ten times as much */
-    uint32_t warehouses;   /* 1 to this have every SKU, and lines are drawn from all; 0: one */
-    int64_t ttl_ms;        /* 0: the ledger's own */
-    /* 0: lines are drawn one by one. Else SKUs 0 to group - 1 belong together, and so on, and an
-     * order has a line for each SKU of one group, all of one quantity; at most SHOP_LINES. */
+    bool even;             /* true for uniform demand, false for Zipf's law */
+    uint32_t hot_permille; /* extra share of all lines that goes to the first (hot) SKU */
+    uint32_t lines_most;   /* maximum lines per order, at most SHOP_LINES */
+    int64_t quantity_most; /* maximum quantity per line */
+    int64_t on_hand;       /* initial stock per SKU; a hot SKU gets ten times as much */
+    uint32_t warehouses;   /* number of warehouses, each with every SKU; 0 means 1 */
+    int64_t ttl_ms;        /* TTL of holds; 0 for the ledger's default */
+    /* If 0, the lines of an order are drawn independently. Otherwise the SKUs form consecutive
+     * groups of this size, and an order has the same quantity of each SKU in one group. At most
+     * SHOP_LINES. */
     uint32_t group;
-    uint32_t open_most; /* orders that a client is to finish: 1 to SHOP_OPEN */
+    uint32_t open_most; /* maximum open orders per client, from 1 to SHOP_OPEN */
 };
 
 struct shop;
 
 struct shop *shop_open(const struct shop_shape *shape, const struct workload_options *options);
 
-/* ---- names and draws ---- */
+/* ---- SKUs and orders ---- */
 
 struct shop_order {
     uint64_t number;
     char id[SHOP_NAME];
     uint32_t line_count;
-    hf_line lines[SHOP_LINES]; /* of different SKUs; the names are the shop's */
+    hf_line lines[SHOP_LINES]; /* distinct SKUs, whose strings belong to the shop */
 };
-/* The order of this number, in full. */
+/* Generates the order with this number. */
 void shop_order(const struct shop *shop, uint64_t number, struct shop_order *order);
-/* One that nobody has heard of. */
+/* Generates an order with the next unused number. */
 void shop_new_order(struct shop *shop, struct shop_order *order);
-/* One of the last that were made, by anybody. False: there is none yet. */
+/* Generates one of the newest orders of any client. Returns false if there are no orders yet. */
 bool shop_recent_order(struct shop *shop, struct random *random, struct shop_order *order);
 const char *shop_sku(const struct shop *shop, uint32_t sku);
-/* Of all SKUs of the run. */
+/* Returns the prefix that all SKUs of the run share. */
 const char *shop_sku_prefix(const struct shop *shop);
 uint32_t shop_stock_count(const struct shop *shop);
 uint32_t shop_client_count(const struct shop *shop);
-/* The shop's own text of a SKU that it has. */
+/* Returns the shop's own copy of the string `sku`, which must be one of its SKUs. */
 const char *shop_known_sku(const struct shop *shop, const char *sku);
 uint64_t shop_order_count(const struct shop *shop);
-/* A SKU in all warehouses at once. */
+/* Reads the stock levels of a SKU in all warehouses with one request. */
 enum client_outcome shop_look_everywhere(const struct shop *shop, struct client *client,
                                          uint32_t sku);
-/* As lines are drawn. */
+/* Returns the index of a random SKU, with the same distribution as order lines. */
 uint32_t shop_draw_sku(const struct shop *shop, struct random *random);
-/* 0 to bound - 1; so many of a thousand. */
+/* draw_below returns a random number from 0 to bound - 1. draw_permille returns true with a
+ * probability of permille / 1000. */
 uint32_t draw_below(struct random *random, uint32_t bound);
 bool draw_permille(struct random *random, uint32_t permille);
 
-/* ---- commands; a doubt that they leave is the client's ---- */
+/* ---- commands: if the outcome is unknown, shop_settle resolves it later ---- */
 
 enum client_outcome shop_command(struct shop *shop, struct client *client, uint32_t client_number,
                                  const struct shop_order *order, hf_command command);
-/* The same, with what hf_command can't say. */
+/* Like shop_command, but for requests with fields beyond hf_command. */
 enum client_outcome shop_request(struct shop *shop, struct client *client, uint32_t client_number,
                                  const struct shop_order *order, hf_request request);
 enum client_outcome shop_reserve(struct shop *shop, struct client *client, uint32_t client_number,
@@ -88,50 +90,54 @@ enum client_outcome shop_deduct(struct shop *shop, struct client *client, uint32
                                 const struct shop_order *order);
 enum client_outcome shop_release(struct shop *shop, struct client *client, uint32_t client_number,
                                  const struct shop_order *order);
-/* One line of it, and a part of that line. */
+/* Deducts a random part of one random line. */
 enum client_outcome shop_deduct_part(struct shop *shop, struct client *client,
                                      uint32_t client_number, const struct shop_order *order,
                                      bool final);
-/* All of it that was sold. */
+/* Sends a ReturnOrder for all units of the order that were sold. */
 enum client_outcome shop_return(struct shop *shop, struct client *client, uint32_t client_number,
                                 const struct shop_order *order);
 enum client_outcome shop_release_part(struct shop *shop, struct client *client,
                                       uint32_t client_number, const struct shop_order *order);
-/* The order is to hold these lines, whatever it has. `ttl_ms` 0: it keeps its end. */
+/* Replaces the order's lines with those of `wish`. If `ttl_ms` is 0, the expiry time is
+ * unchanged. */
 enum client_outcome shop_edit(struct shop *shop, struct client *client, uint32_t client_number,
                               const struct shop_order *order, const struct shop_order *wish,
                               int64_t ttl_ms);
 enum client_outcome shop_cancel(struct shop *shop, struct client *client, uint32_t client_number,
                                 const struct shop_order *order);
-/* Without a hold before. */
+/* Sells the order without a prior hold (DeductNow). */
 enum client_outcome shop_sell(struct shop *shop, struct client *client, uint32_t client_number,
                               const struct shop_order *order);
-/* One command, or an atomic Execute of up to SHOP_PARTS, under this request id; NULL: one of its
- * own. SKUs are the shop's; all other texts, and up to SHOP_LINES lines of each, are copied. */
+/* Sends one command, or up to SHOP_PARTS commands as an atomic Execute. If `request_id` is NULL, a
+ * new id is generated. The requests are copied for retries, with their order, transfer or count id
+ * and up to SHOP_LINES lines each. SKU strings are not copied, so they must belong to the shop. */
 enum client_outcome shop_say(struct shop *shop, struct client *client, uint32_t client_number,
                              const hf_request *requests, uint32_t count, const char *request_id);
-/* `request` NULL: one of its own. */
+/* Adjusts the stock of a SKU by `change`. If `request` is NULL, a new request id is generated. */
 enum client_outcome shop_adjust(struct shop *shop, struct client *client, uint32_t client_number,
                                 uint32_t sku, int64_t change, const char *request);
-/* Looks after one of the client's doubts. True: there was one, and the turn is over. */
+/* Makes one attempt to resolve a command of this client that is in doubt. Returns true if there was
+ * such a command, in which case the caller should end its step. */
 bool shop_settle(struct shop *shop, struct client *client, uint32_t client_number);
 
-/* Orders that the client has reserved, and is to finish, not before `due_ns` of clock.h (0: at
- * once). False: it has as many as it may. */
+/* Adds a reserved order to the client's open orders, to be finished no earlier than `due_ns`.
+ * `due_ns` is a time from clock.h, or 0 for immediately. Returns false if the list is full. */
 bool shop_keep_open(struct shop *shop, uint32_t client_number, const struct shop_order *order,
                     int64_t due_ns);
-/* The one that is due first, if it is due. False: there is none. */
+/* Removes the open order with the earliest due time, and stores it in `order`. Returns false if no
+ * order is due at `now_ns`. */
 bool shop_take_open(struct shop *shop, uint32_t client_number, struct shop_order *order,
                     int64_t now_ns);
 
-/* ---- as workloads have them: `shared` is the shop ---- */
+/* ---- callbacks for struct workload, where `shared` is the shop ---- */
 
 void shop_close(void *shared);
-/* Sets all stocks. */
+/* Sets the initial stock of every SKU in every warehouse. */
 bool shop_begin(void *shared, struct client *client, struct error *error);
-/* The client's share of all orders, stocks and histories. */
+/* Reads the client's share of all orders, stock levels and histories. */
 bool shop_end(void *shared, struct client *client, uint32_t client_number, struct error *error);
-/* The same of stocks and histories alone. */
+/* Like shop_end, but reads only stock levels and histories. */
 bool shop_end_stocks(struct shop *shop, struct client *client, uint32_t client_number,
                      struct error *error);
 bool shop_end_order(struct client *client, const char *order, struct error *error);

@@ -1,8 +1,8 @@
 /*
- * shop_commands.c - what workloads do in a shop, and what is in doubt of it.
+ * shop_commands.c - sends a shop's commands, and tracks those with an unknown outcome.
  *
- * Happy path: a command is answered, and nothing is kept of it. Fails: one of unknown outcome
- * becomes a doubt, which its client settles before it goes on.
+ * A command that gets a response needs no tracking. A command with an unknown outcome is saved as a
+ * `struct doubt`, which its client resolves before it continues.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -10,7 +10,7 @@
 
 #include "shop_parts.h"
 
-/* ---- doubts ---- */
+/* ---- commands in doubt ---- */
 
 static struct keeper *keeper_of(struct shop *shop, uint32_t client_number)
 {
@@ -18,7 +18,8 @@ static struct keeper *keeper_of(struct shop *shop, uint32_t client_number)
     return &shop->keepers[client_number];
 }
 
-/* Clients settle before they go on, so there is room. */
+/* Appends an empty doubt. The list cannot overflow, because a client resolves its doubts before it
+ * sends new commands. */
 static struct doubt *add_doubt(struct shop *shop, uint32_t client_number)
 {
     struct keeper *keeper = keeper_of(shop, client_number);
@@ -55,8 +56,12 @@ static bool is_answer(enum client_outcome outcome)
     return outcome == CLIENT_OK || outcome == CLIENT_REFUSED;
 }
 
-/* A Reserve in doubt is released more often than read: a read that does not see it decides nothing,
- * for it may still come; a Release leaves a mark that keeps it out. */
+/*
+ * Tries to resolve a doubt by releasing or reading the order. Returns true if there was a response.
+ *
+ * For a Reserve, a Release is preferred. A read that does not find the order proves nothing,
+ * because the Reserve may still arrive. A Release leaves a record that blocks the late Reserve.
+ */
 static bool settle_order(struct shop *shop, struct client *client, struct doubt *doubt)
 {
     struct shop_order order;
@@ -185,7 +190,8 @@ enum client_outcome shop_release_part(struct shop *shop, struct client *client,
     return shop_command(shop, client, client_number, order, release);
 }
 
-/* What the request is about; but settings have names that stay. */
+/* Returns the address of the request's transfer, count or order id. Setting names are static
+ * strings, so they need no copy. */
 static const char **name_in(hf_request *request)
 {
     return request->transfer_id != NULL ? &request->transfer_id
@@ -193,7 +199,7 @@ static const char **name_in(hf_request *request)
                                         : &request->command.order_id;
 }
 
-/* With texts and lines of its own. */
+/* Copies the requests into `said`, including their ids, lines and settings. */
 static void keep_said(struct said *said, const hf_request *requests, uint32_t count)
 {
     said->count = count;
@@ -245,7 +251,7 @@ enum client_outcome shop_adjust(struct shop *shop, struct client *client, uint32
     return shop_say(shop, client, client_number, &adjust, 1, request_id);
 }
 
-/* ---- orders that are to be finished ---- */
+/* ---- open orders ---- */
 
 bool shop_keep_open(struct shop *shop, uint32_t client_number, const struct shop_order *order,
                     int64_t due_ns)

@@ -1,6 +1,5 @@
 /*
- * shop_parts.h - the parts of a shop among themselves (shop.h): shop.c has its names, its beginning
- * and its end, shop_commands.c what is done, and what is in doubt.
+ * shop_parts.h - internal definitions of the shop (shop.h), shared by shop.c and shop_commands.c.
  */
 #ifndef JEPSEN_SHOP_PARTS_H
 #define JEPSEN_SHOP_PARTS_H
@@ -9,28 +8,31 @@
 
 #include "shop.h"
 
-/* Of a client: a turn leaves one or two, and none is made while one is open. */
+/* Maximum number of commands in doubt per client. A step adds at most two, and the client starts no
+ * new step until they are resolved. */
 #define DOUBTS 16
 
-/* What can be said again. */
+/* A copy of a command or batch, saved for retries. */
 struct said {
     uint32_t count;
     hf_request requests[SHOP_PARTS];
     hf_line lines[SHOP_PARTS][SHOP_LINES];
     hf_setting_value settings[SHOP_PARTS];
-    char names[SHOP_PARTS][SHOP_NAME]; /* of orders, transfers or counts */
+    char names[SHOP_PARTS][SHOP_NAME]; /* order, transfer or count ids */
     char id[SHOP_NAME];
 };
 
 struct doubt {
-    uint64_t order; /* 0: what was said */
-    bool may_exist; /* a Reserve may come yet: a read alone decides nothing */
-    bool is_deep;   /* the command that was to settle it is in doubt too: reads first, until one is
-                       answered, or a long outage would heap commands upon one order */
+    uint64_t order; /* number of the order in doubt, or 0 if `said` must be retried */
+    bool may_exist; /* true if the command creates the order, so a read alone cannot resolve it */
+    /* True if the command sent to resolve the doubt has an unknown outcome too. The client then
+     * only reads until it gets a response. Otherwise a long outage would pile up unknown commands
+     * on one order. */
+    bool is_deep;
     struct said said;
 };
 
-/* Only ever touched by its client's thread. */
+/* The state of one client. Only that client's thread accesses it. */
 struct keeper {
     struct doubt doubts[DOUBTS];
     uint32_t doubt_count;
@@ -48,7 +50,7 @@ struct shop {
     const char *part;
     char sku_prefix[20];
     char (*skus)[SHOP_NAME];
-    double *weights; /* sums of weights, up to 1 */
+    double *weights; /* cumulative distribution of demand over the SKUs */
     atomic_uint_fast64_t orders;
     struct keeper *keepers;
 };

@@ -1,8 +1,9 @@
 /*
- * single.c - orders of one line each over 20 SKUs: the stocks hang together by nothing, so that the
- * search for *some* order that explains the answers, without the log's, can look at each by itself.
- * What it costs grows with what is under way at once and with what nobody knows, so the rate is
- * low.
+ * single.c - a workload of single-line orders over 20 SKUs, for the `linearizable` checker.
+ *
+ * That checker searches for a valid order of operations without using log positions. No order spans
+ * two stock levels, so it can check each one separately. Its cost grows with the number of
+ * concurrent operations and unknown outcomes, so the rate is low.
  */
 #include "trade.h"
 

@@ -1,7 +1,8 @@
 /*
- * torn.c - orders that take the same of three SKUs, and reads across the three. All that is done to
- * one of them is done to the others at the same index, so a read that shows different counts has
- * seen an order in halves; the witness, which knows what each index holds, says so.
+ * torn.c - a workload that detects partially applied orders. Each order takes the same quantity of
+ * three SKUs, and each read covers all three. An order changes the three SKUs at the same log
+ * index, so a read must never show only some of its changes. The witness checker verifies this,
+ * because it knows the state at every index.
  */
 #include "trade.h"
 
@@ -42,8 +43,8 @@ static void look_across(struct shop *shop, struct client *client)
     }
 }
 
-/* Goods come in by what was ordered: a group is filled by one SKU at a time, and is short of the
- * others meanwhile, so that orders are refused for one line of three. */
+/* Executes one step. SKUs are restocked one at a time, so a group often has enough of only some
+ * SKUs. Orders are then refused because of one line in three. */
 static void torn_turn(void *shared, struct client *client, uint32_t client_number)
 {
     static const struct trade_mix mix = {.make = 42, .finish = 40, .meddle = 8, .restock = 10};

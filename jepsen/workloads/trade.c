@@ -1,5 +1,6 @@
 /*
- * trade.c - see trade.h. Whatever is answered is fine; what is not answered is a doubt (shop.h).
+ * trade.c - a general mix of shop activity (trade.h). Any response is acceptable here, and is left
+ * for the checkers to judge. The shop resolves commands with an unknown outcome (shop.h).
  */
 #include "trade.h"
 
@@ -20,7 +21,8 @@ static void sell_at_once(struct shop *shop, struct client *client, uint32_t clie
     shop_sell(shop, client, client_number, &order);
 }
 
-/* A line, or a part of one, and then the rest. Some of it comes back. */
+/* Deducts or releases part of one line, and then the rest of the order. Sometimes also returns the
+ * order. */
 static void finish_by_parts(struct shop *shop, struct client *client, uint32_t client_number,
                             const struct shop_order *order)
 {
@@ -37,7 +39,8 @@ static void finish_by_parts(struct shop *shop, struct client *client, uint32_t c
     }
 }
 
-/* Another quantity, and perhaps what it was before; or all is off. */
+/* Cancels the order or changes the quantity of one line. Half of the successful edits are reverted
+ * at once. */
 static enum client_outcome change_mind(struct shop *shop, struct client *client,
                                        uint32_t client_number, const struct shop_order *order)
 {
@@ -74,7 +77,8 @@ void trade_finish_order(struct shop *shop, struct client *client, uint32_t clien
     }
 }
 
-/* Parts bring a request id each, and checkers keep few of one order: seldom. */
+/* Sends a command for any client's recent order. Partial commands are rare, because each has a
+ * request id and the checkers track only a limited number of these per order. */
 static void meddle(struct shop *shop, struct client *client, uint32_t client_number, uint32_t parts)
 {
     struct random *random = client_random(client);

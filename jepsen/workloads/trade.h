@@ -1,31 +1,35 @@
 /*
- * trade.h - what a shop does all day, for workloads that need a load of everything: orders are
- * reserved, paid or given up, goods come in, people look.
+ * trade.h - a general mix of shop activity, used by several workloads. Clients reserve, pay for and
+ * release orders, restock SKUs, and read stock levels and orders.
  *
- * Each client finishes what it has reserved, so that holds don't pile up; now and then it meddles
- * with orders of others, so that commands on one order race.
+ * Each client finishes the orders that it has reserved, so that holds do not accumulate. It also
+ * occasionally acts on other clients' orders, so that commands on one order race.
  */
 #ifndef JEPSEN_TRADE_H
 #define JEPSEN_TRADE_H
 
 #include "shop.h"
 
-/* Of a hundred turns; what is left looks. */
+/* The first four members are percentages of all steps. The remaining steps are reads. */
 struct trade_mix {
     uint32_t make;
     uint32_t finish;
     uint32_t meddle;
     uint32_t restock;
-    uint32_t parts; /* of a hundred orders that are finished: line by line */
-    uint32_t edits; /* the same: edited or called off before; and so many are sold without a hold */
+    uint32_t parts; /* percentage of orders that are finished with partial commands */
+    /* Percentage of orders that are edited or cancelled first. The same percentage of new orders is
+     * sold without a hold. */
+    uint32_t edits;
 };
 
-/* One turn: a doubt, if the client has one, else something of the mix. */
+/* Executes one step: resolves a command in doubt if there is one, or else picks an action from
+ * `mix`. */
 void trade_turn(struct shop *shop, struct client *client, uint32_t client_number,
                 const struct trade_mix *mix);
 
 void trade_make_order(struct shop *shop, struct client *client, uint32_t client_number);
-/* Nothing happens where the client has none. */
+/* Finishes one of the client's open orders, if it has any. `parts` and `edits` are as in struct
+ * trade_mix. */
 void trade_finish_order(struct shop *shop, struct client *client, uint32_t client_number,
                         uint32_t parts, uint32_t edits);
 void trade_look(struct shop *shop, struct client *client);

@@ -1,11 +1,12 @@
 /*
- * transfers.c - goods move between four warehouses, at once and over some time, while orders take
- * from all of them. Nobody buys more in total, and goods come in at the first warehouse alone; so
- * whoever reads a SKU everywhere at once can say how many units there must be.
+ * transfers.c - a workload that moves stock between four warehouses while orders draw on all of
+ * them. Some transfers are immediate, and others are shipped and received later. Transfers do not
+ * change the total of a SKU, and only the first warehouse is restocked. A read of a SKU in all
+ * warehouses can therefore be checked against the expected total.
  *
- * A transfer is a number, as an order is: what is shipped, and the request ids of what is done with
- * it, are drawn from it. So any client can say again what another has said, which must do nothing,
- * or end a second time under an id of its own what has ended, which must be refused.
+ * Transfers are numbered like orders, and a transfer's lines and request ids derive from its
+ * number. Any client can therefore repeat another client's command, which must have no effect. It
+ * can also try to complete a finished transfer under a new request id, which must be refused.
  */
 #include <inttypes.h>
 #include <stdatomic.h>
@@ -15,7 +16,7 @@
 #include "trade.h"
 
 #define WAREHOUSES 4
-#define RECENT     12 /* transfers that anybody may act on */
+#define RECENT     12 /* number of newest transfers that any client may act on */
 
 struct transfers {
     struct shop *shop;
@@ -58,13 +59,13 @@ static bool transfers_end(void *shared, struct client *client, uint32_t client_n
     return shop_end(transfers->shop, client, client_number, error);
 }
 
-/* ---- transfers by their number ---- */
+/* ---- generating and sending transfers ---- */
 
 struct transfer {
     char id[SHOP_NAME];
     uint32_t to;
     uint32_t line_count;
-    hf_line lines[2]; /* of different SKUs */
+    hf_line lines[2]; /* distinct SKUs */
 };
 
 static struct transfer transfer_of(const struct transfers *transfers, uint64_t number)
@@ -84,7 +85,8 @@ static struct transfer transfer_of(const struct transfers *transfers, uint64_t n
     return transfer;
 }
 
-/* Under the transfer's own request id for this act, or one that nobody else has. */
+/* Sends a command for the transfer. If `own` is true, the request id derives from the transfer and
+ * the kind of command, so all clients use the same one. Otherwise the request id is new. */
 static void act(struct transfers *transfers, struct client *client, uint32_t client_number,
                 const struct transfer *transfer, hf_request request, bool own)
 {
@@ -106,7 +108,7 @@ static void send_off(struct transfers *transfers, struct client *client, uint32_
     act(transfers, client, client_number, transfer, request, true);
 }
 
-/* All that is on its way, or one unit, which may be there; or it is called back. */
+/* Receives all units in transit, receives a single unit, or cancels the transfer. */
 static void end(struct transfers *transfers, struct client *client, uint32_t client_number,
                 const struct transfer *transfer)
 {
@@ -123,9 +125,9 @@ static void end(struct transfers *transfers, struct client *client, uint32_t cli
     act(transfers, client, client_number, transfer, request, own);
 }
 
-/* ---- a turn ---- */
+/* ---- workload steps ---- */
 
-/* Every third transfer takes place at once. */
+/* Every third transfer is immediate. The others are shipped and received separately. */
 static hf_command_kind kind_of(uint64_t number)
 {
     return number % 3 == 0 ? HF_TRANSFER : HF_SHIP_TRANSFER;

@@ -1,11 +1,13 @@
 /*
- * undone.c - what is done to an order is undone by what comes next: it is edited and edited back,
- * held for longer, paid, comes back unit by unit, and is called off. And whatever was said of it
- * comes again, at any later moment, from another client: as an attempt does that the network has
- * held up. It must be told what it was told the first time, and change nothing.
+ * undone.c - a workload in which each command on an order is undone by a later one. An order is
+ * edited and edited back, extended, paid, returned unit by unit, and cancelled.
  *
- * An order's acts are drawn from its number, and each has its own request id. A client whose act is
- * not answered says it again, or goes on with what undoes it.
+ * Other clients resend these commands at arbitrary later times, to imitate attempts that the
+ * network has delayed. Such a duplicate must get the original response and change nothing.
+ *
+ * The commands of an order are called acts. They derive from the order's number, and each has its
+ * own request id. If an act gets no response, the client either retries it or continues with the
+ * next act.
  */
 #include <inttypes.h>
 #include <stdatomic.h>
@@ -16,12 +18,13 @@
 #include "trade.h"
 
 #define ACTS   8
-#define RECENT 64 /* orders of which it is known how far they are; at least as many as shop.c's */
+#define RECENT 64 /* number of orders whose progress is tracked; at least RECENT in shop.c */
 
 struct undone {
     struct shop *shop;
     uint64_t seed;
-    /* By number modulo RECENT: the number, and how many acts have been said. */
+    /* Indexed by order number modulo RECENT. Each entry encodes the order number and the number of
+     * acts sent so far. */
     atomic_uint_fast64_t progress[RECENT];
 };
 
@@ -59,7 +62,7 @@ static bool undone_end(void *shared, struct client *client, uint32_t client_numb
     return shop_end(undone->shop, client, client_number, error);
 }
 
-/* ---- how far an order is ---- */
+/* ---- progress of orders ---- */
 
 static void note_progress(struct undone *undone, uint64_t number, uint32_t acts)
 {
@@ -74,7 +77,8 @@ static uint32_t progress_of(struct undone *undone, uint64_t number)
 
 /* ---- acts ---- */
 
-/* More, then what it was; or the other way round. */
+/* Prepares an edit that adds two units to the first line, or restores its quantity if `back` is
+ * true. */
 static void edit(hf_request *request, struct shop_order *wish, bool back)
 {
     request->command.kind = HF_RESERVE;
@@ -84,7 +88,7 @@ static void edit(hf_request *request, struct shop_order *wish, bool back)
     request->command.line_count = wish->line_count;
 }
 
-/* One unit of it comes back. */
+/* Prepares a return of one unit. */
 static void return_one(hf_request *request, struct shop_order *wish)
 {
     request->command.kind = HF_RETURN_ORDER;
@@ -117,14 +121,14 @@ static enum client_outcome say(struct undone *undone, struct client *client, uin
         return_one(&request, &wish);
         break;
     default:
-        break; /* all of it is off */
+        break; /* the last act is the Cancel */
     }
     snprintf(id, sizeof id, "u%" PRIx64 "-%" PRIu64 "-%" PRIu32, undone->seed, order->number, act);
     request.command.request_id = id;
     return shop_request(undone->shop, client, client_number, order, request);
 }
 
-/* ---- turns ---- */
+/* ---- workload steps ---- */
 
 static void begin_order(struct undone *undone, struct client *client, uint32_t client_number)
 {
@@ -136,7 +140,7 @@ static void begin_order(struct undone *undone, struct client *client, uint32_t c
     }
 }
 
-/* It is paid between the edits and the returns. */
+/* Sends the order's next act. Before the first return, it also deducts the order. */
 static enum client_outcome next_act(struct undone *undone, struct client *client,
                                     uint32_t client_number, const struct shop_order *order)
 {
@@ -172,7 +176,7 @@ static void go_on(struct undone *undone, struct client *client, uint32_t client_
     }
 }
 
-/* What was said of somebody's order comes again. */
+/* Resends an earlier act of any client's recent order. */
 static void arrive_late(struct undone *undone, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);

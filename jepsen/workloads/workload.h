@@ -1,13 +1,16 @@
 /*
- * workload.h - what clients do. A workload is one file that defines one `struct workload`, and a
- * line in workloads.c.
+ * workload.h - the interface of a workload, which defines what the clients do. To add one, define a
+ * `struct workload` in a new file and list it in workloads.c.
  *
- * A run: `open`; one client calls `begin` on a healthy cluster, without faults (set all stocks
- * here, once); then every client thread calls `turn` over and over until the time is up, while the
- * nemesis is at work; then, healed and healthy again, every client thread calls `end` once, and
- * reads its share of what the checkers need: all orders, all stocks, all histories. `turn` makes
- * one operation, or the few that belong together; it must not block beyond its calls' timeouts.
- * load.h does all this.
+ * load.h calls the functions of a workload in this order:
+ * 1. `open` creates the state that the clients share.
+ * 2. One client calls `begin` on a healthy cluster without faults. It must set every stock level,
+ *    and no later call may set one again.
+ * 3. Every client thread calls `turn` repeatedly while faults are injected. Each call is one step,
+ *    which makes one operation or a few related ones. It must not block beyond the timeouts of its
+ *    calls.
+ * 4. After the cluster has recovered, every client thread calls `end` once. It reads the client's
+ *    share of all orders, stock levels and histories for the checkers.
  */
 #ifndef JEPSEN_WORKLOAD_H
 #define JEPSEN_WORKLOAD_H
@@ -15,32 +18,32 @@
 #include "check.h"
 #include "recording_client.h"
 
-#define WORKLOAD_STOCKS 10000 /* SKUs of one workload, at most */
+#define WORKLOAD_STOCKS 10000 /* maximum number of SKUs in a workload */
 
 struct workload_options {
-    uint64_t seed; /* of what it draws, and of the names of its stocks and orders */
+    uint64_t seed; /* seeds the random choices, and appears in SKU and order names */
     uint32_t client_count;
-    uint32_t stock_count; /* 0: the workload's own */
-    const char *part;     /* NULL: it is alone. Else a letter for its names (mixed.c) */
+    uint32_t stock_count; /* number of SKUs; 0 for the workload's default */
+    const char *part;     /* tag for names if several workloads run together (mixed.c), or NULL */
 };
 
 struct workload {
     const char *name;
-    const char *help; /* one line */
-    /* Operations a second of all clients, at most: what is checked in all its ways must be small.
-     * 0: as many as get answers. */
+    const char *help; /* one-line description */
+    /* Maximum operations per second over all clients, or 0 for no limit. A limit keeps the history
+     * small enough for expensive checkers. */
     uint32_t rate;
-    /* Shared by all clients; the workload locks what they share. */
+    /* Returns the state that all clients share. The workload must synchronize access to it. */
     void *(*open)(const struct workload_options *options);
     void (*close)(void *shared);
     bool (*begin)(void *shared, struct client *client, struct error *error);
     void (*turn)(void *shared, struct client *client, uint32_t client_number);
     bool (*end)(void *shared, struct client *client, uint32_t client_number, struct error *error);
-    /* What its histories are to be judged by, where it differs; NULL: the defaults. */
+    /* Adjusts the checker options for this workload. NULL keeps the defaults. */
     void (*judge)(struct check_options *options);
 };
 
-extern const struct workload *const workloads[]; /* up to a NULL */
+extern const struct workload *const workloads[]; /* NULL-terminated */
 const struct workload *workload_find(const char *name);
 
 #endif
