@@ -1,14 +1,14 @@
 /*
- * against.c - runs a workload against a cluster that is there, and has the history analysed.
+ * against.c - runs a workload against an existing cluster and analyzes the history.
  *
  *   against --endpoints HOST:PORT,... --workload NAME --store DIR [--time SECONDS] [--clients N]
  *           [--rate OPERATIONS_A_SECOND] [--stocks N] [--timeout MS] [--seed N] [--resends]
  *
- * It does the cluster no harm: whoever wants to see the ledger under faults makes them meanwhile,
- * by hand, and heals them before the time is up. The stocks and orders are new ones; their names
- * carry the seed. DIR must not be there, or be empty. A signal (INT, TERM) ends the time at once.
+ * The program injects no faults. To test with faults, cause them by hand and repair them before the
+ * time is up. The workload creates new stock levels and orders, whose names include the seed. DIR
+ * must be empty or not exist. SIGINT or SIGTERM ends the load early.
  *
- * Exit 0 valid, 1 invalid, 2 it could not be run, 3 unknown.
+ * The exit status is 0 for valid, 1 for invalid, 2 if the test could not run, and 3 for unknown.
  */
 #include <errno.h>
 #include <getopt.h>
@@ -127,7 +127,8 @@ static bool read_arguments(int argc, char **argv, struct arguments *arguments)
 
 /* ---- the run ---- */
 
-/* Where nobody answers, the load says so. */
+/* Returns false if the cluster's ledger version is older than the checkers require. An unreachable
+ * cluster passes this check, because the load reports it later. */
 static bool knows_rules(const struct arguments *arguments, struct error *error)
 {
     hf_options options;
@@ -156,7 +157,8 @@ static const char *endpoints_of(void *context, uint32_t client_number)
     return arguments->endpoints;
 }
 
-/* INT and TERM are blocked in all threads, and waited for here. */
+/* Waits for `time_s` seconds, or until SIGINT or SIGTERM arrives. All threads block these
+ * signals. */
 static void wait_for_the_end(uint64_t time_s)
 {
     sigset_t ends;
@@ -206,7 +208,7 @@ static bool write_test(const struct arguments *arguments, const struct workload 
     return store_write_test(arguments->store, notes, sizeof notes / sizeof *notes, &options, error);
 }
 
-/* From begin to end. */
+/* Runs all phases of the load: the setup, `time_s` seconds of operations, and the final reads. */
 static bool run_load(struct load *load, uint64_t time_s, struct error *error)
 {
     if (!load_begin(load, error)) {

@@ -1,4 +1,4 @@
-# The chaos suite. docs/internals/chaos.md tells what is what. Of the ledger it knows the public header of the client library only.
+# The chaos suite; see docs/internals/chaos.md. It uses the ledger only through the client library's public header.
 jepsen_needs = [base_dep, client_dep.partial_dependency(includes: true), threads, math]
 jepsen_includes = include_directories('history', 'checkers', 'artifacts')
 jepsen_lib = static_library('jepsen',
@@ -17,10 +17,10 @@ jepsen_dep = declare_dependency(link_with: jepsen_lib, include_directories: jeps
 
 recheck = executable('recheck', 'recheck.c', dependencies: jepsen_dep)
 
-# Preloaded into nodes whose clocks are to go wrong; Debian's faketime has it, at a path that names the machine's architecture.
+# The library that injects clock faults into nodes. Debian's faketime package installs it in an architecture-specific directory.
 faketime_library = '/usr/lib' / run_command(cc, '-print-multiarch', check: true).stdout().strip() / 'faketime/libfaketimeMT.so.1'
 
-# What runs real clusters: it links the client library, and histories and checkers don't know it.
+# The testbed, which runs real clusters. It is a separate library so that histories and checkers need not link the client library.
 jepsen_run_includes = include_directories('testbed')
 jepsen_run_lib = static_library('jepsen_run',
   files(
@@ -30,7 +30,7 @@ jepsen_run_lib = static_library('jepsen_run',
 jepsen_run_dep = declare_dependency(link_with: jepsen_run_lib, include_directories: jepsen_run_includes,
   dependencies: [jepsen_dep, client_dep, threads])
 
-# What clients do. It needs a real cluster: `against` takes any.
+# The workloads. They need a real cluster, and `against` runs them on an existing one.
 jepsen_load_lib = static_library('jepsen_load',
   files('workloads/recording_client.c', 'workloads/load.c', 'workloads/record_batches.c', 'workloads/record_commands.c', 'workloads/record_events.c', 'workloads/record_reads.c', 'workloads/shop.c', 'workloads/shop_commands.c',
     'workloads/trade.c', 'workloads/workloads.c',
@@ -42,7 +42,7 @@ jepsen_load_dep = declare_dependency(link_with: jepsen_load_lib, include_directo
 
 against = executable('against', 'against.c', dependencies: jepsen_load_dep)
 
-# The runs. What goes wrong when, and what the command line says, is a library of its own: tests look at it without a cluster.
+# The runner. Its options and its fault schedule are a separate library, so that they can be tested without a cluster.
 jepsen_plan_lib = static_library('jepsen_plan', files('runner/run_options.c', 'runner/schedule.c'),
   include_directories: include_directories('testbed', 'workloads', 'nemeses', 'runner'), dependencies: [jepsen_dep])
 jepsen_plan_dep = declare_dependency(link_with: jepsen_plan_lib,

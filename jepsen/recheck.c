@@ -1,11 +1,13 @@
 /*
- * recheck.c - analyses a stored run again, from its history.edn.
+ * recheck.c - analyzes a stored run again.
  *
  *   recheck STORE_DIR [--dry]
  *
- * Goes by the options in its test.edn, reads its nodes' logs, prints a line for each checker, and
- * writes results.edn and the pictures anew (--dry: nothing). Exit 0 valid, 1 invalid, 2 wrong usage
- * or a run that can't be read or written, 3 unknown.
+ * The program reads the run's history.edn, the checker options in its test.edn, and its nodes'
+ * logs. It prints each checker's result. Without --dry, it also rewrites results.edn, the timeline
+ * and the plots.
+ *
+ * The exit status is 0 for valid, 1 for invalid, 2 for a usage or I/O error, and 3 for unknown.
  */
 #include <stdio.h>
 

@@ -1,7 +1,7 @@
 /*
- * choose.c - makes holdfastd a node with a planted bug (base/planted.h): HOLDFAST_PLANTED names it,
- * before main. Without it, or with one that does not exist, the process ends: a run that believes
- * it has a bug and has none would prove nothing.
+ * choose.c - activates a planted bug (base/planted.h) in holdfastd-planted before main runs. The
+ * environment variable HOLDFAST_PLANTED names the bug. If the variable is unset or the name is
+ * unknown, the process exits, because a test that silently ran without its bug would prove nothing.
  */
 #include <stdio.h>
 #include <stdlib.h>
