@@ -1,6 +1,6 @@
 /*
- * foresee_holds.c - what an import of holds would do: for which orders the stocks suffice, one
- * after the other. What can fail: no answer.
+ * foresee_holds.c - the dry run of an import of holds. It reads the stock levels, and then
+ * simulates the orders in sequence to find those that have enough stock.
  */
 #include <holdfast/messages.h>
 #include <stdlib.h>
@@ -9,12 +9,12 @@
 #include "files/stock_keys.h"
 #include "import_holds.h"
 
-/* What is left of each stock, orders of this file taken off; below 0: there is none, or it is
- * retired. */
+/* The units left in each stock level after the orders simulated so far. `available` is negative if
+ * the level is missing or, unless the file is an export, retired. */
 struct stocks {
     struct id_table keys;
     int64_t *available;
-    int64_t *promises; /* so many more units, to orders that may wait for them */
+    int64_t *promises; /* the units that can still be backordered */
     int64_t *unheld;   /* for an export: sellable minus reserved units, which may be negative */
 };
 
@@ -63,7 +63,7 @@ static uint32_t stock_of(struct stocks *stocks, const hf_line *line)
     return stock_keys_add(&stocks->keys, bytes_of_string(line->sku), line->warehouse);
 }
 
-/* All lines or none, as the ledger does. */
+/* Simulates one order. Like the ledger, it reserves all lines or none. */
 static void foresee(struct holds_import *run, size_t item, struct stocks *stocks)
 {
     const struct held_order *order = live_order(run, item);
@@ -86,7 +86,9 @@ static void foresee(struct holds_import *run, size_t item, struct stocks *stocks
     run->held++;
 }
 
-/* Only a missing stock level, or missing units that the export does not explain, stop it. */
+/* Simulates one order of an export. The order is refused only if a stock level is missing, or would
+ * become more overcommitted than the export says. The first pass checks the lines, and the second
+ * takes their units. */
 static void foresee_exported(struct holds_import *run, size_t item, struct stocks *stocks)
 {
     const struct held_order *order = live_order(run, item);

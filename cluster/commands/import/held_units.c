@@ -1,6 +1,4 @@
-/*
- * held_units.c - see held_units.h. What can fail: the file, and whatever hold_list.c finds in it.
- */
+/* held_units.c - sums the units in a file of open holds by stock level. See held_units.h. */
 #include "held_units.h"
 
 #include <inttypes.h>
@@ -11,7 +9,7 @@
 #include "hold_list.h"
 #include "output/table.h"
 
-/* Of a stock that is new in the list: with nothing held yet. */
+/* Returns the entry for a stock level. Adds one with 0 units if the level is new. */
 static struct held_stock *find(struct held_units *held, struct bytes sku, uint32_t warehouse)
 {
     uint32_t known = held->keys.count;
@@ -34,7 +32,7 @@ static void add_orders(struct held_units *held, const struct hold_list *list)
             const hf_line *line = &list->lines[order->first_line + k];
             struct held_stock *stock = find(held, bytes_of_string(line->sku), line->warehouse);
             stock->line = stock->units == 0 ? order->line : stock->line;
-            /* What is beyond stays so, and is refused with the stock's number. */
+            /* Stop adding above the limit to avoid overflow. The stock list refuses such a sum. */
             stock->units += stock->units <= LIMIT_QUANTITY ? line->quantity : 0;
         }
     }
@@ -48,7 +46,7 @@ bool held_units_read(struct held_units *held, const struct import *import, const
     struct hold_list list;
     struct error error;
     as_holds.name = path;
-    form.columns = NULL; /* these describe the stock list */
+    form.columns = NULL; /* these options apply only to the stock list */
     form.choices.map = NULL;
     form.sheet = NULL;
     as_holds.form = &form;

@@ -1,8 +1,8 @@
 /*
- * held_units.h - how many units the open holds of another system have of each stock: what has to be
- * added where its stock list tells only what is left for sale.
+ * held_units.h - the units that another system's open holds reserve, summed by stock level. With
+ * --held, the import adds them to a stock list that has only available quantities.
  *
- * Ownership: it owns all of it until held_units_free.
+ * Ownership: struct held_units owns its tables until held_units_free.
  */
 #ifndef CLUSTER_HELD_UNITS_H
 #define CLUSTER_HELD_UNITS_H
@@ -11,25 +11,26 @@
 #include "import.h"
 
 struct held_stock {
-    uint64_t line; /* of the file: the first order that has some */
+    uint64_t line; /* the file line of the first order that holds this stock level */
     int64_t units;
-    bool is_listed; /* somebody asked for it */
+    bool is_listed; /* true if the stock list has a row for it */
 };
 
 struct held_units {
-    const char *name;     /* of their file, for people */
-    struct id_table keys; /* stock_keys.h */
+    const char *name;     /* the name of the holds file, for messages */
+    struct id_table keys; /* the stock levels (stock_keys.h), in the order of `stocks` */
     struct held_stock *stocks;
     size_t capacity;
 };
 
-/* From a list of open holds (hold_list.h), those included that have ended: no other system has
- * given their units back yet. False: there are complaints, and nothing is left to free. */
+/* Reads a file of open holds (hold_list.h) and sums their units. Expired holds are included,
+ * because the other system has not yet returned their units to stock. On failure, adds the errors
+ * to `complaints` and returns false, with nothing left to free. */
 bool held_units_read(struct held_units *held, const struct import *import, const char *path,
                      struct complaints *complaints);
-/* Of one stock; 0 if it has none. */
+/* Returns the held units of a stock level, or 0 if it has none, and marks the level as listed. */
 int64_t held_units_of(struct held_units *held, struct bytes sku, uint32_t warehouse);
-/* Complains of those that nobody asked for. */
+/* Adds an error for each stock level that has held units but was never passed to held_units_of. */
 void held_units_check(const struct held_units *held, struct complaints *complaints);
 void held_units_free(struct held_units *held);
 

@@ -1,10 +1,12 @@
 /*
- * hold_list.c - from the rows of a table to orders and their lines.
+ * hold_list.c - groups the rows of a file into orders and their lines.
  *
- * The happy path: rows that hold nothing any more are counted and left out; each other is checked
- * by itself; then all are sorted by order, SKU and warehouse, and those of one stock are summed, so
- * that the same order always has the same lines.
- * What can fail: a cell; a time that can't be; too many lines, or too large a sum, of one order.
+ * Rows that are no longer open are counted and skipped, and each other row is validated. The rows
+ * are then sorted by order, SKU and warehouse, and an order's rows for the same stock level are
+ * summed. An order therefore has the same lines however its rows are arranged.
+ *
+ * The file is refused for an invalid cell, an implausible time, or an order with too many lines or
+ * too large a quantity.
  */
 #include "hold_list.h"
 
@@ -17,9 +19,9 @@
 #include "hold_tables.h"
 #include "output/readable.h"
 
-/* Clocks of two machines may be so far apart. */
+/* The tolerated clock skew between this machine and the one that wrote the file. */
 #define AHEAD_MS 300000
-/* Of one order, before those of the same stock level are summed. */
+/* The maximum number of rows of one order, before rows for the same stock level are summed. */
 #define ORDER_ROWS_MAX (10 * LIMIT_LINES)
 
 struct row {
@@ -27,10 +29,10 @@ struct row {
     uint32_t sku;
     uint32_t warehouse;
     int64_t quantity;
-    size_t exported; /* its position in reader.exported */
+    size_t exported; /* the index in reader.exported */
 };
 
-/* While rows are read. */
+/* The state that is needed while the file is read. */
 struct reader {
     struct hold_list *list;
     const struct import *import;
@@ -43,12 +45,12 @@ struct reader {
 /* ---- times ---- */
 
 struct span {
-    int64_t end_ms; /* 0: it is not told */
-    int64_t ttl_ms; /* then from the import on */
+    int64_t end_ms; /* the expiry time; 0 if the row has only a duration */
+    int64_t ttl_ms; /* if end_ms is 0, the duration counted from the import */
     bool is_assumed;
 };
 
-/* An empty cell leaves 0. */
+/* Parses a time. An empty cell leaves *time_ms unchanged. */
 static bool take_time(const struct table_file *file, enum hold_column column, int64_t *time_ms,
                       struct error *error)
 {
@@ -94,7 +96,8 @@ static bool take_span(const struct reader *reader, const struct table_file *file
     int64_t ttl_ms = reader->import->ttl_ms;
     struct bytes ttl = table_file_text(file, HOLD_TTL);
     if (is_confirmed(file)) {
-        *span = (struct span){.ttl_ms = 1}; /* it never ends; this only keeps it open */
+        *span =
+            (struct span){.ttl_ms = 1}; /* a placeholder, so that it is not skipped as expired */
         return true;
     }
     if (!take_time(file, HOLD_SINCE, &since_ms, error) ||
@@ -148,10 +151,10 @@ static struct held_order *add_row(struct reader *reader, struct bytes order, uin
     return held;
 }
 
-/* What a row says of the order, whichever way its lines stand in it. */
+/* The order-level values of a row, which apply to all order lines in that row. */
 struct head {
     struct bytes order;
-    uint64_t line; /* of the file */
+    uint64_t line; /* the line in the file */
     struct span span;
 };
 
@@ -162,7 +165,8 @@ static bool take_optional(const struct table_file *file, size_t column, int64_t 
            table_file_number(file, column, 0, max, number, error);
 }
 
-/* An export of an earlier release has no places in the queue: then the older order comes first. */
+/* Reads the export-only columns of a row. Exports from earlier releases have no backorder queue
+ * positions, so the order's creation time is used instead. */
 static bool take_exported(struct reader *reader, const struct table_file *file, int64_t backordered,
                           struct error *error)
 {
@@ -181,7 +185,7 @@ static bool take_exported(struct reader *reader, const struct table_file *file, 
     return true;
 }
 
-/* One line of an order; its columns begin at `first`. */
+/* Reads one order line, whose columns start at index `first`. */
 static bool take_line(struct reader *reader, const struct head *head, const struct table_file *file,
                       size_t first, struct error *error)
 {
@@ -216,7 +220,8 @@ static bool take_line(struct reader *reader, const struct head *head, const stru
     return true;
 }
 
-/* [{"goods_id": 7, "num": 2}]: a table of objects, once each stands on a line of its own. */
+/* Reads the order lines from a cell such as [{"goods_id": 7, "num": 2}]. The array is converted to
+ * JSON Lines, so that the table reader can parse it. */
 static bool take_lines(struct reader *reader, const struct head *head,
                        const struct table_file *file, struct error *error)
 {
@@ -266,8 +271,8 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
 
 /* ---- orders ---- */
 
-/* By order, SKU and warehouse. SKUs by their names: their numbers hang on where they stand in the
- * file. */
+/* Compares rows by order, SKU and warehouse. SKUs are compared by name, because their numbers
+ * depend on their position in the file. */
 static int compare_rows(const void *a, const void *b, void *user)
 {
     const struct hold_list *list = user;
@@ -289,7 +294,7 @@ static void join_row(struct hold_list *list, const struct row *row, const struct
     struct held_order *order = &list->orders[row->order];
     if (before != NULL && compare_rows(row, before, list) == 0) {
         int64_t *sum = &list->lines[list->line_count - 1].quantity;
-        *sum += *sum <= LIMIT_QUANTITY ? row->quantity : 0; /* what is beyond stays so */
+        *sum += *sum <= LIMIT_QUANTITY ? row->quantity : 0; /* cannot overflow; see check_orders */
         return;
     }
     order->first_line = order->line_count == 0 ? list->line_count : order->first_line;
@@ -299,7 +304,8 @@ static void join_row(struct hold_list *list, const struct row *row, const struct
                                                 .quantity = row->quantity};
 }
 
-/* An edited export may have several rows for one line. */
+/* Merges a row's export-only columns into its order line. An edited export may have several rows
+ * for one line. */
 static void join_exported(struct exported_line *line, const struct exported_line *row)
 {
     int64_t earlier = line->backordered;

@@ -1,8 +1,8 @@
 /*
- * hold_list.h - the open holds of another system: the rows of a table, joined to orders. A row is a
- * line of an order, or a whole order with its lines as a list in a cell.
+ * hold_list.h - reads a file of open holds and groups its rows into orders. A row is either one
+ * order line, or a whole order with a JSON array of its lines in one cell.
  *
- * Ownership: the list owns all of it until hold_list_free.
+ * Ownership: the list owns its orders, lines and ids until hold_list_free.
  */
 #ifndef CLUSTER_HOLD_LIST_H
 #define CLUSTER_HOLD_LIST_H
@@ -11,44 +11,49 @@
 #include "import.h"
 
 struct held_order {
-    uint64_t line; /* of the file: its first */
+    uint64_t line; /* the file line of the order's first row */
     size_t first_line;
     size_t line_count;
     uint32_t row_count;
-    int64_t end_ms;       /* when the last of its lines ends, of those that tell; 0: none does */
-    int64_t ttl_ms;       /* of the others, from the import on; 0: there is none */
-    bool is_assumed;      /* the file does not tell the end of some: --ttl does */
-    bool may_wait;        /* it did where it comes from, for units that were not there */
-    bool may_be_old;      /* the file tells who waits: then it may have, and was held for longer */
-    bool is_confirmed;    /* then it has no end */
-    bool needs_restoring; /* by restore_holds.c; only an export's orders do */
+    int64_t end_ms; /* the latest expiry time of its rows; 0 if none has one */
+    /* The longest duration of the rows without an expiry time, counted from the import. 0 if there
+     * are no such rows. */
+    int64_t ttl_ms;
+    bool is_assumed; /* true if --ttl determines the expiry of some row */
+    bool may_wait;   /* true if some row has backordered units */
+    /* True if some row has a `backordered` value, even 0. The order may once have been a backorder,
+     * so its limit is longest_hold instead of longest_ttl. */
+    bool may_be_old;
+    bool is_confirmed;    /* a confirmed order does not expire */
+    bool needs_restoring; /* true if restore_holds.c must send it; only in exports */
 };
 
-/* What an export says of a line besides its quantity, and how far its import has come. */
+/* The additional columns that an export has for an order line, and the line's import progress. */
 struct exported_line {
     int64_t backordered;
-    uint64_t queue_index; /* with queue_sub, its place among the backorders */
+    uint64_t queue_index; /* with queue_sub, the position in the backorder queue */
     uint64_t queue_sub;
-    int64_t overcommitted; /* of its stock level */
-    int64_t restored;      /* units that the order has in this ledger */
-    int64_t planned;       /* the same, once the batch that is being built is applied */
+    int64_t overcommitted; /* the overcommitted units of the line's stock level */
+    int64_t restored;      /* the units that the order already has in this ledger */
+    int64_t planned;       /* the value of `restored` after the current batch is applied */
 };
 
 struct hold_list {
-    struct id_table ids; /* of orders, in the order of the file */
+    struct id_table ids; /* the order ids, in file order */
     struct held_order *orders;
     struct id_table skus;
-    hf_line *lines;                 /* by order, SKU and warehouse, each there once */
-    struct exported_line *exported; /* one for each line; NULL unless the file is our export */
+    hf_line *lines;                 /* sorted by order, SKU and warehouse, without duplicates */
+    struct exported_line *exported; /* one for each line; NULL unless the file is an export */
     size_t line_count;
     size_t row_count;
-    uint64_t left_out; /* rows of the file that hold nothing any more */
+    uint64_t left_out; /* the number of skipped rows, which hold no units */
 };
 
-/* When the order ends, if it is held from `now_ms` on. */
+/* Returns the order's expiry time if it is imported at `now_ms`. */
 int64_t held_order_end_ms(const struct held_order *order, int64_t now_ms);
 
-/* False: there are complaints, and nothing is left to free. */
+/* Reads and validates the file. On failure, adds the errors to `complaints` and returns false, with
+ * nothing left to free. */
 bool hold_list_read(struct hold_list *list, const struct import *import, struct table_file *file,
                     struct complaints *complaints);
 void hold_list_free(struct hold_list *list);

@@ -1,5 +1,5 @@
 /*
- * hold_tables.c - see hold_tables.h. What can fail: a status that may mean either.
+ * hold_tables.c - the layouts of files of open holds, and their status values. See hold_tables.h.
  */
 #include "hold_tables.h"
 
@@ -55,7 +55,7 @@ bool hold_table_is_export(const struct table_file *file)
     return table_file_layout(file) == &export_layout;
 }
 
-/* The same as shops' databases call it: */
+/* The column names that shop databases use. */
 #define SHOP_ROW                                                                                   \
     [HOLD_ORDER] = {.name = "order",                                                               \
                     SHOP_COLUMN("order_id", "order_sn", "order_no", "order_number", "invoice",     \
@@ -63,7 +63,7 @@ bool hold_table_is_export(const struct table_file *file)
     ORDER_DETAILS
 #define SHOP_QUANTITY {.name = "quantity", SHOP_COLUMN("qty", "num")}
 
-/* a table of reservations, */
+/* A shop's table of reservations, with a row for each order line. */
 static const struct table_column reservation_columns[] = {
     SHOP_ROW,
     [HOLD_LINE + LINE_SKU] = SHOP_SKU,
@@ -73,7 +73,7 @@ static const struct table_column reservation_columns[] = {
     {.name = NULL},
 };
 
-/* or one of orders. */
+/* A shop's table of orders, with an array of lines in each row. */
 static const struct table_column order_columns[] = {
     SHOP_ROW,
     [HOLD_LIST] = {.name = "detail", .is_list = true, SHOP_COLUMN("details", "items")},
@@ -102,7 +102,7 @@ bool hold_table_has_lists(const struct table_file *file)
 
 /* ---- status ---- */
 
-/* The numbers are those of a lock: locked, sold, given back. */
+/* The numbers are the states of a shop's stock lock: 1 is locked, 2 is sold and 3 is released. */
 static const struct status {
     const char *word;
     bool is_open;

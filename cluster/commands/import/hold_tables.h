@@ -1,13 +1,14 @@
 /*
- * hold_tables.h - the tables in which open holds come, and their columns: a row is a line of an
- * order, or a whole order with its lines as a list of objects in a cell.
+ * hold_tables.h - the layouts and columns of files of open holds. A row is either one order line,
+ * or a whole order with a JSON array of its lines in one cell.
  */
 #ifndef CLUSTER_HOLD_TABLES_H
 #define CLUSTER_HOLD_TABLES_H
 
 #include "files/table_file.h"
 
-/* Those of a row, and then those of a line, which stand beside them or in the list. */
+/* The columns that describe the order. They are followed either by the columns of one line (enum
+ * line_column, offset by HOLD_LINE), or by the column with the array of lines (HOLD_LIST). */
 enum hold_column {
     HOLD_ORDER,
     HOLD_SINCE,
@@ -15,12 +16,12 @@ enum hold_column {
     HOLD_TTL,
     HOLD_STATUS,
     HOLD_DELETED,
-    HOLD_CHANGE, /* to be refused */
+    HOLD_CHANGE, /* a value here indicates a change log, which is refused */
     HOLD_LINE,
     HOLD_LIST = HOLD_LINE
 };
 enum line_column { LINE_SKU, LINE_QUANTITY, LINE_WAREHOUSE, LINE_BACKORDERED };
-/* Only in our own exports. */
+/* The columns that only files from `holdfast export orders` have. */
 enum export_column {
     EXPORT_CONFIRMED = HOLD_LINE + LINE_BACKORDERED + 1,
     EXPORT_QUEUE_INDEX,
@@ -28,16 +29,17 @@ enum export_column {
     EXPORT_OVERCOMMITTED
 };
 
-/* Was the file written by `holdfast export orders`? */
+/* Returns true if the file was written by `holdfast export orders`. */
 bool hold_table_is_export(const struct table_file *file);
 
-/* Of the objects in such a list, from 0 on. */
+/* The fields of the objects in an array of lines, indexed by enum line_column. */
 extern const struct table_column hold_line_columns[];
 
-/* Has the file a list in each row? */
+/* Returns true if each row is a whole order with an array of lines. */
 bool hold_table_has_lists(const struct table_file *file);
 
-/* Does the row still hold anything? False: that can't be told. */
+/* Sets *is_open to whether the current row is an open hold. Returns false and sets `error` if the
+ * row has an unknown status or belongs to a change log. */
 bool hold_table_is_open(const struct table_file *file, bool *is_open, struct error *error);
 
 #endif

@@ -1,11 +1,11 @@
 /*
- * import.c - `holdfast import`: a stock list, the open holds of another system, or warehouses, from
+ * import.c - `holdfast import`: loads stock levels, open holds, warehouses, transfers or items from
  * a file.
  *
- * The happy path: the columns tell which of them it is; every row is read and checked; then all
- * of it is sent, in batches.
- * What can fail: the file (exit status 2, with all lines that are wrong, before anything is sent);
- * lines that the ledger refuses (1, named at the end); no answer (3, 4).
+ * The header determines the kind of file. All rows are validated before any are sent.
+ *
+ * The exit status is 2 if the file is invalid, and nothing is sent. It is 1 if the ledger refuses
+ * some rows, which are listed at the end. It is 3 or 4 if the cluster does not answer.
  */
 #include "import.h"
 
@@ -17,7 +17,8 @@
 #include "cli/subcommand.h"
 #include "files/cell_time.h"
 
-/* Stock lists come first: a header that fits nothing is compared with theirs. */
+/* Stock lists come first, so that a header that matches no layout is reported as a faulty stock
+ * list. */
 static const struct import_kind {
     const struct table_layout *const *layouts;
     void (*run)(const struct import *import, struct table_file *file);
@@ -43,7 +44,7 @@ static void list_layouts(const struct table_layout *layouts[LAYOUTS_MAX + 1])
     layouts[count] = NULL;
 }
 
-/* One of the given options that apply only to stock lists; NULL: there is none. */
+/* Returns the name of a given option that applies only to stock lists, or NULL if there is none. */
 static const char *stock_option(const struct import *import)
 {
     const struct {
@@ -114,7 +115,7 @@ static bool take_net_of(struct verb *verb)
     return true;
 }
 
-/* --zone and --dates apply to it, so it is parsed after them. */
+/* Parses --as-of. Must run after --zone and --dates have been applied, because they affect it. */
 static bool take_as_of(struct verb *verb)
 {
     struct error error;
@@ -227,6 +228,6 @@ const struct subcommand import_subcommand = {
             "Time zone for times without one, such as UTC, +08:00 or Asia/Shanghai (default: "
             "local)"),
         FORM_OPTION_TABLE(form)),
-    .timeout_ms = 30000, /* Long enough for a cluster to lose its leader and find another. */
+    .timeout_ms = 30000, /* long enough for the cluster to elect a new leader */
     .run = run_import,
 };

@@ -1,7 +1,7 @@
 /*
- * import.h - one import: what import.c reads of the command line, and the kinds of file that
- * there are. Each kind reads its rows (stock_list.h, hold_list.h), and then sends them or, with
- * --dry-run, looks what would become of them.
+ * import.h - the options of an import, and the functions that all kinds of file share. The importer
+ * for each kind reads and validates the rows, and then sends them to the ledger. With --dry-run, it
+ * predicts the outcome instead.
  */
 #ifndef CLUSTER_IMPORT_H
 #define CLUSTER_IMPORT_H
@@ -11,7 +11,7 @@
 #include "locations.h"
 #include "unread_columns.h"
 
-/* Of all that an import does. */
+/* The reason that the history records for every change made by an import. */
 #define IMPORT_REASON "IMPORT"
 
 /* How far a time may be ahead of this machine's clock. The ledger applies its own limit too. */
@@ -19,50 +19,57 @@
 
 struct import {
     struct verb *verb;
-    const char *name; /* of the file, for people */
-    bool overwrite;   /* stocks that are there already */
+    const char *name; /* the file name, for messages */
+    bool overwrite;   /* update records that already exist */
     bool dry_run;
-    bool skip_empty;       /* rows without a quantity */
-    bool negative_as_zero; /* a negative quantity */
-    int64_t as_of_ms;      /* of a feed's rows that have no time of their own; 0: none */
-    bool net_of_confirmed; /* a feed's quantities leave these units out */
+    bool skip_empty;       /* skip rows without a quantity */
+    bool negative_as_zero; /* import a negative quantity as 0 */
+    int64_t as_of_ms;      /* the time of feed rows without their own; 0 if not given */
+    bool net_of_confirmed; /* a feed's quantities exclude confirmed units */
     bool net_of_unsellable;
     bool zero_missing;
     bool force;
     const struct table_form *form;
     struct locations *locations;
-    const char *held; /* a file with what orders hold, which the stock list lacks; NULL: none */
-    int64_t ttl_ms;   /* of holds whose end the file does not tell */
-    int64_t now_ms;   /* when it began, by this machine's clock */
+    const char *held; /* the path given with --held (held_units.h), or NULL */
+    int64_t ttl_ms;   /* the duration of holds without an expiry in the file */
+    int64_t now_ms;   /* the start of the import, by this machine's clock */
 };
 
-/* Reads the rows of the file, and prints the first faults as it finds them. `take` uses a row, or
- * refuses it with a message that names the file and the line; an error of the kind ERROR_BROKEN
- * ends the reading, as do a limit and an unread column that matters. False: there were faults. */
+/*
+ * import_read_rows calls `take` for each row of the file, and prints the first errors as they
+ * occur. It returns false if there were any errors.
+ *
+ * `take` either accepts the row, or returns false with an error that names the file and the line.
+ * Reading stops at an error of the kind ERROR_BROKEN, when a limit is exceeded, or when an unread
+ * column would change the result (unread_columns.h).
+ */
 typedef bool (*row_taker)(void *user, const struct table_file *file, struct error *error);
 bool import_read_rows(const struct import *import, struct table_file *file, row_taker take,
                       void *user, struct complaints *complaints);
-/* "FILE: line 5: " and the rest; for line 0, "FILE: ". */
+/* Adds a message to `complaints` with the prefix "FILE: line 5: ", or "FILE: " if `line` is 0. */
 void import_complain(const struct import *import, struct complaints *complaints, uint64_t line,
                      const char *format, ...) __attribute__((format(printf, 4, 5)));
-/* Says what is wrong with the file, and that nothing was changed. */
+/* Reports the file's validation errors and that nothing was changed, and sets the exit code. */
 void import_refuse_file(const struct import *import, const struct complaints *complaints);
-/* Says what the ledger refused, or would refuse, if it is anything. */
+/* Reports the rows that the ledger refused, or would refuse in a dry run, and sets the exit code.
+ * Does nothing if there are none. */
 void import_tell_refused(const struct import *import, const struct complaints *complaints);
 
-/* Prints what the file is read as, which column is what, and which columns are not read. `more`
- * is added to the first line, unless it is NULL. */
+/* Prints the detected layout, the column mapping, and the columns that are not read. `more` is
+ * appended to the first line, unless it is NULL. */
 void import_tell_columns(const struct import *import, const struct table_file *file,
                          const char *more);
 
-/* The layouts of each kind of file. They end with NULL, and the first has our names. */
+/* The layouts of each kind of file. Each array ends with NULL, and its first layout has Holdfast's
+ * own column names. */
 extern const struct table_layout *const stock_layouts[];
 extern const struct table_layout *const hold_layouts[];
 extern const struct table_layout *const warehouse_layouts[];
 extern const struct table_layout *const transfer_layouts[];
 extern const struct table_layout *const item_layouts[];
 
-/* From the rows on; they say all that there is to say, and set the verb's exit code. */
+/* Each function imports the rows of an open file, reports the outcome and sets the exit code. */
 void import_stocks(const struct import *import, struct table_file *file);
 void import_warehouses(const struct import *import, struct table_file *file);
 void import_transfers(const struct import *import, struct table_file *file);

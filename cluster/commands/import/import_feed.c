@@ -1,13 +1,13 @@
 /*
- * import_feed.c - applies a stock list whose rows say when they were observed.
+ * import_feed.c - applies a feed: a stock list whose rows have an observation time.
  *
- * Each row is a SetStock with as_of and the import's id, and the ledger adds the movements since.
- * Unchanged rows are sent too, because they supersede older feeds. A row's policy follows if it
- * differs from the stock level's.
+ * Each row is a SetStock with as_of and the import's id, and the ledger adds the movements since
+ * that time. Unchanged rows are sent too, because they supersede older feeds. A SetPolicy follows
+ * if the row's policy differs from the stock level's.
  *
- * What can fail: a ledger before version 4, the guards of --zero-missing, rows that the ledger
- * refuses (exit status 1); no answer (3, 4). A row that is older than the newest observation is not
- * a failure: feeds may arrive out of order.
+ * The exit status is 1 if the ledger version is below 4, a check of --zero-missing fails, or the
+ * ledger refuses a row. It is 3 or 4 if the cluster does not answer. A row that is older than the
+ * newest observation is not a failure, because feeds may arrive out of order.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -24,7 +24,7 @@ enum outcome {
     OUTCOME_ZEROED,
     OUTCOME_UNCHANGED,
     OUTCOME_STALE,
-    OUTCOME_UNDETERMINED, /* in a dry run */
+    OUTCOME_UNDETERMINED, /* only in a dry run */
     OUTCOME_REFUSED,
     OUTCOMES
 };
@@ -33,7 +33,7 @@ struct feed {
     const struct import *import;
     struct stock_list *list;
     char id[IMPORT_ID_BYTES];
-    enum outcome *outcomes; /* by row; the policy is next once it is not open */
+    enum outcome *outcomes; /* one for each row; OUTCOME_OPEN until its SetStock has a result */
     struct complaints refused;
     struct complaints notes;
 };
@@ -54,8 +54,9 @@ static void note_stale(struct feed *feed, size_t item)
 
 /* ---- sending ---- */
 
-/* The same rows have the same positions in a sorted list. Ids that count up with the position
- * compress well, and the nodes store and purge them in sequence. */
+/* Returns the hash for a command's request id. In a sorted list, the same rows always have the same
+ * positions, so the id can be based on the position. Such sequential ids compress well, and the
+ * nodes store and purge them in order. */
 static struct hash128 request_id_of(const struct feed *feed, size_t item, bool is_policy)
 {
     const struct stock_row *row = &feed->list->rows[item];
@@ -89,7 +90,8 @@ static struct hash128 make(void *user, struct turn turn, hf_request *request)
     return request_id_of(feed, turn.item, is_policy);
 }
 
-/* A replay has no correction, so a row whose first reply was lost counts as unchanged. */
+/* Classifies a successful SetStock. A replayed result has no correction, so a row whose first reply
+ * was lost counts as unchanged. */
 static enum outcome outcome_of(const struct stock_row *row, const hf_result *result,
                                const hf_v1_command_result *reply)
 {
@@ -102,7 +104,7 @@ static enum outcome outcome_of(const struct stock_row *row, const hf_result *res
     return reply->correction != 0 ? change_of(row) : OUTCOME_UNCHANGED;
 }
 
-/* False: the policy is still to be set. */
+/* Handles a successful SetStock. Returns false if the row's policy still has to be sent. */
 static bool settle_level(struct feed *feed, struct turn turn, const hf_result *result)
 {
     const struct stock_row *row = &feed->list->rows[turn.item];
@@ -134,7 +136,7 @@ static bool settle(void *user, struct turn turn, const hf_result *result)
     }
     if (result->verdict == HF_OK) {
         *outcome = *outcome == OUTCOME_UNCHANGED && !result->replayed ? OUTCOME_CHANGED : *outcome;
-    } else if (result->verdict == HF_AWAITS_APPROVAL) { /* another try would request it again */
+    } else if (result->verdict == HF_AWAITS_APPROVAL) { /* a retry would request approval again */
         *outcome = OUTCOME_REFUSED;
         NOTE(feed, refused, turn.item, "is pending approval: %s", result->message);
     } else if (is_old_refusal(turn, result)) {
@@ -166,9 +168,10 @@ static bool send_rows(struct feed *feed)
     return count == 0 || sending_run(&sending);
 }
 
-/* ---- a dry run ---- */
+/* ---- dry run ---- */
 
-/* The result is known only for a level that has not changed since the row's time. */
+/* Predicts the outcome for an existing stock level. The outcome is known only if the level has not
+ * changed since the row's time. */
 static void foresee_level(struct feed *feed, size_t item, const hf_v1_stock *stock)
 {
     const struct import *import = feed->import;
@@ -255,7 +258,8 @@ static void tell(const struct feed *feed, size_t lines, double seconds)
     import_print_summary(feed->import, figures, count, feed->id);
 }
 
-/* A feed that applies none of its rows succeeds, but is seldom what the sender intended. */
+/* Warns if the feed is empty or all of its rows are stale. Such a feed succeeds, but is seldom what
+ * the sender intended. */
 static void warn_if_unapplied(const struct feed *feed, size_t lines)
 {
     const struct import *import = feed->import;

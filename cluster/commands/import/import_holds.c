@@ -1,12 +1,12 @@
 /*
- * import_holds.c - what an import makes of another system's open holds: an order of the same id for
- * each, held until the same time.
+ * import_holds.c - imports open holds. Each becomes an order with the same id and expiry time.
  *
- * Orders that are here already are settled before (known_holds.c). The ledger knows the request
- * that made an order for as long as it knows the order: so two imports at once come to the same.
+ * Orders that already exist are handled first (known_holds.c). The ledger remembers the request
+ * that created an order for as long as it keeps the order, so concurrent runs of the same import
+ * have the same result as one.
  *
- * What can fail: the file; an order whose stock does not suffice, or that is there with other lines
- * (exit status 1); no answer (3, 4).
+ * The exit status is 1 if an order lacks stock or already exists with different lines. It is 2 if
+ * the file is invalid, and 3 or 4 if the cluster does not answer.
  */
 #include "import_holds.h"
 
@@ -22,7 +22,7 @@
 #include "output/summary.h"
 #include "output/table.h"
 
-/* ---- words ---- */
+/* ---- messages ---- */
 
 void refuse_hold(struct holds_import *run, size_t item, const char *format, ...)
 {
@@ -61,7 +61,8 @@ void refuse_hold_line(struct holds_import *run, size_t item, const hf_line *line
 
 /* ---- sending ---- */
 
-/* What was asked for, but for how much time is left of it. */
+/* Returns the hash for the order's request id. It covers the order as the file describes it, but
+ * not the remaining duration, which differs between runs. */
 static struct hash128 meaning_of(const struct hold_list *list, const struct held_order *order,
                                  const char *id)
 {
@@ -87,9 +88,9 @@ hf_request hold_request(const struct holds_import *run, size_t item, bool may_wa
     int64_t now_ms = clock_wall_ms();
     int64_t left_ms = held_order_end_ms(order, now_ms) - now_ms;
     if (!may_wait && left_ms > run->longest_ttl_ms) {
-        left_ms = run->longest_ttl_ms; /* the most without a promise */
+        left_ms = run->longest_ttl_ms; /* the maximum for an order without backorders */
     }
-    left_ms = left_ms > 0 ? left_ms : 1; /* it ended on the way */
+    left_ms = left_ms > 0 ? left_ms : 1; /* the hold may have expired during the import */
     request.allow_backorder = may_wait;
     request.confirm = order->is_confirmed;
     request.command.order_id = live_order_id(run, item);
@@ -158,13 +159,15 @@ static bool settle(void *user, struct turn turn, const hf_result *result)
     return true;
 }
 
-/* How long an order may be held here. It is the first question to the cluster: who waits for one
- * that is not there is told what to say. *log_index: of the answer. */
+/* Reads the settings that limit the duration of a hold, and stores the reply's log index in
+ * *log_index. This is the import's first call, so it also reports an unreachable cluster. Returns
+ * false after reporting a failure. */
 static bool learn_limits(struct holds_import *run, uint64_t *log_index)
 {
     struct verb *verb = run->import->verb;
     hf_settings *settings;
-    run->longest_ttl_ms = DEFAULT_LONGEST_TTL_DAYS * INT64_C(86400000); /* of an older node */
+    /* Older nodes do not report these settings, so start with the defaults. */
+    run->longest_ttl_ms = DEFAULT_LONGEST_TTL_DAYS * INT64_C(86400000);
     run->longest_hold_ms = DEFAULT_LONGEST_HOLD_DAYS * INT64_C(86400000);
     verb_wait(verb);
     hf_verdict verdict = verb_waited(verb, hf_get_settings(verb->client, NULL, &settings));
@@ -184,7 +187,8 @@ static bool learn_limits(struct holds_import *run, uint64_t *log_index)
     return known;
 }
 
-/* No order may be held for longer: that is looked at before anything is changed. */
+/* Checks that no hold exceeds the maximum duration, before anything is changed. Returns false after
+ * reporting a failure. */
 static bool check_ends(struct holds_import *run, uint64_t *log_index)
 {
     struct complaints bad = {0};
@@ -212,7 +216,8 @@ static bool check_ends(struct holds_import *run, uint64_t *log_index)
     return good;
 }
 
-/* Moves the orders that restore_holds.c sends to the end. Returns the number of the others. */
+/* Moves the orders that restore_holds.c will send to the end of `live`. Returns the number of other
+ * orders. */
 static size_t set_aside(struct holds_import *run)
 {
     size_t plain = 0;
@@ -241,7 +246,7 @@ static bool send(struct holds_import *run)
 
 /* ---- the import ---- */
 
-/* Parts those that have ended from the others, and tells them. */
+/* Fills `live` with the orders that have not expired, and reports the expired ones as skipped. */
 static void sort_out(struct holds_import *run)
 {
     const struct import *import = run->import;

@@ -1,7 +1,8 @@
 /*
- * import_holds.h - the import of open holds, and what its two ways share: orders that are here
- * already are settled first (known_holds.c), and the others are held (import_holds.c), or with
- * --dry-run foreseen (foresee_holds.c).
+ * import_holds.h - the state and functions that the steps of importing open holds share.
+ *
+ * known_holds.c first handles the orders that already exist in the ledger. import_holds.c then
+ * reserves the other orders. With --dry-run, foresee_holds.c predicts their outcome instead.
  */
 #ifndef CLUSTER_IMPORT_HOLDS_H
 #define CLUSTER_IMPORT_HOLDS_H
@@ -11,11 +12,13 @@
 struct holds_import {
     const struct import *import;
     struct hold_list list;
-    uint32_t *live; /* orders that have not ended; once known ones are settled, the others */
+    /* The indexes in list.orders of the orders that have not expired. settle_known_holds removes
+     * those that need no command. An `item` parameter is an index into this array. */
+    uint32_t *live;
     size_t live_count;
     uint64_t ended;
-    int64_t longest_ttl_ms;  /* of an order that waits for nothing, and */
-    int64_t longest_hold_ms; /* of one that does: settings */
+    int64_t longest_ttl_ms;  /* the setting longest_ttl, for orders without backorders */
+    int64_t longest_hold_ms; /* the setting longest_hold, for orders with backorders */
     uint64_t held;
     uint64_t unchanged;
     struct complaints refused;
@@ -30,24 +33,26 @@ static inline const char *live_order_id(const struct holds_import *run, size_t i
     return id_table_text(&run->list.ids, run->live[item]);
 }
 
-/* "FILE: line 5: order X: " and the rest. */
+/* Records that an order was refused. The message gets the prefix "FILE: line 5: order X: ". */
 void refuse_hold(struct holds_import *run, size_t item, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/* A line that can't be had: what is `available` of it, or that there is no such stock. */
+/* Records that an order was refused because of `line`. If `has_stock` is true, only `available`
+ * units were left. Otherwise the stock level is missing or retired. */
 void refuse_hold_line(struct holds_import *run, size_t item, const hf_line *line, bool has_stock,
                       int64_t available);
 
-/* The Reserve of all of an order's lines, without a request id. */
+/* Returns a Reserve request for all of an order's lines, without a request id. */
 hf_request hold_request(const struct holds_import *run, size_t item, bool may_wait);
 
-/* Holds the orders with `needs_restoring`. False: an error was reported. */
+/* Reserves the orders that have `needs_restoring` set. Returns false after reporting an error. */
 bool restore_holds(struct holds_import *run);
 
-/* Asks for every order, as of this log index or later, and changes nothing. False: no answer, which
- * has been said. */
+/* Looks up each order in `live`, at `log_index` or later, and removes those that need no command
+ * from `live`. Does not change the ledger. Returns false after reporting a failed call. */
 bool settle_known_holds(struct holds_import *run, uint64_t log_index);
 
-/* The same for the stocks of those that are left. */
+/* Predicts which of the orders in `live` have enough stock. Does not change the ledger. Returns
+ * false after reporting a failed call. */
 bool foresee_holds(struct holds_import *run);
 
 #endif

@@ -9,15 +9,15 @@
 #include "import.h"
 #include "output/summary.h"
 
-/* The ledger version that has import ids, feeds and undo. */
+/* The first ledger version that supports import ids, feeds and undo. */
 #define IMPORT_ID_VERSION 4
 #define IMPORT_ID_BYTES   17
 
-/* --request-id makes it another import. */
+/* Derives the id from `content` (the hash of the rows), --net-of and --request-id. */
 void import_id_make(const struct import *import, struct hash128 content, char id[IMPORT_ID_BYTES]);
 
-/* Prints the figures, and then the id unless it is NULL. The last figure is the duration. A dry run
- * omits it and the id. */
+/* Prints the summary, followed by the id unless it is NULL. The last entry of `figures` must be the
+ * duration. A dry run prints neither the duration nor the id. */
 void import_print_summary(const struct import *import, const struct figure *figures, size_t count,
                           const char *id);
 

@@ -34,10 +34,10 @@ struct item_row {
 
 struct items_import {
     const struct import *import;
-    struct id_table skus;  /* in the order of the rows */
+    struct id_table skus;  /* in the order of `rows` */
     struct buffer rows;    /* struct item_row */
-    struct buffer to_send; /* uint32_t: rows */
-    uint64_t counts[3];    /* of the rows that were not refused, by `found` */
+    struct buffer to_send; /* the uint32_t indexes of the rows to send */
+    uint64_t counts[3];    /* the number of rows that were not refused, indexed by `found` */
     struct complaints refused;
 };
 
@@ -108,7 +108,8 @@ static uint32_t number_of(const struct items_import *run, struct turn turn)
     return ((const uint32_t *)(const void *)run->to_send.data)[turn.item];
 }
 
-/* Only items that differ are sent, so each run has request ids of its own. */
+/* Builds a PutItem. The request id includes the import's start time, so it is new in each run.
+ * Repeating an import is still safe, because only items that differ are sent. */
 static struct hash128 make(void *user, struct turn turn, hf_request *request)
 {
     const struct items_import *run = user;

@@ -1,12 +1,12 @@
 /*
- * import_policy.c - see import_policy.h. Nothing can fail here: a cluster that tells no version is
- * one that the import itself will have words for.
+ * import_policy.c - see import_policy.h. This file reports no errors. If no node returns its ledger
+ * version, the import's next call reports the problem.
  */
 #include "import_policy.h"
 
 #include <inttypes.h>
 
-/* A node that hangs must not keep the others from being asked. */
+/* A short timeout, so that an unresponsive node does not prevent querying the others. */
 #define STATUS_TIMEOUT_MS 2000
 
 struct import_policy import_policy_of(const hf_stock *stock, const hf_stock_details *details)

@@ -1,7 +1,6 @@
 /*
- * import_policy.h - the columns of a stock list that say how a stock is sold: from how many
- * available units on it is low, how many are kept back, and how many are sold before they are
- * there.
+ * import_policy.h - the policy columns of a stock list: the low-stock threshold, the safety stock
+ * and the backorder limit.
  */
 #ifndef CLUSTER_IMPORT_POLICY_H
 #define CLUSTER_IMPORT_POLICY_H
@@ -11,7 +10,7 @@
 #include "base/bytes.h"
 #include "cli/verb.h"
 
-/* -1: not named, and stays as it is. */
+/* A member is -1 if the file does not specify it. The ledger then keeps its current value. */
 struct import_policy {
     int64_t low_stock_threshold;
     int64_t safety_stock;
@@ -21,22 +20,24 @@ struct import_policy {
 
 struct import_policy import_policy_of(const hf_stock *stock, const hf_stock_details *details);
 
-/* Does it say anything? */
+/* Returns true if the policy specifies any value, including 0. */
 bool import_policy_is_named(struct import_policy policy);
-/* Does it say anything to a new stock, which has 0 of each? */
+/* Returns true if any value is above 0. A new stock level starts with all values at 0. */
 bool import_policy_is_set(struct import_policy policy);
-/* Is all that `wanted` names so already? */
+/* Returns true if `present` has every value that `wanted` specifies. */
 bool import_policy_is_met(struct import_policy wanted, struct import_policy present);
 
-/* "low_stock_threshold 5 and safety_stock 2": the values of `policy`, where `wanted` names one. */
+/* Appends the values of `policy` for the members that `wanted` specifies. Example:
+ * "low_stock_threshold 5 and safety_stock 2". */
 void import_policy_append(struct buffer *out, struct import_policy wanted,
                           struct import_policy policy);
 
-/* Of a SetPolicy, all but the stock. */
+/* Copies the specified values into a SetPolicy request. */
 void import_policy_fill(struct import_policy policy, hf_request *request);
 
-/* The highest ledger version that an endpoint reports, because one that lags may not know it yet.
- * No more are asked once it is `enough`. 0: none answered. Policies came with version 2. */
+/* Policies require IMPORT_POLICY_VERSION. import_ledger_version returns the highest ledger version
+ * that any endpoint reports, because a lagging node may report an old one. It stops once an
+ * endpoint reports at least `enough`, and returns 0 if none answers. */
 #define IMPORT_POLICY_VERSION 2
 unsigned import_ledger_version(struct verb *verb, unsigned enough);
 

@@ -1,10 +1,11 @@
 /*
- * import_send.c - see import_send.h.
+ * import_send.c - sends the commands of an import. See import_send.h.
  *
- * The happy path: each of CALLS slots fills a call with the next items, sends it, and goes on in
- * its callback until there are no more.
- * What can fail: no answer (exit status 3, 4). The first failure is kept, and each slot stops
- * after its call under way.
+ * There are CALLS slots. Each slot fills a call with the next items and sends it. The call's
+ * callback then sends the next call, until no items remain.
+ *
+ * If a call fails, the first failure is recorded, and each slot stops after its current call. The
+ * exit status is 3 or 4 if the cluster did not answer.
  */
 #include "import_send.h"
 
@@ -16,21 +17,21 @@
 #include "cli/completion.h"
 #include "output/readable.h"
 
-/* Calls under way at once: while one is applied, the next ones are on their way through the log. */
+/* The number of calls in flight. While one is applied, the next ones are being replicated. */
 #define CALLS 4
-/* The pace of the progress line. */
+/* The update interval of the progress line. */
 #define PROGRESS_MS 200
 
 #define ID_BYTES 64
-/* Older than any request_retention. */
+/* The request time of a probe, which is older than any request_retention allows. */
 #define PROBE_TIME_MS 1000
 
-/* Under completion.lock once calls are under way. */
+/* The state that the slots share. Protected by completion.lock while calls are in flight. */
 struct run {
     const struct sending *sending;
     struct completion completion;
     size_t next;        /* the first item that no slot has taken */
-    struct buffer back; /* struct turn: what is to be sent once more, or did not fit */
+    struct buffer back; /* a stack of struct turn: items to retry, or that did not fit in a call */
     size_t settled;
     bool failed;
     hf_verdict failure_verdict;
@@ -73,7 +74,8 @@ static void name_request(char id[ID_BYTES], struct hash128 meaning, uint32_t try
     }
 }
 
-/* The import may have a name of its own: then the same file under another one is another import. */
+/* Mixes --request-id into the hash, so that the same file with a different --request-id is a
+ * different import. */
 static struct hash128 meaning_of(const struct sending *sending, struct hash128 meaning)
 {
     const char *name = sending->verb->request_id;
@@ -110,11 +112,11 @@ static bool fill(struct slot *slot)
     return slot->count > 0;
 }
 
-/* ---- a call's way ---- */
+/* ---- sending a call and handling its results ---- */
 
 static void keep_failure(struct run *run, hf_verdict verdict, const char *text)
 {
-    if (!run->failed) { /* the first one tells what happened, the others are its echo */
+    if (!run->failed) { /* later failures are consequences of the first */
         run->failed = true;
         run->failure_verdict = verdict;
         run->failure_code = exit_code_of(verdict);
@@ -124,7 +126,7 @@ static void keep_failure(struct run *run, hf_verdict verdict, const char *text)
 
 static void on_answer(void *user, hf_results *results);
 
-/* Sends the next call, or leaves. The lock must not be held. */
+/* Sends the slot's next call, or marks the slot as finished. The caller must not hold the lock. */
 static void advance(struct slot *slot)
 {
     struct run *run = slot->run;
@@ -154,7 +156,8 @@ static void take_answer(struct run *run, struct turn turn, const hf_result *resu
         keep_failure(run, result->verdict, result->message);
     } else if (result->verdict == HF_IDEMPOTENCY_MISMATCH && sending->import_id != NULL &&
                !turn.lacks_import_id) {
-        /* It was first sent by an earlier release, or at an earlier ledger version. */
+        /* The command was first sent without an import id, by an earlier release or at an earlier
+         * ledger version. Send it again in that form. */
         turn.lacks_import_id = true;
         give_back(run, turn);
     } else if (sending->settle(sending->user, turn, result)) {
@@ -164,7 +167,7 @@ static void take_answer(struct run *run, struct turn turn, const hf_result *resu
     }
 }
 
-/* On the library's thread. */
+/* Runs on libholdfast's thread. */
 static void on_answer(void *user, hf_results *results)
 {
     struct slot *slot = user;

@@ -1,11 +1,12 @@
 /*
- * import_send.h - sends the commands of an import: many in a call, several calls at once. Each has
- * a request id made of what it stands for, so that the same import again repeats it.
+ * import_send.h - sends the commands of an import in batches, with several calls in flight. Each
+ * request id is derived from the command's content, so running the same import again is a retry.
  *
- * The ledger keeps the answer to such an id for a day, a refusal too. But who has mended what was
- * refused, and imports the file again, wants it judged anew: so a refusal that is only repeated is
- * followed by the same command under the next id, NAME-2, NAME-3. Every import goes through these
- * ids in the same order and ends at the first that was granted: nothing is done twice.
+ * The ledger stores the result for a request id for a day, even if it is a refusal. But a user who
+ * has fixed the cause and imports the file again expects the command to be evaluated again. A
+ * replayed refusal is therefore followed by the same command under the next id: ID-2, ID-3 and so
+ * on. Every run tries these ids in the same order and stops at the first that succeeded, so no
+ * command is applied twice.
  */
 #ifndef CLUSTER_IMPORT_SEND_H
 #define CLUSTER_IMPORT_SEND_H
@@ -13,44 +14,49 @@
 #include "base/hash.h"
 #include "cli/verb.h"
 
-/* An item, and how often it is being asked for: from 1, SENDING_TRIES_MOST at most. */
+/* One attempt to send an item. `try` counts from 1 and is part of the request id. */
 struct turn {
     size_t item;
     uint32_t try;
     bool lacks_import_id;              /* private */
-    const hf_v1_command_result *reply; /* for `settle`, with needs_replies */
+    const hf_v1_command_result *reply; /* passed to `settle` if needs_replies is set */
 };
-/* More refusals of one command than a day will have kept. */
+/* The number of tries after which a replayed refusal is final. One command is not expected to
+ * collect this many refusals in a day. */
 #define SENDING_TRIES_MOST 100
-/* An entry of a thousand commands is the heaviest that a node's loop applies by itself. */
+/* The maximum number of commands in a call. A node applies entries up to this size on its event
+ * loop. */
 #define SENDING_CALL_COMMANDS 1000
 
 struct sending {
     struct verb *verb;
-    size_t count;          /* items, each of one command or some, one after the other */
-    const char *what;      /* so many "stocks" */
-    const char *import_id; /* for its SetStock and SetPolicy commands; NULL: none */
+    size_t count;          /* the number of items; each is one command, or several in sequence */
+    const char *what;      /* the name of the items in messages, such as "orders" */
+    const char *import_id; /* added to SetStock and SetPolicy commands; may be NULL */
     bool needs_replies;
-    bool has_final_ids; /* what `make` returns already depends on --request-id */
-    /* Only asks what became of each command earlier: it is dated too far back to be executed, so
-     * its result is a replay, or else HF_REQUEST_EXPIRED. Nothing is asked without permission. */
+    bool has_final_ids; /* true if the hashes from `make` already include --request-id */
+    /* If true, only asks for the earlier result of each command. The command is dated too far back
+     * to be executed, so the result is either a replay or HF_REQUEST_EXPIRED. If the user lacks
+     * permission, probing ends without an error. */
     bool is_probe;
     void *user;
-    /* The item's command, all but its request id, and what it stands for. Its strings and lines
-     * must last until the end. */
+    /* Builds the item's command, except for the request id, and returns the hash from which the id
+     * is derived. The command's strings and lines must stay valid until sending_run returns. */
     struct hash128 (*make)(void *user, struct turn turn, hf_request *request);
-    /* An answer of the ledger, never two at once. False: the item is to have another turn, with
-     * the same command or its next one. */
+    /* Handles the result of a command. Calls never overlap. Returns true if the item is
+     * finished, or false to send it again, with the same command or its next one. */
     bool (*settle)(void *user, struct turn turn, const hf_result *result);
 };
 
-/* Is it only repeated that the item was refused, so that it is worth another turn? */
+/* Returns true if the result is a replayed refusal, and the item should be tried again under its
+ * next request id. */
 static inline bool is_old_refusal(struct turn turn, const hf_result *result)
 {
     return result->verdict != HF_OK && result->replayed && turn.try < SENDING_TRIES_MOST;
 }
 
-/* False: it stopped half-way, which has been said. */
+/* Sends all items and waits for their results. Returns false after reporting a failure that stopped
+ * the sending. */
 bool sending_run(const struct sending *sending);
 
 #endif

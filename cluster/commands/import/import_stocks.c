@@ -1,12 +1,15 @@
 /*
- * import_stocks.c - what an import makes of a stock list.
+ * import_stocks.c - imports a stock list that is not a feed.
  *
- * Each row is asked for as a stock that is new. So whatever has become of it since, the same file
- * does not set it again. Only then, and only with --overwrite, it is set as one that is there. Its
- * policy, where the row names one, follows in the next call.
+ * Each row is normally first sent as a SetStock that may only create the stock level. Importing the
+ * same file again therefore does not reset a level that has changed since. If the level exists and
+ * --overwrite is given, a second SetStock overwrites it. The row's policy, if any, follows in a
+ * later call.
  *
- * What can fail: the file; a stock that is there, has changed or has more units held, a ledger that
- * knows no policies (exit status 1); no answer (3, 4).
+ * The exit status is 1 if a stock level already exists with other values, has changed since the
+ * export, or has more units reserved than the row's quantity. It is also 1 if the ledger version
+ * lacks the policies that the file sets. It is 2 if the file is invalid, and 3 or 4 if the cluster
+ * does not answer.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -17,26 +20,26 @@
 #include "output/readable.h"
 #include "stock_list.h"
 
-/* What has become of a row's stock. */
+/* The result of a row's SetStock. OUTCOME_OPEN means that none has been recorded. */
 enum outcome { OUTCOME_OPEN, OUTCOME_CREATED, OUTCOME_CHANGED, OUTCOME_UNCHANGED };
 
 struct stocks_import {
     const struct import *import;
     struct stock_list list;
-    enum outcome *outcomes; /* by row; one that is not open waits for its policy */
-    bool *was_applied;      /* by row: by an earlier run of this import */
+    enum outcome *outcomes; /* one for each row; set if the row's policy is to be sent next */
+    bool *was_applied;      /* one for each row; true if an earlier run of this import applied it */
     char id_text[IMPORT_ID_BYTES];
-    const char *id;      /* NULL: the ledger version has none */
-    bool knows_policies; /* the ledger does */
-    bool was_empty;      /* the ledger had no stock levels */
+    const char *id;      /* NULL if the ledger version has no import ids */
+    bool knows_policies; /* true if the ledger version supports policies */
+    bool was_empty;      /* true if the ledger had no stock levels at the start */
     uint64_t created;
     uint64_t changed;
     uint64_t unchanged;
     struct complaints refused;
-    struct complaints changes; /* what would be changed, or has changed since an earlier run */
+    struct complaints changes; /* notes on predicted changes, and on changes since an earlier run */
 };
 
-/* ---- words ---- */
+/* ---- messages ---- */
 
 #define NOTE(run, notes, row, ...)                                                                 \
     stock_list_complain(&(run)->list, (run)->import, (notes), (row), __VA_ARGS__)
@@ -71,7 +74,7 @@ static void refuse_newer(struct stocks_import *run, size_t row, const hf_stock *
     }
 }
 
-/* What the stock's policy is, and what the file says. */
+/* Adds a message that compares the stock level's policy with the one in the file. */
 static void note_policy(struct stocks_import *run, struct complaints *notes, size_t row,
                         struct import_policy present, bool refuses)
 {
@@ -98,14 +101,15 @@ static void refuse_retired(struct stocks_import *run, size_t row)
 
 /* ---- sending ---- */
 
-/* A retired row only creates a stock level: setting an existing one would put it back on sale. */
+/* Returns true if the row may overwrite an existing stock level. A retired row never may, because
+ * SetStock would put the level back on sale. */
 static bool overwrites(const struct stocks_import *run, size_t item)
 {
     return run->import->overwrite && !run->list.rows[item].retired;
 }
 
-/* An overwriting row with a version refers to an existing stock level, unless the export is loaded
- * into an empty ledger. */
+/* Returns true if the row must not create its stock level. An overwriting row with a version refers
+ * to an existing level, unless the export is loaded into an empty ledger. */
 static bool must_exist(const struct stocks_import *run, size_t item)
 {
     return overwrites(run, item) && run->list.rows[item].version > 0 && !run->was_empty;
@@ -163,7 +167,7 @@ static enum outcome outcome_of(const hf_result *result)
     if (done_before || as_it_was) {
         return OUTCOME_UNCHANGED;
     }
-    /* One that was retired comes back with the version that it had. */
+    /* A reactivated stock level keeps its version, so the timestamps are compared too. */
     bool was_there =
         stock != NULL && (stock->version > 1 || stock->created_at_ms != stock->updated_at_ms);
     return was_there ? OUTCOME_CHANGED : OUTCOME_CREATED;
@@ -198,8 +202,9 @@ static bool settle_policy(struct stocks_import *run, struct turn turn, const hf_
     return true;
 }
 
-/* The stock is as the row says. Whether its policy is sent, too, is for the file alone to say: what
- * others have made of the policy since does not make the same import another one. */
+/* Handles a row whose stock level has the file's quantity. Returns false if its policy must be sent
+ * next. That decision ignores the level's current policy, so that a repeated import sends the same
+ * commands even if someone has changed the policy since. */
 static bool settle_stock(struct stocks_import *run, struct turn turn, enum outcome outcome)
 {
     struct import_policy policy = run->list.rows[turn.item].policy;
@@ -213,7 +218,8 @@ static bool settle_stock(struct stocks_import *run, struct turn turn, enum outco
     return !is_next;
 }
 
-/* A stock that was there before this list, with the same number. */
+/* Handles a stock level that existed before the import and has the file's quantity. Refuses the row
+ * if its policy or retirement differs. */
 static void settle_existing(struct stocks_import *run, size_t item, const hf_stock *stock,
                             const hf_stock_details *details)
 {
@@ -240,12 +246,14 @@ static bool settle(void *user, struct turn turn, const hf_result *result)
         run->was_applied[turn.item] = result->replayed && result->attempts == 1;
         return settle_stock(run, turn, outcome_of(result));
     }
-    if (result->verdict == HF_AWAITS_APPROVAL) { /* the same import again would not ask once more */
+    if (result->verdict == HF_AWAITS_APPROVAL) { /* a retry would request approval again */
         NOTE(run, &run->refused, turn.item, "is pending approval: %s", result->message);
         return true;
     }
     if (result->verdict == HF_ALREADY_EXISTS && overwrites(run, turn.item) && turn.try == 1) {
-        return false; /* also if it has this number: then the ledger knows that it was set */
+        /* Overwrite even if the quantity is equal, so that the ledger records the row as
+         * applied. */
+        return false;
     }
     if (equal && result->verdict == HF_VERSION_MISMATCH && !hf_result_details(result)->retired) {
         return settle_stock(run, turn, OUTCOME_UNCHANGED);
@@ -268,7 +276,7 @@ static bool settle(void *user, struct turn turn, const hf_result *result)
     return true;
 }
 
-/* ---- looking ---- */
+/* ---- dry run ---- */
 
 static void foresee_change(struct stocks_import *run, size_t item, const hf_stock *stock,
                            const hf_stock_details *details)
@@ -342,7 +350,8 @@ static bool note_all_applied(void *user, size_t first, const hf_stock_list *leve
     return true;
 }
 
-/* A dry run asks whether the rows that differ from the ledger were applied earlier. */
+/* A dry run probes the rows that differ from the ledger, to find those that an earlier run
+ * applied. */
 struct probe {
     struct stocks_import *run;
     size_t *rows;
@@ -403,7 +412,9 @@ static bool foresee_all(void *user, size_t first, const hf_stock_list *levels)
     return note_all_applied(run, first, levels);
 }
 
-/* A ledger without policies has none to clear either. False: it cannot do what a row says. */
+/* Reads the ledger version and derives the import id. Returns false after reporting that a row sets
+ * a policy but the ledger has no policies. Policy values of 0 are accepted, because such a ledger
+ * has nothing to clear. */
 static bool check_version(struct stocks_import *run)
 {
     const struct stock_row *first_set = NULL;
@@ -427,8 +438,8 @@ static bool check_version(struct stocks_import *run)
                      run->import->name, first_set->line, IMPORT_POLICY_VERSION, version);
 }
 
-/* This is the first call, so it also reports a cluster that does not answer. A user who may not
- * list all stock levels cannot tell that the ledger is empty. */
+/* Sets `was_empty`. It stays false if the user may not list all stock levels. This is the import's
+ * first call, so it also reports an unreachable cluster, and then returns false. */
 static bool check_empty(struct stocks_import *run)
 {
     struct verb *verb = run->import->verb;

@@ -1,9 +1,10 @@
 /*
- * import_transfers.c - the import of goods in transit.
+ * import_transfers.c - imports transfers that are in transit.
  *
  * Each transfer is shipped with its original time as occurred_at. The stock list was imported after
- * that time and already lacks these units, so the ledger does not take them from the source again.
- * A transfer that is open here, or that an import once created, is left alone.
+ * that time and already excludes these units, so the ledger does not take them from the source
+ * again. A transfer is not sent if its id is open in the ledger, or if an earlier import created
+ * it.
  */
 #include <holdfast/messages.h>
 #include <inttypes.h>
@@ -42,12 +43,12 @@ static const struct table_layout layout = {.name = "goods in transit",
 const struct table_layout *const transfer_layouts[] = {&layout, NULL};
 
 struct transfer {
-    uint64_t line; /* of the file: its first */
+    uint64_t line; /* the file line of the transfer's first row */
     uint32_t to_warehouse;
     bool from_outside;
     int64_t shipped_ms;
     int64_t expected_ms;
-    struct buffer lines; /* hf_line, which own their SKUs */
+    struct buffer lines; /* hf_line; each owns its SKU string */
 };
 
 struct transfers_import {
@@ -126,7 +127,9 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
 
 /* ---- the ledger ---- */
 
-/* HF_OK: an import created the transfer. HF_ALREADY_EXISTS: another one is open under its id. */
+/* Looks up an open or closed transfer. Returns HF_OK if an import created it, HF_ALREADY_EXISTS if
+ * an unrelated open transfer has the id, and otherwise HF_TRANSFER_STATE. A negative verdict is an
+ * error that has already been reported. */
 static hf_verdict look_up(struct verb *verb, const char *id, bool closed)
 {
     const hf_v1_get_transfer_request get = {
@@ -162,7 +165,7 @@ static hf_verdict ship(struct verb *verb, const char *id, const struct transfer 
     return restoration_send(&restoration, verb, why);
 }
 
-/* Returns false after an error. */
+/* Imports one transfer, or records its refusal. Returns false after reporting a failed call. */
 static bool import_one(struct transfers_import *run, uint32_t number)
 {
     struct verb *verb = run->import->verb;

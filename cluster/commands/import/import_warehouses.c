@@ -1,12 +1,12 @@
 /*
- * import_warehouses.c - what an import makes of a list of warehouses.
+ * import_warehouses.c - imports a list of warehouses.
  *
- * Each is looked for, and put if nobody has put it yet. One that is there with other words, or
- * takes holds where the file says that it doesn't, stays as it is, and is named; with --overwrite
- * it becomes what the file says. An empty cell leaves what is there.
+ * Each warehouse is looked up, and registered if it does not exist. An existing warehouse that
+ * differs from the file is reported, and is changed only with --overwrite. An empty cell leaves the
+ * current value unchanged.
  *
- * What can fail: the file; a warehouse that is another one already (exit status 1); no answer (3,
- * 4).
+ * The exit status is 1 if a warehouse differs or is refused. It is 2 if the file is invalid, and 3
+ * or 4 if the cluster does not answer.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -21,7 +21,7 @@
 enum column {
     COLUMN_WAREHOUSE,
     COLUMN_ENABLED,
-    COLUMN_NAME, /* texts from here on */
+    COLUMN_NAME, /* the first of the TEXTS text columns */
     COLUMN_ADDRESS,
     COLUMN_CONTACT,
     COLUMN_KIND,
@@ -36,7 +36,7 @@ static const struct table_column warehouse_list_columns[] = {
     [COLUMN_ADDRESS] = {.name = "address", .optional = true},
     [COLUMN_CONTACT] = {.name = "contact", .optional = true},
     [COLUMN_KIND] = {.name = "kind", .optional = true},
-    [COLUMN_SKU] = {.name = "sku", .optional = true}, /* to be refused */
+    [COLUMN_SKU] = {.name = "sku", .optional = true}, /* a row with a SKU is refused */
     {.name = NULL},
 };
 
@@ -50,18 +50,18 @@ struct warehouse_row {
     uint64_t line;
     uint32_t warehouse;
     bool enabled;
-    char *texts[TEXTS]; /* NULL: the file says nothing */
+    char *texts[TEXTS]; /* NULL if the cell is empty or missing */
 };
 
 struct warehouses_import {
     const struct import *import;
-    struct id_table numbers; /* as texts; in the order of the rows */
+    struct id_table numbers; /* the warehouse numbers as strings, in the order of `rows` */
     struct warehouse_row *rows;
     uint64_t created;
     uint64_t changed;
     uint64_t unchanged;
     struct complaints refused;
-    struct complaints changes; /* with --dry-run: what would be changed */
+    struct complaints changes; /* notes on the changes that a dry run predicts */
 };
 
 /* ---- the file ---- */
@@ -137,7 +137,8 @@ static bool is_met(const struct warehouse_row *row, const hf_warehouse *there)
     return met;
 }
 
-/* False: no answer, which has been said. */
+/* Sends a PutWarehouse, and increments *count if it succeeds. Returns false after reporting a
+ * failed call. */
 static bool put(struct warehouses_import *run, const struct warehouse_row *row, uint64_t *count)
 {
     struct verb *verb = run->import->verb;

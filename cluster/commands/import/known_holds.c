@@ -1,9 +1,9 @@
 /*
- * known_holds.c - which orders of an import are here already, and what becomes of them. An import
- * and its dry run both begin with it, and so come to the same.
+ * known_holds.c - finds the orders of an import that already exist in the ledger, and decides what
+ * to do with each. An import and its dry run both start with this step, so they agree.
  *
- * Such an order stays as it is, whatever has become of it since an import made it. It is held for
- * longer if the file tells a later end. What can fail: no answer.
+ * An order that an earlier import created is left unchanged, even if it has since been deducted or
+ * released. Its hold is extended if the file has a later expiry time.
  */
 #include <holdfast/messages.h>
 #include <stdlib.h>
@@ -12,7 +12,8 @@
 #include "commands/orders/order_search.h"
 #include "import_holds.h"
 
-/* The clocks here and there, and the way of the command: an end that lies so much later is none. */
+/* Expiry times that differ by at most this much count as equal, to allow for clock skew and the
+ * latency of the command. */
 #define SAME_END_MS INT64_C(60000)
 
 struct known {
@@ -22,10 +23,11 @@ struct known {
 
 struct search {
     const struct holds_import *run;
-    struct known *known; /* by item */
+    struct known *known; /* one for each item */
 };
 
-/* Whatever has become of them since. */
+/* Returns true if the order originally reserved the file's lines. Later deductions and releases are
+ * ignored. */
 static bool has_same_lines(const struct holds_import *run, size_t item, const hf_order *order)
 {
     const struct held_order *held = live_order(run, item);
@@ -39,7 +41,9 @@ static bool has_same_lines(const struct holds_import *run, size_t item, const hf
     return same;
 }
 
-/* Of those that the file tells, and no time from now on; as far as it can be had. */
+/* Returns true if the file would extend the order's hold, by confirming the order or with a later
+ * expiry time that the ledger allows. A duration that is counted from the import never extends
+ * it. */
 static bool ends_later(const struct holds_import *run, const struct held_order *held,
                        const hf_order *order)
 {
@@ -51,7 +55,8 @@ static bool ends_later(const struct holds_import *run, const struct held_order *
     return can_be_had && held->end_ms > order->expires_at_ms + SAME_END_MS;
 }
 
-/* Did an interrupted import leave it without some of its backordered units? Notes what it has. */
+/* Returns true if an interrupted import created the order without some of its backordered units.
+ * Records the units that each line already has in `restored`. */
 static bool is_begun(const struct holds_import *run, size_t item, const hf_order *order)
 {
     const struct held_order *held = live_order(run, item);
@@ -99,7 +104,7 @@ static const char *id_of(const void *user, size_t item)
     return live_order_id(search->run, item);
 }
 
-/* Is it still to be held? */
+/* Returns true if the order still has to be sent. Otherwise counts it or refuses it. */
 static bool settle(struct holds_import *run, size_t item, const struct known *known)
 {
     switch (known->what) {
@@ -113,7 +118,7 @@ static bool settle(struct holds_import *run, size_t item, const struct known *kn
         return false;
     case KNOWN_LONGER:
         if (run->import->dry_run) {
-            run->held++; /* it takes no stock */
+            run->held++; /* extending a hold needs no stock */
         }
         return !run->import->dry_run;
     case KNOWN_OTHER:

@@ -14,7 +14,8 @@
 #define SHOWN_NAME_BYTES 60
 #define REPORTED_NAMES   20
 
-/* Takes "NAME=N" from the list. A name may contain commas. */
+/* Parses the next "NAME=N" in the list and advances *list. A name may contain commas. Returns false
+ * at the end of the list, or if the entry is invalid. */
 static bool next_given(const char **list, struct bytes *name, uint32_t *warehouse)
 {
     const char *sign = strchr(*list, '=');
@@ -65,7 +66,8 @@ static enum match find_given(const char *given, struct bytes wanted, uint32_t *w
     return match;
 }
 
-/* The advice comes first, because a long list of warehouses is cut off. */
+/* Sets the error for an unresolved name. The advice precedes `why`, which may be a long list of
+ * warehouses and get truncated. */
 static bool refuse(const struct table_file *file, const char *name, const char *why,
                    struct error *error)
 {
@@ -76,7 +78,8 @@ static bool refuse(const struct table_file *file, const char *name, const char *
     return table_file_place(file, error);
 }
 
-/* In a platform's export, a location may be named like a number. */
+/* Parses a location name as a warehouse number. In a shop platform's export, even numeric locations
+ * are first looked up as names. */
 static bool is_number(const char *name, uint32_t *warehouse)
 {
     struct error ignored;

@@ -1,6 +1,6 @@
 /*
- * locations.h - finds the warehouse that a cell names: by --location, by its number, or by the name
- * that it has in the ledger. The cluster is asked only when the first name occurs.
+ * locations.h - resolves a location in a file to a warehouse: through --location, as a warehouse
+ * number, or by a name registered in the ledger. The cluster is not queried until a name occurs.
  */
 #ifndef CLUSTER_LOCATIONS_H
 #define CLUSTER_LOCATIONS_H
@@ -9,29 +9,33 @@
 #include "files/id_table.h"
 #include "files/table_file.h"
 
-/* Zeroed but for the first two members. Free it with locations_free. */
+/* Initialize `verb` and `given`, and zero the other members. Free it with locations_free. */
 struct locations {
     struct verb *verb;
-    const char *given; /* "North=1,South=2"; NULL: none */
+    const char *given; /* the value of --location, such as "North=1,South=2"; or NULL */
 
     /* private */
     struct id_table seen;
-    struct buffer warehouses; /* uint32_t for each name seen */
-    bool assumed_first;       /* the first name seen was taken for warehouse 1 */
+    struct buffer warehouses; /* a uint32_t for each name in `seen` */
+    bool assumed_first;       /* true if the first name was assumed to be warehouse 1 */
 };
 
 bool locations_check_given(const char *given, struct error *error);
 
-/* A name that occurs in the file's current row. A shop's export always names its location, so the
- * only one in such a file is warehouse 1 if no warehouse has a name, or if it is Magento's
- * "default". An unknown name ends the reading: the error is of the kind ERROR_BROKEN. */
+/*
+ * Resolves a location name from the file's current row. An unknown name gives an error of the kind
+ * ERROR_BROKEN, which stops the reading.
+ *
+ * A shop platform's export names its location even if it has only one. A single location in such a
+ * file is therefore warehouse 1 if no warehouse has a name, or if it is Magento's "default".
+ */
 bool locations_find(struct locations *locations, const struct table_file *file, struct bytes name,
                     uint32_t *warehouse, struct error *error);
-/* The same for a column. An empty cell gives 0. */
+/* Resolves the name or number in a column of the current row. An empty cell gives warehouse 0. */
 bool locations_read(struct locations *locations, const struct table_file *file, size_t column,
                     uint32_t *warehouse, struct error *error);
 
-/* Prints which name was which warehouse, if there were any names. */
+/* Prints the warehouse that each name was resolved to, if the file had any names. */
 void locations_report(const struct locations *locations);
 void locations_free(struct locations *locations);
 

@@ -1,8 +1,8 @@
 /*
- * missing_levels.c - --zero-missing: finds the stock levels that a full feed leaves out.
+ * missing_levels.c - implements --zero-missing: finds the stock levels that a full feed omits.
  *
- * A missing level that is already 0 gets a row too, so that an older feed cannot raise it later. It
- * does not count towards the share that needs --force.
+ * A missing level that is already 0 gets a row too, so that an older feed cannot raise it later.
+ * Such a level does not count towards the share that needs --force.
  */
 #include <inttypes.h>
 
@@ -10,17 +10,18 @@
 #include "output/readable.h"
 #include "stock_list.h"
 
-/* A truncated export looks like a feed that leaves out a large share of the stock. */
+/* If a larger share of the stock levels is missing, the file may be truncated, so --force is
+ * required. Up to FEW_LEVELS may be missing regardless, provided that they are at most half. */
 #define LARGE_PERCENT 20
-#define FEW_LEVELS    10 /* so many may be missing if they are at most half */
+#define FEW_LEVELS    10
 
 struct search {
     const struct import *import;
     struct stock_list *list;
-    struct id_table warehouses; /* those in the feed, as keys with an empty SKU */
-    uint64_t stocked;           /* levels with units in those warehouses */
-    uint64_t missing;           /* of those */
-    uint64_t kept;              /* of those: without a row, but their SKU is in the file */
+    struct id_table warehouses; /* the feed's warehouses, as keys with an empty SKU */
+    uint64_t stocked;           /* the number of levels with units in those warehouses */
+    uint64_t missing;           /* stocked levels whose SKU is not in the file */
+    uint64_t kept;              /* stocked levels without a row, but whose SKU is in the file */
     struct error first_kept;
 };
 
@@ -58,7 +59,7 @@ static bool visit_all(struct search *search)
     struct pages pages = pages_of(verb, NULL);
     bool is_complete = false;
     hf_stock_filter filter = HF_STOCK_FILTER;
-    if (search->warehouses.count == 1) { /* one store's feed need not read the whole chain */
+    if (search->warehouses.count == 1) { /* no need to read the other warehouses */
         filter.warehouse = stock_keys_at(&search->warehouses, 0).warehouse;
     }
     while (pages_next(&pages)) {

@@ -1,6 +1,6 @@
 /*
- * read_rows.c - what all kinds of file have in common: the report of how the file is read, the loop
- * over its rows with its limits, and the messages about its lines.
+ * read_rows.c - the code that all kinds of import share. It reports how the file is read, loops
+ * over the rows within the row and memory limits, and formats error messages.
  */
 #include <inttypes.h>
 #include <malloc.h>
@@ -13,9 +13,9 @@
 #include "import.h"
 #include "output/readable.h"
 
-/* Reading stops after so many invalid lines. */
+/* Reading stops after this many invalid lines. */
 #define FAULTS_MAX 1000
-/* The rows of a file are held in memory. */
+/* The maximum memory for a file's rows, which are all kept in memory. */
 #define MEMORY_BYTES_MAX  (UINT64_C(4) << 30)
 #define MEMORY_CHECK_ROWS 64
 #define SHOWN_NAME_BYTES  60
@@ -90,7 +90,8 @@ static uint64_t container_memory_bytes(void)
     return bytes > 0 ? bytes : UINT64_MAX;
 }
 
-/* A third of what the process may use, because arrays grow by doubling. */
+/* Returns the memory limit for the rows. It is at most a third of what the process may use, because
+ * arrays grow by doubling. */
 static uint64_t memory_budget(void)
 {
     static const unsigned resources[] = {RLIMIT_AS, RLIMIT_DATA};
@@ -145,7 +146,7 @@ bool import_read_rows(const struct import *import, struct table_file *file, row_
             continue;
         }
         if (import->verb->exit_code != EXIT_CODE_DONE) {
-            complaints->printer = NULL; /* not a fault of the file */
+            complaints->printer = NULL; /* a call to the cluster failed; the file is not at fault */
         }
         stop = stop || error.kind == ERROR_BROKEN || complaints->count + 1 == FAULTS_MAX;
         if (stop && complaints->count >= COMPLAINTS_SHOWN && complaints->count + 1 < FAULTS_MAX) {
@@ -179,7 +180,7 @@ void import_refuse_file(const struct import *import, const struct complaints *co
 {
     char count[READABLE_BYTES];
     if (import->verb->exit_code != EXIT_CODE_DONE) {
-        return; /* the cluster did not answer, and that has been reported */
+        return; /* a failed call to the cluster has already been reported */
     }
     complaints_print(import->verb, complaints);
     verb_fail(import->verb, EXIT_CODE_USAGE, "%s%s invalid %s; nothing was changed",

@@ -11,7 +11,7 @@
 #include "files/stock_keys.h"
 #include "import.h"
 
-/* The commands before and after the caller's. */
+/* The commands that run before (`lift`) and after (`put_back`) the caller's commands. */
 struct wrapping {
     struct buffer lift;
     struct buffer put_back;
@@ -32,7 +32,7 @@ void restoration_need(struct restoration *restoration, const char *sku, uint32_t
         return;
     }
     struct restore_need *sum = &needs_of(restoration)[number];
-    /* A sum beyond the largest quantity stays there, and the ledger refuses it. */
+    /* Stop adding above the limit to avoid overflow. The ledger refuses such a sum. */
     sum->held += sum->held <= LIMIT_QUANTITY ? need.held : 0;
     sum->backordered += sum->backordered <= LIMIT_QUANTITY ? need.backordered : 0;
 }
@@ -42,7 +42,7 @@ void restoration_add(struct restoration *restoration, const hf_request *command)
     buffer_append(&restoration->requests, command, sizeof *command);
 }
 
-/* The result is valid until the next command is added. */
+/* Appends a command and returns it. The pointer is valid until the next command is added. */
 static hf_request *add(struct buffer *commands, hf_command_kind kind, const char *sku,
                        uint32_t warehouse)
 {
@@ -53,8 +53,9 @@ static hf_request *add(struct buffer *commands, hf_command_kind kind, const char
     return (hf_request *)(void *)(commands->data + commands->len) - 1;
 }
 
-/* How many more units the level must have on hand for a moment. 0 if the holds would overcommit it
- * more than the export allows: then the ledger refuses them. */
+/* Returns how many units to add to on_hand temporarily, so that the ledger accepts the holds.
+ * Returns 0 if the holds would overcommit the level more than the export allows, so that the ledger
+ * refuses them. */
 static int64_t units_to_lend(const hf_v1_stock *stock, struct restore_need need)
 {
     int64_t missing =
@@ -159,7 +160,7 @@ static hf_verdict execute(struct verb *verb, const struct buffer *commands, stru
     hf_verdict verdict = VERB_CALL(
         verb, hf_execute_atomic(verb->client, (const hf_request *)(const void *)commands->data,
                                 commands->len / sizeof(hf_request), NULL, 0, NULL, &results));
-    if (verdict == HF_INVALID_ARGUMENT) { /* it exceeds the limits of a batch */
+    if (verdict == HF_INVALID_ARGUMENT) { /* the batch exceeds a size limit */
         error_set(why, "%s", results->items[0].message);
         verdict = HF_LIMIT_EXCEEDED;
     } else if (verdict < 0) {

@@ -1,11 +1,12 @@
 /*
- * restore.h - sends commands that the exported ledger once granted, but that this one would refuse.
+ * restore.h - sends commands that the exported ledger once accepted, but that this one would
+ * refuse.
  *
- * A hold may be older than the safety stock, the retirement, the lower count, the lower backorder
- * limit or the disabled warehouse that now stands in its way. So the commands are wrapped in one
- * atomic batch that first lifts these obstacles and then puts them back. No other client sees the
- * state in between, an interrupted import leaves nothing lifted, and the ledger needs no way to
- * bypass its rules. The history records each step with the reason IMPORT.
+ * An exported hold may predate a change that would refuse it today: a safety stock, a retirement, a
+ * lower count, a lower backorder limit or a disabled warehouse. The commands are therefore wrapped
+ * in one atomic batch that first lifts these obstacles and then puts them back. No other client
+ * sees the state in between, an interrupted import leaves nothing lifted, and the ledger needs no
+ * way to bypass its rules. The history records each step with the reason IMPORT.
  */
 #ifndef CLUSTER_RESTORE_H
 #define CLUSTER_RESTORE_H
@@ -13,26 +14,27 @@
 #include "cli/verb.h"
 #include "files/id_table.h"
 
-/* Starts zeroed. */
+/* A batch under construction. Must be zero-initialized. */
 struct restoration {
-    struct id_table keys;   /* of the stock levels in `needs` */
+    struct id_table keys;   /* the stock levels, in the order of `needs` */
     struct buffer needs;    /* private */
-    struct buffer requests; /* hf_request; their arrays and strings stay the caller's */
+    struct buffer requests; /* hf_request; the caller owns their arrays and strings */
 };
 
-/* What the commands take of a stock level. With no units, the level only must not be retired. */
+/* The units that the commands need from a stock level. If they need none, the only requirement is
+ * that the level is not retired. */
 struct restore_need {
     int64_t held;
     int64_t backordered;
-    int64_t overcommitted; /* the level may be left with at most so many units missing */
+    int64_t overcommitted; /* the maximum number of units by which the level may be overcommitted */
 };
 
 void restoration_need(struct restoration *restoration, const char *sku, uint32_t warehouse,
                       struct restore_need need);
 void restoration_add(struct restoration *restoration, const hf_request *command);
 
-/* Applies all commands or none, and empties the restoration. A refusal is explained in `why`. An
- * error (a negative verdict) has been reported. */
+/* Applies all commands or none, and empties the restoration. If the ledger refuses them, `why` has
+ * the explanation. A negative verdict is an error that has already been reported. */
 hf_verdict restoration_send(struct restoration *restoration, struct verb *verb, struct error *why);
 
 #endif

@@ -1,6 +1,7 @@
 /*
- * restore_conditions.c - the columns damaged, inspection and retired of a stock list. Marking units
- * is a relative change, so they apply only to stock levels that the import has created.
+ * restore_conditions.c - applies the damaged, inspection and retired columns of a stock list.
+ * Marking units is a relative change, so these columns apply only to stock levels that the import
+ * created.
  */
 #include <holdfast/messages.h>
 
@@ -14,7 +15,7 @@ struct pass {
     const struct stock_list *list;
     struct complaints *refused;
     enum step step;
-    struct buffer rows; /* a size_t for each row that takes this step */
+    struct buffer rows; /* the size_t indexes of the rows that this step applies to */
 };
 
 static size_t row_of(const struct pass *pass, struct turn turn)

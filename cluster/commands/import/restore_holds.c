@@ -1,16 +1,18 @@
 /*
- * restore_holds.c - the orders of an export that a plain Reserve cannot recreate (restore.h).
+ * restore_holds.c - restores the exported orders that a plain Reserve cannot recreate (see
+ * restore.h).
  *
- * All held units come first, so that no backorder takes them. Then the backordered units are added
- * line by line, in the order in which they wait. The lines of one order may have different places
- * in their queues. Each step names all lines that the order has by then, and so can be repeated.
+ * The held units of all orders are reserved first, so that no backorder takes them. Then the
+ * backordered units are added in queue order. They are added one line at a time, because the lines
+ * of one order may have different queue positions. Each step lists all lines that the order has by
+ * then, so it is safe to repeat.
  */
 #include <stdlib.h>
 
 #include "import_holds.h"
 #include "restore.h"
 
-/* A batch has at most this many steps, and this many lines unless it is one step. */
+/* The maximum numbers of steps and lines in a batch. A batch of one step may have more lines. */
 #define BATCH_STEPS 100
 #define BATCH_LINES 1000
 
@@ -18,7 +20,7 @@
 
 struct step {
     size_t item;
-    size_t line; /* of the list, whose backordered units are added; or HELD_UNITS */
+    size_t line; /* the index of the line whose backordered units are added, or HELD_UNITS */
 };
 
 static int compare_numbers(uint64_t a, uint64_t b)
@@ -42,7 +44,7 @@ static int compare_steps(const void *a, const void *b, void *user)
     return order != 0 ? order : compare_numbers(left->line, right->line);
 }
 
-/* The steps that are still to do, in their order. */
+/* Returns the remaining steps in the order in which they must run. The caller frees the array. */
 static struct step *list_steps(struct holds_import *run, size_t *count)
 {
     struct buffer steps = {0};
@@ -69,7 +71,7 @@ static struct step *list_steps(struct holds_import *run, size_t *count)
     return (struct step *)(void *)steps.data;
 }
 
-/* Adds the step's Reserve. Returns its lines, to be freed after it was sent. */
+/* Adds the step's Reserve to the batch. Returns its lines, which the caller frees after sending. */
 static hf_line *add_step(struct holds_import *run, struct restoration *restoration,
                          struct step step)
 {
@@ -99,7 +101,8 @@ static hf_line *add_step(struct holds_import *run, struct restoration *restorati
     return lines;
 }
 
-/* After a batch, what was planned has been restored, or is to be planned again. */
+/* Updates the lines after a batch. Their planned units become restored if the batch was applied,
+ * and are discarded otherwise. */
 static void settle_plan(struct holds_import *run, const struct step *steps, size_t count,
                         bool is_applied)
 {
@@ -112,8 +115,8 @@ static void settle_plan(struct holds_import *run, const struct step *steps, size
     }
 }
 
-/* Sends the steps together. If that is refused, sends its halves, until the refused order is found.
- * Returns false after an error. */
+/* Sends the steps as one batch. If the ledger refuses it, bisects the batch to find the refused
+ * order. Returns false after reporting a failed call. */
 static bool send_steps(struct holds_import *run, const struct step *steps, size_t count)
 {
     struct restoration restoration = {0};

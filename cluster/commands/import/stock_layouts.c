@@ -1,6 +1,6 @@
 /*
- * stock_layouts.c - see stock_layouts.h. The names are also listed in
- * docs/reference/file-formats.md.
+ * stock_layouts.c - the layouts of stock lists. See stock_layouts.h. The column names are also
+ * listed in docs/reference/file-formats.md.
  */
 #include "stock_layouts.h"
 
@@ -65,7 +65,8 @@ static const struct stock_layout our_history = {
     .refusal = "this is a history export, which lists changes and cannot be imported; use a file "
                "from holdfast export stock"};
 
-/* A version in these tables is that of the shop's own row. */
+/* The shop layouts do not read a version column, because it is the shop's row version, not the
+ * ledger's. */
 static const struct stock_layout shop_total = {
     .table = {.name = "a stock list",
               .columns = THREE_COLUMNS(SHOP_SKU,
@@ -124,7 +125,7 @@ static const struct stock_layout shopify_available = {
                                  OPTIONAL("held", "committed", "committed (not editable)"), NONE,
                                  NONE, NONE)}};
 
-/* The locations follow COO, the country of origin. */
+/* The location columns follow the column COO (country of origin). */
 static bool is_shopify_location(struct column_names names, struct location_column *column)
 {
     size_t origin = 0;
@@ -178,7 +179,7 @@ static const struct stock_layout magento_sources = {
                                  NONE, PLAIN("status"), NONE)},
     .warnings = {{is_switched_off, "units with status 0 (out of stock) will be for sale"}}};
 
-/* A row for a store view repeats its product. */
+/* Returns true for a parent product, or for a store view's row, which repeats its product. */
 static bool is_view_or_parent(const struct table_file *file)
 {
     return (table_file_text(file, STOCK_EXTRA).len > 0 &&
@@ -271,7 +272,7 @@ static const struct stock_layout amazon_fulfilled = {
                                  NONE, NONE, PLAIN("warehouse-condition-code"), NONE)},
     .is_untracked = is_unsellable};
 
-/* Fulfilled by Amazon, and fulfilled by the merchant. */
+/* The report has two locations: FBA (fulfilled by Amazon) and FBM (fulfilled by the merchant). */
 static bool is_amazon_location(struct column_names names, struct location_column *column)
 {
     bool is_amazon = column_is_named(names.each[column->position], "afn-fulfillable-quantity");
@@ -286,7 +287,7 @@ static const struct stock_layout amazon_fba = {
               .columns = THREE_COLUMNS(SKU, PLAIN("available"), NONE)},
     .is_location = is_amazon_location};
 
-/* ---- all of them ---- */
+/* ---- all layouts ---- */
 
 const struct table_layout *const stock_layouts[] = {
     &ours.table,
@@ -314,5 +315,5 @@ _Static_assert(FILE_STOCK == 0, "the layouts above leave their kind at 0");
 
 const struct stock_layout *stock_layout_of(const struct table_file *file)
 {
-    return (const struct stock_layout *)table_file_layout(file); /* its first member */
+    return (const struct stock_layout *)table_file_layout(file); /* `table` is the first member */
 }

@@ -1,21 +1,22 @@
 /*
- * stock_layouts.h - the forms in which stock lists come: ours, the tables of shop databases, and
- * the exports of shop platforms.
+ * stock_layouts.h - the supported layouts of stock lists: Holdfast's own, the tables of shop
+ * databases, and the exports of shop platforms.
  */
 #ifndef CLUSTER_STOCK_LAYOUTS_H
 #define CLUSTER_STOCK_LAYOUTS_H
 
 #include "files/table_file.h"
 
-/* Every layout has these columns, in this order. Those that it lacks have an empty name. */
+/* Every layout defines these columns, in this order. A column that it does not use has an empty
+ * name. */
 enum stock_column {
     STOCK_SKU,
-    STOCK_QUANTITY, /* named on_hand, or available if it leaves out what orders hold */
+    STOCK_QUANTITY, /* named on_hand, or available if it excludes held units */
     STOCK_WAREHOUSE,
     STOCK_VERSION,
-    STOCK_HELD,         /* is added to `available` */
+    STOCK_HELD,         /* held units, which are added to `available` */
     STOCK_NEW_QUANTITY, /* replaces the quantity if it is filled in */
-    STOCK_EXTRA,        /* two that only the layout's functions read */
+    STOCK_EXTRA,        /* this and the next column have a layout-specific meaning */
     STOCK_OTHER_EXTRA,
     STOCK_LOW_STOCK_THRESHOLD,
     STOCK_SAFETY_STOCK,
@@ -31,26 +32,27 @@ enum stock_column {
 struct location_column {
     struct bytes name;
     size_t position;
-    size_t new_position; /* of STOCK_NEW_QUANTITY; may be TABLE_NO_CELL */
+    size_t new_position; /* the position of its STOCK_NEW_QUANTITY, or TABLE_NO_CELL */
 };
 
-/* The functions may be NULL. */
+/* The function pointers may be NULL. */
 struct stock_layout {
-    struct table_layout table; /* one with marks is a platform's export */
-    const char *refusal;       /* why such a file is not a stock list; NULL: it is one */
+    struct table_layout table; /* has `marks` if the layout is a program's export */
+    const char *refusal;       /* the error for a file that cannot be imported, or NULL */
     bool has_unavailable;      /* STOCK_OTHER_EXTRA has units to be marked for inspection */
-    /* Is the row one without a stock level of its own, such as a parent product? */
+    /* Returns true if the current row has no stock level of its own, such as a parent product. */
     bool (*is_untracked)(const struct table_file *file);
-    /* For a layout with a column per location. The caller has set column->position. */
+    /* For layouts with a column per location. If the column at column->position is a location,
+     * fills in the rest of `column` and returns true. */
     bool (*is_location)(struct column_names names, struct location_column *column);
-    /* Units that the platform would not sell, but the ledger may. */
+    /* Warnings about units that the platform would not sell, but that the ledger may sell. */
     struct stock_warning {
         bool (*applies)(const struct table_file *file);
         const char *text;
     } warnings[2];
 };
 
-/* The file must have one of stock_layouts (import.h). */
+/* Returns the file's layout, which must be one of stock_layouts (import.h). */
 const struct stock_layout *stock_layout_of(const struct table_file *file);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * stock_levels.c - the rows of a stock list as stock levels: their order, their names in
- * messages, and their state in the ledger. See stock_list.h.
+ * stock_levels.c - sorts the rows of a stock list, names them in messages, and looks up their stock
+ * levels in the ledger. See stock_list.h.
  */
 #include <inttypes.h>
 #include <stdarg.h>

@@ -1,10 +1,11 @@
 /*
- * stock_list.c - from the rows of a table to stocks.
+ * stock_list.c - reads and validates the rows of a stock list.
  *
- * The happy path: the table tells what is on hand; or what is left of it, and then what orders hold
- * is added, from a column beside it or from another file. A row gives one stock level, or one for
- * each location column. Rows that are skipped or adjusted are reported at the end.
- * What can fail: a cell; a stock level that occurs twice.
+ * The file has either the quantity on hand or the available quantity. Held units are added to an
+ * available quantity, from another column or from the --held file. A row gives one stock level, or
+ * one for each location column. Rows that are skipped or adjusted are reported at the end.
+ *
+ * The file is refused for an invalid cell, or for a stock level that occurs twice.
  */
 #include "stock_list.h"
 
@@ -18,30 +19,30 @@
 #include "output/readable.h"
 #include "stock_layouts.h"
 
-/* Each of these names says that the quantity includes what orders hold. */
+/* The column names that mean that the quantity includes held units. */
 static const char *const whole_names[] = {
     "on_hand",     "total_quantity",   "total_stock", "on hand (current)", "quantity_on_hand",
     "qty_on_hand", "on_hand_quantity", "on_hand_qty", "stock_on_hand",     NULL};
 
 #define NOTED_LINES 5
 
-/* The rows to which one remark applies. */
+/* The rows that one note or warning applies to. */
 struct noted_rows {
     uint64_t count;
-    uint64_t lines[NOTED_LINES]; /* the first ones */
+    uint64_t lines[NOTED_LINES]; /* the line numbers of the first few */
 };
 
-/* While rows are read. */
+/* The state that is needed while the file is read. */
 struct reader {
     struct stock_list *list;
     const struct import *import;
     struct table_file *file;
     const struct stock_layout *layout;
-    bool is_export;          /* of a shop platform, which is taken as it is */
-    bool adds_held;          /* its column of what is held is to be added */
-    struct held_units *held; /* to be added; NULL: nothing is */
+    bool is_export;          /* true for a shop platform's export, which is read leniently */
+    bool adds_held;          /* true if the file has a column of held units to add */
+    struct held_units *held; /* the units to add from the --held file, or NULL */
     struct location_column *locations;
-    size_t location_count; /* 0: the file has one column of quantities */
+    size_t location_count; /* 0 if the file has a single quantity column */
     struct noted_rows deleted;
     struct noted_rows without_quantity;
     struct noted_rows without_sku;
@@ -80,7 +81,7 @@ static void report_rows(const struct reader *reader, const struct noted_rows *ro
 
 /* ---- one stock level ---- */
 
-/* An empty cell leaves the number as it is. */
+/* Parses a number. An empty cell leaves *number unchanged. */
 static bool take_optional(const struct table_file *file, enum stock_column column, int64_t max,
                           int64_t *number, struct error *error)
 {
@@ -88,15 +89,16 @@ static bool take_optional(const struct table_file *file, enum stock_column colum
            table_file_number(file, column, 0, max, number, error);
 }
 
-/* A row without a policy has the hash that programs before there were any gave it: an import that
- * one of them began is known. */
+/* Hashes a row. A row without a policy has the same hash as in releases before policies, so an
+ * import that such a release started can be resumed. */
 static struct hash128 hash_of_row(const struct stock_row *row, struct bytes key)
 {
     const int64_t numbers[] = {row->on_hand, row->version, row->policy.low_stock_threshold,
                                row->policy.safety_stock, row->policy.backorder_limit};
     size_t count = import_policy_is_set(row->policy) ? 5 : 2;
     struct hash128 hash = hash128_of_pair(key, bytes_of(numbers, count * sizeof *numbers));
-    /* A feed that clears a policy is not the one that leaves it alone. */
+    /* A feed row also hashes its time and all policy values, because clearing a policy differs from
+     * omitting it. */
     const uint64_t dated[] = {hash.low, hash.high, (uint64_t)row->as_of_ms};
     return row->as_of_ms == 0
                ? hash
@@ -114,7 +116,7 @@ static enum stock_column quantity_column(const struct table_file *file)
                                                                : STOCK_NEW_QUANTITY;
 }
 
-/* What is there, held units included, however the list gives it. */
+/* Reads the row's quantity, and adds the held units if the file excludes them. */
 static bool take_on_hand(struct reader *reader, struct bytes sku, uint32_t warehouse,
                          int64_t *on_hand, struct error *error)
 {
@@ -215,7 +217,8 @@ static bool add_level(struct reader *reader, struct bytes sku, uint32_t warehous
     return true;
 }
 
-/* `location` is NULL if the warehouse is in a cell. */
+/* Reads one stock level from the current row. `location` is NULL unless the file has a column per
+ * location. */
 static bool take_level(struct reader *reader, const struct location_column *location,
                        struct error *error)
 {
@@ -294,7 +297,8 @@ static bool take_locations(struct reader *reader, struct error *error)
     return true;
 }
 
-/* For --zero-missing. A row without a SKU and a quantity is no stock level. */
+/* Records the row's SKU for --zero-missing, or its line if the SKU is unreadable. Ignores a row
+ * that has neither a SKU nor a quantity. */
 static void remember_sku(struct reader *reader)
 {
     const struct table_file *file = reader->file;
@@ -368,7 +372,8 @@ static void find_locations(struct reader *reader)
     }
 }
 
-/* A shop's table, which has row ids and its own name for on_hand, counts its own versions. */
+/* Returns true if the version column is a shop's own row version. Such a table is recognized by an
+ * id column and a quantity column that is not named on_hand. */
 static bool has_foreign_version(const struct reader *reader)
 {
     struct column_names names = table_file_names(reader->file);
@@ -389,7 +394,7 @@ static void choose_columns(struct reader *reader)
     const struct column_choices *choices = &reader->import->form->choices;
     reader->list->is_feed =
         reader->import->as_of_ms != 0 || table_file_column_name(reader->file, STOCK_AS_OF) != NULL;
-    if (reader->list->is_feed) { /* it observes on_hand only */
+    if (reader->list->is_feed) { /* a feed reports only on_hand */
         table_file_move(reader->file, STOCK_DAMAGED, TABLE_NO_CELL);
         table_file_move(reader->file, STOCK_INSPECTION, TABLE_NO_CELL);
         table_file_move(reader->file, STOCK_RETIRED, TABLE_NO_CELL);
@@ -419,7 +424,7 @@ static const char *quantity_name(const struct reader *reader)
     return name != NULL ? name : reader->layout->table.columns[STOCK_QUANTITY].name;
 }
 
-/* Explains how on_hand is computed, so that the user can check it. */
+/* Prints how the file is read and how on_hand is computed, so that the user can check it. */
 static void tell(const struct reader *reader)
 {
     const char *name = quantity_name(reader);

@@ -1,5 +1,5 @@
 /*
- * stock_list.h - the rows of a stock list, validated: no stock level is listed twice.
+ * stock_list.h - the validated rows of a stock list. No stock level occurs twice.
  *
  * Ownership: the list owns its SKUs and rows until stock_list_free.
  */
@@ -12,28 +12,30 @@
 #include "import_policy.h"
 
 struct stock_row {
-    uint64_t line; /* 0: it is not from the file */
+    uint64_t line; /* the file line; 0 if --zero-missing added the row */
     int64_t on_hand;
-    int64_t version;  /* -1: none is named */
-    int64_t as_of_ms; /* in a feed; otherwise 0 */
+    int64_t version;  /* -1 if the row has none */
+    int64_t as_of_ms; /* the observation time in a feed; otherwise 0 */
     struct import_policy policy;
     /* These three apply only if the import creates the stock level. */
     int64_t damaged;
     int64_t inspection;
     bool retired;
-    bool is_created; /* by this import, or by an earlier run of it */
+    bool is_created; /* true if this import, or an earlier run of it, created the level */
 };
 
 struct stock_list {
-    struct id_table keys; /* stock_keys.h; in the order of the rows */
+    struct id_table keys; /* the stock levels (stock_keys.h), in the order of `rows` */
     struct stock_row *rows;
     size_t capacity;
     bool is_feed;
-    bool is_sorted;             /* the file's rows are, by stock_list_sort */
-    struct id_table skus;       /* with --zero-missing: those in any row, even a skipped one */
-    uint64_t unidentified_line; /* likewise: a skipped row that may be of any SKU; 0: none */
-    uint64_t left_out;          /* rows of the file that were skipped */
-    struct hash128 content;     /* the same for the same rows, however they are sorted or written */
+    bool is_sorted; /* true if stock_list_sort has sorted the file's rows */
+    /* With --zero-missing: the SKUs of all rows, including skipped ones. */
+    struct id_table skus;
+    /* With --zero-missing: the line of the first row whose SKU is unreadable, or 0. */
+    uint64_t unidentified_line;
+    uint64_t left_out;      /* the number of skipped rows */
+    struct hash128 content; /* a hash of the rows, independent of their order and format */
 };
 
 static inline size_t stock_list_count(const struct stock_list *list)
@@ -45,40 +47,43 @@ static inline hf_stock_key stock_list_key(const struct stock_list *list, size_t 
     return stock_keys_at(&list->keys, (uint32_t)row);
 }
 
-/* False: there are complaints, and nothing is left to free. */
+/* Reads and validates the file. On failure, adds the errors to `complaints` and returns false, with
+ * nothing left to free. */
 bool stock_list_read(struct stock_list *list, const struct import *import, struct table_file *file,
                      struct complaints *complaints);
-/* The stock level must not be in the list yet. `content` does not change. */
+/* Appends a row for a stock level that is not in the list yet. Does not change `content`. */
 void stock_list_add(struct stock_list *list, struct bytes sku, uint32_t warehouse,
                     const struct stock_row *row);
 void stock_list_free(struct stock_list *list);
-/* Sorts a list that takes more than one call into the ledger's order: by SKU, then warehouse. The
- * nodes then read and write their files in sequence. */
+/* Sorts the list by SKU and warehouse if it takes more than one call to send. This is the ledger's
+ * order, so the nodes read and write their files sequentially. */
 void stock_list_sort(struct stock_list *list);
 
-/* Marks and retires the levels that the import has created. False: an error was reported. */
+/* Applies the damaged, inspection and retired columns to the stock levels that the import created.
+ * Returns false after reporting an error. */
 bool restore_conditions(const struct import *import, const struct stock_list *list,
                         struct complaints *refused);
 
-/* "FILE: line 5: apple in warehouse 2 " and the rest. */
+/* Adds a message to `complaints` with a prefix such as "FILE: line 5: apple in warehouse 2 ". */
 void stock_list_complain(const struct stock_list *list, const struct import *import,
                          struct complaints *complaints, size_t row, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
 
-/* Reads the rows' stock levels from the ledger in batches, and passes each batch to `visit` with
- * the number of its first row. If `wanted` is given, it has a flag for each row, and batches
- * without any are skipped. Returns false after a failure has been reported, or if `visit` does. */
+/* stock_list_look_up reads the rows' stock levels from the ledger in batches, and passes each batch
+ * to `visit` with the index of its first row. `wanted` is NULL or has a flag for each row, and a
+ * batch without a flagged row is skipped. Returns false after reporting a failure, or if `visit`
+ * returns false. */
 typedef bool (*level_visitor)(void *user, size_t first, const hf_stock_list *levels);
 bool stock_list_look_up(const struct stock_list *list, struct verb *verb, const bool *wanted,
                         level_visitor visit, void *user);
 
-/* Applies a list whose rows say when they were observed, reports the outcome and sets the exit
- * code. --zero-missing adds rows to the list. */
+/* Applies a feed, which is a stock list with observation times. Reports the outcome and sets the
+ * exit code. --zero-missing adds rows to the list. */
 void import_feed(const struct import *import, struct stock_list *list);
 
-/* --zero-missing: appends a row of 0, with line 0, for each level in the feed's warehouses whose
- * SKU is in no row of the file. Changes nothing in the ledger. Returns false after reporting that
- * the cluster did not answer, or that so many levels need --force. */
+/* Implements --zero-missing. Appends a row with quantity 0 for each stock level in the feed's
+ * warehouses whose SKU is not in the file. Does not change the ledger. Returns false after
+ * reporting a failed call, or that too many levels are missing to proceed without --force. */
 bool missing_levels_add(const struct import *import, struct stock_list *list);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * undo.c - `holdfast undo`: withdraws an import. The ledger undoes a bounded batch of stock levels
- * per command and remembers where to go on, so this sends commands until it is done.
+ * undo.c - `holdfast undo`: reverts an import. Each command undoes a bounded batch of stock levels,
+ * and the ledger remembers where to resume. This file sends commands until the ledger is done.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -32,7 +32,7 @@ static void report_skipped(struct verb *verb, const hf_failed_line *line)
     buffer_free(&sku);
 }
 
-/* Returns false after reporting a failure. */
+/* Undoes the next batch and updates *totals. Returns false after reporting a failure. */
 static bool undo_batch(struct verb *verb, hf_v1_undo_totals *totals)
 {
     hf_request batch = HF_REQUEST(HF_UNDO_IMPORT);

@@ -17,22 +17,22 @@ enum {
     IN_ALL = IN_STOCK | IN_HOLDS | IN_COUNT,
 };
 
-/* When a value matters. */
+/* The condition under which a non-empty value stops the import. */
 enum trigger {
     IF_PRESENT,
-    IF_SET,       /* cell_is_set */
-    IF_ENDED,     /* it is a word such as "cancelled" */
-    IF_VARYING,   /* it differs from an earlier row's, and `column` is not read */
-    IF_DIFFERENT, /* it differs from `column`, which was found by a vague name */
+    IF_SET,       /* cell_is_set is true for the value */
+    IF_ENDED,     /* the value is a word such as "cancelled" */
+    IF_VARYING,   /* the value differs from an earlier row's, and the file has no `column` */
+    IF_DIFFERENT, /* the value differs from `column`, which was matched by an ambiguous name */
 };
 
 static const struct rule {
-    const char *const *patterns; /* for fnmatch, on keys (column_key) */
+    const char *const *patterns; /* fnmatch patterns for the column's key (column_key) */
     unsigned kinds;
     enum trigger trigger;
     const char *meaning;
-    const char *column;   /* that it may be mapped to; NULL: none */
-    bool also_in_exports; /* of shop platforms, whose other columns are known */
+    const char *column;   /* the column that the user could map it to, or NULL */
+    bool also_in_exports; /* true if the rule also applies to shop platforms' exports */
 } rules[] = {
     {COLUMN_NAMES("location", "locationid", "locationname", "locationcode", "stocklocation*",
                   "inventorylocation*", "warehousename", "warehousecode", "warehouseno",
@@ -74,7 +74,7 @@ static const struct rule {
 struct suspect {
     const struct rule *rule;
     size_t position;
-    size_t column; /* the rule's, in the file's layout; TABLE_NO_CELL: it has none */
+    size_t column; /* the index of rule->column in the file's layout, or TABLE_NO_CELL */
 };
 
 static bool matches(const char *const *patterns, struct bytes name)
@@ -98,7 +98,8 @@ static size_t column_of(const struct table_file *file, const char *name)
     return TABLE_NO_CELL;
 }
 
-/* Is it certain which cell the column is, so that no other can be meant? */
+/* Returns true if the file has the column under an unambiguous name, so that no unread column can
+ * be the intended one. */
 static bool is_settled(const struct table_file *file, size_t column)
 {
     const char *name = table_file_column_name(file, column);
@@ -132,7 +133,7 @@ static void find_suspects(struct unread_columns *unread, const struct table_file
     }
 }
 
-/* Each location column is compared with its own first value. */
+/* Returns true if `value` is new for the column `name`, and is not that column's first value. */
 static bool varies(struct unread_columns *unread, struct bytes name, struct bytes value)
 {
     uint32_t known = unread->location_columns.count;

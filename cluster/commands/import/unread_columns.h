@@ -14,16 +14,16 @@
 /* The `kind` of a layout. */
 enum file_kind { FILE_STOCK, FILE_HOLDS, FILE_WAREHOUSES, FILE_TRANSFERS, FILE_ITEMS, FILE_COUNT };
 
-/* Starts zeroed. All members are private. */
+/* Must be zero-initialized. All members are private. */
 struct unread_columns {
     bool is_started;
-    uint64_t name_changes; /* of the file, when `suspects` was made */
+    uint64_t name_changes; /* table_file_name_changes at the time `suspects` was built */
     struct buffer suspects;
     struct id_table location_columns;
-    struct id_table locations; /* the first value of each such column */
+    struct id_table locations; /* the first value of each column in `location_columns` */
 };
 
-/* Checks the file's current row. */
+/* Returns false and sets `error` if an unread value in the current row would change the result. */
 bool unread_columns_check(struct unread_columns *unread, const struct table_file *file,
                           const struct column_choices *choices, struct error *error);
 void unread_columns_free(struct unread_columns *unread);
