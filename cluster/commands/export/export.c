@@ -1,10 +1,12 @@
 /*
- * export.c - the frame of `holdfast export`, and `export stock`: all rows, page by page, as CSV or
- * JSON lines, to a file or to the output.
+ * export.c - `holdfast export stock`, and the code that all exports share. An export writes its
+ * rows page by page, as CSV or JSON Lines, to a file or to standard output.
  *
- * Each page is as the ledger stood when it was asked for, and not older than the page before; the
- * rows tell the log index.
- * What can fail: no answer (exit status 3); the file (2). Then a file is as it was before.
+ * An export is not a snapshot. Each page shows the ledger at the time it was read, and is never
+ * older than the previous page. Each row records its log index.
+ *
+ * The exit status is 3 if the cluster does not answer, and 2 if the file cannot be written. In both
+ * cases an existing file is left unchanged.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,7 +16,7 @@
 #include "export.h"
 #include "output/readable.h"
 
-/* Without it Excel takes UTF-8 for the code page of its country. */
+/* Without a byte order mark, Excel reads UTF-8 files in the local code page. */
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
 void export_show_progress(const struct export *export)
@@ -32,11 +34,12 @@ bool export_can_write(const struct export *export)
     return !ferror(export->sheet.out);
 }
 
-/* ---- pages of stocks ---- */
+/* ---- pages of stock levels ---- */
 
 hf_stock_filter export_filter = HF_STOCK_FILTER;
 
-/* A node of an older release does not know of retired stocks, and has none. */
+/* Reads one page. A node of an older release rejects the request for retired stock levels. Such a
+ * node has none, so the plain list is used instead. */
 static hf_verdict list_stocks(struct export *export, const char *page_token, hf_stock_list **page)
 {
     hf_client *client = export->verb->client;
@@ -110,7 +113,7 @@ static bool write_stocks(struct export *export, const hf_stock_list *page)
     return export_can_write(export);
 }
 
-/* ---- the verbs ---- */
+/* ---- the subcommands ---- */
 
 bool export_as_json;
 
@@ -119,7 +122,8 @@ bool export_names_file(const struct verb *verb)
     return verb->arguments.operand_count > 0 && strcmp(verb->arguments.operands[0], "-") != 0;
 }
 
-/* Standard output is verb_end's. */
+/* Opens the output file, if one was given. Standard output needs no setup, and verb_end finishes
+ * it. */
 static bool open_output(struct export *export)
 {
     struct error error;

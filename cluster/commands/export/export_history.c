@@ -1,8 +1,8 @@
 /*
- * export_history.c - `holdfast export history`: the changes of every stock.
+ * export_history.c - `holdfast export history`: exports the changes of every stock level.
  *
- * The stocks come page by page; the histories of those of one page are asked for together, since
- * each is a call of its own. What can fail: no answer (exit status 3).
+ * The stock levels are read page by page. Each history needs a call of its own, so the histories of
+ * one page are fetched in parallel. The exit status is 3 if the cluster does not answer.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -15,8 +15,9 @@
 #include "history_place.h"
 #include "output/readable.h"
 
-/* Threads that ask for histories: a call takes as long as many. And the rows that each asks for at
- * first: those of a whole page of stocks are held in memory, about 300 bytes each. */
+/* Several threads fetch histories, because parallel calls take about as long as a single one. The
+ * first page of each history is limited to FIRST_PAGE_ROWS, because these rows are kept in memory
+ * for a whole page of stock levels, at about 300 bytes each. */
 #define ASKERS          16
 #define FIRST_PAGE_ROWS 100
 _Static_assert(ASKERS <= NODES_MOST, "all of them must be asked at once");
@@ -65,20 +66,21 @@ static const char *const history_columns[] = {"sku",
 
 struct history_export {
     bool done;
-    const char *after; /* the file to go on from; NULL: none */
+    const char *after; /* the earlier export to continue from, or NULL */
     struct history_place place;
-    int64_t gone_until_ms; /* what came after that place is no longer kept up to then; 0: it is */
+    int64_t gone_until_ms; /* changes after `place` were purged up to this time; 0 if none were */
 };
 
 struct history_page {
     const hf_stock *stock;
-    hf_history *page; /* NULL: the first is to come */
+    hf_history *page; /* NULL until the first page is read */
     hf_verdict verdict;
 };
 
 static void read_history(struct export *export, struct history_page *history, uint32_t rows)
 {
-    /* What the page of stocks shows is in any node's state as of that index. */
+    /* A stale read is enough. Any node that has reached min_log_index has all the changes that the
+     * page of stock levels reflects. */
     const hf_call_options options = {.consistency = HF_STALE,
                                      .min_log_index = export->verb->reading.options.min_log_index};
     const struct history_export *wanted = export->user;
@@ -93,7 +95,7 @@ static void read_history(struct export *export, struct history_page *history, ui
     hf_free(before);
 }
 
-/* A share of the stocks of one page. */
+/* One thread's share of a page of stock levels. */
 struct asker {
     struct export *export;
     struct history_page *histories;
@@ -106,19 +108,21 @@ static void ask(void *item)
     for (size_t i = 0; i < asker->count; i++) {
         read_history(asker->export, &asker->histories[i], FIRST_PAGE_ROWS);
         if (asker->histories[i].verdict < 0) {
-            return; /* and the others have waited long enough */
+            return; /* the export has failed, so do not wait for more calls */
         }
     }
 }
 
-/* What came while the file was being written belongs to the next one. */
+/* Returns true if the row is newer than the --after file, and was written before this export
+ * started. Later changes belong to the next export. */
 static bool is_wanted(const struct export *export, const hf_history_row *row)
 {
     const struct history_export *wanted = export->user;
     return row->log_index > wanted->place.log_index && row->log_index <= export->first_index;
 }
 
-/* Rows from before ledger version 4 do not have the first two columns. */
+/* Writes the availability, condition and policy columns. The first two are empty for rows from
+ * before ledger version 4. */
 static void write_availability(struct sheet *sheet, const hf_v1_history_row *row)
 {
     if (row->has_available_after) {
@@ -187,8 +191,8 @@ static void write_history_page(struct export *export, const struct history_page 
     }
 }
 
-/* Writes all pages, the first of which is there. False: no answer, which has been said, or nobody
- * who takes more. */
+/* Writes all pages of one history, whose first page has already been read. Returns false after
+ * reporting a failed call, or after a write error. */
 static bool write_history(struct export *export, struct history_page *history)
 {
     for (;;) {
@@ -232,7 +236,8 @@ static bool write_histories(struct export *export, const hf_stock_list *page)
     return good;
 }
 
-/* Every page was read at this index, or after it: all changes up to it are in the file. */
+/* Implements --done: records in the ledger that the history is exported up to first_index. Every
+ * page was read at that index or later, so the file has all changes up to it. */
 static void tell_done(struct export *export)
 {
     const hf_setting_value exported = {"history_exported", (int64_t)export->first_index};
@@ -252,7 +257,8 @@ static void tell_done(struct export *export)
     hf_free(result);
 }
 
-/* Then the changes that it has, and nobody else perhaps, would be gone. */
+/* Returns true if `path` is the output file. Overwriting the --after file could destroy the only
+ * copy of its changes. */
 static bool is_same_file(const struct export *export, const char *path)
 {
     struct stat after;
@@ -300,8 +306,9 @@ static enum place_search search_page(const struct history_place *place, const hf
     return *page->next_page_token != '\0' ? PLACE_FURTHER : PLACE_MISSING;
 }
 
-/* The export continues the file only if the ledger has the file's last change. A restore may have
- * lost it. Comparing the change itself also covers several restores, and other clusters. */
+/* Checks that the ledger has the last change of the --after file, which a restore may have lost.
+ * Looking for the change itself also detects repeated restores, and files from other clusters.
+ * Returns false after reporting a failure. */
 static bool check_place(struct export *export)
 {
     const struct history_export *wanted = export->user;
@@ -362,7 +369,7 @@ static void write_all(struct export *export)
                   "from before the restore",
                   wanted->after);
     }
-    /* The next one could not go on from a file without changes. */
+    /* An empty file is not written, because the next export could not continue from it. */
     export->is_unneeded = wanted->after != NULL && export->rows == 0;
     if (export->is_unneeded && export->file.file != NULL &&
         export->verb->exit_code == EXIT_CODE_DONE) {

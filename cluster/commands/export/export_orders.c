@@ -1,26 +1,28 @@
 /*
- * export_orders.c - `holdfast export orders`: a row for each line of an order.
+ * export_orders.c - `holdfast export orders`: writes a row for each order line.
  *
- * All orders are listed by their ids, and those that are closed left out here. The list of open
- * orders alone would be shorter, but is sorted by their ends: an order whose end moves meanwhile
- * may stand in it twice, and an import would hold it twice.
- * What can fail: no answer (exit status 3).
+ * The export lists all orders by id, and filters out the closed ones itself. The list of open
+ * orders would be shorter, but it is sorted by expiry time. An order that is extended during the
+ * export could appear in it twice, and an import would then hold its units twice.
+ *
+ * The exit status is 3 if the cluster does not answer.
  */
 #include "base/limits.h"
 #include "cli/subcommand.h"
 #include "export.h"
 #include "files/stock_keys.h"
 
-/* `quantity`, `created_at` and `expires_at` are what an import of open holds looks for. */
+/* An import of open holds relies on the names `quantity`, `created_at` and `expires_at`. */
 static const char *const columns[] = {
     "order_id",        "sku",           "warehouse",     "quantity",  "state",       "reserved",
     "deducted",        "released",      "expired",       "returned",  "created_at",  "expires_at",
     "closed_at",       "actor",         "reason",        "log_index", "backordered", "confirmed_at",
     "backorder_index", "backorder_sub", "overcommitted", NULL};
 
-/* The overcommitted stock levels. An import may hold that many units more than a level has. */
+/* The overcommitted stock levels, and the units that each is short of. An import may overcommit a
+ * level by the same amount. */
 static struct id_table short_levels;
-static struct buffer short_units; /* an int64_t for each */
+static struct buffer short_units; /* an int64_t for each key in short_levels */
 
 static int64_t overcommitted(const hf_v1_order_line *line)
 {
@@ -38,7 +40,7 @@ static void read_overcommitted(struct verb *verb)
         hf_verdict verdict =
             VERB_CALL(verb, hf_list_overcommitted(verb->client, LIMIT_PAGE_ROWS, pages.token,
                                                   &verb->reading.options, &page));
-        if (verdict == HF_INVALID_ARGUMENT) { /* a node of the first release, which has none */
+        if (verdict == HF_INVALID_ARGUMENT) { /* the first release has no overcommitted levels */
             hf_free(page);
             pages.more = false;
             continue;

@@ -1,6 +1,6 @@
 /*
- * export_transfers.c - `holdfast export transfers`: a row for each line that is in transit. The
- * list of transfers omits their lines, so each is then read by itself.
+ * export_transfers.c - `holdfast export transfers`: writes a row for each transfer line in transit.
+ * The list of transfers omits their lines, so each transfer is read separately.
  */
 #include "cli/subcommand.h"
 #include "export.h"
@@ -9,7 +9,8 @@ static const char *const columns[] = {
     "transfer_id", "sku",   "from_warehouse", "to_warehouse", "in_transit", "created_at",
     "expected_at", "actor", "reason",         "log_index",    NULL};
 
-/* A transfer that was closed since it was listed has no rows. */
+/* Writes the lines of a transfer, or nothing if it was closed after it was listed. Returns false
+ * after reporting a failed call. */
 static bool write_transfer(struct export *export, const char *id)
 {
     struct verb *verb = export->verb;

@@ -1,7 +1,7 @@
 /*
- * export_warehouses.c - `holdfast export warehouses`: a row for each that somebody has put.
+ * export_warehouses.c - `holdfast export warehouses`: writes a row for each registered warehouse.
  *
- * What can fail: no answer (exit status 3).
+ * The exit status is 3 if the cluster does not answer.
  */
 #include "base/limits.h"
 #include "cli/subcommand.h"

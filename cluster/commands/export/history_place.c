@@ -1,6 +1,6 @@
 /*
- * history_place.c - see history_place.h. The file is read to its end, for its rows stand by stock.
- * What can fail: the file.
+ * history_place.c - see history_place.h. The whole file must be read, because its rows are sorted
+ * by stock level and not by time.
  */
 #include "history_place.h"
 
@@ -14,7 +14,7 @@ enum column { COLUMN_LOG_INDEX, COLUMN_TIME, COLUMN_OP, COLUMN_SKU, COLUMN_WAREH
 static const struct table_column columns[] = {
     [COLUMN_LOG_INDEX] = {.name = "log_index"},
     [COLUMN_TIME] = {.name = "time"},
-    [COLUMN_OP] = {.name = "op"}, /* which other exports don't have */
+    [COLUMN_OP] = {.name = "op"}, /* distinguishes a history from other exports */
     [COLUMN_SKU] = {.name = "sku", .optional = true},
     [COLUMN_WAREHOUSE] = {.name = "warehouse", .optional = true},
     {.name = NULL},

@@ -1,6 +1,6 @@
 /*
- * history_place.h - how far the changes go that an exported history has, so that the next file can
- * go on from there.
+ * history_place.h - finds the last change in an exported history, so that the next export can
+ * continue after it.
  */
 #ifndef CLUSTER_HISTORY_PLACE_H
 #define CLUSTER_HISTORY_PLACE_H
@@ -10,15 +10,17 @@
 #include "base/error.h"
 #include "base/limits.h"
 
-/* The latest change in the file; all zero: it has none. An export has all changes up to it. */
+/* The newest change in a file, or all zero if the file has none. An export contains all changes up
+ * to this one. */
 struct history_place {
     uint64_t log_index;
     int64_t time_ms;
-    char sku[LIMIT_ID_BYTES + 1]; /* "": the file has no such column */
+    char sku[LIMIT_ID_BYTES + 1]; /* "" if the file lacks the sku or warehouse column */
     uint32_t warehouse;
 };
 
-/* False: the file can't be read, or is no exported history. */
+/* Finds the newest change in the file at `path`. Returns false if the file cannot be read or is not
+ * a history export. */
 bool history_place_read(const char *path, struct history_place *place, struct error *error);
 
 #endif
