@@ -1,6 +1,6 @@
 /*
- * adjustment_verbs.c - `holdfast stock waiting|approve|reject`: what changes a stock by more than
- * one person may, and waits for a second one.
+ * adjustment_verbs.c - `holdfast stock waiting|approve|reject`: manages pending adjustments, which
+ * are large enough to need another person's approval.
  */
 #include <stdio.h>
 

@@ -1,5 +1,6 @@
 /*
- * conditions.h - the options that say where arriving units go, for returns and receipts.
+ * conditions.h - the options of returns and receipts that set the warehouse and the condition of
+ * the arriving units.
  */
 #ifndef CLUSTER_CONDITIONS_H
 #define CLUSTER_CONDITIONS_H
@@ -21,7 +22,7 @@ extern bool has_condition;
         FLAG_OPTION("discard", &request.discard, "Write the units off on arrival",                 \
                     .excludes = "as")
 
-/* The `check` of a subcommand with ARRIVAL_OPTIONS. */
+/* Validates ARRIVAL_OPTIONS and sets request.condition. Use it as the subcommand's `check`. */
 bool check_arrival(struct verb *verb);
 
 #endif

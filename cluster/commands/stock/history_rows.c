@@ -1,6 +1,4 @@
-/*
- * history_rows.c - see history_rows.h. Nothing can fail.
- */
+/* history_rows.c - prints history rows. See history_rows.h. */
 #include "history_rows.h"
 
 #include "output/readable.h"

@@ -1,7 +1,4 @@
-/*
- * history_rows.h - changes as they are shown: one after the other, as JSON or in a table, of one
- * stock or of several.
- */
+/* history_rows.h - prints the history rows of one or more stock levels, as JSON or as a table. */
 #ifndef CLUSTER_HISTORY_ROWS_H
 #define CLUSTER_HISTORY_ROWS_H
 
@@ -12,18 +9,18 @@
 
 struct history_rows {
     struct verb *verb;
-    bool of_many; /* stocks: whose each row is, is told */
+    bool of_many; /* true if the rows span stock levels, so each row names its SKU */
     struct table table;
-    int64_t incomplete_until_ms; /* of any page */
+    int64_t incomplete_until_ms; /* from the page that was added last */
 };
 
 void history_rows_begin(struct history_rows *rows, struct verb *verb, bool of_many);
 void history_rows_add(struct history_rows *rows, const hf_v1_history_row *row);
-/* A page, in its order or backwards. */
+/* Adds the rows of a page, in reverse order if `backwards` is true. */
 void history_rows_add_page(struct history_rows *rows, const hf_history *page, bool backwards);
-/* Shows what has been added. */
+/* Prints the buffered table rows. */
 void history_rows_flush(struct history_rows *rows);
-/* And says if something is missing. */
+/* Frees the table, and prints a note if the history is incomplete. */
 void history_rows_end(struct history_rows *rows);
 
 #endif

@@ -49,7 +49,7 @@ static void run_get(struct verb *verb)
     hf_verdict verdict =
         VERB_CALL(verb, hf_v1_get_item(verb->client, &get, &verb->reading.options, &reply));
     if (!reply_take(verb, verdict, reply)) {
-        /* reported */
+        /* reply_take has reported the error. */
     } else if (verb->output != OUTPUT_TABLE) {
         PRINT_JSON(render_get_item_response, reply);
     } else if (verdict == HF_OK) {

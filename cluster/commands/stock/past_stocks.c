@@ -1,5 +1,6 @@
 /*
- * past_stocks.c - see past_stocks.h. Named stocks are asked for in parts that one call takes.
+ * past_stocks.c - see past_stocks.h. Stock levels given by key are requested in batches of
+ * LIMIT_PAGE_ROWS.
  */
 #include "past_stocks.h"
 
@@ -10,7 +11,7 @@
 #include "output/tabulate.h"
 #include "stock_common.h"
 
-/* A stock that is there today was not there then, or there is none at all. */
+/* Reports that a stock level has no data for the requested time, or does not exist at all. */
 static void fail_missing(struct verb *verb, const hf_past_stock *stock)
 {
     char time[READABLE_BYTES];
@@ -26,7 +27,8 @@ static void fail_missing(struct verb *verb, const hf_past_stock *stock)
     buffer_free(&name);
 }
 
-/* ListPastStock has no filter. */
+/* Returns true if the stock level matches the filter. The client has to filter, because
+ * ListPastStock cannot. */
 static bool is_asked_for(const hf_past_stock *stock, const hf_stock_filter *filter)
 {
     const char *prefix = filter->sku_prefix != NULL ? filter->sku_prefix : "";

@@ -11,7 +11,7 @@ bool check_skus(struct verb *verb);
 /* Parses the value of --net-of, which may be NULL. */
 bool take_net_of(struct verb *verb, const char *text, bool *confirmed, bool *unsellable);
 
-/* There is no such stock: says so, and what else may have been meant. */
+/* Reports that a stock level does not exist, with a hint about other warehouses. */
 void fail_missing_stock(struct verb *verb, const char *sku, hf_verdict verdict);
 
 /* Reads an operand as a quantity of at least `min`. */

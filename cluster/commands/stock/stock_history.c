@@ -1,6 +1,6 @@
 /*
- * stock_history.c - `holdfast stock history`: the changes of one SKU in one warehouse, or of all,
- * page by page; or the last of them, which are asked for newest first.
+ * stock_history.c - `holdfast stock history`: shows the changes of one stock level, or of all of
+ * them. With --last, it shows only the newest changes.
  */
 #include <stdlib.h>
 
@@ -16,11 +16,11 @@ struct history_run {
     hf_history_filter filter;
 
     struct history_rows rows;
-    int64_t last; /* so many rows; 0: all */
+    int64_t last; /* the value of --last; 0 shows all rows */
     bool newest_first;
 };
 
-/* False: there is no answer, or no such stock, which has been said. */
+/* Reads the next page. Returns false after reporting a failed call or a missing stock level. */
 static bool read_page(struct history_run *run, struct pages *pages, size_t size, hf_history **page)
 {
     hf_verdict verdict =
@@ -45,7 +45,8 @@ static void show_all(struct history_run *run)
     }
 }
 
-/* They come newest first, and are kept until the first of them is there. */
+/* Implements --last. The pages arrive newest first, so all of them are buffered before they are
+ * printed in the requested order. */
 static void show_last(struct history_run *run)
 {
     struct pages pages = pages_of(run->verb, NULL);

@@ -1,8 +1,8 @@
 /*
- * stock_movements.c - `holdfast stock movements`: what the changes of a time have moved, summed up
- * by stock and kind.
+ * stock_movements.c - `holdfast stock movements`: sums the changes of a period by stock level and
+ * operation.
  *
- * All pages are of the same changes: those up to now at most.
+ * The period ends no later than the start of the command, so that all pages cover the same changes.
  */
 #include "base/limits.h"
 #include "cli/moment.h"

@@ -1,6 +1,6 @@
 /*
- * stock_policy.c - `holdfast stock policy|retire`: how many units of a stock are not sold, from how
- * many on it is low, and how many are sold before they are there; and that none are sold any more.
+ * stock_policy.c - `holdfast stock policy`, which sets the safety stock, low-stock threshold and
+ * backorder limit, and `holdfast stock retire`.
  */
 #include "cli/subcommand.h"
 

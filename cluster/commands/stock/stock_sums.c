@@ -1,6 +1,6 @@
 /*
- * stock_sums.c - SKUs in all warehouses together: `holdfast stock get --all-warehouses`, and `stock
- * promise`, which tells how many can be promised for a later time.
+ * stock_sums.c - shows the stock of SKUs across all warehouses, for `holdfast stock get
+ * --all-warehouses` and `holdfast stock promise`.
  */
 #include "stock_sums.h"
 
@@ -41,7 +41,8 @@ static void append_units(struct buffer *out, int64_t units, const char *what)
     }
 }
 
-/* A row's last cell: why there is less than one may think. `place` NULL: all of them. */
+/* Adds a row's last cell, with remarks that explain the quantities, such as safety stock or
+ * incoming units. `place` is NULL for the total row. */
 static void tabulate_remark(struct table *table, const hf_v1_stock_place *place, int64_t incoming,
                             int64_t overdue, int64_t undated, bool promises)
 {
@@ -103,7 +104,7 @@ static void tabulate_sum(struct table *table, const hf_v1_stock_sum *sum, bool p
 
 static const char *const arrival_headings[] = {"SKU", ">WAREHOUSE", "EXPECTED", ">UNITS", NULL};
 
-/* When it comes, which a sum does not tell. */
+/* Prints a table of the expected arrivals with their dates, which the sums do not show. */
 static void print_arrivals(const hf_v1_sum_stock_response *sums)
 {
     struct table table;

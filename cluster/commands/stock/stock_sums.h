@@ -6,8 +6,8 @@
 
 #include "cli/verb.h"
 
-/* The SKUs of the operands, each in all warehouses, and in all of them together. promise_by_ms 0:
- * as they are now; else how many can be promised for then. */
+/* Prints the stock of each SKU operand, per warehouse and in total. If promise_by_ms is 0, prints
+ * the current quantities. Otherwise prints the units that can be promised by that time. */
 void show_stock_sums(struct verb *verb, int64_t promise_by_ms);
 
 #endif

@@ -1,6 +1,4 @@
-/*
- * stock_transfer.c - `holdfast stock transfer`: units go from one warehouse to another.
- */
+/* stock_transfer.c - `holdfast stock transfer`: moves units to another warehouse immediately. */
 #include "cli/subcommand.h"
 
 const struct subcommand stock_transfer_subcommand = {

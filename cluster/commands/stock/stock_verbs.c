@@ -1,8 +1,8 @@
 /*
  * stock_verbs.c - `holdfast stock set|adjust|get|list|check`.
  *
- * Lists are read page by page to their end; each page is as the ledger stood when it was asked for,
- * and not older than the page before.
+ * Lists are read page by page. Each page shows the ledger at the time it was read, and is never
+ * older than the previous page.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -21,7 +21,8 @@
 
 /* ---- set, adjust ---- */
 
-/* "+7" sets no stock to 7: whoever writes it wants 7 more. */
+/* Parses the quantity of `stock set`. A sign is refused, because a user who writes "+7" wants to
+ * add 7 units, not to set the level to 7. */
 static bool take_count(struct verb *verb, const char *sku, int64_t *quantity)
 {
     const char *word = verb->arguments.operands[1];
@@ -34,8 +35,8 @@ static bool take_count(struct verb *verb, const char *sku, int64_t *quantity)
     return take_quantity(verb, 1, 0, quantity);
 }
 
-/* A new SKU "apple@2" is what its name says to a program, and mostly a slip of a person. False: it
- * has been said. */
+/* Keeps a user at a terminal from creating a SKU such as "apple@2", which is usually a mistake for
+ * warehouse 2 (warehouse.h). Scripts are not checked. Returns false after reporting an error. */
 static bool means_its_name(struct verb *verb, const hf_command *command)
 {
     if (command->warehouse != 0 || !warehouse_seems_named(command->sku) || !verb_is_watched(verb)) {

@@ -1,6 +1,4 @@
-/*
- * transfer_verbs.c - `holdfast transfer ship|receive|cancel|list`: what takes some time to come.
- */
+/* transfer_verbs.c - `holdfast transfer ship|receive|cancel|list`: manages goods in transit. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
@@ -14,7 +12,7 @@
 #include "output/tabulate.h"
 #include "warehouse.h"
 
-/* Of what is left after a part was taken in: as much as a screen holds. */
+/* The maximum number of outstanding lines shown after a partial receipt, about one screen. */
 #define LINES_SHOWN 20
 
 static void print_lines(const hf_v1_transfer_on_its_way *transfer, size_t most)
@@ -27,7 +25,7 @@ static void print_lines(const hf_v1_transfer_on_its_way *transfer, size_t most)
     table_end(&table);
 }
 
-/* A hint, no part of the answer: where nobody can tell, nothing is said. */
+/* Prints the outstanding lines of a transfer. This is only a courtesy, so errors are ignored. */
 static void print_what_is_left(struct verb *verb, const char *transfer_id)
 {
     hf_transfer_list *list;
@@ -103,7 +101,8 @@ const struct subcommand transfer_receive_subcommand = {
     .run = run_receive,
 };
 
-/* Released scripts rely on a reason having no effect, so this only warns. */
+/* Warns if --reason LOST is given without --lost. This is not an error, because existing scripts
+ * rely on the reason having no effect. */
 static bool warn_of_lost_reason(struct verb *verb)
 {
     const char *reason = request.command.reason;

@@ -7,7 +7,7 @@
 
 #include "output/table.h"
 
-/* "apple@2", taken apart; without a SKU in front it is none. */
+/* The parts of a name such as "apple@2". `sku` is empty if the name does not have that form. */
 struct reading_of_sku {
     struct bytes sku;
     int64_t warehouse;

@@ -1,9 +1,9 @@
 /*
- * warehouse.h - the one way to name a warehouse, for every verb that takes SKUs: --warehouse W. A
- * line of an order may name its own after the quantity, SKU=QTY@W.
+ * warehouse.h - hints for users who try to name a warehouse as part of a SKU.
  *
- * A SKU is never split: "apple@2" is a name like any other, and such names are in use. But most who
- * write it mean warehouse 2, so where no SKU has that name, they are told how to say it.
+ * Subcommands take the warehouse from --warehouse W, or from an order line of the form SKU=QTY@W. A
+ * SKU is never split, because names such as "apple@2" are valid and in use. But most users who type
+ * that name mean warehouse 2. If no such SKU exists, the error therefore shows the right syntax.
  */
 #ifndef CLUSTER_WAREHOUSE_H
 #define CLUSTER_WAREHOUSE_H
@@ -11,12 +11,14 @@
 #include "base/limits.h"
 #include "cli/arguments.h"
 
-/* Does the SKU end as if it named a warehouse? */
+/* Returns true if the SKU ends in "@" and a number. */
 bool warehouse_seems_named(const char *sku);
 
-/* "; for warehouse 2 of apple: --warehouse 2" where it does, else nothing. */
+/* For a SKU such as "apple@2", appends "; for apple in warehouse 2, use --warehouse 2". Appends
+ * nothing for other SKUs. */
 void warehouse_append_hint(struct buffer *out, const char *sku);
-/* "; for warehouse 2 of apple: apple=1@2" */
+/* Like warehouse_append_hint, but for an order line: "; for apple in warehouse 2, use
+ * apple=1@2". */
 void warehouse_append_line_hint(struct buffer *out, const char *sku, int64_t quantity);
 
 #endif

@@ -1,10 +1,10 @@
 /*
- * watch.c - `holdfast watch`: everything that happens in the ledger, a line for each event, until
- * somebody ends it. At the end it says where to go on.
+ * watch.c - `holdfast watch`: prints the change feed, one line for each event, until it is
+ * interrupted. On exit, it prints the position to resume from.
  *
- * The library goes on at another node by itself. What can fail: nobody answers at the beginning
- * (exit 3), or the position can't be gone on from (exit 2). Later nobody is waited for in silence:
- * a line on stderr tells that no node serves, and the watch goes on when one does.
+ * libholdfast fails over to another node by itself. The exit status is 3 if no node answers at the
+ * start, and 2 if the position cannot be resumed. If the cluster becomes unavailable later, the
+ * command reports that on standard error and keeps retrying.
  */
 #include <signal.h>
 #include <stdio.h>
@@ -18,9 +18,9 @@
 #include "output/tabulate.h"
 #include "warehouse.h"
 
-/* How soon a signal is seen. */
+/* The interval at which the loop checks for a signal. */
 #define LOOK_MS 200
-/* The last number of an op that could have a name. */
+/* The highest operation number that is searched for a name. */
 #define LAST_OP 63
 
 struct watch_run {
@@ -28,12 +28,12 @@ struct watch_run {
     struct table table;
     hf_watch_options options;
     hf_history_op ops[LIMIT_WATCHED];
-    int64_t exit_after; /* events; 0: never */
+    int64_t exit_after; /* the number of events to show; 0 means no limit */
     int64_t shown;
-    bool is_served; /* now; and since when not: */
+    bool is_served; /* true while a node serves the feed; otherwise the outage began at lost_ns */
     uint64_t lost_ns;
     bool told_lost;
-    char *position; /* of the last event */
+    char *position; /* the position of the last event; "" before the first */
 };
 
 static volatile sig_atomic_t is_ended;
@@ -44,7 +44,7 @@ static void on_signal(int number)
     is_ended = 1;
 }
 
-/* ---- what is shown ---- */
+/* ---- output ---- */
 
 static const char *const headings[] = {"TIME",           "OP",        "SKU",   ">WH",
                                        ">CHANGE",        "+>ON HAND", ">HELD", "+>RESERVED",
@@ -103,7 +103,7 @@ static void show(struct watch_run *run, const hf_event *event)
     }
     run->shown += is_news;
     if (run->verb->output == OUTPUT_JSON) {
-        if (is_news || has_moved) { /* a program goes on from there */
+        if (is_news || has_moved) { /* a consumer can resume from a position without an event */
             PRINT_JSON(render_watch_event,
                        is_news ? message : &(hf_v1_watch_event){.position = event->position});
             stdout_flush();
@@ -123,7 +123,8 @@ static void show(struct watch_run *run, const hf_event *event)
 
 /* ---- the stream ---- */
 
-/* False: it is over. */
+/* Handles a poll that reached no node. Returns true to keep waiting, or false after reporting that
+ * no node answered within the timeout at the start. */
 static bool wait_on(struct watch_run *run, const hf_event *event)
 {
     uint64_t waited_ms = (clock_now_ns() - run->lost_ns) / 1000000;
@@ -172,7 +173,8 @@ static void follow(struct watch_run *run)
     run->position = memory_strdup("");
     run->lost_ns = clock_now_ns();
     table_begin(&run->table, stdout, headings);
-    run->table.widths[1] = strlen("RECOVERED"); /* rows come one by one: the first are narrow */
+    /* Rows are printed one at a time, so the column widths must be set in advance. */
+    run->table.widths[1] = strlen("RECOVERED");
     run->table.widths[2] = 12;
     while (is_ended == 0 && !ferror(stdout) && take(run, watch) &&
            (run->exit_after == 0 || run->shown < run->exit_after)) {
@@ -193,7 +195,7 @@ static const char *op_name(int op)
     return hf_history_op_name((hf_history_op)op);
 }
 
-/* Their numbers have gaps. */
+/* Returns true if `op` is a known operation. Operation numbers are not contiguous. */
 static bool is_op(int op)
 {
     return strcmp(op_name(op), op_name(-1)) != 0;
@@ -214,7 +216,7 @@ static bool refuse_op(struct verb *verb, const char *word, size_t len)
     return false;
 }
 
-/* "low_stock,RECOVERED" */
+/* Parses the value of --op, such as "low_stock,RECOVERED". Case is ignored. */
 static bool take_ops(struct watch_run *run, const char *text)
 {
     for (const char *at = text; text != NULL && at != NULL;) {
@@ -237,7 +239,8 @@ static bool take_ops(struct watch_run *run, const char *text)
     return true;
 }
 
-/* --expiring asks for them, whatever else is to be shown. */
+/* Checks --op against --expiring. If both are given, adds EXPIRING to the operations, so that --op
+ * does not hide those events. */
 static bool take_expiring(struct watch_run *run)
 {
     bool is_named = false;
