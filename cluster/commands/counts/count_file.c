@@ -1,13 +1,14 @@
 /*
- * count_file.c - see count_file.h.
+ * count_file.c - submits the counted quantities in a file. See count_file.h.
  *
- * A SKU that lies in two places stands on two lines: they are summed up, and the earlier moment
- * counts. Lines that were counted at one moment go together in a command, under a request id that
- * is made of what they say: the same file again changes nothing. That is why each line needs its
- * moment: without one the same numbers may be another count.
+ * A SKU that is stored in several places may have several rows. Their quantities are summed, and
+ * the earliest time applies. Rows with the same time are sent in one command. Its request id is
+ * derived from the rows, so submitting the same file again changes nothing. Each row therefore
+ * needs a time, because a recount with the same quantities would otherwise look like a retry.
  *
- * What can fail: the file (exit status 2, before anything is sent); a count that is not open, SKUs
- * that have no stock (1; the other lines are submitted); no answer (3, 4).
+ * The exit status is 2 if the file is invalid, and nothing is sent. It is 1 if the count is not
+ * open, or if some SKUs are refused while the others are submitted. It is 3 or 4 if the cluster
+ * does not answer.
  */
 #include "count_file.h"
 
@@ -45,22 +46,22 @@ static const struct table_layout layout = {
 static const struct table_layout *const layouts[] = {&layout, NULL};
 
 struct row {
-    uint32_t sku; /* in skus */
+    uint32_t sku; /* the index in run.skus */
     uint64_t line;
     int64_t counted;
     int64_t counted_at_ms;
-    uint32_t warehouse; /* 0: not said */
+    uint32_t warehouse; /* 0 if the row has none */
 };
 
-/* Rows of one moment, from `first` on. */
+/* The rows of one command. They start at index `first` and have the same time. */
 struct part {
     size_t first;
-    size_t count; /* those that can still be submitted */
+    size_t count; /* decreases when a refused row is dropped */
 };
 
 struct run {
     const struct counted_file *file;
-    struct import import; /* for words about lines */
+    struct import import; /* for the import functions that read rows and report errors */
     struct id_table skus;
     struct row *rows;
     size_t row_count;
@@ -68,7 +69,7 @@ struct run {
     hf_line *lines; /* one for each row */
     struct part *parts;
     size_t part_count;
-    uint32_t warehouse; /* of the count */
+    uint32_t warehouse; /* the count's warehouse */
     int64_t opened_at_ms;
     uint64_t submitted;
     struct complaints refused;
@@ -172,7 +173,8 @@ static bool check_warehouses(const struct run *run)
     return true;
 }
 
-/* Whoever waits for a cluster that is not there hears it here, too. */
+/* Looks up the count and checks the rows' warehouses against it. Returns false after reporting a
+ * failure, such as an unreachable cluster. */
 static bool check_count(struct run *run)
 {
     struct verb *verb = run->file->verb;
@@ -206,7 +208,7 @@ static int by_moment(const void *left, const void *right)
     return (a->line > b->line) - (a->line < b->line);
 }
 
-/* Does the row go together with those of the last part? */
+/* Returns true if the row has the same time as the last part, and that part is not full. */
 static bool joins_last(const struct run *run, size_t row)
 {
     const struct part *last = &run->parts[run->part_count - 1];
@@ -256,8 +258,7 @@ static struct hash128 make(void *user, struct turn turn, hf_request *request)
     return meaning;
 }
 
-/* A line that can't be taken leaves the part, and is named; the part's last line takes its place.
- */
+/* Records a line as refused and removes it from its part. The part's last line takes its place. */
 static void drop_line(struct run *run, struct part *part, size_t at, const char *why)
 {
     struct buffer name = {0};
@@ -277,7 +278,7 @@ static void drop_failed(struct run *run, struct part *part, const hf_result *res
         bool is_stale = failed->reason == HF_COUNT_STALE;
         bool has_message = is_stale && result->verdict == HF_COUNT_STALE;
         if (is_stale && !has_message && i > 0) {
-            continue; /* it is sent again, and then refused with its own message */
+            continue; /* the line is sent again, and then refused with its own message */
         }
         struct error why;
         error_set(&why, ": %s: %s", hf_verdict_name(failed->reason),
@@ -291,7 +292,8 @@ static void drop_failed(struct run *run, struct part *part, const hf_result *res
     }
 }
 
-/* Those of which nobody can tell what they are to be held against. False: no answer. */
+/* Drops the lines whose expected quantity is ambiguous, because their stock changed around the time
+ * of counting (counted_time.h). Returns false after reporting a failed call. */
 static bool drop_moved(struct run *run)
 {
     size_t kept = 0;
@@ -357,7 +359,7 @@ static bool send_parts(struct run *run)
     return sending.count == 0 || sending_run(&sending);
 }
 
-/* ---- all of it ---- */
+/* ---- the submission ---- */
 
 static void tell(struct run *run)
 {

@@ -1,5 +1,6 @@
 /*
- * count_file.h - what people have counted, from a file: a SKU and how many there are on each line.
+ * count_file.h - submits the counted quantities in a file, which has a SKU and a quantity in each
+ * row.
  */
 #ifndef CLUSTER_COUNT_FILE_H
 #define CLUSTER_COUNT_FILE_H
@@ -12,12 +13,12 @@ struct counted_file {
     const char *path;
     const char *count_id;
     struct table_form form;
-    int64_t counted_at_ms; /* of lines that don't say when; 0: they must */
+    int64_t counted_at_ms; /* the time for rows without their own; if 0, every row needs one */
     bool add;
-    const hf_command *command; /* what else each command says: actor, reason, ... */
+    const hf_command *command; /* the common fields of all commands, such as actor and reason */
 };
 
-/* Reads it, submits its lines, and says what has become of them; sets the verb's exit code. */
+/* Reads the file, submits its rows, reports the outcome and sets the exit code. */
 void count_file_submit(const struct counted_file *file);
 
 #endif

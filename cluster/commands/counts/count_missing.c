@@ -1,13 +1,11 @@
-/*
- * count_missing.c - see count_missing.h. What can fail: no answer.
- */
+/* count_missing.c - counts the uncounted SKUs of a count. See count_missing.h. */
 #include "count_missing.h"
 
 #include <stdio.h>
 
 #include "cli/pages.h"
 
-/* What somebody waits for: a second at most, mostly. */
+/* The page limit, which usually keeps the scan under a second. */
 #define MOST_PAGES 100
 
 hf_verdict count_missing(struct verb *verb, const char *count_id, bool must_know,

@@ -1,6 +1,6 @@
 /*
- * count_missing.h - how many SKUs of a count nobody has counted. No answer tells it of a whole
- * warehouse, so they are looked through.
+ * count_missing.h - finds how many SKUs of a count are still uncounted. The API does not return
+ * that number for a count of a whole warehouse, so this pages through the uncounted lines.
  */
 #ifndef CLUSTER_COUNT_MISSING_H
 #define CLUSTER_COUNT_MISSING_H
@@ -10,14 +10,15 @@
 
 struct missing_skus {
     int64_t count;
-    bool more; /* there are very many, and not all were looked at */
+    bool more; /* true if the scan stopped early, so `count` is a lower bound */
 };
 
-/* With `must_know` it looks until one is found or there is none, however long that takes. `message`
- * has why there is no answer, where there is none. */
+/* Counts the uncounted SKUs, up to a limited number of pages. If `must_know` is true, continues
+ * past that limit until it finds at least one, or reaches the end. If a call fails, returns its
+ * verdict and sets `message`. */
 hf_verdict count_missing(struct verb *verb, const char *count_id, bool must_know,
                          struct missing_skus *missing, struct error *message);
-/* "1,234", "100,000 or more" */
+/* Formats the result into `out`, such as "1,234" or "100,000 or more", and returns `out`. */
 const char *count_missing_text(const struct missing_skus *missing, char out[READABLE_BYTES]);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * count_show.c - `holdfast count show|list`: the variance report, and which stocktakings there are.
+ * count_show.c - `holdfast count show`, which prints the variance report of a count, and `holdfast
+ * count list`.
  */
 
 #include <inttypes.h>
@@ -34,7 +35,7 @@ static void tabulate_count(struct table *table, const hf_count *count)
     table_text(table, count->reason);
 }
 
-static const char *count_id; /* NULL: all counts */
+static const char *count_id; /* NULL lists all counts */
 
 static bool has_counted_lines;
 
@@ -98,7 +99,7 @@ static void tabulate_counted(struct table *table, const hf_v1_counted_line *line
                                     : "");
 }
 
-/* What a report comes to. Sums that outgrow a number stay at its end. */
+/* The totals of the variance report. The sums saturate at INT64_MAX. */
 static struct {
     uint64_t different;
     int64_t surplus;

@@ -1,5 +1,6 @@
 /*
- * count_verbs.c - `holdfast count open|submit|post|cancel`: stocktaking. count_show.c shows it.
+ * count_verbs.c - `holdfast count open|submit|post|cancel`. The subcommands that show counts are in
+ * count_show.c.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,7 +14,7 @@
 #include "counted_time.h"
 #include "output/table.h"
 
-/* Takes the operands after the count id as SKUs. */
+/* Parses the operands after the count id as SKUs. */
 static bool take_skus(struct verb *verb)
 {
     struct error error;
@@ -29,7 +30,7 @@ static bool take_skus(struct verb *verb)
     return true;
 }
 
-/* SKU=N, where N may be 0. Cuts the word. */
+/* Parses SKU=N, where N may be 0. Overwrites the "=" in `word` to terminate the SKU. */
 static bool take_line(struct verb *verb, char *word, hf_line *line)
 {
     struct error error;
@@ -102,8 +103,9 @@ static bool refuse_moved(struct verb *verb, const hf_line *lines, size_t count, 
     return none;
 }
 
-/* Can it be told what the lines are to be held against? Of a count that is not open the ledger says
- * so. */
+/* Checks that --counted-at is precise enough to determine each line's expected quantity
+ * (counted_time.h). Returns false after reporting an error. A count that is not open passes,
+ * because the ledger will refuse the command. */
 static bool is_known_time(struct verb *verb)
 {
     size_t line_count = request.command.line_count;
@@ -165,7 +167,7 @@ static void run_submit(struct verb *verb)
                                      : "missing quantities: specify SKU=N or --file FILE");
     } else if (has_lines) {
         bool is_now = moment == NULL || strcmp(moment, "now") == 0;
-        request.counted_at_ms = is_now ? 0 : request.counted_at_ms; /* the ledger's */
+        request.counted_at_ms = is_now ? 0 : request.counted_at_ms; /* 0 means ledger time */
         submit_operands(verb);
     } else {
         count_file_submit(&(struct counted_file){.verb = verb,
@@ -211,7 +213,8 @@ const struct subcommand count_submit_subcommand = {
 
 /* ---- post ---- */
 
-/* If the count is still open; else the ledger says so. False: no answer. */
+/* Counts the uncounted SKUs if the count is open. Otherwise the ledger will refuse to post it.
+ * Returns false after reporting a failed call. */
 static bool find_missing(struct verb *verb, const char *id, struct missing_skus *missing)
 {
     hf_count_list *found;
@@ -228,8 +231,8 @@ static bool find_missing(struct verb *verb, const char *id, struct missing_skus 
     return verdict > 0;
 }
 
-/* Posting all of a count ends it, and what nobody has counted stays as it is: that must be meant.
- */
+/* Returns true if posting may proceed. Posting without SKUs closes the count and leaves uncounted
+ * stock levels unchanged, so --incomplete is required if there are any. */
 static bool may_end(struct verb *verb, bool incomplete, struct missing_skus *missing)
 {
     char number[READABLE_BYTES];
@@ -251,7 +254,7 @@ static bool may_end(struct verb *verb, bool incomplete, struct missing_skus *mis
                      count_missing_text(missing, number), request.count_id);
 }
 
-/* A large count takes more than one command, each with an id of its own. */
+/* Posts the count. A large count takes several commands, each with its own request id. */
 static void post(struct verb *verb)
 {
     const char *given = verb->request_id;

@@ -1,9 +1,9 @@
 /*
- * counted_time.c - see counted_time.h. The stocks are asked for as they were at the beginning of
- * that time and at its end: two calls for a thousand lines.
+ * counted_time.c - see counted_time.h. To detect a change, the stock levels are read as of the
+ * start and the end of the period. This takes two calls for every 1,000 lines.
  *
- * What can fail: no answer. Where the history of that time has ended nothing is found, and the
- * ledger refuses the lines with its own words.
+ * If the history of that period has been purged, no change is detected, and the ledger refuses the
+ * lines with its own message.
  */
 #include "counted_time.h"
 
@@ -16,7 +16,7 @@
 
 bool take_counted_time(struct verb *verb, const char *text, int64_t *time_ms)
 {
-    /* "10m" and "today" are no time at which a shelf was looked at. */
+    /* Values such as "10m" and "today" are too imprecise for a time of counting. */
     bool names_minute = text == NULL || strcmp(text, "now") == 0 || strchr(text, ':') != NULL ||
                         text[strspn(text, "0123456789")] == '\0';
     return names_minute
@@ -39,7 +39,8 @@ static void compare(const hf_past_stock_list *before, const hf_past_stock_list *
     }
 }
 
-/* Up to LIMIT_PAGE_ROWS stocks. */
+/* Sets moved[i] if keys[i] differs between the two times. `count` is at most LIMIT_PAGE_ROWS.
+ * Returns false after reporting a failed call. */
 static bool compare_times(struct verb *verb, int64_t from_ms, int64_t to_ms,
                           const hf_stock_key *keys, size_t count, bool *moved)
 {
@@ -66,11 +67,13 @@ bool counted_time_find_moved(struct verb *verb, int64_t time_ms, int64_t opened_
 {
     hf_stock_key keys[LIMIT_PAGE_ROWS];
     bool is_minute = counted_time_is_minute(time_ms);
-    /* A time without a fraction means any of its second. */
+    /* A time with seconds covers that whole second, so the period starts at the end of the
+     * second. */
     int64_t from_ms = is_minute ? time_ms : time_ms + SECOND_MS - 1;
     int64_t to_ms = is_minute ? time_ms + MINUTE_MS - 1 : from_ms;
     to_ms = opened_ms > to_ms ? opened_ms : to_ms;
-    bool is_good = from_ms >= to_ms || time_ms < opened_ms - MINUTE_MS /* the ledger refuses it */;
+    /* The ledger refuses a time more than a minute before the opening, so that needs no check. */
+    bool is_good = from_ms >= to_ms || time_ms < opened_ms - MINUTE_MS;
     memset(moved, 0, count * sizeof *moved);
     for (size_t first = 0; !is_good && first < count; first += LIMIT_PAGE_ROWS) {
         size_t part = count - first < LIMIT_PAGE_ROWS ? count - first : LIMIT_PAGE_ROWS;

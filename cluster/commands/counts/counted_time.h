@@ -1,24 +1,27 @@
 /*
- * counted_time.h - when shelves were looked at. People write down the minute.
+ * counted_time.h - parses the time at which stock was counted, and detects when it is too
+ * imprecise.
  *
- * What was sold in that minute may have gone before the look or after it. A count that takes it for
- * the one when it was the other is wrong by what was sold. So a time on the full minute stands for
- * all of that minute, and is good for stocks that had the same all through it. The same holds for
- * the time from there until the count was opened, which the ledger takes for the opening.
+ * People usually record only the minute. A sale in that minute may have happened before or after
+ * the shelf was counted, and a wrong guess makes the count wrong by the units sold. A time on the
+ * full minute therefore means that whole minute, and is accepted only for stock levels that did not
+ * change during it. If the time is before the count was opened, the ledger uses the opening time
+ * instead, so the level must also be unchanged until then.
  */
 #ifndef CLUSTER_COUNTED_TIME_H
 #define CLUSTER_COUNTED_TIME_H
 
 #include "cli/verb.h"
 
-/* Of --counted-at: 14:05 (when it was that last), 14:05:30, a whole time, or now. NULL: it was not
- * given, and *time_ms becomes 0. False: it has been said. */
+/* Parses the value of --counted-at: "now", a date with a time, or a time of day such as 14:05 or
+ * 14:05:30, which means its most recent occurrence. Sets *time_ms to 0 if `text` is NULL. Returns
+ * false after reporting an error. */
 bool take_counted_time(struct verb *verb, const char *text, int64_t *time_ms);
 
 bool counted_time_is_minute(int64_t time_ms);
 
-/* Which of the stocks changed while they may have been counted? `moved` has room for all lines.
- * False: no answer, which has been said. */
+/* Sets moved[i] if the stock level of lines[i] changed during the period in which it may have been
+ * counted. `moved` must have `count` elements. Returns false after reporting a failed call. */
 bool counted_time_find_moved(struct verb *verb, int64_t time_ms, int64_t opened_ms,
                              uint32_t warehouse, const hf_line *lines, size_t count, bool *moved);
 
