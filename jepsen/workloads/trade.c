@@ -1,6 +1,6 @@
 /*
  * trade.c - a general mix of shop activity (trade.h). Any response is acceptable here, and is left
- * for the checkers to judge. The shop resolves commands with an unknown outcome (shop.h).
+ * to the checkers. The shop resolves commands with an unknown outcome (shop.h).
  */
 #include "trade.h"
 
