@@ -1,16 +1,18 @@
 /*
- * backup.c - `holdfast backup DIR`: a copy of the whole ledger as it was after one log entry, taken
- * from one node while all of them serve.
+ * backup.c - `holdfast backup DIR`: copies the whole ledger, as of one log index, from one node
+ * while the cluster stays online.
  *
- * The happy path: the nodes are asked how they are; one that does not lead is asked for a backup,
- * and for its files, part by part, which go into DIR.part; holdfastd reads the copy and finds it
- * sound; it gets its name.
+ * The command queries the status of all nodes and picks one, preferably not the leader. It
+ * downloads that node's backup files in parts into DIR.part, runs holdfastd to verify the copy, and
+ * renames it to DIR. DIR therefore exists only if every step succeeded.
  *
- * What can fail: this machine (exit 2: the place is taken, the disk is full, there is no
- * holdfastd); the nodes (exit 3: each that could give a backup was asked for one, and why it gave
- * none); no copy is sound (exit 1). A lost connection does not matter for a while. A node that goes
- * away, or whose copy is not sound, is replaced by the next one, from the beginning. DIR is there
- * only if all went well.
+ * After a lost connection, a request is retried for up to LOST_MS. If the node stays unreachable or
+ * its copy is corrupt, the backup starts over with the next node.
+ *
+ * Exit status:
+ * - 1: no copy passed verification.
+ * - 2: a local error, such as an existing DIR, a full disk or a missing holdfastd.
+ * - 3: no node provided a backup. The error of each node that was tried is printed.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -27,13 +29,13 @@
 #include "output/table.h"
 #include "playground/playground_program.h"
 
-/* How long a node may take to say how it is; and a connection to come back, with one question after
- * the other. */
+/* The timeout of a status request, the total time for which a failed download request is retried,
+ * and the pause between those retries. */
 #define STATUS_TIMEOUT_MS 5000
 #define LOST_MS           15000
 #define ASK_AGAIN_MS      200
 
-/* Why a node could not do it. */
+/* The error with which a node failed to provide a backup. */
 struct refusal {
     const char *endpoint;
     hf_verdict verdict;
@@ -42,14 +44,14 @@ struct refusal {
 
 struct backup_run {
     struct verb *verb;
-    int64_t node_id; /* 0: whichever suits */
+    int64_t node_id; /* the node selected by --node; 0 to choose automatically */
     char program[PATH_MAX];
     struct backup_directory directory;
     struct nodes nodes;
-    struct refusal refusals[NODES_MOST]; /* told if nobody could do it */
+    struct refusal refusals[NODES_MOST]; /* printed only if every node fails */
     size_t refusal_count;
     bool has_unsound_copy;
-    hf_backup *backup; /* of the node that was asked last */
+    hf_backup *backup; /* the backup on the node that was tried last */
     uint64_t bytes;
     uint64_t copied;
     struct backup_facts facts;
@@ -57,11 +59,11 @@ struct backup_run {
 
 enum copy_end {
     COPY_DONE,
-    COPY_NOT_HERE, /* this node can't, or not any more: another one may */
-    COPY_FAILED,   /* no node can help; said */
+    COPY_NOT_HERE, /* this node failed, but another one may succeed */
+    COPY_FAILED,   /* a fatal error, which has been reported */
 };
 
-/* ---- one node ---- */
+/* ---- copying from one node ---- */
 
 static enum copy_end fail_here(struct backup_run *run, const struct error *error)
 {
@@ -77,20 +79,22 @@ static enum copy_end fail_node(struct backup_run *run, const struct node_answer 
     return COPY_NOT_HERE;
 }
 
-/* Is it worth while to ask the same node for the same again? */
+/* Returns true if the failure is transient, so that a retry on the same node may succeed. */
 static bool may_pass(hf_verdict verdict)
 {
     return verdict == HF_UNREACHABLE || verdict == HF_OVERLOADED || verdict == HF_OUTCOME_UNKNOWN;
 }
 
-/* What a question for some bytes looks like: of this file from here on; or for the description. */
+/* A download request. It asks for part of `file`, starting at `offset`. If `is_last` is set, it
+ * instead finishes the backup and asks for the description file. */
 struct question {
     bool is_last;
     uint32_t file;
     uint64_t offset;
 };
 
-/* The answer is the caller's, whatever the verdict. */
+/* Sends the request, and retries transient failures for up to LOST_MS. The caller must free
+ * `*part`, even after a failure. */
 static hf_verdict ask(struct backup_run *run, const char *endpoint, const struct question *question,
                       hf_backup_part **part)
 {
@@ -196,8 +200,9 @@ static enum copy_end copy_from(struct backup_run *run, const struct node_answer 
     end = end == COPY_DONE ? copy_description(run, node) : end;
     if (end != COPY_DONE) {
         const hf_call_options options = {.timeout_ms = STATUS_TIMEOUT_MS};
+        /* Best effort: the node also drops an unused backup by itself. */
         (void)hf_abandon_backup(run->verb->client, node->endpoint, run->backup->backup_id,
-                                &options); /* else the node finds out by itself */
+                                &options);
     }
     progress_clear();
     return end;
@@ -227,16 +232,20 @@ static enum copy_end check_copy(struct backup_run *run)
     return COPY_NOT_HERE;
 }
 
-/* ---- which node ---- */
+/* ---- choosing a node ---- */
 
-/* The lower, the better: whoever does not vote or lead has the least to do with how fast orders
- * are. Of two alike the one that was named first. */
+/* Ranks a node as a backup source; a lower cost is better. Standbys come first, then followers,
+ * then the leader, because that order has the least effect on write latency. Nodes that refuse
+ * commands, are receiving a snapshot or have damaged files come last. A node with cost 4 is never
+ * chosen. */
 static int cost_of(const struct backup_run *run, const hf_status *status)
 {
     const hf_status *authority = nodes_authority(&run->nodes);
     const hf_member *member = member_of(authority, status->node_id);
     if (member == NULL || (status->remote && run->node_id == 0)) {
-        return 4; /* if it is named, a remote standby explains why it refuses */
+        /* A remote standby is tried only if --node selects it, so that it can explain its
+         * refusal. */
+        return 4;
     }
     if (status->refuses[0] != '\0' || status->fetching != NULL || status->damage_count > 0) {
         return 3;
@@ -247,7 +256,8 @@ static int cost_of(const struct backup_run *run, const hf_status *status)
     return member->role == HF_ROLE_VOTER ? 1 : 0;
 }
 
-/* Takes it out of the choice; NULL: none is left. */
+/* Returns the untried node with the lowest cost, and marks it as tried. On a tie, the node that is
+ * listed first wins. Returns NULL if no node is left. */
 static const struct node_answer *choose(struct backup_run *run, bool *was_asked)
 {
     size_t best = NODES_MOST;
@@ -306,7 +316,7 @@ static bool copy_from_any(struct backup_run *run)
     return end == COPY_DONE;
 }
 
-/* ---- the copy ---- */
+/* ---- the finished backup ---- */
 
 static bool keep(struct backup_run *run)
 {
@@ -376,7 +386,7 @@ static void run_backup(struct backup_run *run)
     backup_directory_close(&run->directory);
 }
 
-static struct backup_run run; /* large */
+static struct backup_run run; /* static because it is large */
 static const char *program;
 
 static void start_backup(struct verb *verb)
@@ -410,6 +420,7 @@ const struct subcommand backup_subcommand = {
         TEXT_OPTION("holdfastd", &program, "PROGRAM", PATH_MAX,
                     "Path to holdfastd, which verifies the backup (default: next to this program, "
                     "then $PATH)")),
-    .timeout_ms = 60000, /* For the node to write what it has in memory. */
+    /* The node must first flush its in-memory state to disk. */
+    .timeout_ms = 60000,
     .run = start_backup,
 };

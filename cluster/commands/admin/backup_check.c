@@ -1,6 +1,7 @@
 /*
- * backup_check.c - a child process whose output is read, a line for each fact: "name value". Its
- * own errors, such as a library that is missing, go where ours go.
+ * backup_check.c - runs holdfastd as a child process and parses its standard output, which consists
+ * of "name value" lines. The child inherits standard error, so its own errors, such as a missing
+ * library, reach the user directly.
  */
 #include "backup_check.h"
 
@@ -14,7 +15,8 @@
 
 #include "base/bytes.h"
 
-/* What is said there of a node is not meant for this. */
+/* Returns a copy of the environment without the HOLDFAST_* variables, which holdfastd would read as
+ * node options. The caller frees the array, but not the strings. */
 static char **environment_without_options(void)
 {
     size_t count = 0;
@@ -45,7 +47,8 @@ static bool start(char *const *argv, int output, pid_t *pid, struct error *error
     return code == 0 || error_set(error, "cannot start %s: %s", program, strerror(code));
 }
 
-/* The value after the name; "": there is none. */
+/* Returns the value of a "name value" line, or "" if the line has a different name. Removes the
+ * newline from `line`. */
 static const char *value_of(char *line, const char *name)
 {
     size_t len = strlen(name);

@@ -1,6 +1,6 @@
 /*
- * backup_check.h - has holdfastd read a copy of the ledger from end to end (`--check-backup`): it
- * knows the files, this program does not.
+ * backup_check.h - verifies a backup by running `holdfastd --check-backup`, which reads all of it.
+ * The work is left to holdfastd because this program does not know the database's file format.
  */
 #ifndef CLUSTER_BACKUP_CHECK_H
 #define CLUSTER_BACKUP_CHECK_H
@@ -16,11 +16,13 @@ struct backup_facts {
     char digest[33];
 };
 
-/* Fails with ERROR_DAMAGED if the copy is not sound, and with another kind if the program could not
- * tell. */
+/* Verifies the backup in `directory` with the holdfastd at `program`, and fills in `facts`. Returns
+ * false on failure. The error's kind is ERROR_DAMAGED if the backup is corrupt. Any other kind
+ * means that holdfastd produced no result. */
 bool backup_check(const char *program, const char *directory, struct backup_facts *facts,
                   struct error *error);
-/* The same for any arguments with which holdfastd prints those facts, such as --restore. */
+/* Like backup_check, but runs the command line `argv`. Use it for other options with which
+ * holdfastd prints the same summary, such as --restore. */
 bool backup_run_holdfastd(char *const *argv, struct backup_facts *facts, struct error *error);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * backup_directory.c - see backup_directory.h. What can fail: the disk, above all one that is full;
- * a place that is taken, or that may not be written to.
+ * backup_directory.c - see backup_directory.h. The usual failures are a full disk, a destination
+ * that already exists, and missing write permission.
  */
 #include "backup_directory.h"
 
@@ -32,9 +32,10 @@ static char *join(const char *a, const char *separator, const char *b)
     return (char *)text.data;
 }
 
-/* ---- what is there ---- */
+/* ---- removing files ---- */
 
-/* The files of a directory, and no directories: a backup has none but its own. */
+/* Deletes the files in a directory. Subdirectories are skipped: a backup has only the state
+ * directory, which the caller empties separately. */
 static bool remove_files(int directory_fd, const char *path, struct error *error)
 {
     int fd = dup(directory_fd);
@@ -138,7 +139,8 @@ bool backup_directory_open(struct backup_directory *directory, const char *path,
 
 void backup_directory_close(struct backup_directory *directory)
 {
-    struct error ignored; /* whatever is left is called .part */
+    /* Errors are ignored, because the suffix .part marks any leftovers as incomplete. */
+    struct error ignored;
     if (directory->part != NULL && backup_directory_clear(directory, &ignored)) {
         unlinkat(directory->fd, BACKUP_STATE, AT_REMOVEDIR);
         rmdir(directory->part);
@@ -202,7 +204,7 @@ bool backup_directory_describe(struct backup_directory *directory, struct bytes 
            backup_directory_end(directory, error);
 }
 
-/* ---- the end ---- */
+/* ---- committing the backup ---- */
 
 static bool sync_parent(const char *path, struct error *error)
 {
@@ -225,6 +227,6 @@ bool backup_directory_keep(struct backup_directory *directory, struct error *err
         return fail(error, directory->path, "create");
     }
     free(directory->part);
-    directory->part = NULL; /* it is none any more */
+    directory->part = NULL; /* so that backup_directory_close keeps the files */
     return sync_parent(directory->path, error);
 }

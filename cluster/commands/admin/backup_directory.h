@@ -1,10 +1,12 @@
 /*
- * backup_directory.h - where a backup is written (base/backup_layout.h): beside its place, in
- * "DIR.part", and renamed to DIR when it is whole, checked and on the disk. So whatever cuts it
- * short, nothing is called DIR that is not good.
+ * backup_directory.h - writes a backup directory (base/backup_layout.h) atomically. The files go
+ * into DIR.part, which is renamed to DIR once the backup is complete, verified and synced. An
+ * interrupted backup therefore never leaves an invalid DIR.
  *
- * Errors: one line with the path. What an earlier backup to the same place has left is removed;
- * that of one that runs is not touched.
+ * Files that an earlier, interrupted backup left in DIR.part are deleted. A running backup holds a
+ * lock on DIR.part, so its files are safe.
+ *
+ * On failure, the functions return false and set a one-line error that names the path.
  */
 #ifndef CLUSTER_BACKUP_DIRECTORY_H
 #define CLUSTER_BACKUP_DIRECTORY_H
@@ -15,33 +17,36 @@
 struct backup_directory {
     char *path; /* DIR */
     char *part; /* DIR.part */
-    int fd;     /* of DIR.part, locked */
+    int fd;     /* DIR.part, open and locked */
     int state_fd;
-    int file_fd; /* the file that is being written; -1: none */
-    char *file;  /* its path */
+    int file_fd; /* the file that is being written; -1 if there is none */
+    char *file;  /* the path of that file */
 };
 
-/* DIR must not be there. On failure nothing is left to close. */
+/* Creates and locks DIR.part. Fails if `path` (DIR) already exists. After a failure, do not call
+ * backup_directory_close. */
 bool backup_directory_open(struct backup_directory *directory, const char *path,
                            struct error *error);
-/* Removes what was written, unless it was kept. */
+/* Frees the struct's resources. Also deletes DIR.part, unless backup_directory_keep has renamed
+ * it. */
 void backup_directory_close(struct backup_directory *directory);
 
-/* Begins with nothing again. */
+/* Deletes all files written so far, so that the backup can start over. */
 bool backup_directory_clear(struct backup_directory *directory, struct error *error);
 
-/* A file of the state. Refuses a name that would lead out of the directory. */
+/* Creates a file in the state subdirectory, for the following writes. Rejects a name that could
+ * refer to a file outside that directory. */
 bool backup_directory_begin(struct backup_directory *directory, const char *name,
                             struct error *error);
 bool backup_directory_write(struct backup_directory *directory, struct bytes data,
                             struct error *error);
-/* It is on the disk. */
+/* Syncs and closes the current file. */
 bool backup_directory_end(struct backup_directory *directory, struct error *error);
-/* The description, when all files are there. */
+/* Writes the backup's description file. Call it after all state files have been written. */
 bool backup_directory_describe(struct backup_directory *directory, struct bytes description,
                                struct error *error);
 
-/* It is good, and gets its name. */
+/* Syncs DIR.part and renames it to DIR. Call it after the backup has been verified. */
 bool backup_directory_keep(struct backup_directory *directory, struct error *error);
 
 #endif

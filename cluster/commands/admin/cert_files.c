@@ -1,5 +1,6 @@
 /*
- * cert_files.c - see the header. What can fail: files, and a CA that is missing or none.
+ * cert_files.c - see cert_files.h. The possible failures are I/O errors and a missing or invalid
+ * CA.
  */
 #include "cert_files.h"
 
@@ -27,7 +28,7 @@ static bool is_there(const char *path)
     return access(path, F_OK) == 0;
 }
 
-/* The key first, and readable by its owner alone. */
+/* Writes the key, which only its owner may read, and then the certificate. */
 static bool write_pair(const struct cert_paths *paths, const struct tls_pair *pair,
                        struct error *error)
 {

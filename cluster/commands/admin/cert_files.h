@@ -1,6 +1,6 @@
 /*
- * cert_files.h - a directory of certificates: ca.crt and ca.key, which sign the others, and
- * NAME.crt and NAME.key of each node and client.
+ * cert_files.h - manages a directory of certificates. It holds the certificate authority (ca.crt
+ * and ca.key), and a NAME.crt and NAME.key, signed by that CA, for each node and client.
  */
 #ifndef CLUSTER_CERT_FILES_H
 #define CLUSTER_CERT_FILES_H
@@ -9,7 +9,7 @@
 
 #include "tls/issue.h"
 
-/* How long they are good for, while nobody says otherwise. */
+/* Default validity periods. */
 #define CERT_AUTHORITY_DAYS 3650
 #define CERT_DAYS           1825
 
@@ -18,20 +18,22 @@ struct cert_paths {
     char key[PATH_MAX];
 };
 
-/* Of a node or client, or of the CA, which is called CERT_AUTHORITY. */
+/* The base name of the CA's files. */
 #define CERT_AUTHORITY "ca"
+/* Computes the paths of NAME.crt and NAME.key, which need not exist. Fails if they are too long. */
 bool cert_files_find(const char *directory, const char *name, struct cert_paths *paths,
                      struct error *error);
 
-/* Makes the directory, too, if need be. A CA that is there stays, and that is an error: whatever it
- * has signed would be worthless. */
+/* Creates a CA, and the directory if necessary. Fails if the directory already has a CA, because
+ * replacing it would invalidate every certificate that it has signed. */
 bool cert_files_make_authority(const char *directory, int days, struct cert_paths *made,
                                struct error *error);
-/* What makes certificates for others. tls_pair_free it in any case. */
+/* Reads the CA's certificate and key. The caller must call tls_pair_free on `authority`, even after
+ * a failure. */
 bool cert_files_read_authority(const char *directory, struct tls_pair *authority,
                                struct error *error);
-/* Signed by the directory's CA. Files that are there are replaced only if `replaces`: each at once,
- * the key first. */
+/* Creates NAME.crt and NAME.key, signed by the directory's CA. Fails if NAME.crt exists, unless
+ * `replaces` is set. Each file is replaced atomically, the key first. */
 bool cert_files_make(const char *directory, const char *name, const struct tls_wish *wish,
                      bool replaces, struct cert_paths *made, struct error *error);
 

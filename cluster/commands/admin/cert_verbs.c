@@ -1,6 +1,6 @@
 /*
- * cert_verbs.c - `holdfast cert ca|node|gateway|client`: certificates for TLS. They need no
- * cluster.
+ * cert_verbs.c - `holdfast cert ca|node|gateway|client`: creates TLS certificates. These
+ * subcommands do not connect to a cluster.
  */
 #include <limits.h>
 #include <stdio.h>
@@ -14,7 +14,7 @@
 #define MOST_HOSTS        32
 #define DAY_MS            (INT64_C(24) * 60 * 60 * 1000)
 
-/* What all have in common. */
+/* The options that the cert subcommands share. */
 struct cert_wish {
     const char *directory;
     int64_t days;

@@ -1,10 +1,14 @@
 /*
  * cluster_init.c - `holdfast cluster init`: creates a cluster from the empty nodes of a join list.
+ * These initial members are called founders.
  *
- * It prepares all nodes, then commits all nodes, both in the order of the list. The first node
- * chooses the cluster id and keeps it, so every run arrives at the same cluster. Once any node is a
- * member, no node is prepared again: a later run only commits those that still hold the plan. A
- * node that is empty by then has lost its disk, and must not return under its old id.
+ * The command works in two phases, each in the order of the list. First it prepares every node,
+ * which makes the node store a plan for the cluster. Then it commits every node. The first node
+ * chooses the cluster id and stores it, so a repeated run creates the same cluster.
+ *
+ * Once any node is a member, no node is prepared again: a later run only commits the nodes that
+ * still hold the plan. A node that is empty at that point has lost its disk, and must not rejoin
+ * under its old id.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -36,7 +40,8 @@ static bool refuse_member(struct verb *verb, const struct surveyed *node)
                      node->endpoint, node->answer->node_id, node->answer->cluster_id);
 }
 
-/* The founders are the join list of the first endpoint that answers. */
+/* Fills `founders` from the join list of the first endpoint that answered. Returns false after
+ * reporting an error. */
 static bool take_join_list(struct verb *verb, const struct survey *asked, struct survey *founders)
 {
     for (size_t i = 0; i < asked->count; i++) {
@@ -45,7 +50,7 @@ static bool take_join_list(struct verb *verb, const struct survey *asked, struct
             for (size_t k = 0; k < answer->join_count; k++) {
                 survey_add(founders, answer->join[k]);
             }
-            /* Only a member runs without a join list. */
+            /* An empty node always has a join list, so a node without one is already a member. */
             return founders->count > 0 || refuse_member(verb, &asked->nodes[i]);
         }
     }
@@ -151,7 +156,8 @@ static bool commit_all(struct verb *verb, const struct survey *founders, const c
     return true;
 }
 
-/* Returns the cluster's id, which belongs to `founders`, or NULL after a failure. */
+/* Runs both phases, or resumes an interrupted run. Returns the cluster id, which points into
+ * `founders`, or NULL after reporting an error. */
 static const char *create_cluster(struct verb *verb, struct survey *founders)
 {
     const struct surveyed *member = NULL;
@@ -176,8 +182,8 @@ static const char *create_cluster(struct verb *verb, struct survey *founders)
 
 /* ---- the result ---- */
 
-/* Every founder follows a leader, and the new ledger has been raised to the version that all know:
- * from then on any node takes any command. */
+/* Returns true if every founder follows the same leader, and has reached the newest ledger version
+ * that all of them support. From then on, any node accepts any command. */
 static bool is_ready(const struct nodes *nodes, size_t founder_count)
 {
     const hf_status *leader = nodes_leader(nodes);

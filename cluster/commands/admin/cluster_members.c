@@ -1,14 +1,16 @@
 /*
- * cluster_members.c - `holdfast cluster add`, `promote`, `remove` and `transfer-leader`: who the
- * members are, and which of them leads.
+ * cluster_members.c - `holdfast cluster add`, `promote`, `remove` and `transfer-leader`: change the
+ * cluster's membership and leader.
  *
- * The library finds the leader, and gives a change again until it is answered. What is done here
- * besides is what an operator would else do by hand: wait until a standby has caught up, hand the
- * leadership over before the leader is removed, choose who is to lead.
+ * The client library finds the leader and retries each change until it gets a reply. This file adds
+ * the steps that an operator would otherwise do by hand: waiting for a standby to catch up,
+ * transferring leadership before the leader is removed, and choosing the new leader.
  *
- * Exit 0: it is so now, or was so already (and that is said). 1: the cluster refuses, in its words;
- * or a standby did not catch up in time. 3 and 4 as for every verb: a change whose outcome is not
- * known may be given again.
+ * Exit status:
+ * - 0: the change was made, or was already in effect. The output says which.
+ * - 1: the cluster refused the change, or a standby did not catch up in time.
+ * - 3: the cluster is unreachable.
+ * - 4: the outcome is unknown. It is safe to run the command again.
  */
 #include "cluster_members.h"
 
@@ -22,23 +24,26 @@
 #include "output/readable.h"
 #include "output/render.h"
 
-/* Between two looks at a standby that catches up. */
+/* The interval between status polls while a standby catches up. */
 #define LOOK_EVERY_MS 200
-/* After so many looks in vain the operator is told what is waited for. */
+/* After this many polls, the command prints what it is waiting for. */
 #define LOOKS_IN_SILENCE 10
-/* How long a look may take: a node that hangs must not make the others wait. */
+/* The timeout of a status request. It is short so that a hung node does not delay the poll. */
 #define LOOK_TIMEOUT_MS 1000
-/* Only the standby itself can report that it is remote, or still applying. Its client port may be
- * unreachable from here, so after this many looks without a reply it is promoted anyway. */
+/* Only the standby itself can report that it is remote or is still applying entries. Its client
+ * port may be unreachable from here, so it is promoted anyway after this many unanswered polls. */
 #define UNANSWERED_LOOKS 5
-/* Half of what is allowed: it still holds when the leader judges. */
+/* The largest lag, in entries, at which a standby counts as caught up. It is half of the leader's
+ * limit, so that the standby is still within that limit when the request arrives. */
 #define CLOSE_ENTRIES (LIMIT_PROMOTION_LAG / 2)
-/* An entry of an import takes tens of milliseconds to apply. */
+/* The most entries that a caught-up standby may still have to apply. The number is small because
+ * one entry of an import takes tens of milliseconds to apply. */
 #define CLOSE_UNAPPLIED_ENTRIES 50
-/* A standby that looks ready may be refused for a moment: the leader is about to register its data
- * directory, or another change is on its way. So often it is asked again. */
+/* How often a refused promotion is retried. The leader may briefly refuse a standby that looks
+ * ready, because the standby's data directory is not registered yet or another membership change is
+ * in progress. */
 #define PROMOTION_REFUSALS 25
-/* The leader may change between the look and the request. */
+/* A removal is retried because the node may become the leader between the poll and the request. */
 #define REMOVAL_ATTEMPTS 3
 
 static uint64_t now_ms(void)
@@ -57,7 +62,6 @@ bool members_read_id(struct verb *verb, uint64_t *id)
     return true;
 }
 
-/* For a verdict other than HF_OK. */
 void members_fail(struct verb *verb, hf_verdict verdict, const char *message)
 {
     if (verdict == HF_OUTCOME_UNKNOWN || verdict == HF_CLOSED) {
@@ -161,7 +165,9 @@ const struct subcommand cluster_add_subcommand = {
 
 enum standby { STANDBY_READY, STANDBY_BEHIND, STANDBY_SILENT, STANDBY_UNKNOWN, STANDBY_NONE };
 
-/* As the leader sees it. NONE: no member, or one that has its vote; the leader says so. */
+/* Classifies the standby from the leader's status, and stores its lag in `*lacks`. Returns
+ * STANDBY_UNKNOWN if no leader answered. Returns STANDBY_NONE if the node is already a voter or is
+ * not a member. The leader's reply to the promotion then explains which. */
 static enum standby look_at_standby(const struct nodes *nodes, uint64_t id, uint64_t *lacks)
 {
     const hf_status *leader = nodes_leader(nodes);
@@ -177,21 +183,23 @@ static enum standby look_at_standby(const struct nodes *nodes, uint64_t id, uint
     if (!member->heard || !member->connected) {
         return STANDBY_SILENT;
     }
-    /* What the leader's log does not have any more comes with a whole state, however little it is.
-     */
+    /* If the leader's log no longer has the missing entries, the standby needs a whole snapshot,
+     * however small its lag is. */
     bool needs_state = member->match_index + 1 < leader->log_first_index;
     bool is_close = member->match_index > 0 && *lacks <= CLOSE_ENTRIES && !needs_state;
     return is_close ? STANDBY_READY : STANDBY_BEHIND;
 }
 
 struct applying {
-    uint64_t goal;      /* the commit index at the previous look; 0: there was none */
-    uint64_t unapplied; /* entries up to the goal, when the standby last answered */
+    uint64_t goal; /* the commit index at the previous poll; 0 before the first poll */
+    /* The entries up to `goal` that the standby had not applied when it last answered. */
+    uint64_t unapplied;
 };
 
-/* A node stores entries much faster than it applies them, and as the leader it would answer nothing
- * until it has applied them all. Only the node itself can tell, so if it never answers here, it is
- * not waited for. */
+/* Returns true if the standby has too many entries left to apply. A node stores entries much faster
+ * than it applies them. If it became the leader, it could not answer requests until it had applied
+ * them all. Only the standby itself reports its applied index, so the result is false if it has
+ * never answered. */
 static bool is_still_applying(struct applying *applying, const struct nodes *nodes, uint64_t id)
 {
     const hf_status *own = nodes_status_of(nodes, id);
@@ -229,7 +237,7 @@ static void tell_not_ready(struct verb *verb, uint64_t id, enum standby standby,
     }
 }
 
-/* It may take as long as --timeout says: nobody should have to guess why. */
+/* Prints what the command is waiting for, because the wait can last for the whole --timeout. */
 static void tell_waiting(uint64_t id, enum standby standby)
 {
     if (standby == STANDBY_SILENT) {
@@ -250,7 +258,9 @@ void members_pause(void)
     nanosleep(&pause, NULL);
 }
 
-/* False: it did not come close in time, and that has been said. */
+/* Polls until the standby has caught up. If the node is not a standby, returns true at once with
+ * `*is_standby` false. Returns false after reporting an error, such as a timeout or a remote
+ * standby. */
 static bool wait_until_close(struct verb *verb, uint64_t id, uint64_t end_ms, bool *is_standby)
 {
     uint64_t lacks = 0;
@@ -305,7 +315,8 @@ static bool wait_until_close(struct verb *verb, uint64_t id, uint64_t end_ms, bo
     }
 }
 
-/* False: it was refused, which changes nothing, and may be asked again. */
+/* Requests the promotion, prints the result or the error, and returns true. If the leader refuses
+ * and `may_ask_again` is set, prints nothing and returns false, so that the caller can retry. */
 static bool promote(struct verb *verb, uint64_t id, bool may_ask_again)
 {
     hf_membership *membership;
@@ -366,8 +377,8 @@ const struct subcommand cluster_promote_subcommand = {
     .examples = "holdfast cluster promote 4\n",
     .options = OPTIONS(
         FLAG_OPTION("no-wait", &no_wait, "Try once, without waiting for the node to catch up")),
-    .timeout_ms =
-        LIMIT_DEADLINE_MS, /* Catching up may mean a whole state: as long as a call may last. */
+    /* Catching up may require a whole snapshot, so use the longest timeout that a call can have. */
+    .timeout_ms = LIMIT_DEADLINE_MS,
     .run = run_promote,
 };
 
@@ -383,8 +394,9 @@ static void print_leader(struct verb *verb, const hf_leadership *leadership)
     }
 }
 
-/* To whom, where the operator did not say: an id, so that it can be asked for twice. 0: the leader
- * is to choose, or to say why it can't. */
+/* Chooses the new leader if the operator named none. Sending an explicit id makes the request safe
+ * to retry. Stores 0 in `*to` if no candidate is known. The leader then chooses one itself, or
+ * explains why it cannot. */
 static bool choose_leader(struct verb *verb, uint64_t *to)
 {
     struct nodes nodes;
@@ -426,7 +438,8 @@ const struct subcommand cluster_transfer_leader_subcommand = {
 
 /* ---- remove ---- */
 
-/* Where it leads, another one is to lead. False: that failed, and has been said. */
+/* If node `id` is the leader, transfers leadership to another voter. Returns false after reporting
+ * an error. */
 static bool hand_over_from(struct verb *verb, uint64_t id)
 {
     struct nodes nodes;
@@ -467,7 +480,8 @@ static void print_removed(struct verb *verb, const hf_membership *membership, ui
     }
 }
 
-/* Hands over where that is needed. A refusal may mean that it leads again: worth another look. */
+/* Removes the node, after transferring leadership away from it if necessary. Retries if the removal
+ * is refused because the node has become the leader in the meantime. */
 static void remove_node(struct verb *verb, uint64_t id)
 {
     for (int attempt = 1; hand_over_from(verb, id); attempt++) {

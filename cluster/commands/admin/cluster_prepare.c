@@ -1,6 +1,6 @@
 /*
- * cluster_prepare.c - `holdfast cluster prepare`: the files of a new cluster that asks who calls.
- * It needs no cluster, and the machines need not be there.
+ * cluster_prepare.c - `holdfast cluster prepare`: generates the configuration files for a new
+ * cluster with TLS and access control. It contacts no node, so the machines need not exist yet.
  */
 #include <limits.h>
 #include <stdio.h>
@@ -42,7 +42,7 @@ static bool take_hosts(struct verb *verb, const struct ports *ports, struct foun
     return true;
 }
 
-/* As a person would write it, where a shell takes it so. */
+/* Appends the path, quoted for the shell only if it contains special characters. */
 static void append_path(struct buffer *out, const char *path)
 {
     if (path[strspn(path, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-")] ==
@@ -70,7 +70,7 @@ static void print_nodes(const struct founding *founding)
     buffer_free(&line);
 }
 
-/* What comes next, for people to copy, or for a shell to run as it is. */
+/* Prints the deployment steps as shell commands, which the user can copy or pipe into a shell. */
 static void print_commands(const struct founding *founding)
 {
     struct buffer text = {0};
@@ -87,7 +87,8 @@ static void print_commands(const struct founding *founding)
                       i + 1, bracketed ? "[" : "", node->host, bracketed ? "]" : "", node->host);
     }
     buffer_printf(&text, "# Then create the cluster, once:\n. ");
-    /* A shell looks for a bare name elsewhere. */
+    /* Make a relative path start with "./", because the shell's `.` command searches $PATH for a
+     * bare name. */
     buffer_printf(&text, "%s", founding->directory[0] == '/' ? "" : "./");
     append_path(&text, founding->directory);
     buffer_printf(&text, "/env\nholdfast cluster init");

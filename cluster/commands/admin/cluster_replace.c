@@ -1,11 +1,12 @@
 /*
- * cluster_replace.c - `holdfast cluster replace` and `cluster add --node`: an empty node becomes a
- * member of an existing cluster.
+ * cluster_replace.c - `holdfast cluster replace` and `cluster add --node`: make an empty node a
+ * member of an existing cluster. A replacement has these steps:
  *
  *   prepare the empty node -> remove the old member -> add the new id -> commit -> promote
  *
- * The plan that the empty node stores names the member that it replaces. A run that was interrupted
- * finds it there, even if that member is gone from the cluster.
+ * Preparing stores a plan on the empty node, which includes the id of the member that it replaces.
+ * If a run is interrupted, the next run finds that id in the plan, even if the old member has
+ * already been removed.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -17,12 +18,13 @@
 
 /* Long enough for an election, if the lost node was the leader. */
 #define LEADER_WAIT_MS 15000
-/* A member that the leader has heard from within this time is running. */
+/* A member counts as running if it has contacted the leader within this time. */
 #define RUNNING_MS 5000
 
 /* ---- the cluster ---- */
 
-/* NULL after a failure. The caller frees `nodes` in either case. */
+/* Polls the nodes until one is the leader, and returns its status. Returns NULL after reporting an
+ * error. The caller frees `nodes` in either case. */
 static const hf_status *find_leader(struct verb *verb, const struct endpoints *endpoints,
                                     struct nodes *nodes)
 {
@@ -95,7 +97,7 @@ static bool is_prepared_for(const hf_enrollment *answer, const hf_status *leader
            strcmp(answer->cluster_id, leader->cluster_id) == 0;
 }
 
-/* An interrupted run has added the node under the id that it is prepared for. */
+/* Returns true if an interrupted run has already added the node, under the id in its plan. */
 static bool is_added(const hf_enrollment *answer, const hf_status *leader)
 {
     const hf_member *member =
@@ -115,7 +117,8 @@ static bool check_waiting(struct verb *verb, const struct surveyed *node)
                      answer->node_id, answer->cluster_id);
 }
 
-/* No member but `except_id` may have the node's peer address. */
+/* Checks that no member other than `except_id` has the node's peer address. Returns false after
+ * reporting an error. */
 static bool check_address_free(struct verb *verb, const struct surveyed *node,
                                const hf_status *leader, uint64_t except_id)
 {
@@ -183,10 +186,12 @@ void members_add_empty(struct verb *verb, uint64_t id, const char *peer_address,
 
 struct replacement {
     uint64_t id;
-    const char *endpoint; /* --node; NULL: search for the empty node */
+    const char *endpoint; /* the value of --node; NULL to search for the empty node */
     const hf_status *leader;
     const hf_enrollment *of_leader;
-    const hf_member *old; /* NULL: not a member, perhaps because of an interrupted run */
+    /* The member to replace. NULL if it is not a member, for example because an interrupted run has
+     * removed it. */
+    const hf_member *old;
 };
 
 static bool resumes(const struct replacement *replacement, const hf_enrollment *answer)
@@ -230,7 +235,8 @@ static void fail_not_found(struct verb *verb, const struct replacement *replacem
               replacement->id, replacement->old->peer_address);
 }
 
-/* NULL after a failure. */
+/* Returns the empty node that will replace the member, or NULL after reporting an error. Without
+ * --node, searches the old member's address, the leader's join list and the endpoints. */
 static struct surveyed *find_empty(struct verb *verb, const struct replacement *replacement,
                                    const struct endpoints *endpoints, struct survey *survey)
 {
@@ -278,7 +284,8 @@ static void replace_with(struct verb *verb, const struct replacement *replacemen
     plan.standby =
         replacement->old != NULL ? replacement->old->role != HF_ROLE_VOTER : node->answer->standby;
     if (plan.node_id == replacement->id) {
-        plan.node_id = replacement->of_leader->next_node_id; /* it was added, and never started */
+        /* The member to replace is this same node, which was added but never started. */
+        plan.node_id = replacement->of_leader->next_node_id;
     }
     if (!check_address_free(verb, node, leader, replacement->id) ||
         !enroll_prepare(verb, node, &plan) || !remove_member(verb, replacement->id) ||
@@ -347,6 +354,7 @@ const struct subcommand cluster_replace_subcommand = {
     .options = OPTIONS(
         TEXT_OPTION("node", &replacement.endpoint, "HOST:PORT", LIMIT_ADDRESS_BYTES,
                     "Client address of the empty node, if it is not at the old node's address")),
-    .timeout_ms = LIMIT_DEADLINE_MS, /* Catching up may take a whole snapshot. */
+    /* Catching up may require a whole snapshot. */
+    .timeout_ms = LIMIT_DEADLINE_MS,
     .run = run_replace,
 };

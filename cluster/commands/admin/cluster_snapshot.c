@@ -1,8 +1,9 @@
 /*
- * cluster_snapshot.c - `holdfast cluster snapshot`: each endpoint takes a snapshot now, and trims
- * its log after it.
+ * cluster_snapshot.c - `holdfast cluster snapshot`: makes each endpoint take a snapshot immediately
+ * and truncate its log.
  *
- * One line or row for each that did. Exit 3 if any did not: its line on stderr says why.
+ * The table has a row for each endpoint that succeeded. If any endpoint fails, the reason goes to
+ * standard error and the exit status is 3.
  */
 #include <stdio.h>
 
@@ -68,6 +69,7 @@ const struct subcommand cluster_snapshot_subcommand = {
     .details =
         "Nodes take snapshots automatically. Use this command to shorten the log immediately.",
     .examples = "holdfast cluster snapshot --endpoints db1.example.com:7070\n",
-    .timeout_ms = 60000, /* A node says itself when it has waited for too long. */
+    /* Long enough for the node to report its own timeout first. */
+    .timeout_ms = 60000,
     .run = run_snapshot,
 };

@@ -1,10 +1,10 @@
 /*
- * cluster_status.c - `holdfast cluster status`: the endpoints, and the members that they tell of,
- * are asked how they are, and each answers for itself.
+ * cluster_status.c - `holdfast cluster status`: queries each endpoint, and each member that the
+ * endpoints report, for its own status.
  *
- * stdout has what most want to know in one line: who leads, whether anything can be written, which
- * version; and a row for each node. stderr has what should not be overlooked. Exit 0 as soon as one
- * node answers.
+ * Standard output has a headline, followed by a row for each node. The headline gives the leader,
+ * whether writes are accepted, and the software version. Warnings go to standard error. The exit
+ * status is 0 if at least one node answers.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -17,7 +17,7 @@
 #include "split_brain.h"
 #include "status_table.h"
 
-/* How long a node may take to say how it is, while nobody says otherwise. */
+/* The default timeout of a status request. */
 #define STATUS_TIMEOUT_MS 3000
 
 static void print_json(const struct nodes *nodes)
@@ -42,7 +42,7 @@ static void print_json(const struct nodes *nodes)
 
 /* ---- the headline ---- */
 
-/* Of the programs, each once. */
+/* Appends the nodes' software versions, without duplicates. */
 static void append_versions(struct buffer *line, const struct nodes *nodes)
 {
     const char *before = " Version ";
@@ -71,9 +71,9 @@ static void print_headline(const struct nodes *nodes)
     buffer_free(&line);
 }
 
-/* ---- what should not be overlooked ---- */
+/* ---- warnings ---- */
 
-/* Why there is no answer, and what the leader knows of the node. */
+/* Reports why a node did not answer, and when it last contacted the leader. */
 static void tell_unreached(struct verb *verb, const struct nodes *nodes,
                            const struct node_answer *answer)
 {
@@ -96,7 +96,7 @@ static void tell_unreached(struct verb *verb, const struct nodes *nodes,
     verb_fail_node(verb, who, answer->status->verdict, answer->status->message, seen);
 }
 
-/* A member that has an address for the other nodes only. */
+/* Reports a member that could not be queried because its client address is unknown. */
 static void tell_not_asked(struct verb *verb, const struct nodes *nodes, uint64_t node_id)
 {
     const hf_status *leader = nodes_leader(nodes);
@@ -107,7 +107,7 @@ static void tell_not_asked(struct verb *verb, const struct nodes *nodes, uint64_
                          : "its client address is unknown");
 }
 
-/* Nothing where the node has nothing to say. */
+/* Prints "<before>node <id><behind>: <text>" to standard error, unless `text` is empty. */
 static void warn(const struct node_answer *answer, const char *before, const char *behind,
                  const char *text)
 {
@@ -120,7 +120,8 @@ static void warn(const struct node_answer *answer, const char *before, const cha
     buffer_free(&line);
 }
 
-/* Of all nodes alike, so it is said once. */
+/* Reports that the ledger is read-only. The setting applies to all nodes, so it is printed only
+ * once. */
 static void tell_read_only(const struct nodes *nodes)
 {
     const hf_status *authority = nodes_authority(nodes);
@@ -165,7 +166,8 @@ static void tell_troubles(struct verb *verb, const struct nodes *nodes)
     }
 }
 
-/* Usually the sign of a node that was added and never promoted. */
+/* Warns of an even number of voters. The usual cause is a node that was added but never
+ * promoted. */
 static void warn_of_even_voters(const struct nodes *nodes)
 {
     const hf_status *authority = nodes_authority(nodes);

@@ -1,6 +1,7 @@
 /*
- * cluster_unfence.c - `holdfast cluster unfence`: lifts the fence on every member of a cluster that
- * a recovery has replaced (node/recovery/fence.h).
+ * cluster_unfence.c - `holdfast cluster unfence`: lets a fenced cluster serve requests again, by
+ * lifting the fence on every member. A cluster is fenced when a recovered cluster replaces it
+ * (node/recovery/fence.h).
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -41,7 +42,7 @@ static void lift_all(struct verb *verb, const struct endpoints *endpoints, struc
         } else if (node->status != NULL) {
             verb_fail_node(verb, node->endpoint, node->status->verdict, node->status->message, "");
         } else {
-            /* Usually the member whose address the replacement has taken over. */
+            /* Usually, a node of the recovered cluster has taken over this member's address. */
             fprintf(stderr,
                     "warning: node %" PRIu64 " was skipped, because its client address is "
                     "unknown. If it is running, name it in --endpoints\n",

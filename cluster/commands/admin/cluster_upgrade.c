@@ -1,8 +1,9 @@
 /*
- * cluster_upgrade.c - `holdfast cluster upgrade`: raises the ledger's version, once every node runs
- * a release that knows it.
+ * cluster_upgrade.c - `holdfast cluster upgrade`: raises the ledger version, once every node runs a
+ * release that supports the new version.
  *
- * Exit 1 if the leader refuses, which names the nodes that are not ready; it is safe to repeat.
+ * If some nodes are not ready, the leader refuses and names them, and the exit status is 1. The
+ * command is safe to repeat.
  */
 #include <stdio.h>
 

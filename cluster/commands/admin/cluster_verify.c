@@ -1,18 +1,20 @@
 /*
- * cluster_verify.c - `holdfast cluster verify`: all members read their whole state at one log
- * index, at the same time and while they serve, and what they find is compared.
+ * cluster_verify.c - `holdfast cluster verify`: makes all members verify their whole state at the
+ * same log index, in parallel and online, and compares the results.
  *
- * The happy path: an endpoint tells who the members are, and where; the leader how far the log is,
- * and how fast it grows. All members are asked to verify at an index a little ahead of that, which
- * none of them has passed when it is asked. Digests recomputed from the records are compared, each
- * with the one that its node keeps and with the other nodes', and each node's violations are told.
+ * The command gets the members and their addresses from the endpoints, and measures how fast the
+ * leader's log grows. It then picks a target index slightly ahead of the log, so that no member has
+ * passed the index when the request arrives. Each member recomputes its digest from its records.
+ * That digest is compared with the member's stored digest and with the digests of the other
+ * members. Each member's violations are reported too.
  *
- * What can fail: a node can't be asked, or can't come to the index (exit 3: what was not checked is
- * not known to be good); a node is further already (all are asked again, further ahead,
- * unless a problem has been found already); something
- * is wrong with a node, or nodes differ (exit 1, which counts more). Where no leader is known
- * nothing can be written, so each node verifies where it stands, and those at one index are
- * compared.
+ * If a member has already passed the target index, all members are asked again at a later index,
+ * unless a problem has already been found. Without a leader, nothing can be written, so each member
+ * verifies at its current index. Only members at the same index are then compared.
+ *
+ * Exit status:
+ * - 1: a member failed verification, or members differ. This takes precedence over 3.
+ * - 3: a member was not checked, because it was unreachable or did not reach the index.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -29,55 +31,57 @@
 #include "output/table.h"
 #include "split_brain.h"
 
-/* A look at a node that may be down. */
+/* The timeout of a status request, which may go to a node that is down. */
 #define STATUS_TIMEOUT_MS 5000
-/* From one look at the leader's log to the next: how many entries come in so much time? */
+/* The interval over which the growth of the leader's log is measured. */
 #define PACE_MS 100
-/* So much time shall the nodes have to hear of the index, and so many entries at least, before it
- * is passed; the leader writes LIMIT_AUDIT_ENTRIES at most by itself. */
+/* The target index is ahead of the leader's log by AHEAD_ENTRIES, plus the expected growth during
+ * AHEAD_MS. This gives the requests time to reach the nodes. The distance is capped, because an
+ * idle leader writes at most LIMIT_AUDIT_ENTRIES empty entries to reach the index. */
 #define AHEAD_MS              500
 #define AHEAD_ENTRIES         64
 #define AHEAD_ENTRIES_AT_MOST (LIMIT_AUDIT_ENTRIES - 24)
-/* With the double distance each time. */
+/* Each attempt doubles the distance to the target index. */
 #define ATTEMPTS 4
-/* A call lasts ten minutes at most, and the node continues after it. So many calls make a day. */
+/* A call times out after ten minutes, but the node keeps verifying and is called again. This many
+ * calls add up to one day. */
 #define MAX_CALLS 144
-/* A node may notice the end of a call this much earlier or later than the client. */
+/* A node may notice that a call has timed out this much earlier or later than the client does. */
 #define DEADLINE_SLACK_MS 2000
 
 struct asked_node {
     struct verify_run *run;
     uint64_t id;
-    const char *endpoint; /* "": not known */
+    const char *endpoint; /* "" if unknown */
     hf_verdict verdict;
-    hf_verification *answer; /* NULL: not asked */
-    bool is_checked;         /* it has answered, and could be compared */
+    hf_verification *answer; /* NULL if the node was not asked */
+    bool is_checked;         /* the node answered, and its digest could be compared */
     bool is_wrong;
     bool was_resumed; /* a call timed out, and the node was asked again */
 };
 
 struct verify_run {
     struct verb *verb;
-    struct nodes known; /* who they are, and where */
+    struct nodes known; /* the status of every node that was discovered */
     struct asked_node nodes[LIMIT_NODES];
     size_t count;
-    const char *leader; /* its endpoint; "": none known */
-    uint64_t at_index;  /* 0: where each of them stands */
+    const char *leader; /* the leader's endpoint; "" if there is no known leader */
+    uint64_t at_index;  /* the target index; 0 to verify each node at its current index */
     struct ticker ticker;
 };
 
 static const char *const headings[] = {">NODE",   "ENDPOINT", ">INDEX",      "+DIGEST", ">STOCKS",
                                        ">ORDERS", ">HISTORY", ">VIOLATIONS", NULL};
 
-/* ---- who and where ---- */
+/* ---- finding the members ---- */
 
 static uint32_t status_timeout_ms(const struct verb *verb)
 {
     return (uint32_t)(verb->timeout_ms < STATUS_TIMEOUT_MS ? verb->timeout_ms : STATUS_TIMEOUT_MS);
 }
 
-/* An endpoint that is no member's, as far as anybody knows, is told of here; members, afterwards.
- */
+/* Reports each endpoint that did not answer and is not a known member. Unreachable members are
+ * reported later, with the results. Returns true if any node answered. */
 static bool tell_silent_endpoints(struct verify_run *run)
 {
     bool answered = false;
@@ -117,7 +121,7 @@ static bool find_members(struct verify_run *run, const struct endpoints *endpoin
     return true;
 }
 
-/* ---- the index ---- */
+/* ---- choosing the target index ---- */
 
 static bool look_at_leader(const struct verify_run *run, uint64_t *last_index)
 {
@@ -139,8 +143,9 @@ static void choose_index(struct verify_run *run, unsigned attempt)
     if (run->leader[0] == '\0' || !look_at_leader(run, &before)) {
         return;
     }
-    nanosleep(&pace,
-              NULL); /* cut short by a signal, the pace is taken for slower: and asked again */
+    /* If a signal shortens the sleep, the growth is underestimated. At worst, this costs another
+     * attempt. */
+    nanosleep(&pace, NULL);
     if (look_at_leader(run, &last)) {
         uint64_t grown = last > before ? last - before : 0;
         uint64_t ahead = (AHEAD_ENTRIES + grown * AHEAD_MS / PACE_MS) << attempt;
@@ -148,7 +153,7 @@ static void choose_index(struct verify_run *run, unsigned attempt)
     }
 }
 
-/* ---- asking ---- */
+/* ---- running the verification ---- */
 
 /* Returns true if the call reached its deadline without a result. */
 static bool call_times_out(struct asked_node *node)
@@ -189,8 +194,10 @@ static void ask(void *item)
     node->run->ticker.done++;
 }
 
-/* A node says so with INVALID_ARGUMENT: it has passed the index, which is all that it is asked. An
- * earlier release says the same instead of resuming, and would fail again at a later index. */
+/* Returns true if some node had already passed the target index. Such a node replies
+ * INVALID_ARGUMENT, which has no other cause because the index is the only argument. That reply is
+ * ignored for a resumed call: older releases send it instead of resuming, and would fail in the
+ * same way at a later index. */
 static bool some_have_passed(const struct verify_run *run)
 {
     for (size_t i = 0; i < run->count; i++) {
@@ -202,14 +209,15 @@ static bool some_have_passed(const struct verify_run *run)
     return false;
 }
 
-/* ---- judging ---- */
+/* ---- evaluating the results ---- */
 
 static bool has_answered(const struct asked_node *node)
 {
     return node->answer != NULL && node->verdict == HF_OK;
 }
 
-/* A node that is too damaged to read its records answers with violations only. */
+/* Returns true if the node's answer includes a digest and record counts. A node that is too damaged
+ * to read its records answers only with violations. */
 static bool has_read_records(const struct asked_node *node)
 {
     return has_answered(node) &&
@@ -223,7 +231,8 @@ static bool fail_node(struct asked_node *node, const char *what, const char *wor
                      node->endpoint, what, words);
 }
 
-/* What is wrong with one node by itself. */
+/* Reports the problems of a single node: its violations, and a stored digest that does not match
+ * its records. */
 static void check_node(struct asked_node *node)
 {
     const hf_verification *found = node->answer;
@@ -256,7 +265,9 @@ static bool are_equal(const struct asked_node *a, const struct asked_node *b)
     return strcmp(a->answer->recomputed_digest, b->answer->recomputed_digest) == 0;
 }
 
-/* Another attempt would replace these answers, and a node may have repaired itself by then. */
+/* Returns true if any node failed verification or differs from another. The command must not retry
+ * in that case: a new attempt would overwrite these answers, and the node may have repaired itself
+ * by then. */
 static bool has_findings(const struct verify_run *run)
 {
     for (size_t i = 0; i < run->count; i++) {
@@ -273,7 +284,8 @@ static bool has_findings(const struct verify_run *run)
     return false;
 }
 
-/* How many nodes stand at its index, and how many of them in its state. */
+/* Counts the nodes that were verified at the same index as `node`, and how many of those have the
+ * same digest. Both counts include `node`. */
 static void count_alike(const struct verify_run *run, const struct asked_node *node,
                         size_t *comparable, size_t *equal)
 {
@@ -305,7 +317,8 @@ static void tell_difference(struct asked_node *node, const struct asked_node *ot
     fail_node(node, "differs: ", words);
 }
 
-/* Of those that stand at the node's index in another state: one whose state most are in. */
+/* Among the nodes with the same index as `node` but a different digest, returns one that has the
+ * most common digest. Stores the number of nodes with that digest in `*most`. */
 static const struct asked_node *find_other(const struct verify_run *run,
                                            const struct asked_node *node, size_t *most)
 {
@@ -326,8 +339,8 @@ static const struct asked_node *find_other(const struct verify_run *run,
     return other;
 }
 
-/* Nodes at one index must be in one state. Who differs from most of them is named; where there is
- * no such state, all that differ are. */
+/* Checks that nodes at the same index have the same digest. Reports each node that differs from the
+ * majority. If no digest has a majority, reports all of these nodes. */
 static void compare(struct verify_run *run)
 {
     for (size_t i = 0; i < run->count; i++) {
@@ -342,13 +355,13 @@ static void compare(struct verify_run *run)
         node->is_checked = comparable > 1 || run->count == 1;
         if (equal * 2 <= comparable) {
             const struct asked_node *other = find_other(run, node, &most);
-            assert(other != NULL); /* fewer are equal than comparable */
+            assert(other != NULL); /* because equal < comparable */
             tell_difference(node, other, most * 2 > comparable);
         }
     }
 }
 
-/* ---- telling ---- */
+/* ---- output ---- */
 
 static const char *reason_of(const struct asked_node *node)
 {
@@ -544,6 +557,7 @@ const struct subcommand cluster_verify_subcommand = {
         "same index are compared.\n\n"
         "Without --timeout, the command waits up to a day for nodes that keep responding.",
     .examples = "holdfast cluster verify\n",
-    .timeout_ms = LIMIT_DEADLINE_MS, /* The whole state is read: as long as a call may last. */
+    /* Each node reads its whole state, so use the longest timeout that a call can have. */
+    .timeout_ms = LIMIT_DEADLINE_MS,
     .run = run_verify,
 };

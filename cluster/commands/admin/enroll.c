@@ -6,7 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Prepare and commit sync files, and commit creates a database. */
+/* The timeout of a prepare or commit call. Both sync files, and a commit also creates a
+ * database. */
 #define CHANGE_MS 60000
 
 void survey_add(struct survey *survey, const char *endpoint)
@@ -26,7 +27,7 @@ static void ask(void *item)
     struct surveyed *node = item;
     const hf_call_options options = {.timeout_ms = ENROLL_ASK_MS};
     hf_verdict verdict = hf_get_enrollment(node->client, node->endpoint, &options, &node->answer);
-    (void)verdict; /* the answer has it */
+    (void)verdict; /* the verdict is also stored in node->answer */
 }
 
 void survey_ask(struct survey *survey, const struct verb *verb)

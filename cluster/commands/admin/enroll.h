@@ -1,13 +1,16 @@
 /*
- * enroll.h - the enrollment calls that `cluster init`, `cluster replace` and `cluster add --node`
- * share. Functions that return false have reported the failure and set the exit code.
+ * enroll.h - the calls that enroll an empty node in a cluster, shared by `cluster init`, `cluster
+ * replace` and `cluster add --node`. Enrollment has two phases: prepare stores a plan on the node,
+ * and commit makes the node start as a member.
+ *
+ * A function that returns false has reported the failure and set the exit code.
  */
 #ifndef CLUSTER_ENROLL_H
 #define CLUSTER_ENROLL_H
 
 #include "every_node.h"
 
-/* How long one node may take to answer a question. */
+/* The timeout of a request for a node's status or enrollment state. */
 #define ENROLL_ASK_MS 5000
 
 struct surveyed {
@@ -16,24 +19,25 @@ struct surveyed {
     hf_enrollment *answer; /* set by survey_ask; its verdict may be a failure */
 };
 
-/* A set of nodes, each asked for its enrollment. */
+/* A set of nodes and their enrollment states. */
 struct survey {
     struct surveyed nodes[NODES_MOST];
     size_t count;
 };
 
-/* Ignores an empty endpoint, a duplicate, and any beyond NODES_MOST. */
+/* Adds a node to the survey. Does nothing if the endpoint is empty or a duplicate, or if the survey
+ * is full. */
 void survey_add(struct survey *survey, const char *endpoint);
-/* Asks all nodes at the same time. */
+/* Queries the enrollment state of all nodes in parallel. */
 void survey_ask(struct survey *survey, const struct verb *verb);
 void survey_free(struct survey *survey);
 
-/* Reports a call to one node that has failed. Returns false. */
+/* Reports a failed call to one node. Always returns false. */
 bool enroll_fail(struct verb *verb, const char *endpoint, const hf_enrollment *answer);
 
-/* Replaces node->answer by the node's new state. */
+/* Stores the plan on the node, and replaces node->answer with the node's new state. */
 bool enroll_prepare(struct verb *verb, struct surveyed *node, const hf_enrollment_plan *plan);
-/* Commits what node->answer says that the node is prepared for. */
+/* Commits the plan that node->answer describes. */
 bool enroll_commit(struct verb *verb, const struct surveyed *node);
 
 #endif

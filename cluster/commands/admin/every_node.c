@@ -1,8 +1,8 @@
 /*
- * every_node.c - rounds of questions: a thread for each, since the library's calls wait.
+ * every_node.c - see every_node.h. The client library's calls block, so each request runs in its
+ * own thread. If a thread cannot be created, its request runs in the calling thread instead.
  *
- * What can fail: a thread that can't be started, whose question is then asked here, one after the
- * other; and every answer, which is the caller's to tell.
+ * Failed requests are stored with the other answers, and the caller reports them.
  */
 #include "every_node.h"
 
@@ -10,7 +10,7 @@
 #include <pthread.h>
 #include <stdlib.h>
 
-/* ---- at the same time ---- */
+/* ---- parallel calls ---- */
 
 struct asking {
     void (*ask)(void *item);
@@ -38,14 +38,14 @@ void nodes_ask_each(void (*ask)(void *item), void *items, size_t count, size_t i
     for (size_t i = 0; i < count; i++) {
         if (askings[i].has_thread) {
             int rc = pthread_join(askings[i].thread, NULL);
-            assert(rc == 0); /* it is ours, and joined once */
+            assert(rc == 0); /* the thread is joinable, and is joined only once */
         } else {
             run(&askings[i]);
         }
     }
 }
 
-/* ---- for their status ---- */
+/* ---- status requests ---- */
 
 struct question {
     hf_client *client;
@@ -65,7 +65,7 @@ static void ask_status(void *item)
     answer->timed_out = clock_now_ns() >= deadline_ns;
 }
 
-/* Those from `first` on that have an address. */
+/* Requests the status of the nodes from position `first` on. Skips nodes without an address. */
 static void ask_from(struct nodes *nodes, size_t first, hf_client *client, uint32_t timeout_ms)
 {
     struct question questions[NODES_MOST];
@@ -110,7 +110,8 @@ static void add(struct nodes *nodes, const char *endpoint, uint64_t node_id)
         (struct node_answer){.endpoint = memory_strdup(endpoint), .node_id = node_id};
 }
 
-/* The answer of this member, by its id, or by the address that was asked. */
+/* Returns the entry for this member, or NULL. An entry matches by node id or, if its node has not
+ * answered, by client address. */
 static struct node_answer *find_member(struct nodes *nodes, const hf_member *member)
 {
     for (size_t i = 0; i < nodes->count; i++) {
@@ -124,7 +125,8 @@ static struct node_answer *find_member(struct nodes *nodes, const hf_member *mem
     return NULL;
 }
 
-/* Where the others connect to this member, as anybody who answered has heard it. */
+/* Returns the member's client address. If `member` has none, looks for it in the member lists of
+ * the nodes that answered. Returns "" if no node knows it. */
 static const char *client_address_of(const struct nodes *nodes, const hf_member *member)
 {
     const char *address = member->client_address;
@@ -137,7 +139,7 @@ static const char *client_address_of(const struct nodes *nodes, const hf_member 
     return address;
 }
 
-/* The members that were not asked yet. */
+/* Adds an entry for each member in `authority` that has none yet. */
 static void add_members(struct nodes *nodes, const hf_status *authority)
 {
     for (size_t i = 0; i < authority->member_count && nodes->count < NODES_MOST; i++) {
@@ -151,7 +153,8 @@ static void add_members(struct nodes *nodes, const hf_status *authority)
     }
 }
 
-/* Who was told of by an outsider alone, and does not answer, may long be no member any more. */
+/* Drops the entries from position `first` on whose nodes neither answered nor are current members.
+ * Such an entry can come from the outdated member list of a removed node. */
 static void forget_former_members(struct nodes *nodes, size_t first)
 {
     const hf_status *authority = nodes_authority(nodes);
@@ -169,8 +172,9 @@ static void forget_former_members(struct nodes *nodes, size_t first)
     nodes->count = kept;
 }
 
-/* From here, a member's advertised address may lead to another cluster. Such a node must not be
- * taken for the member: it could be backed up, or its leader believed. */
+/* Requests the status of the newly discovered members, from position `first` on. On this machine, a
+ * member's advertised address may lead to a node of another cluster. Such a node is marked as
+ * unreachable. Otherwise it could be chosen for a backup, or mistaken for the leader. */
 static void ask_members(struct nodes *nodes, size_t first, const char *cluster_id,
                         hf_client *client, uint32_t timeout_ms)
 {

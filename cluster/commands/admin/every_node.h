@@ -1,9 +1,10 @@
 /*
- * every_node.h - every node of a cluster asked for its status, all at the same time: the endpoints
- * that were given, and from what they answer the other members. And asked for anything else.
+ * every_node.h - queries the status of every node of a cluster in parallel. The given endpoints are
+ * queried first, and their answers reveal the other members. nodes_ask_each runs any other kind of
+ * request in parallel.
  *
- * Bounds: each question takes as long as it may, and there are two rounds of them, three where
- * nobody who was asked first knows the leader.
+ * There are usually two rounds of requests, each limited by the timeout. A third round is needed if
+ * the second one reveals more members.
  */
 #ifndef CLUSTER_EVERY_NODE_H
 #define CLUSTER_EVERY_NODE_H
@@ -13,53 +14,63 @@
 #define NODES_MOST (LIMIT_CLIENT_GIVEN_ENDPOINTS + LIMIT_NODES)
 
 struct node_answer {
-    char *endpoint;    /* "": a member whose client address nobody knows; it was not asked */
-    uint64_t node_id;  /* as it says, or as the others say of this address; 0: not known */
-    hf_status *status; /* NULL: not asked */
-    bool timed_out;    /* it took all the time, or nearly: it is not asked anything else */
-    bool is_waiting;   /* it is empty, and waits to join; set by nodes_find_waiting */
+    /* The node's client address. If it is unknown, this is "" and the node is not queried. */
+    char *endpoint;
+    /* The id that the node reported, or that other nodes list for this address; 0 if unknown. */
+    uint64_t node_id;
+    hf_status *status; /* NULL if the node was not queried */
+    /* The request took at least 90% of the timeout, so the node gets no further requests. */
+    bool timed_out;
+    /* The node is empty and is waiting to join a cluster. Set by nodes_find_waiting. */
+    bool is_waiting;
 };
 
 struct nodes {
-    struct node_answer items[NODES_MOST]; /* the given endpoints first, in their order */
+    struct node_answer items[NODES_MOST]; /* the given endpoints come first, in their order */
     size_t count;
 };
 
-/* Asks. The client is open. Fills what nodes_free frees. */
+/* Queries the endpoints and the members that they report. `client` must be open. Free the result
+ * with nodes_free. */
 void nodes_ask(struct nodes *nodes, hf_client *client, const struct endpoints *endpoints,
                uint32_t timeout_ms);
 /* Runs a subcommand that needs the status of every node: opens the client, queries the nodes and
  * calls `use`. If the endpoints or options are invalid, the subcommand fails without that call. */
 void nodes_run(struct verb *verb, void (*use)(struct verb *verb, const struct endpoints *endpoints,
                                               struct nodes *nodes));
-/* Finds the nodes that gave no status because they are empty. */
+/* Sets `is_waiting` on the nodes that returned no status because they are empty. */
 void nodes_find_waiting(struct nodes *nodes, hf_client *client, uint32_t timeout_ms);
 void nodes_free(struct nodes *nodes);
 
-/* Calls `ask` with each of so many items, NODES_MOST at most, all at the same time; returns when
- * all calls have. The items are apart: none is touched by two. */
+/* Calls `ask` on each of the `count` items in parallel, and returns when all calls have finished.
+ * `count` must not exceed NODES_MOST. Each call may modify only its own item. */
 void nodes_ask_each(void (*ask)(void *item), void *items, size_t count, size_t item_bytes);
 
 bool node_answered(const struct node_answer *answer);
-/* What this node says of itself; NULL: it has not answered. */
+/* Returns the status that the node reported, or NULL if it did not answer. */
 const hf_status *nodes_status_of(const struct nodes *nodes, uint64_t node_id);
-/* The node has answered, and is a standby at another site. */
+/* Returns true if the node answered and is a remote standby. */
 bool nodes_is_remote(const struct nodes *nodes, uint64_t node_id);
-/* Who leads, by its own word, in the highest term; NULL: nobody who answered. */
+/* Returns the status of the node that claims to be the leader, or NULL if there is none. If several
+ * do, the highest term wins. */
 const hf_status *nodes_leader(const struct nodes *nodes);
-/* It was removed from its cluster, or not added yet: it knows nothing of how the cluster is. */
+/* Returns true if the node was removed from its cluster or has not been added yet. Such a node does
+ * not know the cluster's current state. */
 bool is_outsider(const hf_status *status);
-/* Whose list of members counts: the leader's, else that of the member that knows of most commits;
- * an outsider's only where no member answered. NULL: nobody answered. */
+/* Returns the status with the most reliable member list, or NULL if no node answered. The first
+ * choice is the leader, and the second is the member with the highest commit index. A non-member is
+ * chosen only if no member answered. */
 const hf_status *nodes_authority(const struct nodes *nodes);
 
-/* Where clients reach this node: as it was asked, if it answered there; "": nobody knows. */
+/* Returns the node's client address, or "" if it is unknown. Prefers an address at which the node
+ * answered. */
 const char *nodes_endpoint_of(const struct nodes *nodes, uint64_t node_id);
 
-/* NULL: no member. */
+/* Returns the node's entry in the member list of `status`, or NULL if it is not a member. */
 const hf_member *member_of(const hf_status *status, uint64_t node_id);
-/* The voter, other than this one, that the leader has heard from and that has most of the log.
- * Voters that would refuse commands or have damage come last. 0: there is none. */
+/* Returns the id of the best successor to `leader`, or 0 if there is none. The candidates are the
+ * other voters that have contacted the leader, and the one with the highest match index wins.
+ * Voters that refuse commands or have damaged files come last. */
 uint64_t nodes_best_voter(const struct nodes *nodes, const hf_status *leader);
 
 #endif

@@ -1,8 +1,9 @@
 /*
- * founding.c - see founding.h. What can fail: files.
+ * founding.c - see founding.h.
  *
- * Secrets are for their owner and their group. On a node the folder's group is the service's, and
- * files that are copied there get it: so it can read them, and can't change them.
+ * A node's secrets are readable by their owner and group. On the node, the configuration directory
+ * belongs to the service's group, and files that are copied there inherit that group. The service
+ * can therefore read the secrets but cannot change them.
  */
 #include "founding.h"
 
@@ -18,10 +19,11 @@
 #include "playground/playground_process.h"
 #include "tls/token.h"
 
-/* Certificates that nobody renews then fail one by one, and not all on one day. */
+/* Each node's certificate expires this much later than the previous node's. If the certificates are
+ * never renewed, the nodes then fail one at a time instead of on the same day. */
 #define EXPIRY_STAGGER_DAYS 30
 
-/* What it hides from others, as a umask. */
+/* Umasks for the generated files. */
 #define SHOWN     0022
 #define FOR_GROUP 0027
 #define FOR_OWNER 0077
@@ -33,8 +35,8 @@ static void append_address(struct buffer *out, const struct address *address)
     buffer_printf(out, "%s", text);
 }
 
-/* Every address of the machine: its own name may lead to the machine alone, as Debian sets it up.
- */
+/* Returns the wildcard address to listen on. A node does not listen on its host name, because that
+ * name may resolve to a loopback address, as it does on Debian. */
 static const char *everywhere(const struct address *address)
 {
     return address->kind == ADDRESS_IPV6 ? "[::]" : "0.0.0.0";
@@ -87,7 +89,8 @@ static bool make_directory(const char *path, struct error *error)
     return mkdir(path, 0700) == 0 || error_set(error, "%s: %s", path, strerror(errno));
 }
 
-/* Its certificate has its host alone: clients reach it by that. */
+/* Writes the node's key and certificate, and the CA certificate. The node's certificate is valid
+ * only for the host name that clients use. */
 static bool write_pair(const struct founding *founding, size_t node, const char *directory,
                        const struct tls_pair *authority, struct error *error)
 {
@@ -133,7 +136,8 @@ static void append_variable(struct buffer *out, const char *name, const char *di
     free(path);
 }
 
-/* With whole paths: a shell may read it anywhere. */
+/* Writes the `env` file. It uses absolute paths, so that a shell can source it from any
+ * directory. */
 static bool write_environment(const struct founding *founding, struct error *error)
 {
     struct buffer text = {0};
@@ -161,7 +165,7 @@ static bool write_all(const struct founding *founding, struct error *error)
     struct cert_paths made;
     struct tls_pair authority = {0};
     token_make(token);
-    token[TOKEN_TEXT_BYTES - 1] = '\n'; /* a line of a file, not a string any more */
+    token[TOKEN_TEXT_BYTES - 1] = '\n'; /* replace the NUL, to make a line of text */
     struct bytes line = bytes_of(token, sizeof token);
     bool done = cert_files_make_authority(founding->directory, CERT_AUTHORITY_DAYS, &made, error) &&
                 cert_files_read_authority(founding->directory, &authority, error) &&

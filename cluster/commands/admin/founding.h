@@ -1,10 +1,13 @@
 /*
- * founding.h - the files with which new nodes found a cluster that asks who calls: a CA, a first
- * token, and for each node a folder that goes to /etc/holdfast as it is.
+ * founding.h - generates the files for a new cluster with TLS and access control: a CA, an admin
+ * token, and a directory for each node.
  *
  *   DIR/node-1/  node.conf, ca.crt, node.crt, node.key, admin.token
- *   DIR/         ca.crt, ca.key, admin.token: what stays with the operator; and `env`, by which a
- *                shell learns of them and of the nodes
+ *   DIR/         ca.crt, ca.key, admin.token, env
+ *
+ * Each node's directory is copied unchanged to /etc/holdfast on that node. The files directly in
+ * DIR stay with the operator. `env` is a shell script that exports the endpoints and the paths of
+ * the CA certificate and the token.
  */
 #ifndef CLUSTER_FOUNDING_H
 #define CLUSTER_FOUNDING_H
@@ -14,14 +17,15 @@
 #define FOUNDING_CONFIGURATION "/etc/holdfast"
 
 struct founding {
-    const char *directory; /* is made, and must not be there */
+    const char *directory; /* the output directory, which must not exist yet */
     size_t count;
-    /* As others reach them. The nodes listen on every address that their machines have. */
+    /* The advertised addresses. The nodes listen on all network interfaces. */
     struct address clients[LIMIT_NODES];
     struct address peers[LIMIT_NODES];
 };
 
-/* False: a file could not be written; the error says so where others have been. */
+/* Creates the directory and writes all files. Returns false on failure. If an incomplete directory
+ * is left behind, the error says so. */
 bool founding_write(const struct founding *founding, struct error *error);
 
 #endif

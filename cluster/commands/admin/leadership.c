@@ -1,6 +1,7 @@
 /*
- * leadership.c - see leadership.h. What the nodes say of themselves counts; who answers here is not
- * always who hears from the others, so nothing is said of that.
+ * leadership.c - see leadership.h. The summary relies on each node's own status. It does not
+ * describe the connections between nodes, because a node that answers this client may still be cut
+ * off from its peers.
  */
 #include "leadership.h"
 

@@ -1,8 +1,8 @@
 /*
- * settings.c - `holdfast settings`: the numbers that the ledger goes by, and how to change them.
+ * settings.c - `holdfast settings`: shows or changes the ledger's settings.
  *
- * Which there are, what they are called and what they can be, the cluster tells: so a value is
- * understood, and a slip told, before anything is sent.
+ * The cluster reports the name, type and range of each setting. The command uses them to parse the
+ * new values, and to report mistakes before it sends any change.
  */
 #include <ctype.h>
 #include <stdio.h>
@@ -104,8 +104,9 @@ static bool parse_switch(const char *name, const char *text, int64_t *value, str
     return on || off || error_set(error, "%s must be yes or no, not \"%s\"", name, text);
 }
 
-/* Elsewhere a number alone counts seconds. Here people mean minutes, or days, and all orders would
- * go by it. */
+/* Parses a duration, and requires a unit unless the value is 0. Elsewhere a bare number means
+ * seconds. Here the user probably means minutes or days, and the mistake would affect all
+ * orders. */
 static bool parse_span(const hf_setting *setting, const char *text, int64_t *value,
                        struct error *error)
 {
@@ -141,7 +142,7 @@ static bool parse_value(const hf_setting *setting, const char *text, int64_t *va
     return false;
 }
 
-/* NAME=VALUE; cuts the word. */
+/* Parses NAME=VALUE. Modifies `word` in place. */
 static bool parse_change(const hf_settings *settings, char *word, hf_setting_value *change,
                          struct error *error)
 {
@@ -154,7 +155,7 @@ static bool parse_change(const hf_settings *settings, char *word, hf_setting_val
     }
     *equals = '\0';
     for (char *c = word; *c != '\0'; c++) {
-        *c = *c == '-' ? '_' : *c; /* "default-ttl" is meant, too */
+        *c = *c == '-' ? '_' : *c; /* also accept "default-ttl" for default_ttl */
     }
     const hf_setting *setting = find_setting(settings, word);
     if (setting == NULL) {
@@ -164,8 +165,9 @@ static bool parse_change(const hf_settings *settings, char *word, hf_setting_val
     return parse_value(setting, equals + 1, &change->value, error);
 }
 
-/* History that is too old goes at once, and does not come back. False: somebody at a terminal may
- * not have meant it, and has been told. */
+/* Returns true unless the change shortens history_retention. Otherwise reports that
+ * --remove-history is required, because older history would be deleted immediately and
+ * permanently. */
 static bool keeps_history(struct verb *verb, const hf_settings *settings,
                           const hf_setting_value *change)
 {
@@ -185,8 +187,8 @@ static bool keeps_history(struct verb *verb, const hf_settings *settings,
     return true;
 }
 
-/* What was and what is, as the cluster has them: so a slip is seen at once. A hint, no part of the
- * answer: where nobody can tell, nothing is said. */
+/* Reads the settings again and prints the old and new value of each changed one, so that the user
+ * notices a mistake at once. This output is optional: if the read fails, nothing is printed. */
 static void tell_changes(struct verb *verb, const hf_settings *before,
                          const hf_setting_value *changes, size_t count)
 {
@@ -239,7 +241,7 @@ static void change_settings(struct verb *verb, const hf_settings *settings, bool
     free(changes);
 }
 
-/* ---- the verb ---- */
+/* ---- the subcommand ---- */
 
 static bool may_remove;
 

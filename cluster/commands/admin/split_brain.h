@@ -1,17 +1,18 @@
 /*
- * split_brain.h - reports that the nodes behind an endpoint list are not one cluster.
+ * split_brain.h - detects a split brain: nodes that should form one cluster, but belong to several.
  *
- * Each function prints one line for each finding to standard error, beginning with `prefix`, and
- * returns whether it found anything.
+ * Each function prints one line per finding to standard error, beginning with `prefix`, and returns
+ * true if it found anything.
  */
 #ifndef CLUSTER_SPLIT_BRAIN_H
 #define CLUSTER_SPLIT_BRAIN_H
 
 #include "every_node.h"
 
-/* Endpoints that belong to another cluster than the others. */
+/* Reports each node whose cluster id differs from the one in nodes_authority. */
 bool split_brain_print_other_clusters(const struct nodes *nodes, const char *prefix);
-/* Those, and nodes that are in contact with a running predecessor or successor. */
+/* Reports the same nodes as split_brain_print_other_clusters. Also reports each node that is in
+ * contact with a running cluster from before or after a recovery of its own cluster. */
 bool split_brain_print(const struct nodes *nodes, const char *prefix);
 
 #endif

@@ -1,6 +1,4 @@
-/*
- * status_table.c - see status_table.h. Nothing can fail; what a node did not tell is a dash.
- */
+/* status_table.c - see status_table.h. Unknown values are shown as a dash. */
 #include "status_table.h"
 
 #include <inttypes.h>
@@ -10,18 +8,18 @@
 #include "output/readable.h"
 #include "output/table.h"
 
-/* What a cell is made of: one node's answer, and what the cluster's own view is of it. */
+/* The data for one row: the node's own answer, and the cluster's view of that node. */
 struct row {
     const struct node_answer *answer;
-    const hf_status *status; /* NULL: it has not answered */
+    const hf_status *status; /* NULL if the node did not answer */
     const hf_status *authority;
-    const hf_member *member; /* NULL: it is none */
+    const hf_member *member; /* NULL if the node is not a member */
 };
 
 struct column {
     const char *heading;
     void (*tabulate)(struct table *table, const struct row *row);
-    bool only_answered; /* else a dash */
+    bool only_answered; /* show a dash if the node did not answer */
 };
 
 static void tabulate_id(struct table *table, const struct row *row)
@@ -46,7 +44,8 @@ static void tabulate_role(struct table *table, const struct row *row)
                                                   : "-");
 }
 
-/* A follower that fetches a state has nothing else to tell. */
+/* Shows the node's Raft state, unless a more specific condition applies, such as receiving a
+ * snapshot. */
 static void tabulate_state(struct table *table, const struct row *row)
 {
     char text[64];
@@ -113,11 +112,11 @@ static void tabulate_log_size(struct table *table, const struct row *row)
 static void tabulate_disk(struct table *table, const struct row *row)
 {
     char text[READABLE_BYTES];
-    uint64_t free_bytes = row->status->disk_free_bytes; /* 0: not known yet */
+    uint64_t free_bytes = row->status->disk_free_bytes; /* 0 if not known yet */
     table_text(table, free_bytes != 0 ? readable_size(free_bytes, text) : "-");
 }
 
-/* Since the leader last heard from this member. */
+/* Shows the time since the member last contacted the leader. */
 static void tabulate_contact(struct table *table, const struct row *row)
 {
     char text[32];
@@ -160,7 +159,7 @@ static const struct column columns[] = {
 };
 #define COLUMN_COUNT (sizeof columns / sizeof *columns)
 
-/* By id; who is not known comes last. */
+/* Orders nodes by id. Subtracting 1 wraps an unknown id (0) around, so that it sorts last. */
 static int compare_ids(const void *a, const void *b)
 {
     uint64_t left = (*(const struct node_answer *const *)a)->node_id - 1;

@@ -1,13 +1,14 @@
 /*
- * status_table.h - the nodes of a cluster as rows: what a person looks at first, in 80 columns, or
- * with --wide everything that fits a row.
+ * status_table.h - the table that `holdfast cluster status` prints, with one row per node. By
+ * default it has the most important columns and is 80 characters wide. --wide adds the other
+ * columns.
  */
 #ifndef CLUSTER_STATUS_TABLE_H
 #define CLUSTER_STATUS_TABLE_H
 
 #include "every_node.h"
 
-/* At least one node has answered. */
+/* Prints the table to standard output. At least one node must have answered. */
 void status_table_print(const struct nodes *nodes);
 
 #endif

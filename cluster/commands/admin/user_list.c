@@ -1,5 +1,5 @@
 /*
- * user_list.c - `holdfast user list`: who may do what, and by which tokens.
+ * user_list.c - `holdfast user list`: lists the users with their roles, rate limits and token ids.
  */
 #include <stdio.h>
 
@@ -12,7 +12,8 @@
 static const char *const headings[] = {"USER",     "ROLES",       "?LIMITS",  "?TOKENS",
                                        "+CHANGED", "+CHANGED BY", "?~REMARK", NULL};
 
-/* "9f86d081 until 2027-03-01 10:00:00, 1b4f0e98" */
+/* Appends the ids and expiry times of the user's tokens, for example "9f86d081 until 2027-03-01
+ * 10:00:00, 1b4f0e98". */
 static void append_tokens(struct buffer *out, const hf_v1_user *user)
 {
     char time[READABLE_BYTES];

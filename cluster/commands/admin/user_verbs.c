@@ -1,8 +1,8 @@
 /*
  * user_verbs.c - `holdfast user set|remove`, and `holdfast user token add|remove`.
  *
- * A token is made here, shown once, and known to the cluster by its hash alone: so it can neither
- * be looked up nor made again.
+ * This program generates each token and shows it once. The cluster receives only the token's hash,
+ * so a lost token cannot be recovered.
  */
 #include <stdio.h>
 #include <string.h>
@@ -35,7 +35,7 @@ static bool check_set(struct verb *verb)
             return false;
         }
     }
-    /* The text is a word of argv, which may be cut like the operands. */
+    /* Casting away const is safe: the text points into argv, which is writable. */
     if (limits_text != NULL &&
         !parse_limits((char *)limits_text, limits, &request.limit_count, &error)) {
         return verb_misused(verb, error.text);
@@ -103,7 +103,7 @@ const struct subcommand user_token_remove_subcommand = {
     .sends = HF_REMOVE_TOKEN,
 };
 
-/* ---- a new token ---- */
+/* ---- creating a token ---- */
 
 static void show_token(const struct verb *verb, const char *token, const char *hash)
 {
@@ -145,7 +145,8 @@ static void add_token(struct verb *verb)
         change_show(verb, &request, result);
     } else {
         verb_fail_unanswered(verb, verdict, result->message, NULL);
-        if (result->may_have_executed) { /* nobody has seen it: nothing is lost with it */
+        /* The token may have been stored, but it was never shown, so revoking it is harmless. */
+        if (result->may_have_executed) {
             verb_note(verb,
                       "if `holdfast user list` shows the token %.8s, revoke it; then try again",
                       hash);

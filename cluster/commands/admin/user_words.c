@@ -10,7 +10,7 @@
 #include "cli/spelling.h"
 #include "output/table.h"
 
-/* By their numbers. */
+/* Role names, indexed by hf_grant_role. */
 static const char *const roles[] = {NULL, "read", "sell", "stock", "admin", "backup"};
 #define ROLE_COUNT (sizeof roles / sizeof *roles)
 
@@ -82,7 +82,7 @@ static bool parse_calls(const char *name, const char *word, uint32_t *to, struct
     return true;
 }
 
-/* "Reserve", "50/s", "burst=100" or "at-once=10" */
+/* Parses one word of a limit, such as "Reserve", "50/s", "burst=100" or "at-once=10". */
 static bool parse_limit_word(char *word, hf_call_limit *limit, struct error *error)
 {
     size_t len = strlen(word);

@@ -1,6 +1,8 @@
 /*
- * user_words.h - what users may do, in words: "stock@2:TEA" is the role stock, in warehouse 2, for
- * SKUs that begin with TEA. What follows the colon is the prefix, whatever stands in it.
+ * user_words.h - parses and formats the command-line syntax of a user's grants and rate limits.
+ *
+ * The grant "stock@2:TEA" gives the role `stock` in warehouse 2, for SKUs that begin with TEA.
+ * Everything after the first colon is the SKU prefix, even if it contains ':' or '@'.
  */
 #ifndef CLUSTER_USER_WORDS_H
 #define CLUSTER_USER_WORDS_H
@@ -11,16 +13,18 @@
 #include "base/error.h"
 #include "base/limits.h"
 
-/* Of a token's hash, as which people know it. */
+/* A token's id consists of this many leading digits of its hash. */
 #define TOKEN_SHOWN_DIGITS 8
 
-/* Cuts the word, into which the prefix and *warehouse (NULL: all) are views. */
+/* Parses a grant. Modifies `word` in place: the SKU prefix and `*warehouse` point into it.
+ * `*warehouse` is NULL if the grant covers all warehouses. */
 bool parse_grant(char *word, hf_grant *grant, const char **warehouse, struct error *error);
-/* "sell, stock@2:TEA"; "none" */
+/* Appends a list such as "sell, stock@2:TEA", or "none" if there are no grants. */
 void append_grants(struct buffer *out, const hf_grant *grants, size_t count);
 
-/* "100/s burst=200 at-once=20, Reserve 50/s": how much one may ask of a node, in all and by method.
- * Cuts the text, into which the names of methods are views. */
+/* Parses rate limits such as "100/s burst=200 at-once=20, Reserve 50/s". A limit applies on each
+ * node, either to the named method or to all calls. Modifies `text` in place: the method names
+ * point into it. */
 bool parse_limits(char *text, hf_call_limit limits[LIMIT_CALL_LIMITS], size_t *count,
                   struct error *error);
 void append_limits(struct buffer *out, const hf_call_limit *limits, size_t count);
