@@ -1,11 +1,11 @@
 /*
- * batch.c - `holdfast batch`: the changes that the lines of a file name, made together or not at
- * all.
+ * batch.c - `holdfast batch`: applies a file of commands atomically.
  *
- * The happy path: each line is given to its verb, which checks it as ever and hands over the
- * command that it would send; all commands go out as one. What can fail: a line that can't be read,
- * or is no change, and then nothing is sent (exit 2); one that the ledger refuses, and then none is
- * done (exit 1).
+ * Each line is passed to its subcommand, which validates it as usual but returns the request
+ * instead of sending it. All requests are then sent in one call.
+ *
+ * If a line is invalid or is not a change, nothing is sent and the exit status is 2. If the ledger
+ * refuses any command, none is applied and the exit status is 1.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -20,21 +20,21 @@
 #include "files/input_file.h"
 #include "output/render.h"
 
-/* More than goes into one message, comments and all. */
+/* The maximum file size. It is larger than a message, to leave space for comments. */
 #define FILE_BYTES ((size_t)4 * LIMIT_MESSAGE_BYTES)
-/* Bad lines that are told, as many as a person reads. */
+/* Parsing stops after this many invalid lines, to keep the error output readable. */
 #define BAD_LINES 10
 
 struct batch {
     struct verb *verb;
-    const char *file; /* as messages name it */
+    const char *file; /* the file's name in error messages */
     struct buffer text;
     struct words words;
     hf_request *requests;
-    uint32_t *lines; /* where each stands */
+    uint32_t *lines; /* the line number of each request */
     uint32_t count;
     uint32_t capacity;
-    uint32_t line; /* at hand */
+    uint32_t line; /* the number of the line that is being parsed */
     uint32_t bad_lines;
 };
 
@@ -52,7 +52,7 @@ static void free_batch(struct batch *batch)
     buffer_free(&batch->text);
 }
 
-/* ---- lines to commands ---- */
+/* ---- parsing the file ---- */
 
 static void take_request(void *user, const hf_request *given)
 {
@@ -87,7 +87,8 @@ static bool refuse_line(struct batch *batch, const char *text)
                      text);
 }
 
-/* "holdfast" may stand in front, as where the line comes from a script. */
+/* Parses one line and collects its request. A leading "holdfast" is ignored, so that lines can be
+ * copied from a script. Returns false after reporting an error. */
 static bool read_command(struct batch *batch, char *line)
 {
     struct error error;
@@ -114,7 +115,7 @@ static bool read_command(struct batch *batch, char *line)
     return code == EXIT_CODE_DONE;
 }
 
-/* Ends the line with a NUL; the next one, or NULL. */
+/* Replaces the line ending with a NUL. Returns the next line, or NULL if there is none. */
 static char *cut_line(char *line)
 {
     char *end = line + strcspn(line, "\n");
@@ -135,7 +136,7 @@ static bool read_commands(struct batch *batch)
             continue;
         }
         batch->bad_lines += !read_command(batch, line);
-        if (batch->verb->exit_code == EXIT_CODE_UNREACHED) { /* while it looked up a warehouse */
+        if (batch->verb->exit_code == EXIT_CODE_UNREACHED) { /* a warehouse lookup failed */
             return false;
         }
         if (batch->bad_lines == BAD_LINES) {
@@ -153,7 +154,8 @@ static bool read_commands(struct batch *batch)
     return true;
 }
 
-/* All of it, with a NUL after it. */
+/* Reads the whole file into batch->text and appends a NUL. Returns false after reporting an
+ * error. */
 static bool read_text(struct batch *batch, const char *path)
 {
     struct error error;
@@ -182,7 +184,7 @@ static bool read_text(struct batch *batch, const char *path)
     return true;
 }
 
-/* ---- what came of them ---- */
+/* ---- results ---- */
 
 static void print_json(const hf_results *results)
 {
@@ -191,7 +193,8 @@ static void print_json(const hf_results *results)
     }
 }
 
-/* A line for each change; if one was refused, that one alone. */
+/* Prints the result of each command. If the batch was refused, prints only the command that caused
+ * the refusal. */
 static void print_table(const struct batch *batch, const hf_results *results)
 {
     struct buffer line = {0};
@@ -211,7 +214,8 @@ static void print_table(const struct batch *batch, const hf_results *results)
     buffer_free(&line);
 }
 
-/* "commands[3]: why", in the library's words and the node's, is about the fourth change. */
+/* Reports a failed call. The library and the node identify an invalid command by its position, as
+ * in "commands[3]: reason". This function converts that position to a line number. */
 static void fail_unanswered(struct batch *batch, const hf_results *results)
 {
     const char *why = results->items[0].message;

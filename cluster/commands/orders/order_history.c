@@ -1,10 +1,10 @@
 /*
- * order_history.c - `holdfast order history`: everything that happened to one order, over all of
- * its stocks.
+ * order_history.c - `holdfast order history`: shows every change to one order, across all of its
+ * stock levels.
  *
- * What was done to it under ledger version 1 gets its place in the order of all changes only some
- * time after the ledger was raised. Until then it is looked up in the histories of the order's
- * SKUs, from when the order was made on.
+ * History rows that were written under ledger version 1 are added to the ledger-wide history only
+ * some time after the upgrade. Until then, a query without a SKU misses them. The command therefore
+ * also searches the history of each of the order's SKUs, starting at the order's creation.
  */
 #include <assert.h>
 #include <stdlib.h>
@@ -20,10 +20,12 @@ struct order_run {
 
     hf_history **pages;
     size_t page_count;
-    int64_t incomplete_until_ms; /* in its SKUs' own histories, too */
+    /* Rows up to this time may be missing, even from the per-SKU histories. */
+    int64_t incomplete_until_ms;
 };
 
-/* Keeps every page of the answer. False: there was none, which has been said. */
+/* Fetches all pages that match the filter, and appends them to run->pages. Returns false after
+ * reporting an error. */
 static bool read_pages(struct order_run *run, const hf_history_filter *filter)
 {
     struct pages pages = pages_of(run->verb, NULL);
@@ -45,7 +47,8 @@ static bool read_pages(struct order_run *run, const hf_history_filter *filter)
     return verdict == HF_OK;
 }
 
-/* Up to this time, line by line. */
+/* Fetches the order's rows up to `until_ms` from the per-SKU history of each order line. Returns
+ * false after reporting an error. */
 static bool read_first_version(struct order_run *run, int64_t until_ms)
 {
     hf_order *order;
@@ -83,7 +86,7 @@ static int by_place(const void *a, const void *b)
     return (left->sub > right->sub) - (left->sub < right->sub);
 }
 
-/* All in their order; what both ways have found, once. */
+/* Prints the rows in log order. A row that several queries returned is printed only once. */
 static void show_rows(struct order_run *run)
 {
     struct history_rows rows;

@@ -1,6 +1,4 @@
-/*
- * order_list.c - `holdfast order list`: which orders are open, expire next, hold this SKU.
- */
+/* order_list.c - `holdfast order list`: lists orders, filtered by state, SKU or expiry time. */
 #include "base/limits.h"
 #include "cli/subcommand.h"
 
@@ -8,7 +6,7 @@
 #include "output/render.h"
 #include "output/table.h"
 
-/* In the order of hf_order_state. */
+/* State names, indexed by hf_order_state. */
 static const char *const states[] = {"any",     "active",   "deducted", "released",
                                      "expired", "returned", NULL};
 

@@ -1,7 +1,7 @@
 /*
- * order_search.c - some threads, each with a share of the orders.
+ * order_search.c - see order_search.h. The items are divided into equal ranges, one per thread.
  *
- * What can fail: no answer. Whoever gets none stops; the first such answer is told.
+ * A thread stops at its first failed call. If several threads fail, only one error is reported.
  */
 #include "order_search.h"
 
@@ -15,15 +15,16 @@ struct share {
     const struct order_search *search;
     size_t first;
     size_t end;
-    hf_verdict failure; /* HF_OK: none */
-    hf_order *failed;   /* the answer that was none */
+    hf_verdict failure; /* HF_OK if no call has failed */
+    hf_order *failed;   /* the reply to the failed call */
 };
 
 static void look_through(void *item)
 {
     struct share *share = item;
     const struct order_search *search = share->search;
-    /* What was there at that index is in any node's state as of it. */
+    /* With a log index, a stale read is enough: any node that has applied the index has all orders
+     * that existed at that index. */
     const hf_call_options options = {.consistency =
                                          search->log_index != 0 ? HF_STALE : HF_LINEARIZABLE,
                                      .min_log_index = search->log_index};

@@ -1,6 +1,6 @@
 /*
- * order_search.h - asks for many orders at once: each is a call of its own, and a call takes as
- * long as many.
+ * order_search.h - looks up many orders by id. Each order needs its own call, so the calls run in
+ * parallel to hide their latency.
  */
 #ifndef CLUSTER_ORDER_SEARCH_H
 #define CLUSTER_ORDER_SEARCH_H
@@ -9,17 +9,19 @@
 
 struct order_search {
     struct verb *verb;
-    size_t count;       /* items */
-    uint64_t log_index; /* of an answer that there is already: orders are as of it, or later. 0:
-                           there is none, and the leader is asked */
+    size_t count; /* the number of items to look up */
+    /* The log index of an earlier reply. The lookups see the state at this index or later. If it is
+     * 0, they are linearizable reads. */
+    uint64_t log_index;
     void *user;
-    /* The order's id; NULL: the item has none. */
+    /* Returns the item's order id, or NULL to skip the item. */
     const char *(*id)(const void *user, size_t item);
-    /* There is such an order. Several threads call it at once, but never twice for one item. */
+    /* Called for each order that exists. Several threads call it concurrently, but at most once per
+     * item. */
     void (*on_found)(void *user, size_t item, const hf_order *order);
 };
 
-/* False: no answer, which has been said. */
+/* Looks up the orders of all items. Returns false after reporting a failed call. */
 bool order_search_run(const struct order_search *search);
 
 #endif

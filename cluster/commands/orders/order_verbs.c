@@ -33,9 +33,14 @@ static const char ttl_help[] =
               "Replace this order, such as a cart; the units it holds count as available"),        \
         SOURCES_OPTIONS
 
-/* An order that nobody has reserved is released for good: its Reserve, if it was only late, is then
- * refused. Programs count on that. A person has mostly mistyped the id: so it is looked for first.
- * False: nothing is to be done, which has been said, with `otherwise` as the way to do it. */
+/*
+ * Returns true if the order exists. Otherwise reports an error and returns false. If the order was
+ * not found, the error ends with the hint `otherwise`.
+ *
+ * Releasing an unknown order blocks its id, so that a Reserve that arrives late is refused.
+ * Programs rely on this. An interactive user has more likely mistyped the id, so the subcommands
+ * look the order up first.
+ */
 static bool is_known(struct verb *verb, const char *order_id, const char *otherwise)
 {
     hf_order *order;
@@ -165,7 +170,8 @@ const struct subcommand order_deduct_subcommand = {
 
 static bool unseen;
 
-/* Release and Cancel also end an order that was never reserved. */
+/* In interactive use, refuses to release or cancel an unknown order without --unseen. The ledger
+ * would accept the command and block the order id. */
 static bool check_seen(struct verb *verb)
 {
     return request.command.line_count > 0 || unseen || !verb_is_watched(verb) ||
