@@ -1,5 +1,6 @@
 /*
- * report_abc.c - `holdfast report abc`, which can open a cycle count of one class.
+ * report_abc.c - `holdfast report abc`: classifies SKUs as A, B or C by their sales. It can also
+ * open a cycle count for the SKUs of one class.
  */
 #include <stdlib.h>
 

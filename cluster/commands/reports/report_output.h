@@ -1,6 +1,6 @@
 /*
- * report_output.h - the rows of a report, as a table for people or as CSV or JSON lines. A report
- * describes its columns once and writes the same cells to either.
+ * report_output.h - writes the rows of a report as a terminal table, CSV or JSON lines. A report
+ * describes its columns once, and writes its cells in the same way for every format.
  */
 #ifndef CLUSTER_REPORT_OUTPUT_H
 #define CLUSTER_REPORT_OUTPUT_H
@@ -13,13 +13,13 @@
     "With FILE, the rows are written there as CSV, or as JSON lines with -o json; - is standard "  \
     "output."
 
-/* An array of them ends with a NULL key. */
+/* A column of a report. An array of columns ends with a NULL key. */
 struct report_column {
-    const char *key;     /* in CSV and JSON */
-    const char *heading; /* as table.h describes */
+    const char *key;     /* the column's name in CSV and JSON */
+    const char *heading; /* the table heading, in the syntax of table.h */
 };
 
-/* Exactly one of `table` and `sheet` is set. */
+/* The destination of the rows. Exactly one of `table` and `sheet` is set. */
 struct report_output {
     struct verb *verb;
     struct table *table;
@@ -27,19 +27,19 @@ struct report_output {
     FILE *out;
 };
 
-/* Opens the output that the subcommand's FILE and -o select, calls `write`, and closes it. `write`
- * flushes the table. */
+/* Opens the output that the FILE operand and the -o option select, calls `write`, and closes the
+ * output. If the output is a table, `write` must flush it. */
 void report_output_run(struct verb *verb, const struct report_column *columns,
                        void (*write)(struct report_output *output, void *context), void *context);
 
 void report_text(struct report_output *output, const char *text);
 void report_int(struct report_output *output, int64_t value);
-/* Empty for 0, which means all warehouses. */
+/* Writes a warehouse number. For 0, which means all warehouses, the cell is empty. */
 void report_warehouse(struct report_output *output, uint32_t warehouse);
 void report_real(struct report_output *output, double value);
-/* 0 to 1; a table shows it in percent. */
+/* Writes a fraction between 0 and 1. A table shows it as a percentage. */
 void report_rate(struct report_output *output, double rate);
-/* Decimal digits that must stay exact. */
+/* Writes a number that is already formatted as decimal text, so that it stays exact. */
 void report_decimal(struct report_output *output, const char *digits);
 void report_none(struct report_output *output);
 

@@ -1,6 +1,6 @@
 /*
- * report_pages.h - what the subcommands that call GetReport share: their options, and fetching and
- * printing the pages.
+ * report_pages.h - code shared by the subcommands that call GetReport. It defines their common
+ * options, and fetches and prints the pages of a report.
  */
 #ifndef CLUSTER_REPORT_PAGES_H
 #define CLUSTER_REPORT_PAGES_H
@@ -9,7 +9,7 @@
 #include "cli/subcommand.h"
 #include "report_output.h"
 
-/* A large ledger takes many seconds for a page. */
+/* On a large ledger, computing one page can take many seconds. */
 #define REPORT_TIMEOUT_MS 300000
 
 extern struct report_options {
@@ -36,16 +36,19 @@ extern struct report_options {
 struct report_view {
     hf_v1_report_kind kind;
     const struct report_column *columns;
-    /* Writes the cells after the first, which is the SKU or the count. */
+    /* Writes all cells of a row except the first, which holds the SKU or the count id. */
     void (*write)(struct report_output *output, const hf_v1_report_row *row);
-    /* These may be NULL. `explain` prints below a table. `take` receives each row. */
+    /* Optional callbacks. `explain` prints notes below a table. `take` is called with each row that
+     * is written. */
     void (*explain)(const hf_v1_get_report_response *page);
     void (*take)(const hf_v1_report_row *row);
-    bool needs_all_rows; /* unless --limit is given */
+    /* If true, a table shows all rows instead of the first 20, unless --limit is given. */
+    bool needs_all_rows;
 };
 
 bool report_check_period(struct verb *verb);
-/* Returns false after it has reported an error, or if the output took only some of the rows. */
+/* Fetches and writes the report. Returns false after reporting an error, or if the output was
+ * closed before all rows were written. */
 bool report_show(struct verb *verb, const struct report_view *view);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * report_reorder.c - `holdfast report reorder`, which can apply the suggested policies as an import
- * that `holdfast undo` reverts.
+ * report_reorder.c - `holdfast report reorder`: suggests order quantities and stock policies. With
+ * --apply, it sets the policies as an import, so that `holdfast undo` can revert them.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -19,8 +19,10 @@ static bool force;
 /* The stock levels whose suggested policy differs from the current one. */
 static struct {
     struct id_table levels;
-    struct buffer policies; /* a struct import_policy for each */
-    uint64_t sold_out;      /* by the suggested safety stock */
+    struct buffer policies; /* a struct import_policy for each entry of `levels` */
+    /* The number of stock levels that the suggested safety stock would leave with nothing
+     * available. */
+    uint64_t sold_out;
     uint64_t refused;
     int64_t run_ms;
     struct verb *verb;
@@ -68,7 +70,8 @@ static void take_change(const hf_v1_report_row *row)
         return;
     }
     uint32_t known = changes.levels.count;
-    /* A row can come twice if sales move it between pages. */
+    /* Skip duplicates. A row can appear on two pages if a sale changes its rank between the
+     * requests. */
     if (stock_keys_add(&changes.levels, bytes_of_string(row->sku), row->warehouse) == known) {
         buffer_append(&changes.policies, &policy, sizeof policy);
         changes.sold_out += row->available > 0 && more_withheld >= row->available;

@@ -1,6 +1,6 @@
 /*
- * report_simple.c - `holdfast report best-sellers|turnover|accuracy|rates`: the reports that only
- * print.
+ * report_simple.c - `holdfast report best-sellers|turnover|accuracy|rates`: the reports that print
+ * the node's rows and take no further action.
  */
 #include "report_pages.h"
 

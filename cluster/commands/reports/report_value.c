@@ -1,6 +1,6 @@
 /*
- * report_value.c - `holdfast report value`: units on hand times unit costs from a file. The ledger
- * holds no prices, so this report is computed here rather than in the node.
+ * report_value.c - `holdfast report value`: multiplies the units on hand by unit costs from a file.
+ * The ledger holds no prices, so this report is computed here rather than in the node.
  */
 #include <inttypes.h>
 
@@ -16,7 +16,7 @@ static struct unit_costs costs;
 struct valuation {
     struct report_output *output;
     money value;
-    int64_t units; /* that have a cost */
+    int64_t units; /* the units on hand whose cost is known */
     uint64_t levels_without_cost;
     bool overflowed;
 };

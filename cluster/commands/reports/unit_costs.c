@@ -17,7 +17,8 @@ static size_t count_digits(struct bytes text, size_t from)
     return end - from;
 }
 
-/* 12, 12.5 or 12,5. Further decimals, as spreadsheets store them, are rounded. */
+/* Parses a cost such as "12", "12.5" or "12,5". Rounds it to DECIMALS places, because spreadsheets
+ * may store more. */
 static bool read_cost(const struct table_file *file, uint64_t *cost, struct error *error)
 {
     struct bytes text = table_file_text(file, COLUMN_COST);
