@@ -1,4 +1,5 @@
-# Replication: libraft's core behind the rules of docs/internals/replication.md. Knows neither the ledger nor a disk; transport/ alone knows libuv.
+# Replication: wraps libraft's core and enforces the rules in docs/internals/replication.md. This library does no I/O
+# and does not depend on the ledger. Only transport/ uses libuv.
 raft_core_sources = files(
   'apply.c', 'bootstrap.c', 'configuration.c', 'entry.c', 'feed.c',
   'filter_append.c', 'filter_shape.c', 'filter_term.c', 'filter_vote.c', 'freshness.c', 'halt.c',
@@ -7,5 +8,5 @@ raft_core_sources = files(
 raft_lib = static_library('replication', raft_core_sources,
   include_directories: 'include', dependencies: [base_dep, libraft])
 raft_dep = declare_dependency(link_with: raft_lib, include_directories: 'include', dependencies: [base_dep, libraft])
-raft_private = include_directories('.') # for tests that look inside a replica
+raft_private = include_directories('.') # for tests that use a replica's private headers
 subdir('transport')

@@ -1,4 +1,4 @@
-# Connections between members: apart from raft's core, which does no I/O and needs no libuv.
+# The connections between nodes. They are a separate library, so that the replica does no I/O and needs no libuv.
 peer_proto = custom_target('proto-peer',
   input: 'peer.proto',
   output: ['peer.pb-c.c', 'peer.pb-c.h'],
