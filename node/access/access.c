@@ -1,9 +1,8 @@
 /*
- * access.c - the door, and what is said at it. Who is not known hears no more than how to be; who
- * is hears what is missing, and who can give it.
+ * access.c - admits or refuses calls, and records refusals and admin actions in the audit log.
  *
- * The happy path: access_admit -> callers_find, remembered -> may it? -> the handler. What can fail
- * is the caller; each failure stands in the audit log.
+ * An unauthenticated client is told only how to authenticate. An authenticated caller is told which
+ * role it lacks and how an admin can grant it.
  */
 #include "access.h"
 
@@ -23,7 +22,7 @@
 
 #define UNDECIDED_PER_S 200
 
-/* ---- start ---- */
+/* ---- startup ---- */
 
 static void take_needs(struct access *access, const struct service *service)
 {
@@ -46,7 +45,7 @@ static const struct rpc_page *find_page(const struct pages *pages, const char *p
     return NULL;
 }
 
-/* Of a node that listens to other machines. */
+/* Warns about missing access control or TLS if the node is reachable from other machines. */
 static void warn_if_open(const struct node_options *options)
 {
     const char *words = NULL;
@@ -140,10 +139,12 @@ static bool refuse(struct rpc_denial *denial, enum rpc_status status)
     return false;
 }
 
-/* What a request needs of who sends it. */
+/* The permission that a request requires. */
 struct demand {
     enum access_need need;
-    bool is_whole; /* for every stock there is; else some will do, and what it touches is judged */
+    /* Whether the permission must cover all stock levels. If not, any scope is admitted, and the
+     * stock levels that the request touches are checked later. */
+    bool is_whole;
 };
 
 static bool refuse_need(struct rpc_denial *denial, const struct caller *caller,
@@ -160,14 +161,17 @@ static bool refuse_need(struct rpc_denial *denial, const struct caller *caller,
     return refuse(denial, RPC_PERMISSION_DENIED);
 }
 
-/* Where the call was made first, as says who has handed it on; NULL: it was made here. */
+/* Returns the original client's address, as reported by a gateway or a forwarding follower. Returns
+ * NULL if the client called this node directly. */
 static const char *behalf_of(const struct rpc_call *call)
 {
     const char *guest = rpc_call_metadata(call, METADATA_FOR);
     return guest != NULL ? guest : rpc_call_metadata(call, METADATA_FORWARDED);
 }
 
-/* Anybody may name a guest: that must not hide from where a follower has got the call. */
+/* If a follower forwarded a call that has METADATA_FOR, returns the address from which the follower
+ * received it. Otherwise returns NULL. Any client can set METADATA_FOR, so that header must not
+ * hide the real address in the audit log. */
 static const char *via_of(const struct rpc_call *call)
 {
     return rpc_call_metadata(call, METADATA_FOR) != NULL
@@ -188,12 +192,16 @@ static void note_refusal(struct access *access, const struct rpc_call *call, con
                                                             .outcome = outcome});
 }
 
-/* ---- who it is, and whether that is enough ---- */
+/* ---- authentication and role checks ---- */
 
-/* After a start, or behind the leader, a node does not know the latest users and roles. A follower
- * that is not behind has a state of two heartbeats ago, or a younger one. A process that was held
- * up may take itself for the leader though it has long been replaced; while it has heard a majority
- * within an election timeout, nobody else leads. */
+/*
+ * Returns true if this node's copy of the users and roles is recent. That is not the case right
+ * after a start, or while the node lags behind the leader.
+ *
+ * The state of a healthy follower is at most two heartbeats old. A leader needs the age check too,
+ * because a process that was paused may have been replaced without noticing. No other leader exists
+ * if it has heard from a majority within an election timeout.
+ */
 static bool knows_latest(const struct access *access)
 {
     const struct core *core = access->core;
@@ -202,8 +210,9 @@ static bool knows_latest(const struct access *access)
            core_state_age(core, &age_ms) && age_ms < core->config.election_timeout_ms;
 }
 
-/* False: `denial` has the whole reason, for the audit log. *is_strange: the caller is to hear
- * nothing of it. */
+/* Authenticates a credential and checks it against `demand`. On a refusal, returns false and stores
+ * the full reason in `denial` for the audit log. *is_strange is set if the reason must be hidden
+ * from the client. */
 static bool judge(struct access *access, const struct credential *credential, struct demand demand,
                   struct caller **caller, struct rpc_denial *denial, bool *is_strange)
 {
@@ -230,7 +239,7 @@ static bool judge(struct access *access, const struct credential *credential, st
     return refuse_need(denial, *caller, demand);
 }
 
-/* Who is not known hears no more than how to be. */
+/* Replaces the reason with a generic message if the client is not authenticated. */
 static void choose_words(bool is_strange, struct rpc_denial *denial)
 {
     if (is_strange) {
@@ -239,7 +248,8 @@ static void choose_words(bool is_strange, struct rpc_denial *denial)
     }
 }
 
-/* Notes it, and leaves the words that the caller hears. */
+/* Writes a refusal to the audit log, and leaves the message for the client in `denial`. If this
+ * node's users may be out of date, the refusal becomes UNAVAILABLE and is not logged. */
 static void settle_denial(struct access *access, const struct rpc_call *call, const char *what,
                           const struct caller *caller, bool is_strange, struct rpc_denial *denial)
 {
@@ -254,7 +264,7 @@ static void settle_denial(struct access *access, const struct rpc_call *call, co
     choose_words(is_strange, denial);
 }
 
-/* ---- the door ---- */
+/* ---- admission ---- */
 
 static const struct service_method *method_of(const struct access *access,
                                               const struct rpc_errand *errand)
@@ -262,8 +272,9 @@ static const struct service_method *method_of(const struct access *access,
     return errand->method != SIZE_MAX ? &access->service->about[errand->method] : NULL;
 }
 
-/* Pages are for readers; what is not there is told to them, too. Figures are of all stocks
- * together, and name those that sell well. */
+/* Returns the permission that a request requires. Pages and unknown paths require `read`. A
+ * generated page (/metrics) requires `read` for all stock levels, because it reports totals and
+ * names the best-selling SKUs. */
 static struct demand demand_of(const struct service_method *method, const struct rpc_errand *errand)
 {
     return (struct demand){
@@ -272,7 +283,9 @@ static struct demand demand_of(const struct service_method *method, const struct
     };
 }
 
-/* The leader's state is the latest, and this one's will be when a Watch has begun. */
+/* Returns true if a follower should postpone the decision on a credential that it would refuse. The
+ * call is checked again against the latest users, either by the leader or, for a Watch, by this
+ * node after a linearizable read. */
 static bool is_leaders_to_judge(struct access *access, const struct service_method *method,
                                 const struct credential *credential)
 {
@@ -281,8 +294,9 @@ static bool is_leaders_to_judge(struct access *access, const struct service_meth
     return method != NULL && method->is_judged_late && can_be_told && !core_leads(access->core);
 }
 
-/* A token that was just made is known here in a moment, so few calls go on undecided, and a
- * stranger must not have each node take in what another refuses. */
+/* Limits the rate of undecided calls. Legitimate ones are rare, because a new token reaches this
+ * node quickly. Without the limit, an unauthenticated client could make followers accept any number
+ * of requests that the leader then refuses. */
 static bool may_go_undecided(struct access *access)
 {
     uint64_t second = uv_now(access->loop) / 1000;
@@ -350,7 +364,7 @@ void access_note_doubted(struct access *access, const struct rpc_call *call,
     const struct service_method *method = service_method_of(access->service, call);
     struct credential credential;
     struct caller *caller = NULL;
-    struct rpc_denial whole; /* the doubt has only what a stranger may hear */
+    struct rpc_denial whole; /* the full reason, which `doubt` may hide */
     bool is_strange;
     credential_read(call, &credential);
     bool may = judge(access, &credential, (struct demand){method->need, false}, &caller, &whole,
@@ -359,7 +373,7 @@ void access_note_doubted(struct access *access, const struct rpc_call *call,
                  may ? doubt->why.text : whole.why.text);
 }
 
-/* ---- for handlers ---- */
+/* ---- functions for handlers ---- */
 
 bool access_is_undecided(const struct access *access, const struct rpc_call *call)
 {
@@ -396,7 +410,7 @@ bool access_caller(struct access *access, struct rpc_call *call, const struct ca
     return false;
 }
 
-/* ---- what is executed ---- */
+/* ---- authorizing commands and reads ---- */
 
 static enum rpc_status status_of(enum scope_answer answer)
 {
@@ -415,7 +429,7 @@ bool access_judge(void *context, const struct ledger_command *command, struct er
     struct access_judgement *judgement = context;
     const struct caller *caller = judgement->caller;
     if (command->kind == LEDGER_BATCH) {
-        return true; /* each of its commands was judged */
+        return true; /* its commands were authorized one by one */
     }
     enum access_need need = judgement->access->command_needs[command->kind];
     judgement->is_admins |= need == NEED_ADMIN;
@@ -456,7 +470,7 @@ void access_refuse(struct access *access, struct rpc_call *call, enum rpc_status
     rpc_call_fail(call, status, "%s", why->text);
 }
 
-/* ---- what admins do ---- */
+/* ---- auditing admin actions ---- */
 
 static void note_act(struct access *access, const struct rpc_call *call, const char *what,
                      const char *outcome)
@@ -490,7 +504,7 @@ void access_note_outcome(struct access *access, const struct rpc_call_outcome *o
                                                    : rpc_status_name(outcome->status));
 }
 
-/* ---- for the forwarder ---- */
+/* ---- forwarding ---- */
 
 bool access_can_hand_on(const struct access *access, const struct rpc_call *call)
 {

@@ -1,15 +1,17 @@
 /*
- * access.h - who may do what on this node (docs/operating/security.md).
+ * access.h - authentication and authorization of calls (docs/operating/security.md).
  *
- *   a request's headers ─► access_admit       the one door: who is it, and may it call this at all?
- *   its handler         ─► access_caller      the same again, as things stand now
- *                       ─► access_judge       each command, by the stocks that it touches
- *                          access_may_read    ... and each read
+ * A call is checked in up to three steps:
+ * - access_admit runs when the request headers arrive. It identifies the caller, and checks that
+ *   the caller has the role that the method requires.
+ * - access_caller runs in the handler. It repeats that check if the result may be out of date.
+ * - access_judge and access_may_read check a command or a read against the SKUs and warehouses that
+ *   the caller may access.
  *
- * The node that executes judges. A follower that does not know somebody hands the call to the
- * leader, whose state is the latest.
+ * The node that executes a call authorizes it. If a follower does not know a caller, it forwards
+ * the call to the leader, which has the latest users.
  *
- * Threads: the loop's. While access is off nobody is asked, and there is no caller.
+ * Threads: event loop only. If access control is off, nothing is checked and calls have no caller.
  */
 #ifndef NODE_ACCESS_ACCESS_H
 #define NODE_ACCESS_ACCESS_H
@@ -29,24 +31,25 @@ struct access {
     struct core *core;
     const struct service *service;
     uv_loop_t *loop;
-    bool forwards_over_tls; /* set by the owner before the first call */
+    bool forwards_over_tls; /* the owner sets this before the first call */
 
-    struct callers *callers;   /* NULL: access is off */
-    struct caller *undecided;  /* who is the leader's to judge; */
-    uint64_t undecided_second; /* so many calls in this second */
+    struct callers *callers; /* NULL if access control is off */
+    /* Placeholder caller for calls that a follower admits without being able to authorize them. */
+    struct caller *undecided;
+    uint64_t undecided_second; /* the second that undecided_count refers to */
     unsigned undecided_count;
     enum access_need command_needs[LEDGER_CLIENT_KINDS];
-    const struct rpc_page *login; /* what a browser sees that nobody has logged in with */
+    const struct rpc_page *login; /* the page shown to a browser that is not logged in */
     struct audit_log audit;
 };
 
-/* Are the files good that would be read at a start? */
+/* Validates the admin token file and the JWT key file, without keeping them open. */
 bool access_check(const struct node_options *options, struct error *error);
-/* The first three members must be set. */
+/* Initializes access control. `core`, `service` and `loop` must already be set. */
 bool access_open(struct access *access, const struct node_options *options,
                  const struct pages *pages, struct error *error);
 void access_close(struct access *access);
-/* Now and then. */
+/* Reloads changed credential files and maintains the audit log. Call it periodically. */
 void access_upkeep(struct access *access, uint64_t now_ms);
 
 static inline bool access_is_on(const struct access *access)
@@ -54,60 +57,67 @@ static inline bool access_is_on(const struct access *access)
     return access->callers != NULL;
 }
 
-/* rpc_server_config.admit. */
+/* Implements rpc_server_config.admit. */
 bool access_admit(struct access *access, struct rpc_call *call, const struct rpc_errand *errand,
                   struct rpc_denial *denial);
-/* rpc_server_config.on_doubted: the leader never hears of this call, so the refusal is noted here.
- */
+/* Implements rpc_server_config.on_doubted. An undecided call was refused before it could be
+ * forwarded, so this node writes the refusal to the audit log. */
 void access_note_doubted(struct access *access, const struct rpc_call *call,
                          const struct rpc_denial *doubt);
 
-/* True: the call is to go to the leader, if there is one, for this node can't judge it. */
+/* Returns true if this node admitted the call without being able to authorize it. A follower must
+ * forward such a call to the leader. */
 bool access_is_undecided(const struct access *access, const struct rpc_call *call);
-/* Who calls, for what is executed here and now. False: the call is answered, for it is not let in
- * any more. *caller NULL: access is off. */
+/* Gets the caller of a call that this node is about to execute, and authenticates it again if
+ * necessary. Sets *caller to NULL if access control is off. Returns false if the caller is no
+ * longer admitted, in which case the call has been answered with an error. */
 bool access_caller(struct access *access, struct rpc_call *call, const struct caller **caller);
 
-/* Nothing has changed for who calls: for streams, which are asked now and then. */
+/* Returns true if the caller's identity and roles are still up to date. Streams check this
+ * periodically. */
 bool access_is_current(const struct access *access, const struct rpc_call *call);
 
-/* ---- what is executed ---- */
+/* ---- authorizing commands and reads ---- */
 
 struct access_judgement {
     struct access *access;
     const struct caller *caller;
-    enum rpc_status status; /* of the refusal; OK: it has refused nothing */
-    bool is_admins;         /* a command was among them that only an admin may send */
+    enum rpc_status status; /* status of the refusal, or RPC_OK if nothing was refused */
+    bool is_admins;         /* at least one command requires the admin role */
 };
 
-/* May the caller send this command? False: why not, and the judgement has the status. */
+/* Returns true if the caller may send this command. Otherwise sets `error` and the `status` of the
+ * first argument, which is a struct access_judgement. */
 bool access_judge(void *judgement, const struct ledger_command *command, struct error *error);
 
-/* For a read or a Watch that is about to begin. False: the call has been refused. */
+/* Authorizes a read or a Watch that is about to begin. Returns false if the call has been
+ * refused. */
 bool access_may_read(struct access *access, struct rpc_call *call, const struct caller *caller,
                      const ProtobufCMessageDescriptor *type, const void *request);
 
-/* Answers a call that was judged so. */
+/* Fails a call that was not authorized, and writes the refusal to the audit log. */
 void access_refuse(struct access *access, struct rpc_call *call, enum rpc_status status,
                    const struct error *why);
 
-/* ---- for the forwarder ---- */
+/* ---- forwarding ---- */
 
-/* What the other node has to know of who calls; `metadata` has room for ACCESS_METADATA. Views
- * `scratch`, which is the caller's to free, and the call. */
+/* Stores the headers that identify the caller to the leader in `metadata`, which must have
+ * ACCESS_METADATA elements. Returns the number of headers. Their values point into the call and
+ * into `scratch`, which must be freed afterwards. */
 #define ACCESS_METADATA 2
 size_t access_hand_on(const struct rpc_call *call, struct rpc_metadata *metadata,
                       struct buffer *scratch);
-/* Can it be handed on at all? By its certificate somebody is known to this node alone, unless nodes
- * speak TLS to each other. */
+/* Returns true if the caller's identity can be forwarded. An identity from a client certificate can
+ * be forwarded only if nodes connect to each other with TLS. */
 bool access_can_hand_on(const struct access *access, const struct rpc_call *call);
 
-/* ---- for who counts calls ---- */
+/* ---- auditing ---- */
 
-/* A call has ended that a handler had: what admins do is told. */
+/* Writes the outcome of a finished call to the audit log, if the call was an admin action or a
+ * backup. */
 void access_note_outcome(struct access *access, const struct rpc_call_outcome *outcome,
                          enum ledger_verdict verdict);
-/* An Execute that has commands of admins among others goes into the log. */
+/* Records in the audit log that an Execute batch contains admin commands. */
 void access_note_batch(struct access *access, const struct rpc_call *call);
 
 /* ---- users.c ---- */

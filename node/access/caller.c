@@ -1,6 +1,6 @@
 /*
- * caller.c - grants are few, and are gone through; most callers have one for everything, and are
- * not asked further. Nothing here can fail.
+ * caller.c - a caller's grants. The list is short, so it is searched linearly. Most callers have a
+ * grant for all stock levels, which makes the search unnecessary.
  */
 #include "caller.h"
 
@@ -17,8 +17,8 @@ struct caller *caller_new(struct bytes name)
     return caller;
 }
 
-/* Who sells or keeps stocks may look at them, too, and an admin may do everything. The backup role
- * includes no other. */
+/* Returns the bit set of the needs that a role satisfies. `sell` and `stock` include `read`, and
+ * `admin` includes everything. `backup` includes no other role. */
 static unsigned needs_of(enum access_need role)
 {
     unsigned all =
@@ -35,7 +35,7 @@ void caller_grant(struct caller *caller, enum access_need role, struct bytes sku
 {
     bool is_whole = sku_prefix.len == 0 && warehouse == 0;
     if ((role == NEED_ADMIN || role == NEED_BACKUP) && !is_whole) {
-        return; /* there is no part of a cluster that could be meant */
+        return; /* these roles apply to the whole cluster and cannot be scoped */
     }
     struct caller_grant grant = {
         .needs = needs_of(role),

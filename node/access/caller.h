@@ -1,9 +1,9 @@
 /*
- * caller.h - who calls, and what for: a name, and grants, each of them a role for all stocks or for
- * some.
+ * caller.h - an authenticated caller, which has a name and a list of grants. A grant gives a role
+ * for all stock levels, or only for a SKU prefix or a warehouse.
  *
- * A caller is made once and shared by all its calls; it does not change any more then. Ownership:
- * counted; the last one that lets go frees it. Threads: the loop's.
+ * A caller is built once, and is then immutable and shared by all its calls.
+ * Ownership: reference-counted. Threads: event loop only.
  */
 #ifndef NODE_ACCESS_CALLER_H
 #define NODE_ACCESS_CALLER_H
@@ -13,28 +13,28 @@
 #include "needs.h"
 
 struct caller_grant {
-    unsigned needs; /* that it fulfils: a bit for each */
-    size_t prefix;  /* in `texts`: of the SKUs that it is for; */
+    unsigned needs; /* bit set of the access_need values that the grant satisfies */
+    size_t prefix;  /* offset of the SKU prefix in caller.texts */
     size_t prefix_len;
-    uint32_t warehouse; /* 0: any */
+    uint32_t warehouse; /* 0 means all warehouses */
 };
 
 struct caller {
     unsigned references;
-    uint64_t changes; /* callers.c: of those who are known, as they were when it was found, */
-    int64_t until_s;  /* and for how long it holds; 0: it never does */
+    uint64_t changes; /* the change counter of callers.c when the caller was looked up */
+    int64_t until_s;  /* Unix time at which the lookup expires; 0 is always expired */
     char name[LIMIT_ID_BYTES + 1];
-    unsigned needs;       /* fulfilled for some stock at least */
-    unsigned whole_needs; /* ... for every stock */
+    unsigned needs;       /* bit set of the needs satisfied for at least some stock levels */
+    unsigned whole_needs; /* bit set of the needs satisfied for all stock levels */
     struct caller_grant *grants;
     size_t grant_count;
     struct buffer texts;
 };
 
-/* With one reference, and without any grant. The name is cut where it is too long. */
+/* Creates a caller with one reference and no grants. A name that is too long is truncated. */
 struct caller *caller_new(struct bytes name);
-/* What a role is for is named by its own need: NEED_SELL for `sell`, which may read, too. Only one
- * without limits makes an admin. */
+/* Adds a grant. A role is identified by its main need, such as NEED_SELL for `sell`, which also
+ * allows reading. An admin or backup grant is ignored if it has a SKU prefix or a warehouse. */
 void caller_grant(struct caller *caller, enum access_need role, struct bytes sku_prefix,
                   uint32_t warehouse);
 
@@ -44,26 +44,26 @@ static inline struct caller *caller_keep(struct caller *caller)
     return caller;
 }
 
-void caller_let_go(void *caller); /* NULL is fine */
+void caller_let_go(void *caller); /* drops a reference; accepts NULL */
 
-/* For some stocks at least? */
+/* Returns true if the caller has the permission for at least some stock levels. */
 static inline bool caller_may(const struct caller *caller, enum access_need need)
 {
     return (caller->needs & 1u << need) != 0;
 }
 
-/* For every stock there is? */
+/* Returns true if the caller has the permission for all stock levels. */
 static inline bool caller_may_all(const struct caller *caller, enum access_need need)
 {
     return (caller->whole_needs & 1u << need) != 0;
 }
 
-/* For these: of SKUs that begin so, in this warehouse. An empty text is all SKUs, 0 all warehouses.
- */
+/* Returns true if the caller has the permission for all SKUs that begin with `sku` in `warehouse`.
+ * An empty `sku` means all SKUs, and warehouse 0 means all warehouses. */
 bool caller_may_touch(const struct caller *caller, enum access_need need, struct bytes sku,
                       uint32_t warehouse);
 
-/* Appends what it may, for people: "sell for SKUs that begin with 'A', read". */
+/* Appends a description of the grants, such as "sell for SKU prefix 'A', read". */
 void caller_describe(const struct caller *caller, struct buffer *out);
 
 #endif

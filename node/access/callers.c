@@ -1,9 +1,9 @@
 /*
- * callers.c - a table of those who called lately, found by a hash of what they show, which is then
- * compared as a whole and in constant time.
+ * callers.c - looks up callers and caches the results.
  *
- * The happy path: callers_find -> remembered. Else the ledger is asked, or a signature checked.
- * What can fail: the caller, who is not known; files, at the start and whenever they have changed.
+ * The cache is indexed by a hash of the credential. On a hit, the whole credential is compared in
+ * constant time. On a miss, the token is looked up in the ledger, or the JWT's signature is
+ * verified.
  */
 #include "callers.h"
 
@@ -17,15 +17,16 @@
 #include "tls/secret.h"
 #include "tls/token.h"
 
-/* Each takes some hundred bytes, and what it shows. As many as there are connections. */
+/* Number of cache slots, which equals the connection limit. An entry takes a few hundred bytes plus
+ * the credential. */
 #define LIMIT_KNOWN_CALLERS 4096
-/* What was found holds for so long, whatever its end is. */
+/* Maximum lifetime of a cache entry, even if the credential is valid for longer. */
 #define KNOWN_FOR_S 300
-/* Of the admin's token: it is looked for by strangers. */
+/* Minimum length of the admin token, which attackers may try to guess. */
 #define LEAST_TOKEN_BYTES 16
 
 struct known {
-    struct caller *caller; /* NULL: the place is free */
+    struct caller *caller; /* NULL if the slot is free */
     enum credential_kind kind;
     struct buffer shown;
 };
@@ -36,11 +37,11 @@ struct callers {
     struct kept_file keys_file;
     struct buffer admin_token;
     struct jwk_set *keys;
-    uint64_t renewals; /* of the files */
+    uint64_t renewals; /* number of times that a file was reloaded */
     struct known known[LIMIT_KNOWN_CALLERS];
 };
 
-/* ---- files ---- */
+/* ---- credential files ---- */
 
 static void doubt_file(const char *path, const struct stat *status)
 {
@@ -155,9 +156,9 @@ void callers_close(struct callers *callers)
     free(callers);
 }
 
-/* ---- who it is ---- */
+/* ---- lookup ---- */
 
-/* Somebody of this name, with what the user of the name may, and everybody. */
+/* Creates a caller that has the grants of the user `name` and those of the user `anonymous`. */
 static struct caller *make(const struct callers *callers, struct bytes name)
 {
     const struct users *users = &callers->config.users;
@@ -196,7 +197,7 @@ static enum callers_answer find_jwt(const struct callers *callers, struct bytes 
     return CALLER_FOUND;
 }
 
-/* Of the ledger. */
+/* Looks up the token of a ledger user. */
 static enum callers_answer find_token(const struct callers *callers, struct bytes token,
                                       int64_t now_s, struct caller **out, struct error *why)
 {
@@ -253,7 +254,7 @@ static enum callers_answer look_up(const struct callers *callers, enum credentia
     return CALLER_FOUND;
 }
 
-/* Grows with whatever could make somebody else of a caller. */
+/* Returns a counter that increases whenever a user or a credential file changes. */
 static uint64_t changes_of(const struct callers *callers)
 {
     const struct users *users = &callers->config.users;
@@ -285,7 +286,7 @@ enum callers_answer callers_find(struct callers *callers, const struct credentia
     const struct users *users = &callers->config.users;
     bool was_busy = users->is_busy(users->context);
     enum callers_answer answer = look_up(callers, kind, text, now_s, &caller, why);
-    if (!was_busy && users->is_busy(users->context)) { /* a read has failed: roles may be missing */
+    if (!was_busy && users->is_busy(users->context)) { /* a read failed, so roles may be missing */
         caller_let_go(caller);
         error_set(why, "this node cannot read its state; nothing was executed, try another node");
         return CALLER_LATER;

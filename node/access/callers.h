@@ -1,10 +1,11 @@
 /*
- * callers.h - from what a call shows to who that is: the admin whose token stands in a file, users
- * of the ledger by name or token, and whom others vouch for by a JWT.
+ * callers.h - maps a credential to a caller. The credential can be the admin token from a file, the
+ * token of a ledger user, the name in a client certificate, or a JWT.
  *
- * Whoever was found is remembered until something changes that could make them somebody else: a
- * user, a key, the admin's token, or the time. Ownership: the texts of the configuration are the
- * owner's. Threads: the loop's. Bounds: LIMIT_KNOWN_CALLERS are remembered.
+ * A result is cached until it expires, or until a user, the JWT keys or the admin token changes.
+ *
+ * Ownership: the strings in the configuration are borrowed. Threads: event loop only.
+ * Bounds: the cache holds up to LIMIT_KNOWN_CALLERS callers.
  */
 #ifndef NODE_ACCESS_CALLERS_H
 #define NODE_ACCESS_CALLERS_H
@@ -16,52 +17,56 @@
 #define ADMIN_NAME     "admin"
 #define ANONYMOUS_NAME "anonymous"
 
-/* The ledger's users. */
+/* The interface to the ledger's users. */
 struct users {
     void *context;
-    /* Grows whenever one has changed. */
+    /* Returns a counter that increases whenever a user changes. */
     uint64_t (*changes)(void *context);
-    /* Nothing below can be asked just now. */
+    /* Returns true if the ledger cannot be read right now. `grant` and `find` must then not be
+     * called. */
     bool (*is_busy)(void *context);
-    /* Gives the caller what the user of this name is granted. False: there is none. */
+    /* Adds the grants of the user `name` to a caller. Returns false if there is no such user. */
     bool (*grant)(void *context, struct bytes name, struct caller *to);
-    /* Whose token has this hash (tls/token.h), and how long it lasts still; 0 or less: it has
-     * ended. False: nobody's. */
+    /* Finds the owner of the token with this hash (tls/token.h). Sets *left_ms to the token's
+     * remaining lifetime, which is 0 or less if it has expired. Returns false if no user has the
+     * token. */
     bool (*find)(void *context, const char *hash, char name[LIMIT_ID_BYTES + 1], int64_t *left_ms);
 };
 
 struct callers_config {
     struct users users;
-    const char *admin_token; /* files; NULL: there is none */
+    const char *admin_token; /* this and jwt_keys are file paths; NULL if not configured */
     const char *jwt_keys;
     struct jwt_rules jwt_rules;
 };
 
 struct callers;
 
-/* NULL: a file that is no good, and why. */
+/* Returns NULL and sets `error` if a file is unreadable or invalid. */
 struct callers *callers_open(const struct callers_config *config, struct error *error);
-void callers_close(struct callers *callers); /* NULL is fine */
+void callers_close(struct callers *callers); /* accepts NULL */
 
 enum callers_answer {
     CALLER_FOUND,
-    CALLER_STRANGE, /* nobody whom we know: it should hear no more than that */
-    CALLER_ENDED,   /* who was known until now, or is not known here: it may hear why */
-    CALLER_LATER,   /* the ledger can't be asked just now */
+    CALLER_STRANGE, /* unknown credential; the client must not learn the reason */
+    CALLER_ENDED,   /* genuine but expired or not accepted; the client may learn the reason */
+    CALLER_LATER,   /* the ledger cannot be read right now */
 };
 
-/* Who calls. *found is the callers', until the next call of this function: keep it. */
+/* Looks up the caller for a credential. The cache owns *found, and the next call of this function
+ * may free it. Use caller_keep to retain it. */
 enum callers_answer callers_find(struct callers *callers, const struct credential *credential,
                                  int64_t now_s, struct caller **found, struct error *why);
 
 /* Checks the credential against the admin token alone; this needs no ledger. */
 bool callers_is_admin_token(const struct callers *callers, const struct credential *credential);
 
-/* Nothing has changed since the caller was found that could make it somebody else. */
+/* Returns true if the caller has not expired, and no user or credential file has changed since it
+ * was looked up. */
 bool callers_is_current(const struct callers *callers, const struct caller *caller, int64_t now_s);
 
-/* Now and then: have the files changed? Those that are no good are told, once, and the old ones
- * hold. */
+/* Reloads the files if they have changed. Call it periodically. If a changed file is invalid, one
+ * warning is logged and the previous contents stay in effect. */
 void callers_look(struct callers *callers, uint64_t now_ms);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * credentials.c - headers (RFC 6750, section 2.1) and certificates. What can fail is reading them:
- * then they are none, or strange.
+ * credentials.c - reads a credential from a bearer header (RFC 6750, section 2.1), a cookie or a
+ * client certificate.
  */
 #include "credentials.h"
 
@@ -26,7 +26,8 @@ static void take_name(struct credential *out, struct bytes name)
     }
 }
 
-/* A node speaks for its client, never for itself. */
+/* Reads the name from the client certificate. A forwarded call has the identity of the original
+ * client, never that of the forwarding node. */
 static void read_certificate(const struct rpc_call *call, struct credential *out)
 {
     const char *subject = rpc_call_subject(call);

@@ -1,6 +1,4 @@
-/*
- * credentials.h - what a call shows of who it is from. Nothing is judged here.
- */
+/* credentials.h - extracts the credential from a call, without validating it. */
 #ifndef NODE_ACCESS_CREDENTIALS_H
 #define NODE_ACCESS_CREDENTIALS_H
 
@@ -8,33 +6,34 @@
 #include "base/limits.h"
 #include "rpc/server.h"
 
-/* One node to another, about a call that it hands on: whom the certificate of its client names.
- * Counts only from a node. */
+/* Header of a forwarded call that carries the name from the client's certificate. It is trusted
+ * only if the call comes from a node. */
 #define METADATA_CALLER "holdfast-caller"
 
-/* A program to a node: the call is made for somebody else, who calls from this address. What the
- * connection's certificate says is not the caller's then. Anybody may say so, for who does only
- * loses by it. */
+/* Header with which a proxy, such as the gateway, marks a call that it makes on behalf of a client.
+ * The value is that client's address. The connection's certificate then does not identify the
+ * caller. Any client may send the header, because it can only reduce the sender's permissions. */
 #define METADATA_FOR "holdfast-for"
 
-/* The console's cookie. */
+/* The cookie in which the console stores its token. */
 #define ACCESS_COOKIE "holdfast-token"
 
 enum credential_kind {
     CREDENTIAL_NONE,
-    CREDENTIAL_TOKEN,       /* of ours, or somebody's JWT */
-    CREDENTIAL_CERTIFICATE, /* the name that a CA has confirmed */
-    CREDENTIAL_UNKNOWN,     /* an Authorization that is no bearer's */
+    CREDENTIAL_TOKEN,       /* a Holdfast token or a JWT */
+    CREDENTIAL_CERTIFICATE, /* the name in a verified client certificate */
+    CREDENTIAL_UNKNOWN,     /* malformed, such as an Authorization scheme other than Bearer */
 };
 
 struct credential {
     enum credential_kind kind;
-    struct bytes text; /* the call's, or `name` */
+    struct bytes text; /* points into the call or into `name` */
     char name[LIMIT_ID_BYTES + 1];
 };
 
-/* A token counts before the cookie, and both before the certificate, which may be there for the
- * connection's sake. */
+/* Reads the call's credential. The Authorization header takes precedence over the cookie. Both take
+ * precedence over a client certificate, which may be present only because the TLS connection
+ * requires one. */
 void credential_read(const struct rpc_call *call, struct credential *out);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * login.c - see the header. What can fail is a token that no cookie can carry: then the browser is
- * logged in by no cookie, and sees the page again.
+ * login.c - sets and deletes the login cookies. If a token contains characters that a cookie cannot
+ * hold, no cookie is set and the browser shows the login page again.
  */
 #include "login.h"
 
@@ -42,7 +42,8 @@ bool login_is_for(const struct rpc_page *page)
            strcmp(page->path, LOGIN_PATH) != 0;
 }
 
-/* A cookie may have what tokens have (RFC 6265, section 4.1.1). */
+/* Returns true if the text is not empty and consists of TOKEN_LETTERS, which are all valid in a
+ * cookie (RFC 6265, section 4.1.1). */
 static bool fits_cookie(struct bytes token)
 {
     for (size_t i = 0; i < token.len; i++) {
@@ -53,7 +54,8 @@ static bool fits_cookie(struct bytes token)
     return token.len > 0;
 }
 
-/* Appends what a cookie can't have as %XX, which the page reads again. */
+/* Appends `text` and percent-encodes the characters that do not fit in a cookie. The console
+ * decodes them. */
 static void append_encoded(struct buffer *out, const char *text)
 {
     for (const char *at = text; *at != '\0'; at++) {

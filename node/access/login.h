@@ -1,12 +1,12 @@
 /*
- * login.h - how a browser shows who uses it: a page that takes a token, which is kept in a cookie
- * that no script can read.
+ * login.h - browser login. The login page asks for a token, which is then stored in an HttpOnly
+ * cookie.
  *
- *   GET /login                              the page
- *   GET /login, Authorization: Bearer ...   the same, and the cookie, if somebody has this token
- *   GET /login, Holdfast-Logout: 1          the same, and the cookie ends
+ *   GET /login                              returns the page
+ *   GET /login, Authorization: Bearer ...   also sets the cookie, if the token is valid
+ *   GET /login, Holdfast-Logout: 1          also deletes the cookie
  *
- * Both headers are such that a page elsewhere can't have them sent.
+ * A page from another site cannot make a browser send either header.
  */
 #ifndef NODE_ACCESS_LOGIN_H
 #define NODE_ACCESS_LOGIN_H
@@ -15,16 +15,19 @@
 
 #define LOGIN_PATH "/login"
 
-/* The page, and what it is made of: for everybody who does not log in just now. */
+/* Returns true if the page is served without authentication. This applies to the assets of the
+ * login page, and to the login page itself unless the request has an Authorization header. */
 bool login_is_open(const struct rpc_call *call, const struct rpc_page *page);
-/* Does a person look at this one, who should see the login instead of a refusal? */
+/* Returns true for an HTML page, for which a refused browser gets the login page instead of an
+ * error. */
 bool login_is_for(const struct rpc_page *page);
-/* Somebody of this name is known by the token: the answer gets the cookie, and one that tells the
- * page who it is. */
+/* Adds two cookies to the response after a successful login. One holds the token, and the other
+ * holds the user name for the console to display. */
 void login_begin(struct rpc_call *call, const struct credential *credential, const char *name);
-/* The cookie ends, if that is asked for. */
+/* Deletes the cookies if the call is a logout request. */
 void login_end(struct rpc_call *call, const struct rpc_page *page);
-/* It ends, for nobody is known by it any more: the browser is to be nobody's again. */
+/* Deletes the cookies after their token was refused, so that the browser becomes anonymous
+ * again. */
 void login_forget(struct rpc_call *call);
 
 #endif

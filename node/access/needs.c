@@ -1,5 +1,6 @@
 /*
- * needs.c - the roles of proto/methods.toml, by path.
+ * needs.c - looks up a method's required role, as listed in proto/methods.toml, by the method's
+ * path.
  */
 #include "needs.h"
 
@@ -41,7 +42,7 @@ enum access_need access_need_of(const char *path)
 
 bool access_is_act(const char *path)
 {
-    /* These come by the thousand. The backup that they belong to has been logged. */
+    /* One backup makes thousands of these calls, and the backup itself has already been logged. */
     bool is_part = strcmp(path, CLUSTER "ReadBackup") == 0 || strcmp(path, CLUSTER "ReadLog") == 0;
     enum access_need need = access_need_of(path);
     return (need == NEED_ADMIN || need == NEED_BACKUP) && !is_part;

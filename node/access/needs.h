@@ -1,6 +1,6 @@
 /*
- * needs.h - what a caller must be allowed for each method: one row a method, and no node starts
- * with a method that has none.
+ * needs.h - the permission ("need") that each method requires. A node does not start if one of its
+ * methods is missing from the table.
  */
 #ifndef NODE_ACCESS_NEEDS_H
 #define NODE_ACCESS_NEEDS_H
@@ -8,22 +8,22 @@
 #include <stdbool.h>
 
 enum access_need {
-    NEED_UNSAID, /* there is no row */
-    NEED_READ,   /* look at stocks, orders and the cluster */
-    NEED_SELL,   /* reserve, deduct, release */
-    NEED_STOCK,  /* set, count and move stocks */
-    NEED_ADMIN,  /* settings, users, the cluster */
-    NEED_ANY,    /* Execute: what each of its commands needs */
+    NEED_UNSAID, /* the method is not in the table */
+    NEED_READ,   /* read stock levels, orders and cluster information */
+    NEED_SELL,   /* reserve, deduct and release */
+    NEED_STOCK,  /* set, count and move stock */
+    NEED_ADMIN,  /* manage settings, users and the cluster */
+    NEED_ANY,    /* Execute: each command is checked separately */
     NEED_BACKUP, /* take backups and read the log */
-    NEED_STATUS, /* see the members: every role may */
+    NEED_STATUS, /* list the members; every role allows this */
     NEED_COUNT
 };
 
-/* By the method's path: "/holdfast.v1.Ledger/Reserve". */
+/* Returns the need of the method with this path, such as "/holdfast.v1.Ledger/Reserve". */
 enum access_need access_need_of(const char *path);
-/* Is a call of it an act of an admin, or a backup, to be told in the audit log? */
+/* Returns true if calls of the method go into the audit log, as admin actions or backups. */
 bool access_is_act(const char *path);
-/* "sell", as a role is called that has it. */
+/* Returns the name of a role that satisfies the need, such as "sell". */
 const char *access_need_name(enum access_need need);
 
 #endif

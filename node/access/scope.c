@@ -1,7 +1,9 @@
 /*
- * scope.c - stocks by their names, and what orders, transfers and counts have of them. The state is
- * this node's, as it is now. What can fail is reading it, which ends the process elsewhere, too:
- * here it is SCOPE_UNKNOWN_YET.
+ * scope.c - checks access to a stock level, or to the stock levels in an order, a transfer or a
+ * count.
+ *
+ * Records are read from this node's current state. If a read fails, the result is
+ * SCOPE_UNKNOWN_YET, and handling the failure is left to the other readers of the state.
  */
 #include "scope.h"
 
@@ -46,7 +48,8 @@ static enum scope_answer fail_later(struct error *error)
     return SCOPE_UNKNOWN_YET;
 }
 
-/* Whether it is there is not told to who may not know. */
+/* Uses one message for a missing record and a forbidden one, so that the caller cannot learn
+ * whether the record exists. */
 static enum scope_answer refuse_unknown(const char *what, struct bytes id, struct error *error)
 {
     error_set(error,

@@ -1,5 +1,6 @@
 /*
- * scope.h - whether a caller may touch what is named, and the words if not. Private to access/.
+ * scope.h - checks a request against the SKUs and warehouses that the caller's grants cover. Unless
+ * the result is SCOPE_WITHIN, each function sets `error`. Private to access/.
  */
 #ifndef NODE_ACCESS_SCOPE_H
 #define NODE_ACCESS_SCOPE_H
@@ -9,27 +10,29 @@
 #include "caller.h"
 #include "ledger/ledger.h"
 
-/* Why something is refused that has nothing to do with who calls: the ledger can't be asked. */
 enum scope_answer {
     SCOPE_WITHIN,
     SCOPE_OUTSIDE,
-    SCOPE_UNKNOWN_YET, /* what the command means can't be looked up just now */
+    SCOPE_UNKNOWN_YET, /* the ledger cannot be read right now, so the check is undecided */
 };
 
-/* A SKU, or all that begin so: see caller_may_touch. */
+/* Checks access to a SKU or a SKU prefix, as caller_may_touch does. */
 enum scope_answer scope_stock(const struct caller *caller, enum access_need need, struct bytes sku,
                               uint32_t warehouse, struct error *error);
-/* All that an order has lines of. One that is not there is SCOPE_WITHIN, unless it must be: a
- * command on one that comes in this moment must not go round the question. */
+/* Checks access to every line of an order. A missing order is refused if `must_be` is set, and is
+ * SCOPE_WITHIN otherwise. `must_be` keeps a command from bypassing the check if the order is
+ * created between the check and the command's execution. */
 enum scope_answer scope_order(const struct caller *caller, enum access_need need,
                               struct ledger *ledger, struct bytes order_id, bool must_be,
                               struct error *error);
-/* The end of a transfer that `command` changes: the destination for a receipt, otherwise the
- * sources. A read, for which `command` is NULL, needs either end. */
+/* Checks access to the end of a transfer that `command` changes. This is the destination for a
+ * receipt or a supplier delivery, and otherwise the sources. For a read, `command` is NULL and
+ * either end is enough. */
 enum scope_answer scope_transfer(const struct caller *caller, enum access_need need,
                                  struct ledger *ledger, struct bytes transfer_id, bool closed,
                                  const struct ledger_command *command, struct error *error);
-/* This SKU in a count's warehouse; without a SKU, all that the count covers. */
+/* Checks access to `sku` in the warehouse of a count. If `sku` is empty, checks all SKUs that the
+ * count covers. A missing count is refused if `must_be` is set. */
 enum scope_answer scope_count(const struct caller *caller, enum access_need need,
                               struct ledger *ledger, struct bytes count_id, struct bytes sku,
                               bool must_be, struct error *error);
@@ -42,7 +45,7 @@ enum scope_answer scope_read(const struct caller *caller, struct ledger *ledger,
 
 /* ---- scope_commands.c ---- */
 
-/* The ledger NULL: it is busy. */
+/* `ledger` is NULL if the ledger cannot be read right now. */
 enum scope_answer scope_command(const struct caller *caller, enum access_need need,
                                 struct ledger *ledger, const struct ledger_command *command,
                                 struct error *error);

@@ -1,9 +1,11 @@
 /*
- * scope_commands.c - what a command touches: the stocks that it names, or those of the order,
- * transfer or count that it means.
+ * scope_commands.c - checks a command against the caller's scope.
  *
- * Commands that lines are named in touch these lines, and no others; those without mean all that
- * there is. `scope` in proto/methods.toml selects the function judge_<scope> for each command.
+ * A command that lists lines needs access to those lines only. A command without lines needs access
+ * to all stock levels of the order, transfer or count that it refers to.
+ *
+ * For each command, `scope` in proto/methods.toml names the function in this file that checks it.
+ * scope_command builds the table.
  */
 #include "scope.h"
 
@@ -22,7 +24,8 @@ static enum scope_answer touch(const struct asked *asked, struct bytes sku, uint
     return scope_stock(asked->caller, asked->need, sku, warehouse, asked->error);
 }
 
-/* A line that names no warehouse may be given any of the sources, if there are some. */
+/* Checks one line. If the line has no warehouse and the command lists sources, the ledger may
+ * choose any of the sources, so all of them are checked. */
 static enum scope_answer touch_line(const struct asked *asked, const struct ledger_line *line)
 {
     const struct ledger_sources *sources = &asked->command->sources;
@@ -46,7 +49,8 @@ static enum scope_answer touch_lines(const struct asked *asked)
     return answer;
 }
 
-/* The same SKUs in one warehouse; without any all that it has. */
+/* Checks the SKUs of the command's lines in `warehouse`. If there are no lines, checks the whole
+ * warehouse. */
 static enum scope_answer touch_in(const struct asked *asked, uint32_t warehouse)
 {
     const struct ledger_command *command = asked->command;
@@ -58,7 +62,7 @@ static enum scope_answer touch_in(const struct asked *asked, uint32_t warehouse)
     return answer;
 }
 
-/* The warehouse to which a return or a receipt is redirected, if any. */
+/* Checks the warehouse to which a return or a receipt is redirected, if any. */
 static enum scope_answer touch_destination(const struct asked *asked)
 {
     const struct ledger_command *command = asked->command;
@@ -71,8 +75,9 @@ static enum scope_answer touch_order(const struct asked *asked, struct bytes ord
     return scope_order(asked->caller, asked->need, asked->ledger, order_id, must_be, asked->error);
 }
 
-/* What makes an order, or changes one that is there. Then the others of its lines change with
- * SET_LINES, are held for longer with a ttl, and are confirmed with the order. */
+/* Checks a command that creates an order or changes an existing one. Access to the whole order is
+ * required if the command affects lines that it does not list. SET_LINES replaces those lines, a
+ * TTL extends their hold, and `confirm` confirms them. */
 static enum scope_answer judge_new_order(const struct asked *asked)
 {
     const struct ledger_command *command = asked->command;
@@ -106,13 +111,14 @@ static enum scope_answer judge_new_transfer(const struct asked *asked)
                                   : answer;
 }
 
-/* Goods in transit are not in the destination yet: its own staff receives them. */
+/* Checks only the source, or the destination for a supplier delivery. Shipped goods are not in the
+ * destination warehouse until its own staff receives them. */
 static enum scope_answer judge_shipment(const struct asked *asked)
 {
     return asked->command->from_outside ? judge_new_transfer(asked) : touch_lines(asked);
 }
 
-/* Its lines name no warehouse: that is the count's. */
+/* Checks the command's SKUs in the count's warehouse. The lines have no warehouse of their own. */
 static enum scope_answer judge_count(const struct asked *asked)
 {
     const struct ledger_command *command = asked->command;
@@ -144,7 +150,7 @@ static enum scope_answer judge_warehouse(const struct asked *asked)
     return touch_in(asked, ledger_warehouse(asked->command->warehouse));
 }
 
-/* All warehouses share an item. */
+/* An item is shared by all warehouses, so changing it requires access to the SKU in all of them. */
 static enum scope_answer judge_item(const struct asked *asked)
 {
     return touch(asked, asked->command->sku, 0);

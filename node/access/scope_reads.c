@@ -1,6 +1,9 @@
 /*
- * scope_reads.c - which stock levels a read shows. `scope` in proto/methods.toml selects the
- * function see_<scope>. A read that exceeds the caller's scope is refused, never filtered silently.
+ * scope_reads.c - checks a read against the caller's scope. A read that exceeds the scope is
+ * refused, never filtered silently.
+ *
+ * For each read, `scope` in proto/methods.toml names the function in this file that checks it. See
+ * the table `reads`.
  */
 #include "scope.h"
 
@@ -16,7 +19,7 @@ struct asked {
     struct error *error;
 };
 
-/* A field of the request, for the rules that several methods share. */
+/* Finds a field of the request by name, so that several methods can share a rule. */
 static const void *field_of(const struct asked *asked, const char *name, ProtobufCType type)
 {
     const ProtobufCMessage *request = asked->request;
@@ -58,9 +61,9 @@ static enum scope_answer see_each_key(const struct asked *asked, Holdfast__V1__S
     return answer;
 }
 
-/* ---- a rule for each ---- */
+/* ---- the rules ---- */
 
-/* It tells of no stock. */
+/* The rule for reads that reveal nothing about stock levels. */
 static enum scope_answer see_none(const struct asked *asked)
 {
     (void)asked;
@@ -102,7 +105,8 @@ static enum scope_answer see_count(const struct asked *asked)
                        asked->error);
 }
 
-/* An item shows no stock, so a role for any one warehouse is enough. */
+/* Checks a SKU in any warehouse. An item contains no quantities, so a grant for one warehouse is
+ * enough. */
 static enum scope_answer see_anywhere(const struct asked *asked, const char *sku)
 {
     const struct caller *caller = asked->caller;
@@ -130,7 +134,8 @@ static enum scope_answer see_each_item(const struct asked *asked)
     return answer;
 }
 
-/* The page token of a search holds a key of the index, which may belong to any SKU. */
+/* A search that uses the index requires access to all SKUs, because its page token contains an
+ * index key that may belong to any SKU. */
 static enum scope_answer see_items(const struct asked *asked)
 {
     const Holdfast__V1__SearchItemsRequest *request = asked->request;
@@ -180,7 +185,8 @@ static enum scope_answer narrow(const struct asked *asked, enum scope_answer ans
     return answer;
 }
 
-/* With a SKU, warehouse 0 means 1; without one, any. */
+/* Checks a history filter. Warehouse 0 means warehouse 1 if the request has a SKU, and all
+ * warehouses otherwise. */
 static enum scope_answer see_changes(const struct asked *asked)
 {
     bool has_sku = text_of(asked, "sku")[0] != '\0';
@@ -188,7 +194,7 @@ static enum scope_answer see_changes(const struct asked *asked)
                   "specify sku and warehouse");
 }
 
-/* An order's changes are those of its lines. */
+/* The history of an order requires access to the order's lines. */
 static enum scope_answer see_history(const struct asked *asked)
 {
     const Holdfast__V1__ListHistoryRequest *request = asked->request;
@@ -204,7 +210,8 @@ static enum scope_answer see_past_stock(const struct asked *asked)
                                : narrow(asked, see_all(asked), "list the stock levels in keys");
 }
 
-/* Each SKU and prefix in each warehouse that it names; none is all. */
+/* Checks a SKU or a prefix in each warehouse that the request lists, or in all warehouses if it
+ * lists none. */
 static enum scope_answer see_watched(const struct asked *asked, const char *sku)
 {
     const Holdfast__V1__WatchRequest *request = asked->request;

@@ -1,6 +1,6 @@
 /*
- * users.c - the ledger's users, as callers.h asks for them: from this node's state as it is now. A
- * read that fails on damage halts the core, and is_busy is true from then on.
+ * users.c - implements struct users (callers.h) on this node's current state. If a read finds
+ * damage, the core halts and is_busy returns true from then on.
  */
 #include "access.h"
 #include "fatal.h"
@@ -56,7 +56,8 @@ static bool grant(void *context, struct bytes name, struct caller *to)
     return found;
 }
 
-/* Its end stands in ledger time, which goes at its own pace. */
+/* Returns a token's remaining lifetime. The expiry is in ledger time, which can differ from this
+ * node's wall clock. */
 static int64_t left_ms(const struct core *core, int64_t expires_ms)
 {
     int64_t now_ms = core_ledger_now_ms(core);
