@@ -1,8 +1,6 @@
 /*
- * jwk_set.c - from JSON to keys of OpenSSL, and what they say of a signature (RFC 7518 has the
- * members of each kind, and the algorithms).
- *
- * What can fail: the text, in words that name the key. A signature that is wrong is no failure.
+ * jwk_set.c - converts JSON Web Keys to OpenSSL keys, and verifies signatures with them. RFC 7518
+ * defines the key parameters and the algorithms.
  */
 #include "jwk_set.h"
 
@@ -20,40 +18,41 @@
 #include "base64.h"
 #include "tls/secret.h"
 
-/* What RFC 7518 wants at least, section 3.3; and at most, for each token costs it. */
+/* The minimum comes from RFC 7518, section 3.3. The maximum limits the cost of verifying a
+ * token. */
 #define LEAST_RSA_BITS 2048
 #define MOST_RSA_BITS  8192
 
-/* Of a coordinate on P-521, the largest curve. */
+/* Size of a coordinate on P-521, the largest supported curve. */
 #define MAX_COORDINATE_BYTES ((size_t)66)
 
 struct jwk {
     const struct algorithm *algorithm;
-    char *id;             /* NULL: it has none */
-    struct buffer secret; /* of HMAC */
-    EVP_PKEY *key;        /* of the others */
+    char *id;             /* `kid`; NULL if the key has none */
+    struct buffer secret; /* for HMAC */
+    EVP_PKEY *key;        /* for all other algorithms */
 };
 
 struct algorithm {
     const char *name;
     const char *type;              /* kty */
-    const char *curve;             /* crv; NULL: the key has none */
-    const EVP_MD *(*digest)(void); /* NULL: EdDSA, which has its own */
+    const char *curve;             /* crv; NULL if the key type has no curve */
+    const EVP_MD *(*digest)(void); /* NULL for EdDSA, whose digest is built in */
     bool (*take)(const json_t *from, struct jwk *key, struct error *error);
     bool (*verify)(const struct jwk *key, struct bytes text, struct bytes signature);
-    size_t bytes; /* of a coordinate, or of the shortest secret */
+    size_t bytes; /* size of an EC coordinate, or minimum size of an HMAC secret */
 };
 
 struct jwk_set {
     struct jwk keys[LIMIT_JWK_KEYS];
     size_t count;
-    size_t skipped;             /* signing keys that can't be used, */
-    struct error first_skipped; /* and the reason for the first one */
+    size_t skipped;             /* number of signing keys that cannot be used */
+    struct error first_skipped; /* why the first of them was skipped */
 };
 
-/* ---- members ---- */
+/* ---- key parameters ---- */
 
-/* Appends what a member says in base64url. */
+/* Decodes the base64url member `name` and appends it to `out`. */
 static bool take_bytes(const json_t *from, const char *name, struct buffer *out,
                        struct error *error)
 {
@@ -75,7 +74,7 @@ static bool take_number(const json_t *from, const char *name, BIGNUM **out, stru
     return good;
 }
 
-/* ---- kinds of keys ---- */
+/* ---- key types ---- */
 
 static bool take_secret(const json_t *from, struct jwk *key, struct error *error)
 {
@@ -85,7 +84,7 @@ static bool take_secret(const json_t *from, struct jwk *key, struct error *error
                       key->algorithm->name, key->algorithm->bytes));
 }
 
-/* A public key of this kind. NULL: it is none. */
+/* Builds a public key of the OpenSSL type `kind`. Returns NULL if the parameters are invalid. */
 static EVP_PKEY *make_key(const char *kind, OSSL_PARAM_BLD *parts)
 {
     EVP_PKEY *key = NULL;
@@ -123,7 +122,7 @@ static bool take_rsa(const json_t *from, struct jwk *key, struct error *error)
     return good;
 }
 
-/* A coordinate, with the zeros in front that some leave out. */
+/* Decodes an EC coordinate, and restores the leading zeros that some providers omit. */
 static bool take_coordinate(const json_t *from, const char *name, const struct algorithm *algorithm,
                             uint8_t *out, struct error *error)
 {
@@ -143,7 +142,7 @@ static bool take_coordinate(const json_t *from, const char *name, const struct a
 static bool take_ec(const json_t *from, struct jwk *key, struct error *error)
 {
     const struct algorithm *algorithm = key->algorithm;
-    uint8_t point[1 + 2 * MAX_COORDINATE_BYTES] = {4}; /* uncompressed */
+    uint8_t point[1 + 2 * MAX_COORDINATE_BYTES] = {4}; /* 4 marks an uncompressed point */
     if (!take_coordinate(from, "x", algorithm, point + 1, error) ||
         !take_coordinate(from, "y", algorithm, point + 1 + algorithm->bytes, error)) {
         return false;
@@ -157,7 +156,7 @@ static bool take_ec(const json_t *from, struct jwk *key, struct error *error)
     return key->key != NULL || error_set(error, "x and y are not a point on %s", algorithm->curve);
 }
 
-/* RFC 8037. */
+/* Reads an Ed25519 or Ed448 key (RFC 8037). */
 static bool take_edwards(const json_t *from, struct jwk *key, struct error *error)
 {
     const char *curve = key->algorithm->curve;
@@ -183,7 +182,7 @@ static bool verify_hmac(const struct jwk *key, struct bytes text, struct bytes s
            secret_equal(bytes_of(wanted, len), signature);
 }
 
-/* The salt is as long as the digest (RFC 7518, section 3.5). */
+/* Selects PSS padding with a salt as long as the digest (RFC 7518, section 3.5). */
 static bool use_pss(EVP_PKEY_CTX *context)
 {
     return EVP_PKEY_CTX_set_rsa_padding(context, RSA_PKCS1_PSS_PADDING) == 1 &&
@@ -215,7 +214,8 @@ static bool verify_pss(const struct jwk *key, struct bytes text, struct bytes si
     return verify_signature(key, true, text, signature);
 }
 
-/* A JWT has the two numbers as they are (RFC 7518, section 3.4), OpenSSL wants them in DER. */
+/* Verifies an ECDSA signature. A JWT concatenates R and S (RFC 7518, section 3.4), whereas OpenSSL
+ * expects DER. */
 static bool verify_ecdsa(const struct jwk *key, struct bytes text, struct bytes signature)
 {
     size_t half = key->algorithm->bytes;
@@ -264,7 +264,7 @@ static bool has_text(const json_t *object, const char *name, const char *wanted)
     return text != NULL && strcmp(text, wanted) == 0;
 }
 
-/* Returns NULL, and the reason, if no supported algorithm fits the key. */
+/* Returns the key's algorithm. Returns NULL and sets `error` if no supported algorithm fits. */
 static const struct algorithm *algorithm_of(const json_t *key, struct error *error)
 {
     bool is_named = json_object_get(key, "alg") != NULL;
@@ -317,7 +317,8 @@ static bool is_for_signatures(const json_t *key)
     return may_verify && (use == NULL || strcmp(use, "sig") == 0);
 }
 
-/* Two of one id and algorithm would leave it to chance which one a token is held against. */
+/* Checks that the key added last is distinguishable from the others. If two keys had the same id
+ * and algorithm, it would be ambiguous which one verifies a token. */
 static bool check_id(const struct jwk_set *set, struct error *error)
 {
     const struct jwk *added = &set->keys[set->count - 1];
@@ -334,7 +335,8 @@ static bool check_id(const struct jwk_set *set, struct error *error)
     return true;
 }
 
-/* A key that can't be used is skipped, and the others stay usable (RFC 7517, section 5). */
+/* Adds a key to the set. An unusable key is skipped, and the others stay usable (RFC 7517, section
+ * 5). */
 static bool add_key(struct jwk_set *set, const json_t *from, size_t place, struct error *error)
 {
     struct jwk key = {0};

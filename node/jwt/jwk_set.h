@@ -1,9 +1,10 @@
 /*
- * jwk_set.h - the keys by which tokens of others are known: a JWK set, as RFC 7517 has it.
+ * jwk_set.h - a JWK set (RFC 7517), which holds the keys that verify JWT signatures.
  *
- * Each key is good for one algorithm, so that a token can't choose: the one that it names, or the
- * usual one for its type.
- * Ownership: the set owns its keys. Threads: one at a time. Pure.
+ * Each key is bound to one algorithm, so that a token cannot choose the algorithm. It is the one in
+ * the key's `alg`, or else the default for the key's type.
+ *
+ * Ownership: the set owns its keys. Threads: one at a time. This module does no I/O.
  */
 #ifndef NODE_JWK_SET_H
 #define NODE_JWK_SET_H
@@ -16,9 +17,10 @@
 
 struct jwk_set;
 
-/* NULL: why it is none, with the key's place, from 0. Keys for encryption are left out. */
+/* Parses a JWK set, and ignores its encryption keys. Returns NULL and sets `error` if the set is
+ * invalid. The error identifies a key by its index, counted from 0. */
 struct jwk_set *jwk_set_read(struct bytes text, struct error *error);
-void jwk_set_free(struct jwk_set *set); /* NULL is fine */
+void jwk_set_free(struct jwk_set *set); /* accepts NULL */
 size_t jwk_set_count(const struct jwk_set *set);
 /* Returns how many signing keys were skipped as unsupported or invalid, and why the first was. */
 size_t jwk_set_skipped(const struct jwk_set *set, const char **first_reason);
@@ -27,10 +29,10 @@ size_t jwk_set_skipped(const struct jwk_set *set, const char **first_reason);
 
 struct jwk;
 
-/* The one that a token's header names; without an id, the only one. NULL: there is none, or it is
- * for another algorithm. */
+/* Finds the key for a token's `kid` and `alg`. If the token or the key has no id, they match only
+ * if the set has exactly one key. Returns NULL if no key matches. */
 const struct jwk *jwk_set_find(const struct jwk_set *set, const char *id, const char *algorithm);
-/* Is it this text's signature? */
+/* Returns true if `signature` is a valid signature of `text`. */
 bool jwk_verify(const struct jwk *key, struct bytes text, struct bytes signature);
 
 #endif

@@ -1,8 +1,8 @@
 /*
- * jwt.c - header, payload and signature, in base64url with dots between (RFC 7515, section 7.1).
- * Nothing of the payload is read before the signature is known to be good.
+ * jwt.c - parses and validates a JWT. A token consists of a header, a payload and a signature,
+ * encoded in base64url and separated by dots (RFC 7515, section 7.1).
  *
- * What can fail is the token: see enum jwt_outcome.
+ * The payload is not parsed until the signature has been verified.
  */
 #include "jwt.h"
 
@@ -17,10 +17,10 @@ struct parts {
     struct bytes header;
     struct bytes payload;
     struct bytes signature;
-    struct bytes signed_text; /* the first two */
+    struct bytes signed_text; /* the header, the dot and the payload */
 };
 
-/* False: there are not three. */
+/* Splits a token at its dots. Returns false unless there are exactly three parts. */
 static bool split(struct bytes token, struct parts *parts)
 {
     const uint8_t *end = token.data + token.len;
@@ -43,7 +43,7 @@ bool jwt_is_one(struct bytes token)
     return split(token, &parts);
 }
 
-/* NULL: it is no object. */
+/* Decodes the header or the payload. Returns NULL if it is not a JSON object. */
 static json_t *read_part(struct bytes part)
 {
     struct buffer text = {0};
@@ -86,7 +86,7 @@ static bool is_signed(const struct jwk_set *keys, const struct parts *parts, str
     return good;
 }
 
-/* ---- what it says ---- */
+/* ---- the claims ---- */
 
 /* Finds a claim by its path. Keys may contain dots themselves, as "https://shop.example/roles" and
  * "kubernetes.io" do, so each dot is tried as a separator in turn. Returns NULL if it is absent. */
@@ -133,7 +133,8 @@ static bool take_user(const json_t *payload, const struct jwt_rules *rules,
     return true;
 }
 
-/* A role that no user could be named after is meant for another application, and is ignored. */
+/* Adds a role to the claims. A role that is not a valid user name must be meant for another
+ * application, and is ignored. */
 static bool add_role(struct bytes name, struct jwt_claims *claims, struct error *error)
 {
     if (!is_name(name)) {
@@ -151,7 +152,7 @@ static bool add_role(struct bytes name, struct jwt_claims *claims, struct error 
     return true;
 }
 
-/* One string, or a list of them. */
+/* Adds the roles in one claim, which is a string or an array of strings. */
 static bool take_role_claim(const json_t *payload, struct bytes path, struct jwt_claims *claims,
                             struct error *error)
 {
@@ -185,8 +186,8 @@ static bool take_roles(const json_t *payload, const struct jwt_rules *rules,
     return true;
 }
 
-/* Seconds since 1970, which may have a fraction (RFC 7519, section 2). False: it is no number of
- * our times. */
+/* Reads a time in seconds since 1970, which may have a fraction (RFC 7519, section 2). Returns
+ * false if it is not a number or is out of range. */
 static bool take_time(const json_t *from, int64_t *out)
 {
     double seconds = json_number_value(from);
@@ -213,7 +214,7 @@ static bool check_times(const json_t *payload, int64_t now_s, struct jwt_claims 
     return begin_s <= now_s + JWT_MARGIN_S || error_set(error, "it is not valid yet (nbf)");
 }
 
-/* One text, or a list that has it. */
+/* Returns true if the claim is the string `wanted`, or an array that contains it. */
 static bool names(const json_t *from, const char *wanted)
 {
     if (!json_is_array(from)) {
@@ -238,7 +239,7 @@ static bool check_purpose(const json_t *payload, const struct jwt_rules *rules, 
         return names(audience, rules->audience) ||
                error_set(error, "its audience (aud) does not match");
     }
-    /* RFC 7519, section 4.1.3. */
+    /* RFC 7519, section 4.1.3, requires refusing a token that is meant for another audience. */
     return audience == NULL || rules->any_audience ||
            error_set(error, "it names an audience (aud), and this node has none configured. Set "
                             "--jwt-audience on the nodes");

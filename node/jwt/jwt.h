@@ -1,7 +1,7 @@
 /*
- * jwt.h - tokens that somebody else has signed (RFC 7519), for instance a company's login.
+ * jwt.h - validates JSON Web Tokens (RFC 7519) from an external identity provider.
  *
- * Pure: the time is handed in. Threads: one at a time.
+ * This module does no I/O and reads no clock. Threads: one at a time.
  */
 #ifndef NODE_JWT_H
 #define NODE_JWT_H
@@ -10,34 +10,37 @@
 #include "base/error.h"
 #include "base/limits.h"
 
-/* Roles of one token, in all its role claims. */
+/* Maximum number of roles in one token, summed over all its role claims. */
 #define LIMIT_JWT_ROLES 1024
 
 #define JWT_DEFAULT_USER_CLAIM  "sub"
 #define JWT_DEFAULT_ROLE_CLAIMS "roles,realm_access.roles"
 
-/* Clocks differ: a token is taken so long before it begins and after it ends. */
+/* Tolerance for clock skew. A token is accepted this long before its `nbf` and after its `exp`. */
 #define JWT_MARGIN_S 60
 
 struct jwk_set;
 
-/* What every token must say. */
+/* The requirements that every token must meet. */
 struct jwt_rules {
-    const char *issuer;   /* iss; NULL: any */
-    const char *audience; /* among aud; NULL: the token must have no aud, unless: */
+    const char *issuer; /* required `iss`; NULL accepts any issuer */
+    /* A value that `aud` must contain. If NULL, a token that has `aud` is refused, unless
+     * any_audience is set. */
+    const char *audience;
     bool any_audience;
-    /* A dot in a claim's name descends into an object, or is part of a key. NULL: the default. */
+    /* Claim paths, or NULL for the defaults. A dot in a path either selects a member of a nested
+     * object or is part of a key. */
     const char *user_claim;
     const char *role_claims; /* separated by commas */
 };
 
 struct jwt_claims {
     char subject[LIMIT_ID_BYTES + 1];
-    char role_names[LIMIT_TOKEN_BYTES]; /* each ends with a NUL; see jwt_role */
+    char role_names[LIMIT_TOKEN_BYTES]; /* NUL-terminated names; see jwt_role */
     size_t role_bytes;
     uint32_t role_offsets[LIMIT_JWT_ROLES];
     size_t role_count;
-    int64_t end_s; /* the margin included */
+    int64_t end_s; /* expiry as Unix time, including JWT_MARGIN_S */
 };
 
 static inline const char *jwt_role(const struct jwt_claims *claims, size_t i)
@@ -47,15 +50,15 @@ static inline const char *jwt_role(const struct jwt_claims *claims, size_t i)
 
 enum jwt_outcome {
     JWT_GOOD,
-    JWT_STRANGE, /* nobody whom we know has signed it: its sender is to hear no more than that */
-    JWT_REFUSED, /* signed, and not good here, or not now: its sender may hear why */
+    JWT_STRANGE, /* malformed or not signed by a known key; the client must not learn the reason */
+    JWT_REFUSED, /* correctly signed, but its claims are invalid; the client may learn the reason */
 };
 
 enum jwt_outcome jwt_read(const struct jwk_set *keys, const struct jwt_rules *rules,
                           struct bytes token, int64_t now_s, struct jwt_claims *claims,
                           struct error *error);
 
-/* Does it look like one: three parts with dots between? */
+/* Returns true if the token has the form of a JWT: three parts separated by dots. */
 bool jwt_is_one(struct bytes token);
 
 #endif
