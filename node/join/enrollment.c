@@ -1,9 +1,9 @@
 /*
- * enrollment.c - the stored plan, and the data directory that is made from it.
+ * enrollment.c - stores the enrollment plan, and creates the data directory from it.
  *
- * A founder begins as a restored node does: with a random cluster id and a snapshot that lists the
- * members. Here the snapshot is of the empty state. A cluster that --initial-cluster
- * creates has its members in log entry 1 instead, and the hash of that entry as its id.
+ * Like a restored node, a founder begins with a random cluster id and a snapshot that lists the
+ * members. A founder's snapshot contains an empty state. In contrast, a cluster created with
+ * --initial-cluster lists its members in log entry 1, and uses the hash of that entry as its id.
  */
 #include "enrollment.h"
 
@@ -22,7 +22,8 @@
 #include "storage/empty_directory.h"
 #include "storage/state_db.h"
 
-/* Not 1: libraft sends a new member the snapshot only if it does not know the term of entry 1. */
+/* Index of a founder's snapshot. It cannot be 1, because libraft sends the snapshot to a new member
+ * only if the leader does not know the term of entry 1. */
 #define FIRST_INDEX 2
 #define FIRST_TERM  1
 
@@ -32,7 +33,8 @@ uint64_t enrollment_cluster_id(const char *text)
                                                                         : 0;
 }
 
-/* Founder N has the id N. */
+/* Encodes the founders as a Raft configuration. Their ids are 1, 2, ... in the order of the
+ * list. */
 static bool encode_founders(const enrollment_plan *plan, struct buffer *out, struct error *error)
 {
     struct replica_member members[LIMIT_NODES];
@@ -165,7 +167,8 @@ bool enrollment_commit(const char *data, const enrollment_plan *plan, struct err
     if (directory == NULL) {
         return false;
     }
-    /* The plan goes before the node first votes: it must never create this node a second time. */
+    /* The plan is removed before the node first votes, so that it can never create the same node a
+     * second time. */
     bool committed =
         (plan->n_founders == 0 || store_first_snapshot(directory, data, plan, error)) &&
         empty_directory_remove_plan(data, error);
@@ -178,7 +181,8 @@ bool enrollment_recover(const char *data, struct error *error)
     enrollment_plan *plan;
     bool recovered = enrollment_load(data, &plan, error);
     if (plan != NULL && !identity_has_manifest(data)) {
-        recovered = empty_directory_remove_plan(data, error); /* its options say who it is now */
+        /* The commit never began. Drop the plan, because the options define the node's identity. */
+        recovered = empty_directory_remove_plan(data, error);
     } else if (plan != NULL) {
         recovered = enrollment_commit(data, plan, error);
     }

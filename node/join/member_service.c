@@ -1,6 +1,7 @@
 /*
- * member_service.c - the enrollment methods of a node that already belongs to a cluster. It reports
- * its identity and refuses any other. waiting.c has the methods of an empty node.
+ * member_service.c - the enrollment methods of a node that already belongs to a cluster. They
+ * report the node's identity and refuse to assign a different one. waiting.c has the methods of an
+ * empty node.
  */
 #include <inttypes.h>
 
@@ -8,7 +9,7 @@
 #include "services/handlers.h"
 #include "services/member_view.h"
 
-/* Higher than that of every node that is or ever was a member. */
+/* Returns an id that is higher than the id of every current or former member. */
 static uint64_t next_node_id(const struct core *core)
 {
     struct replica_member members[LIMIT_NODES];
@@ -70,7 +71,7 @@ void enrollment_service_commit(void *context, struct rpc_call *call, struct byte
     }
     if (request->node_id == requests->peers->options->id &&
         enrollment_cluster_id(request->cluster_id) == requests->core->cluster_id) {
-        reply(requests, call); /* a retry */
+        reply(requests, call); /* a retry of the commit that enrolled this node */
     } else {
         refuse(requests, call);
     }

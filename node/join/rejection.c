@@ -1,5 +1,6 @@
 /*
- * rejection.c - see rejection.h. The note holds the member's message.
+ * rejection.c - stores a rejection as the note "rejected" in the data directory. The note contains
+ * the message from the rejecting member.
  */
 #include "rejection.h"
 
@@ -9,8 +10,9 @@
 
 #define NOTE "rejected"
 
-/* A stranger may belong to a cluster that wiped nodes have created. A node that knows no members
- * yet has nothing to lose by believing it. */
+/* Returns true if a rejection from this peer is trusted. A non-member is not trusted, because it
+ * may belong to a cluster that wiped nodes have created. A node that knows no members yet has
+ * nothing to lose, so it trusts any peer. */
 static bool is_believed(const struct core *core, uint64_t peer_id)
 {
     struct replica_member members[LIMIT_NODES];

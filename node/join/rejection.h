@@ -1,19 +1,21 @@
 /*
- * rejection.h - a node that a member has rejected as wiped stops, and stays stopped.
+ * rejection.h - permanently stops a node that a member has rejected because its data was wiped.
  *
- * With --initial-cluster, an empty directory creates the cluster again under the same ids. A member
- * that has its data rejects such a node, but two of them would still elect a leader and serve an
- * empty ledger. So the first rejection ends the node, and is stored in its data directory: after a
- * restart the member that sent it may be down.
+ * With --initial-cluster, a node with an empty directory bootstraps the cluster again under the
+ * same ids. A member that still has its data rejects such a node. However, two wiped nodes could
+ * elect a leader between them and serve an empty ledger. The first rejection therefore ends the
+ * process. It is also stored in the data directory, because the member that sent it may be down
+ * after a restart.
  */
 #ifndef NODE_JOIN_REJECTION_H
 #define NODE_JOIN_REJECTION_H
 
 #include "core/core.h"
 
-/* transport_events.told_wiped. */
+/* Handles transport_events.told_wiped. Stores the rejection and ends the process, unless the sender
+ * is not trusted. */
 void rejection_received(struct core *core, uint64_t peer_id, const char *reason);
-/* Fails if the node's open data directory has been rejected. */
+/* Returns false and sets `error` if the open data directory contains a stored rejection. */
 bool rejection_check(const struct core *core, struct error *error);
 
 #endif

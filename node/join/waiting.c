@@ -1,6 +1,6 @@
 /*
- * waiting.c - the server of an empty node. Its handlers write to the disk on the loop's thread,
- * which has nothing else to do.
+ * waiting.c - the RPC server of an empty node. Its handlers write to disk on the event loop, which
+ * has nothing else to do.
  */
 #include "waiting.h"
 
@@ -25,7 +25,8 @@
 
 #define UPKEEP_MS 1000
 
-/* Without a colon: the command line shows what follows the last one. */
+/* This message must not contain a colon, because the CLI shows only the text after the last
+ * colon. */
 #define NOT_A_MEMBER                                                                               \
     "this node is empty and is waiting to join a cluster; run `holdfast cluster init` to create "  \
     "a new "                                                                                       \
@@ -34,20 +35,20 @@
 struct waiting {
     const struct node_options *options;
     uv_loop_t loop;
-    uv_timer_t timer; /* upkeep, and at last the end */
+    uv_timer_t timer; /* runs periodic upkeep, and the shutdown after a commit */
     struct signals signals;
     struct certificates certificates;
-    struct callers *callers; /* NULL: access is off */
+    struct callers *callers; /* NULL if access control is off */
     struct audit_log audit;
     struct service service;
     struct rpc_server *server;
-    enrollment_plan *plan; /* NULL: not prepared */
+    enrollment_plan *plan; /* NULL until the node is prepared */
     bool is_committed;
     bool is_stopped;
     bool is_closed;
 };
 
-/* ---- the end ---- */
+/* ---- shutdown ---- */
 
 static void close_handles(struct waiting *waiting)
 {
@@ -114,7 +115,8 @@ static void reply(const struct waiting *waiting, struct rpc_call *call)
     requests_reply(call, &response.base);
 }
 
-/* NULL: the call is answered. The caller frees the request. */
+/* Decodes a request, which the caller must free. If the request is malformed, fails the call and
+ * returns NULL. */
 static void *decode(struct rpc_call *call, const ProtobufCMessageDescriptor *descriptor,
                     struct bytes message)
 {
@@ -148,8 +150,9 @@ static bool same_founders(const enrollment_plan *a, const enrollment_plan *b)
     return same;
 }
 
-/* The first founder keeps the id that it has chosen, so that repeated and concurrent runs of init
- * all create the same cluster. */
+/* Sets the plan's cluster id on the first founder. An id that was chosen earlier for the same
+ * founders is reused, so that repeated and concurrent runs of `holdfast cluster init` all create
+ * the same cluster. */
 static bool choose_cluster_id(const struct waiting *waiting, enrollment_plan *plan,
                               struct error *error)
 {
@@ -193,7 +196,8 @@ static void handle_prepare(void *context, struct rpc_call *call, struct bytes me
     } else if (waiting->is_committed) {
         rpc_call_fail(call, RPC_FAILED_PRECONDITION, "this node already belongs to cluster %s",
                       waiting->plan->cluster_id);
-    } else if (identity_has_manifest(waiting->options->data)) { /* a late mount, or a restore */
+    } else if (identity_has_manifest(waiting->options->data)) {
+        /* The data was mounted or restored after this process started. */
         rpc_call_fail(call, RPC_FAILED_PRECONDITION,
                       "the data directory %s is no longer empty; restart this node to use its data",
                       waiting->options->data);
@@ -247,7 +251,7 @@ static void handle_other(void *context, struct rpc_call *call, struct bytes mess
     rpc_call_fail(call, RPC_UNAVAILABLE, NOT_A_MEMBER);
 }
 
-/* The same methods as a member has, with other handlers. */
+/* Replaces the handlers in a member's method table with those of an empty node. */
 static void replace_handlers(struct service *service)
 {
     for (size_t i = 0; i < service->method_count; i++) {
@@ -269,7 +273,7 @@ static bool admit(void *context, struct rpc_call *call, const struct rpc_errand 
     if (errand->is_health) {
         return true;
     }
-    /* Not UNAUTHENTICATED: the caller may be a user whom the members know. */
+    /* The status is not UNAUTHENTICATED, because the caller may be a valid user of the cluster. */
     if (errand->method == SIZE_MAX ||
         waiting->service.methods[errand->method].handler == handle_other) {
         denial->status = RPC_UNAVAILABLE;
@@ -302,7 +306,7 @@ static bool open_access(struct waiting *waiting, struct error *error)
            audit_log_open(&waiting->audit, options->audit_log, 0, error);
 }
 
-/* ---- start ---- */
+/* ---- startup ---- */
 
 static void on_upkeep(uv_timer_t *timer)
 {
@@ -343,7 +347,8 @@ static bool open_server(struct waiting *waiting, struct error *error)
     return true;
 }
 
-/* Whatever would stop the node after its enrollment should stop it now. */
+/* Starts the server. It also checks the whole configuration, so that errors appear before the
+ * enrollment rather than after it. */
 static bool start(struct waiting *waiting, struct error *error)
 {
     const struct node_options *options = waiting->options;
