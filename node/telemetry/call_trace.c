@@ -1,7 +1,10 @@
 /*
- * call_trace.c - takes notes. The happy path of a command: begin (its caller's traceparent, or the
- * share) -> call_trace_command -> steps as the proposal gets on -> call_trace_result -> end. What
- * can fail is the room for it: then the call is served as any other.
+ * call_trace.c - collects the data of a traced call.
+ *
+ * For a command, call_trace_begin decides whether to trace the call, take_command records the
+ * command, call_trace_step records its progress, call_trace_result records its result, and
+ * call_trace_end exports the spans. If LIMIT_TRACED_CALLS is reached, the call is served without a
+ * trace.
  */
 #include "call_trace.h"
 
@@ -14,7 +17,7 @@
 #include "ledger/command_table.h"
 #include "requests/forwarder.h"
 
-/* ---- a call ---- */
+/* ---- creating a trace ---- */
 
 static struct call_trace *new_trace(struct call_traces *traces, const struct rpc_call *call)
 {
@@ -30,7 +33,7 @@ static struct call_trace *new_trace(struct call_traces *traces, const struct rpc
     return trace;
 }
 
-/* ---- the server's follower ---- */
+/* ---- RPC server hooks ---- */
 
 struct call_trace *call_trace_begin(struct call_traces *traces, struct rpc_call *call)
 {
@@ -42,7 +45,7 @@ struct call_trace *call_trace_begin(struct call_traces *traces, struct rpc_call 
         return NULL;
     }
     if (parent == NULL && rpc_call_metadata(call, METADATA_FORWARDED) != NULL) {
-        return NULL; /* the node that it came to has decided that */
+        return NULL; /* the forwarding node has already decided not to trace the call */
     }
     struct call_trace *trace = new_trace(traces, call);
     if (trace != NULL) {
@@ -67,7 +70,7 @@ void call_trace_answered(void *context, void *followed, const struct rpc_call_ou
     (void)context;
     trace->status = outcome->status;
     if (outcome->status != RPC_CANCELLED && outcome->status != RPC_DEADLINE_EXCEEDED) {
-        call_trace_step(trace, "reply"); /* else its command goes on alone */
+        call_trace_step(trace, "reply"); /* an abandoned command continues without a reply */
     }
 }
 
@@ -86,7 +89,7 @@ void call_trace_end(void *context, void *followed)
     free(trace);
 }
 
-/* ---- its way ---- */
+/* ---- steps ---- */
 
 void call_trace_step(struct call_trace *trace, const char *name)
 {
@@ -109,7 +112,7 @@ void call_trace_parent(const struct call_trace *trace, char out[TRACE_PARENT_BYT
     trace_context_format(context, out);
 }
 
-/* ---- its commands ---- */
+/* ---- commands ---- */
 
 static char *text_of(struct bytes text)
 {
@@ -151,7 +154,7 @@ static void note(struct traced_command *traced, const struct ledger_command *com
     for (uint32_t i = 0; i < command->line_count; i++) {
         if (__builtin_add_overflow(traced->quantity, command->lines[i].quantity,
                                    &traced->quantity)) {
-            traced->quantity = INT64_MAX; /* the ledger will refuse it */
+            traced->quantity = INT64_MAX; /* the ledger will refuse the command */
             break;
         }
     }
@@ -175,7 +178,8 @@ static struct traced_command *add_command(struct call_trace *trace)
     return traced;
 }
 
-/* The command's own caller has it traced: not as a part of the call that it came with. */
+/* Returns true if `parent`, the command's trace_id, is a sampled traceparent of a different trace
+ * than the call's. Stores the parsed context in *caller. */
 static bool is_apart(const struct call_trace *trace, struct bytes parent,
                      struct trace_context *caller)
 {

@@ -1,18 +1,24 @@
 /*
- * call_trace.h - follows a call that is traced: what it asks for, how long each part of its way
- * takes, and what became of it. At its end the spans go to the collector (trace/tracer.h).
+ * call_trace.h - records a traced call's commands, the duration of each step, and the outcome. When
+ * the call ends, its spans are sent to the collector (trace/tracer.h).
  *
- *     holdfast.v1.Ledger/Reserve      from the handler to the last byte of the answer
- *       wait, commit, apply, reply    for its entry; for a majority; into the state; to the client
- *       forward                       on a node that does not lead: the leader's span is below it
- *       confirm, read, reply          of a read: is this the latest state? what does it say?
+ * The call's span is named after the method, such as holdfast.v1.Ledger/Reserve, and lasts from the
+ * start of the handler to the last byte of the response. Each step is a child span:
  *
- * A call is traced if its caller says so (traceparent), and some of those that say nothing. So is a
- * command whose trace_id is the text of a traceparent: of an Execute that gathers the commands of
- * many callers, each is followed in its own caller's trace.
+ *   wait      a command waits to be put into a log entry
+ *   commit    the entry is replicated to a quorum
+ *   apply     the entry is applied to the state
+ *   forward   a follower forwards the call; the leader's span is a child of this one
+ *   confirm   a read waits for confirmation that the state is current
+ *   read      the query runs
+ *   reply     the response is sent to the client
  *
- * Threads: the loop's. Bounds: LIMIT_TRACED_CALLS; beyond them a call goes untraced, and is
- * counted.
+ * A call is traced if its traceparent header asks for it. A sample of the calls without that header
+ * is traced too. A command is also traced if its trace_id contains a traceparent. An Execute can
+ * thus batch the commands of many callers, and each command appears in its own caller's trace.
+ *
+ * Threads: event loop only. Bounds: beyond LIMIT_TRACED_CALLS, calls are not traced, and are
+ * counted as dropped.
  */
 #ifndef NODE_CALL_TRACE_H
 #define NODE_CALL_TRACE_H
@@ -26,32 +32,32 @@ struct call_trace;
 
 struct call_traces {
     struct tracer *tracer;
-    size_t count; /* calls and commands that are being traced */
+    size_t count; /* number of calls and commands that are being traced */
 };
 
-/* The hooks of struct rpc_call_follower. Only the first one uses a context. */
+/* The hooks of struct rpc_call_follower. Only call_trace_begin uses its context. */
 struct call_trace *call_trace_begin(struct call_traces *traces, struct rpc_call *call);
 void call_trace_returned(void *context, void *trace);
 void call_trace_answered(void *context, void *followed, const struct rpc_call_outcome *outcome);
 void call_trace_end(void *context, void *followed);
 
-/* The next part of the call's way begins here, and the one before ends; the same again does
- * nothing. `name` is a literal. */
+/* Ends the current step and begins the step `name`, which must be a string literal. Does nothing if
+ * that step is already the current one. */
 void call_trace_step(struct call_trace *trace, const char *name);
-/* What the next node is to hear as its parent. */
+/* Formats the traceparent header for forwarding the call to another node. */
 void call_trace_parent(const struct call_trace *trace, char out[TRACE_PARENT_BYTES + 1]);
 
-/* For the admission of a call's commands, while traces are on. Of a traced call, one that names no
- * trace gets the call's, for the history. */
+/* The hook that admission calls for each command while tracing is on. In a traced call, a command
+ * without a trace_id gets the call's trace id, which the history then records. */
 struct command_following {
-    struct command_follower follower; /* first */
+    struct command_follower follower; /* must be the first member */
     struct call_traces *traces;
     struct rpc_call *call;
-    bool is_single; /* the call has this command, and no other */
+    bool is_single; /* the call consists of exactly one command */
 };
 struct command_following call_trace_follow(struct call_traces *traces, struct rpc_call *call,
                                            bool is_single);
-/* Of the next command, in their order. */
+/* Records the result of the call's next command. Results must be passed in command order. */
 void call_trace_result(struct call_trace *trace, const struct ledger_result *result);
 
 #endif

@@ -1,51 +1,51 @@
 /*
- * call_trace_record.h - what is noted of a traced call until its end: call_trace.c fills it in,
- * call_trace_spans.c makes spans of it.
+ * call_trace_record.h - the data that is collected while a call is traced. call_trace.c fills it
+ * in, and call_trace_spans.c converts it to spans.
  */
 #ifndef NODE_CALL_TRACE_RECORD_H
 #define NODE_CALL_TRACE_RECORD_H
 
 #include "call_trace.h"
 
-/* An Execute may have its commands left over again and again: what comes later belongs to the last.
- */
+/* Maximum number of steps. An Execute repeats its steps whenever some commands are left over for
+ * another entry. Time beyond the limit is added to the last step. */
 #define TRACE_STEPS_MOST 12
 
 struct trace_step {
     const char *name;
     struct trace_context context;
-    uint64_t began_ns; /* uv_hrtime, as all times here */
+    uint64_t began_ns; /* from uv_hrtime, like all times in this file */
 };
 
 enum traced_role {
-    TRACED_CALL,   /* it is all that the call does, and belongs to its span */
-    TRACED_PART,   /* of an Execute: a span within that of the call */
-    TRACED_CALLER, /* its own caller's: a span in another trace, with steps of its own */
+    TRACED_CALL,   /* the call's only command, which shares the call's span */
+    TRACED_PART,   /* part of an Execute, with a child span of the call's span */
+    TRACED_CALLER, /* has its own span and steps in the trace that its trace_id names */
 };
 
 struct traced_command {
     enum traced_role role;
-    uint32_t place; /* among the commands of the call */
+    uint32_t place; /* index among the call's commands */
     struct trace_context context;
     uint8_t above[TRACE_SPAN_BYTES];
-    const char *operation; /* "reserve" */
-    char *order_id;        /* NULL: it has none, as the next */
+    const char *operation; /* such as "reserve" */
+    char *order_id;        /* this and product_id are NULL if the command has none */
     char *product_id;
-    char *statement;  /* as the command line has it, "reserve order-1 TEAPOT=2" */
-    int64_t quantity; /* units of all lines */
+    char *statement;  /* in CLI syntax, such as "reserve order-1 TEAPOT=2" */
+    int64_t quantity; /* total units of all lines */
     uint32_t lines;
     bool has_result;
     enum ledger_verdict verdict;
     uint64_t log_index;
-    int64_t rows; /* stocks and orders that it has changed */
+    int64_t rows; /* number of lines changed, or 1 for a change without lines */
     bool has_stock;
     int64_t available;
-    int64_t reserved; /* -1: not told */
+    int64_t reserved; /* -1 if the result does not report it */
 };
 
 struct call_trace {
     struct call_traces *traces;
-    struct trace_context context; /* not sampled: some of its commands are followed alone */
+    struct trace_context context; /* if not sampled, only individual commands are traced */
     uint8_t above[TRACE_SPAN_BYTES];
     char trace_id[TRACE_ID_TEXT_BYTES + 1];
     const char *path;
@@ -55,13 +55,13 @@ struct call_trace {
     struct traced_command *commands;
     size_t command_count;
     size_t command_capacity;
-    uint32_t seen;    /* commands, followed or not */
-    uint32_t results; /* of them */
-    size_t next;      /* of `commands`: whose result comes next, or later */
+    uint32_t seen;    /* number of commands seen, whether traced or not */
+    uint32_t results; /* number of results seen */
+    size_t next;      /* index in `commands` of the first one without a result */
     enum rpc_status status;
 };
 
-/* Ends with the answer: hands all spans to the node's tracer. */
+/* Passes all spans of a finished call to the node's tracer. */
 void call_trace_tell(const struct call_trace *trace);
 
 #endif

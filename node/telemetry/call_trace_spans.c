@@ -1,7 +1,9 @@
 /*
- * call_trace_spans.c - from notes to spans. All times are put on the wall's clock together, so that
- * a span never lies outside of the one above it. The names of attributes are those that shops'
- * monitoring looks for (docs/reference/traces.md).
+ * call_trace_spans.c - converts the record of a traced call to spans.
+ *
+ * All times are converted to wall-clock time with the same offset, so that a span never extends
+ * beyond its parent. The attribute names are those that shop monitoring tools expect
+ * (docs/reference/traces.md).
  */
 #include <inttypes.h>
 #include <string.h>
@@ -46,7 +48,7 @@ static void add_command(struct attributes *attributes, const struct traced_comma
     }
 }
 
-/* The state is the database. */
+/* Adds the standard db.* attributes, which describe the command as a database statement. */
 static void add_statement(struct attributes *attributes, const struct traced_command *command)
 {
     add_text(attributes, "db.system", "holdfast");
@@ -56,12 +58,12 @@ static void add_statement(struct attributes *attributes, const struct traced_com
     }
 }
 
-/* What all spans of one call have in common. */
+/* The data that all spans of one call share. */
 struct telling {
     const struct call_trace *trace;
     uint64_t offset_ns;
     uint64_t ended_ns;
-    const char *failure; /* NULL: none */
+    const char *failure; /* name of the error status; NULL if the call succeeded */
 };
 
 static void tell(const struct telling *telling, struct trace_span *span,
@@ -74,7 +76,8 @@ static void tell(const struct telling *telling, struct trace_span *span,
     tracer_add(telling->trace->traces->tracer, span);
 }
 
-/* Below the span of this context. `command`: whose statement the state has got; NULL: none. */
+/* Exports the call's steps as children of the span `above`. If `command` is not NULL, the "apply"
+ * step gets its db.* attributes. */
 static void tell_steps(const struct telling *telling, const struct trace_context *above,
                        const struct traced_command *command)
 {
@@ -122,7 +125,7 @@ static void tell_call(const struct telling *telling)
     struct trace_span span = {
         .context = trace->context,
         .parent = parent_of(trace->above),
-        .name = trace->path + 1, /* without the slash, as gRPC's own tracing has it */
+        .name = trace->path + 1, /* without the leading slash, as in gRPC's own tracing */
         .kind = TRACE_SERVER,
         .began_ns = trace->began_ns,
         .ended_ns = telling->ended_ns,

@@ -1,6 +1,4 @@
-/*
- * hot_skus.c - a set of places for each hash, like a processor's cache. Nothing here can fail.
- */
+/* hot_skus.c - keeps the counters in a set-associative table, like a CPU cache. */
 #include "hot_skus.h"
 
 #include <assert.h>
@@ -12,8 +10,8 @@ enum { SETS = 128, PLACES = 4 };
 
 struct place {
     uint64_t hash;
-    uint64_t orders; /* 0: free */
-    uint64_t before; /* of these, how many may have been for others */
+    uint64_t orders; /* 0 if the slot is free */
+    uint64_t before; /* the part of `orders` that was inherited from evicted SKUs */
     uint8_t length;
     char sku[LIMIT_ID_BYTES];
 };
@@ -21,7 +19,7 @@ struct place {
 struct hot_skus {
     struct place places[SETS][PLACES];
     uint64_t begun_ms;
-    struct hot_sku hottest[HOT_SKUS]; /* of the last whole minute */
+    struct hot_sku hottest[HOT_SKUS]; /* the result of the last full window */
     size_t count;
 };
 
@@ -54,7 +52,7 @@ void hot_skus_add(struct hot_skus *hot, struct bytes sku)
     memcpy(least->sku, sku.data, sku.len);
 }
 
-/* Keeps the ten hottest, in their order. */
+/* Inserts a SKU into the sorted list `hottest` if it is among the top HOT_SKUS. */
 static void consider(struct hot_skus *hot, const struct place *place)
 {
     uint64_t orders = place->orders - place->before;

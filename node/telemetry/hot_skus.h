@@ -1,13 +1,15 @@
 /*
- * hot_skus.h - which SKUs most orders ask for just now: ten at most, of the last whole minute.
+ * hot_skus.h - finds the ten most frequently ordered SKUs of the last full minute.
  *
- * A shop may have millions of SKUs, and an order must not pay for the question. So there are places
- * for some hundred, four for each hash; where these are taken, the SKU that was asked for least
- * makes room, and leaves its count to the newcomer ("space-saving"). What is told is the least that
- * it can have been: of a SKU that gets a hundredth of all orders nearly all, and none is made hot
- * that is not.
+ * A shop may have millions of SKUs, and counting must not slow down orders. This module therefore
+ * uses the Space-Saving algorithm with a few hundred counters, in sets of four that are selected by
+ * hash. If a set is full, a new SKU replaces the one with the lowest count and inherits that count.
  *
- * Not replicated: a leader counts the orders that come to it. Threads: one at a time.
+ * The reported counts are lower bounds, so a SKU is never wrongly reported as hot. For a SKU that
+ * gets 1 % of all orders, the count is nearly exact.
+ *
+ * The counts are not replicated. A leader counts the orders that it receives.
+ * Threads: one at a time.
  */
 #ifndef NODE_HOT_SKUS_H
 #define NODE_HOT_SKUS_H
@@ -20,13 +22,13 @@
 
 #define HOT_SKUS           10
 #define HOT_SKUS_WINDOW_MS 60000
-/* With fewer orders it is not hot, and not told: each SKU that ever is becomes a series of
- * Prometheus'. */
+/* A SKU with fewer orders is not reported, because every reported SKU creates a time series in
+ * Prometheus. */
 #define HOT_SKU_LEAST_ORDERS 10
 
 struct hot_sku {
     char sku[LIMIT_ID_BYTES + 1];
-    uint64_t orders; /* at least so many lines of orders */
+    uint64_t orders; /* lower bound on the number of order lines */
 };
 
 struct hot_skus;
@@ -34,11 +36,12 @@ struct hot_skus;
 struct hot_skus *hot_skus_new(void);
 void hot_skus_free(struct hot_skus *hot);
 
-/* An order asks for it. The SKU's form is good. */
+/* Counts one order line for the SKU, which must already be validated. */
 void hot_skus_add(struct hot_skus *hot, struct bytes sku);
-/* Now and then: begins a new minute when it is time. */
+/* Starts a new window if the current one has ended. Call it periodically. */
 void hot_skus_upkeep(struct hot_skus *hot, uint64_t now_ms);
-/* Of the last whole minute, the hottest first; returns how many there are. */
+/* Points *skus to the hot SKUs of the last full window, with the most ordered first. Returns their
+ * number. */
 size_t hot_skus_get(const struct hot_skus *hot, const struct hot_sku **skus);
 
 #endif

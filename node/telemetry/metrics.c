@@ -1,6 +1,6 @@
 /*
- * metrics.c - the page, part by part. A metric has its line here and nowhere else; the manual's
- * table (docs/reference/metrics.md) is generated from these names and help texts.
+ * metrics.c - writes the /metrics page, one section at a time. Each metric is defined only where it
+ * is written. docs/reference/metrics.md is generated from these names and help texts.
  */
 #include "metrics.h"
 
@@ -68,7 +68,7 @@ static void tell_raft(const struct metrics *metrics, const struct replica_status
                  "Index of the last entry applied to the state.", status->applied_index);
 }
 
-/* Each false: that is not known of the member. */
+/* Each of these getters returns false if the value is not known for the member. */
 
 static bool get_voter(const struct replica_status *status, const Holdfast__V1__Member *member,
                       int64_t *value)
@@ -201,7 +201,7 @@ static void tell_state(const struct metrics *metrics, struct metrics_text *text)
     metric_gauge(text, "holdfast_clock_wrong",
                  "1 if this node has a clock problem. Status reports the details.",
                  clock_warning[0] != '\0');
-    /* env_open_state has opened it as one; NULL if it was too damaged for that. */
+    /* env_open_state opens the state as a state_db. It is NULL if it was too damaged to open. */
     const struct state_db *db = core->applier.state.state;
     metric_gauge(text, "holdfast_state_bytes", "Size of the state database on disk.",
                  db != NULL ? state_db_file_bytes(db) : 0);
@@ -293,9 +293,10 @@ static void tell_damage(const struct metrics *metrics, struct metrics_text *text
                     metrics->scrubber->record.completed_ms);
 }
 
-/* ---- the shop's own ---- */
+/* ---- stock and orders ---- */
 
-/* Only Watch has the other kinds. */
+/* Returns true for the kinds of rows that the history stores. The other kinds occur only in Watch
+ * events. */
 static bool is_change(int op)
 {
     return op != HOLDFAST__V1__HISTORY_ROW__OP__OP_UNSPECIFIED &&
@@ -309,7 +310,7 @@ static bool has_units(int op)
            !history_op_is_edit((enum history_op)op);
 }
 
-/* A sample for each kind that has some. */
+/* Writes one sample for each history kind for which `has` returns true. */
 static void tell_kinds(const uint64_t counts[HISTORY_KINDS], bool (*has)(int op),
                        struct metrics_text *text)
 {

@@ -1,12 +1,12 @@
 /*
- * metrics.h - what a node tells Prometheus, at /metrics: figures of its calls, of Raft, the log,
- * the disk, the state, its queues, and of the stock. What Status tells too comes from the same
- * places.
+ * metrics.h - the Prometheus page /metrics. It covers calls, Raft, the log, the disk, the state,
+ * queues and stock. Values that the Status method also reports come from the same sources.
  *
- * Who may read it is decided where it is decided of all pages (rpc/protocols/web_guard.c).
+ * Access to the page is checked like access to any other page (rpc/protocols/web_guard.c).
  *
- * Threads: the loop's. Memory: fixed, taken at the start; the page is made anew for each request,
- * and bounded by the tables that its labels come from.
+ * Threads: event loop only. Memory: the counters have a fixed size and are allocated at startup.
+ * The page is generated for each request, and its size is bounded by the tables that supply its
+ * labels.
  */
 #ifndef NODE_METRICS_H
 #define NODE_METRICS_H
@@ -26,11 +26,11 @@ struct metrics {
     struct log_writer *log_writer;
     struct rpc_server *server;
 
-    /* What the node records only for the page. */
+    /* Data that the node records only for this page. */
     struct call_times *call_times;
     int64_t started_ms;     /* Unix time */
-    struct durations turns; /* of the loop */
-    uint64_t loop_cpu_ns;   /* at the end of the last iteration */
+    struct durations turns; /* durations of event-loop iterations */
+    uint64_t loop_cpu_ns;   /* the loop's CPU time at the end of the last iteration */
     bool is_serving;
     struct stock_census census;
 };

@@ -1,18 +1,17 @@
-/*
- * stock_census.c - see stock_census.h.
- */
+/* stock_census.c - schedules and runs the background count of stock levels. */
 #include "stock_census.h"
 
 #include "core/core.h"
 #include "daemon/log.h"
 #include "query/view_breaks.h"
 
-/* After a count, the node waits this many times as long as it took. Half of that time was breaks,
- * so counting uses at most 1 % of one processor. */
+/* After a count, the node waits PAUSE_FACTOR times as long as the count took. A count sleeps for
+ * half of its duration, so counting uses at most 1 % of one CPU. */
 enum { PAUSE_FACTOR = 50, MINIMUM_PAUSE_MS = 1000 };
 
-/* Does not fail the read: that would stop the node, and damage that only a background scan has
- * found must not cost availability. The scrubber has it repaired. */
+/* Runs the count. Returns true even on a storage error, because a failed read would stop the node.
+ * Damage that only a background scan has found must not cost availability, and the scrubber will
+ * trigger its repair. */
 static bool count_levels(struct view_read *read, struct ledger *ledger)
 {
     struct stock_census *census = (struct stock_census *)read;
@@ -38,7 +37,7 @@ static void ended(struct view_read *read)
 void stock_census_refresh(struct stock_census *census, struct core *core)
 {
     struct error busy;
-    /* Users' slow reads come first. If one is running, a later scrape starts the count. */
+    /* Slow reads from clients take priority. If one is running, a later scrape starts the count. */
     if (census->is_running || !core_is_working(core) || !core_can_serve(core) ||
         core->view_read_count > 0 || core_now_ms(core) < census->due_ms) {
         return;

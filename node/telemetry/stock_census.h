@@ -1,9 +1,10 @@
 /*
- * stock_census.h - the numbers of stock levels that are in stock, low and sold out, for /metrics.
+ * stock_census.h - counts the stock levels that are in stock, low and sold out, for /metrics.
  *
- * They are counted in the background rather than on the order path. A scrape reports the last
- * count, and starts the next one if it is due, so a node that nobody monitors never counts.
- * Threads: the loop's.
+ * The count runs in the background, so it adds no work to commands. A scrape reports the last count
+ * and starts the next one if it is due. A node that is never scraped never counts.
+ *
+ * Threads: event loop only.
  */
 #ifndef NODE_STOCK_CENSUS_H
 #define NODE_STOCK_CENSUS_H
@@ -12,13 +13,14 @@
 #include "core/view_reads.h"
 #include "ledger/report.h"
 
-/* Starts as 0. It must outlive the core, which waits for a count that is running. */
+/* Must be zero-initialized. It must outlive the core, which waits for a running count when it
+ * closes. */
 struct stock_census {
-    struct view_read read; /* first */
+    struct view_read read; /* must be the first member */
     bool is_running;
-    uint64_t started_ms; /* these two: monotonic */
+    uint64_t started_ms; /* this and due_ms use the monotonic clock */
     uint64_t due_ms;
-    bool has_counted; /* these two: the pool's while it is running */
+    bool has_counted; /* the pool thread owns this and `counted` while a count runs */
     struct report_figures counted;
     bool is_known;
     struct report_figures known;
