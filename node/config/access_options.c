@@ -1,6 +1,6 @@
 /*
- * access_options.c - the options of --access, as told; see options.h. The files are read when the
- * node starts.
+ * access_options.c - parses the access control options (options.h). The files that they name are
+ * read later, when the node starts.
  */
 #include <stdlib.h>
 #include <strings.h>

@@ -1,7 +1,9 @@
 /*
- * addresses.c - binds to both addresses as the servers will, and lets go again. Nothing listens
- * meanwhile: no client takes it for a node. That is why the system does not mind one address held
- * twice, and the two are compared.
+ * addresses.c - binds both addresses as the servers will, and closes them again.
+ *
+ * The sockets never listen, so no client can mistake the check for a running node. The kernel
+ * allows two such sockets to bind the same address, so the addresses are also compared with each
+ * other.
  */
 #include "addresses.h"
 

@@ -1,6 +1,6 @@
 /*
- * certificates.c - see the header. What can fail: the files, at the start, when the node does not
- * begin to serve, and later, when the old ones hold on.
+ * certificates.c - opens and reloads the node's TLS contexts. An invalid file prevents the node
+ * from starting. If a file becomes invalid later, the previous contents stay in effect.
  */
 #include "certificates.h"
 
@@ -40,7 +40,7 @@ static bool open_peer_port(struct transport_tls *peers, const struct node_option
         .certificate = options->node_cert,
         .key = options->node_key,
         .authorities = options->tls_ca,
-        .other_authorities = options->client_ca, /* to refuse it even if tls-ca is its root */
+        .other_authorities = options->client_ca, /* refused, even if tls-ca is its root */
     };
     peers->is_required = options->tls == TLS_STEP_REQUIRE;
     if (!open_context(&peers->accept, &config, error)) {
@@ -62,7 +62,7 @@ static bool open_client_port(struct certificates *certificates, const struct nod
         .key = certificates->has_server_cert ? options->server_key : options->node_key,
         .authorities = asks ? options->tls_ca : NULL,
         .other_authorities = asks ? options->client_ca : NULL,
-        .takes_unnamed = !options->needs_client_certs, /* they may have a token instead */
+        .takes_unnamed = !options->needs_client_certs, /* clients may use a token instead */
     };
     return open_context(&certificates->server, &config, error);
 }
@@ -118,7 +118,7 @@ bool certificates_open(struct certificates *certificates, const struct node_opti
 void certificates_note_peer_address(struct certificates *certificates, const char *text)
 {
     struct address address;
-    struct error ignored; /* who uses the address tells what is wrong with it */
+    struct error ignored; /* the code that uses the address reports the error */
     if (certificates->server != NULL &&
         address_parse(text, ADDRESS_TO_CONNECT, &address, &ignored)) {
         snprintf(certificates->peer_host, sizeof certificates->peer_host, "%s", address.host);
@@ -137,7 +137,7 @@ void certificates_look(struct certificates *certificates, uint64_t now_ms)
     if (certificates->has_server_cert || certificates->has_client_ca) {
         is_renewed |=
             certificate_look(certificates->server, now_ms, &certificates->server_warned_day);
-    } else { /* the same files, which have just been reported on */
+    } else { /* the same files, for which certificate_look has already logged any change */
         (void)tls_context_look(certificates->server, now_ms, &ignored);
     }
     if (is_renewed) {
@@ -148,7 +148,7 @@ void certificates_look(struct certificates *certificates, uint64_t now_ms)
 
 void certificates_tell(const struct certificates *certificates, struct metrics_text *text)
 {
-    /* Without server-ca, which may be a system's bundle with expired CAs that nobody uses. */
+    /* server-ca is omitted, because it may be a system bundle that contains unused, expired CAs. */
     const struct certificate_file files[] = {
         {"node-cert", certificates->peers.accept, TLS_FILE_CERTIFICATE},
         {"tls-ca", certificates->peers.accept, TLS_FILE_AUTHORITIES},

@@ -1,6 +1,6 @@
 /*
- * certificates.h - who this node is in TLS, to its clients and to other nodes, from files that may
- * change while it runs.
+ * certificates.h - the node's TLS contexts for clients and for other nodes. Their certificate files
+ * are reloaded when they change.
  */
 #ifndef NODE_CERTIFICATES_H
 #define NODE_CERTIFICATES_H
@@ -12,28 +12,29 @@
 #include "tls/context.h"
 
 struct certificates {
-    struct tls_context *server; /* for clients; NULL: they speak plain */
-    struct tls_context *client; /* to pass clients' calls on to other nodes; NULL: in plain */
-    struct transport_tls peers; /* at the port for other nodes */
-    char client_host[LIMIT_HOST_BYTES + 1]; /* under which clients reach this node, */
-    char peer_host[LIMIT_HOST_BYTES + 1];   /* and other nodes; empty: not known yet */
-    int64_t warned_day;                     /* of the certificate's end; 0: not yet */
-    int64_t server_warned_day;              /* the same for the client port */
-    bool has_server_cert;                   /* the client port has a certificate of its own, */
-    bool has_client_ca;                     /* and its clients a CA of their own */
+    struct tls_context *server; /* for the client port; NULL if TLS is off */
+    struct tls_context *client; /* for forwarding calls; NULL if they are sent in plaintext */
+    struct transport_tls peers; /* for the peer port */
+    char client_host[LIMIT_HOST_BYTES + 1]; /* the host advertised to clients */
+    char peer_host[LIMIT_HOST_BYTES + 1];   /* the host advertised to peers; empty until known */
+    int64_t warned_day;                     /* day of the last expiry warning; 0 if none */
+    int64_t server_warned_day;              /* the same, for the client port's certificate */
+    bool has_server_cert;                   /* --server-cert is set */
+    bool has_client_ca;                     /* --client-ca is set */
 };
 
-/* False: a file is missing, or is none, or does not fit the others. */
+/* Returns false and sets `error` if a file is missing, is invalid, or does not match the others. */
 bool certificates_open(struct certificates *certificates, const struct node_options *options,
                        struct error *error);
-/* Other nodes reach this one there. */
+/* Records the address at which other nodes reach this one, and warns if the certificate does not
+ * cover its host. */
 void certificates_note_peer_address(struct certificates *certificates, const char *address);
-/* To be called now and then: takes files that have changed, and tells the operator of them, and of
- * a certificate that ends soon. */
+/* Reloads changed files, logs each reload, and warns about a certificate that expires soon. Call it
+ * periodically. */
 void certificates_look(struct certificates *certificates, uint64_t now_ms);
-/* Writes the metrics of their validity. */
+/* Writes the metrics for the certificates' expiry times. */
 void certificates_tell(const struct certificates *certificates, struct metrics_text *text);
-/* When no connection is left. */
+/* Frees the contexts. All connections must already be closed. */
 void certificates_close(struct certificates *certificates);
 
 #endif

@@ -1,7 +1,9 @@
 /*
- * config_check.c - the data directory, its disk, certificates, addresses, the log's file. What a
- * start alone can find is not looked for: whether the log and the state are whole, and whether
- * another program has the port.
+ * config_check.c - checks the data directory, free disk space, certificates, credential files,
+ * addresses and the log file.
+ *
+ * It does not check whether the Raft log and the state are intact, or whether another program is
+ * using a port. Only a real start finds those problems.
  */
 #include "config_check.h"
 
@@ -65,7 +67,7 @@ static bool check_owner(const struct node_options *options, struct error *error)
                      cluster_id != 0 ? cluster_id : owner.cluster_id);
 }
 
-/* As the disk watch will say it. */
+/* Warns if the free disk space is below the reserve, as the running node would. */
 static bool doubt_room(const struct node_options *options, struct error *error)
 {
     uint64_t free_bytes;
@@ -126,7 +128,7 @@ static bool check_addresses(const struct node_options *options, struct error *er
         return false;
     }
     if (options->peer_address == NULL) {
-        return true; /* the list of members on disk has it */
+        return true; /* the address comes from the member list on disk */
     }
     if (!listening_check(options->peer_address, error) ||
         !address_parse(options->client_address, ADDRESS_TO_LISTEN, &client, error) ||
@@ -142,14 +144,14 @@ static bool check_addresses(const struct node_options *options, struct error *er
                      client.port);
 }
 
-/* ---- all of it ---- */
+/* ---- the complete check ---- */
 
 static bool check_certificates(const struct node_options *options, struct error *error)
 {
     struct certificates certificates;
     bool are_good = certificates_open(&certificates, options, error);
     if (are_good) {
-        certificates_look(&certificates, 0); /* which tells of one that ends soon */
+        certificates_look(&certificates, 0); /* warns if a certificate expires soon */
     }
     certificates_close(&certificates);
     return are_good;

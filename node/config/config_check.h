@@ -1,15 +1,17 @@
 /*
- * config_check.h - --check-config: would a node start as it is told here? Everything is looked at
- * that can be without taking it: no directory is made or locked, no port is in use for it, and a
- * node that runs with the same options is not disturbed.
+ * config_check.h - implements --check-config, which tests whether a node would start with the given
+ * options.
+ *
+ * The check creates and locks no directory and occupies no port, so it does not disturb a node that
+ * is running with the same options.
  */
 #ifndef NODE_CONFIG_CHECK_H
 #define NODE_CONFIG_CHECK_H
 
 #include "options.h"
 
-/* Of options that were read, and have found their identity. False, and the words of a start that
- * fails. */
+/* Checks options that have passed options_read and identity_find. On failure, returns false and
+ * sets the error that a start would report. */
 bool config_check(const struct node_options *options, struct error *error);
 
 #endif

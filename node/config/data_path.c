@@ -1,6 +1,6 @@
 /*
- * data_path.c - looks for directories, and changes nothing. What can't be looked at is left to the
- * start, which says more.
+ * data_path.c - resolves a data path without changing anything on disk. Errors such as an
+ * inaccessible directory are left to the startup code, which reports them in more detail.
  */
 #include "data_path.h"
 
@@ -18,7 +18,8 @@ static bool is_directory(const char *path)
     return stat(path, &found) == 0 && S_ISDIR(found.st_mode);
 }
 
-/* Has a node run there, and can it have been this one? */
+/* Returns true if `path` is the data directory of node `node_id`, or of any node if `node_id` is
+ * 0. */
 static bool is_own(const char *path, uint64_t node_id)
 {
     struct data_owner owner;
@@ -27,8 +28,8 @@ static bool is_own(const char *path, uint64_t node_id)
            (node_id == 0 || owner.node_id == node_id);
 }
 
-/* What a shell would make of ~ and of the first $NAME or ${NAME}, for the message; false: there is
- * nothing of that kind in the path. */
+/* Expands a leading ~ or the first $NAME or ${NAME} as a shell would, for use in an error message.
+ * Returns false if the path contains none of them. */
 static bool fill_in(const char *path, char *filled, size_t size)
 {
     if (path[0] == '~') {

@@ -1,9 +1,11 @@
 /*
- * data_path.h - which directory a path means that stands in an option.
+ * data_path.h - resolves a path in an option to a directory.
  *
- * It is the one that is written, but for two cases. A node's data may be where the first release
- * saw the path (option_value.h): then the node goes on there. And a path may hold what only a shell
- * fills in, ~ or $NAME: where there is no directory of that very name, it is refused.
+ * The path is used as written, with two exceptions:
+ * - The first release parsed paths differently (option_value.h). If the node's data is at the path
+ *   that the first release used, the node keeps using that path.
+ * - ~ and $NAME are not expanded. A path that contains them is refused, unless a directory with
+ *   that literal name exists.
  */
 #ifndef NODE_DATA_PATH_H
 #define NODE_DATA_PATH_H
@@ -12,9 +14,14 @@
 
 #include "base/error.h"
 
-/* `released` is `value` as the first release read it; `node_id` is the node that asks, 0 if it is
- * not told. `doubt` is "", or says that the node goes on in `released`, or that a new directory may
- * have got its name from a comment. The caller frees the path. NULL: `why` has the words. */
+/*
+ * Returns the resolved path, which the caller frees. Returns NULL and sets `why` if the path is
+ * refused.
+ *
+ * `released` is `value` as the first release parsed it. `node_id` is this node's id, or 0 if --id
+ * is not set. `doubt` receives a warning if `released` is used, or if the name of a new directory
+ * seems to include a comment. Otherwise its text is empty.
+ */
 char *data_path_find(const char *value, const char *released, uint64_t node_id, struct error *doubt,
                      struct error *why);
 

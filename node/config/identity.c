@@ -1,7 +1,9 @@
 /*
- * identity.c - the directory's manifest says who this is, and need not be told; if it is told, the
- * open holds the two against each other (node/core/membership/found.c). A directory without one
- * must be told what it is for.
+ * identity.c - reads the node id from the data directory's manifest, or checks that the options are
+ * sufficient for a new directory.
+ *
+ * If there is a manifest and --id is also set, the two are compared later, when the directory is
+ * opened (node/core/membership/found.c).
  */
 #include "identity.h"
 
@@ -14,7 +16,8 @@
 #include "option_table.h"
 #include "storage/data_directory.h"
 
-/* What can't be looked at is for the open to judge, which says more. */
+/* An inaccessible manifest counts as present, so that opening the directory reports the actual
+ * error. */
 bool identity_has_manifest(const char *data)
 {
     struct buffer path = {0};
@@ -36,7 +39,7 @@ static bool can_be_enrolled(const struct node_options *options, struct error *er
                             "has no users, so only this token can add it to a cluster");
 }
 
-/* A new directory: for a node that founds, or one that joins. */
+/* Checks that the options let a node with a new directory bootstrap or join a cluster. */
 static bool is_told_enough(const struct node_options *options, struct error *error)
 {
     if (options->force_new_cluster != NULL) {
@@ -80,7 +83,7 @@ enum identity_outcome identity_find(struct node_options *options, struct error *
                                                : IDENTITY_FOUND;
     }
     if (options->id != 0) {
-        return IDENTITY_FOUND; /* the open holds it against what is there */
+        return IDENTITY_FOUND; /* compared with the manifest when the directory is opened */
     }
     if (!data_directory_owner(&file_system_posix, options->data, &owner, error)) {
         return IDENTITY_UNREADABLE;

@@ -1,13 +1,14 @@
 /*
- * identity.h - which node of which cluster this is: as its data directory says, or, where that is
- * new, as its options do.
+ * identity.h - determines the node's id, from its data directory or, for a new directory, from its
+ * options.
  *
- *   new, --join                    waits until it is enrolled (join/waiting.h)
- *   new, --id, --initial-cluster   founds the cluster, together with the others
- *   new, --id, --cluster-id        joins it: waits until the leader, told by an operator, reaches
- * it any other                      goes on; what the options say must agree
+ *   Directory  Options                  The node
+ *   new        --join                   waits to be enrolled (join/waiting.h)
+ *   new        --id, --initial-cluster  bootstraps the cluster with the other initial members
+ *   new        --id, --cluster-id       waits for the leader, after `holdfast cluster add`
+ *   existing   any                      resumes; the options must agree with the directory
  *
- * Errors: what was found, what was said, and what to do. Nothing on the disk is changed.
+ * Nothing on disk is changed.
  */
 #ifndef NODE_IDENTITY_H
 #define NODE_IDENTITY_H
@@ -16,14 +17,14 @@
 
 enum identity_outcome {
     IDENTITY_FOUND,
-    IDENTITY_AWAITED,  /* the node is empty, and is to wait for its enrollment */
-    IDENTITY_NOT_TOLD, /* options are missing */
+    IDENTITY_AWAITED,  /* the node is empty and must wait to be enrolled */
+    IDENTITY_NOT_TOLD, /* required options are missing */
     IDENTITY_UNREADABLE,
 };
 
 bool identity_has_manifest(const char *data);
 
-/* Fills in options->id. */
+/* Sets options->id from the data directory if --id was not given. */
 enum identity_outcome identity_find(struct node_options *options, struct error *error);
 
 #endif

@@ -1,12 +1,13 @@
-/* memory_plan.c - see memory_plan.h. */
+/* memory_plan.c - computes the sizes of buffers and caches from the memory budget. */
 #include "memory_plan.h"
 
 #include <assert.h>
 
 #include "base/limits.h"
 
-/* For the program, its threads and its connections. An eighth of the budget is added for the
- * indexes of the state's files, and for what the allocator cannot return. */
+/* Memory reserved for the program, its threads and its connections. Another eighth of the budget is
+ * reserved for the indexes of the state's files and for memory that the allocator cannot
+ * release. */
 #define FIXED_RESERVE_BYTES  (UINT64_C(64) << 20)
 #define MIN_PEER_QUEUE_BYTES (LIMIT_APPEND_TURN_BYTES + LIMIT_PEER_FRAME_BYTES)
 
@@ -21,13 +22,14 @@ struct memory_plan memory_plan_of(uint64_t bytes)
     uint64_t scale = bytes < full ? bytes : full;
     uint64_t caches = bytes - scale / 2 - FIXED_RESERVE_BYTES - bytes / 8;
     size_t peer_queue = LIMIT_PEER_SEND_BYTES * scale / full;
-    /* A larger budget serves a larger ledger: its id filter grows at the caches' expense. */
+    /* A larger budget implies a larger ledger, so the id filter grows at the expense of the
+     * caches. */
     size_t id_filter = LIMIT_ID_FILTER_BYTES * (bytes >> 20) / (full >> 20);
     if (bytes > full) {
         caches -= 2 * (id_filter - LIMIT_ID_FILTER_BYTES);
     }
-    /* Larger write buffers make larger files, which compaction rewrites less often. They grow at
-     * the block cache's expense, because the page cache can stand in for that. */
+    /* Larger write buffers make larger files, which compaction rewrites less often. Their growth is
+     * taken from the block cache, because the kernel's page cache can substitute for it. */
     size_t write_buffer = STATE_WRITE_BUFFER_BYTES * (bytes >> 20) / (full >> 20);
     write_buffer = write_buffer < MAX_WRITE_BUFFER_BYTES ? write_buffer : MAX_WRITE_BUFFER_BYTES;
     size_t growth = bytes > full ? write_buffer - STATE_WRITE_BUFFER_BYTES : 0;

@@ -1,5 +1,6 @@
 /*
- * option_members.c - each member is judged alone, then against those before it.
+ * option_members.c - parses lists of nodes. Each entry is validated, and then compared with the
+ * earlier entries to find duplicates.
  */
 #include "option_members.h"
 
@@ -12,7 +13,7 @@
 #include "base/address.h"
 #include "daemon/option_value.h"
 
-/* ID=HOST:PORT; blanks around either are none. */
+/* Parses ID=HOST:PORT. Spaces around the id and the address are ignored. */
 static bool parse_member(char *item, const char *where, struct replica_member *member,
                          struct error *error)
 {

@@ -1,13 +1,11 @@
-/*
- * option_members.h - the nodes that found a cluster, as --initial-cluster lists them.
- */
+/* option_members.h - parses the node lists in --initial-cluster and --join. */
 #ifndef NODE_OPTION_MEMBERS_H
 #define NODE_OPTION_MEMBERS_H
 
 #include "options.h"
 
-/* Members, with commas between. Their addresses are views into options->initial_cluster, whose
- * commas become NULs. */
+/* Parses options->initial_cluster into options->members. The commas in the string are replaced with
+ * NULs, and the members' addresses point into it. */
 bool option_members_take(struct node_options *options, const char *where, struct error *error);
 
 /* Splits options->join into options->join_addresses and options->join_hosts. */

@@ -1,6 +1,4 @@
-/*
- * option_table.c - the rows.
- */
+/* option_table.c - the name, type, range, default and help text of each option of holdfastd. */
 #include "option_table.h"
 
 #include "base/limits.h"
@@ -9,7 +7,7 @@
 #include "jwt.h"
 #include "ledger/user.h"
 
-/* Of what is said about the log in bytes. */
+/* The range of the options that give a size of the Raft log. */
 #define LEAST_LOG_BYTES (UINT64_C(64) << 10)
 #define MOST_LOG_BYTES  (UINT64_C(1) << 40)
 

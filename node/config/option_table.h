@@ -1,5 +1,6 @@
 /*
- * option_table.h - the options of holdfastd, a row for each (daemon/option_list.h).
+ * option_table.h - the table of holdfastd's options, with one row per option
+ * (daemon/option_list.h).
  */
 #ifndef NODE_OPTION_TABLE_H
 #define NODE_OPTION_TABLE_H

@@ -1,9 +1,8 @@
 /*
- * options.c - what the node was told, as numbers, addresses and members, held against each other.
+ * options.c - converts raw option values into struct node_options.
  *
- * The happy path: told_read finds the values, each is judged by its row, what was left out gets its
- * default, and the whole is checked together.
- * What can fail: a value that does not parse, two that contradict each other, one that is missing.
+ * told_read collects the raw values. This file parses each one according to its row in
+ * option_table.c, fills in the defaults, and checks for conflicting or missing options.
  */
 #include "options.h"
 
@@ -24,9 +23,9 @@
 #include "option_table.h"
 #include "tls/hosts.h"
 
-/* ---- numbers and words ---- */
+/* ---- numbers and ids ---- */
 
-/* The number that was told, else the row's own. */
+/* Parses a numeric option, or uses the row's default if the option is not set. */
 static bool take_number(const struct told *told, enum option_name option, uint64_t *number,
                         struct error *error)
 {
@@ -93,7 +92,7 @@ static bool take_memory(struct node_options *options, struct told *told, struct 
     return true;
 }
 
-/* How much one client address may ask. */
+/* Reads the limits on calls from one client address. */
 static bool take_call_limits(struct node_options *options, const struct told *told,
                              struct error *error)
 {
@@ -101,7 +100,7 @@ static bool take_call_limits(struct node_options *options, const struct told *to
            take_number(told, OPTION_CALLS_AT_ONCE, &options->calls_at_once, error);
 }
 
-/* When snapshots are taken, what they may keep, and how fast they leave. */
+/* Reads the options for snapshots, log retention and the scrubber. */
 static bool take_snapshots(struct node_options *options, const struct told *told,
                            struct error *error)
 {
@@ -124,7 +123,8 @@ static bool take_snapshots(struct node_options *options, const struct told *told
 
 /* ---- TLS ---- */
 
-/* The place of what was told among the words; the first where nothing was. */
+/* Sets *choice to the index of the option's value in the NULL-terminated list `words`, or to 0 if
+ * the option is not set. */
 static bool take_choice(const struct told *told, enum option_name option, const char *const *words,
                         int *choice, struct error *error)
 {
@@ -217,14 +217,14 @@ static bool take_data(struct node_options *options, struct told *told, struct er
         return error_set(error, "%s: the path is empty", told->where[OPTION_DATA]);
     }
     options->data = take_path(options, told, OPTION_DATA, error);
-    if (options->data != NULL) { /* which may be another one than the text says */
+    if (options->data != NULL) { /* the resolved path may differ from the raw value */
         free(told->value[OPTION_DATA]);
         told->value[OPTION_DATA] = memory_strdup(options->data);
     }
     return options->data != NULL;
 }
 
-/* A node that is made from a backup must be told who it is. */
+/* Reads --restore, which requires an id and a peer address for the restored node. */
 static bool take_restore(struct node_options *options, const struct told *told, struct error *error)
 {
     if (told->value[OPTION_RESTORE] == NULL) {
@@ -327,7 +327,8 @@ static bool take_client_addresses(struct node_options *options, struct told *tol
     return options->host_names != NULL || error_wrap(error, "%s", told->where[OPTION_HOST_NAMES]);
 }
 
-/* Where peers connect: told, or left to the list of members on disk. */
+/* Reads the peer addresses, each of which defaults to the other. If neither is set, the node later
+ * takes its address from the member list on disk. */
 static bool take_peer_addresses(struct node_options *options, struct told *told,
                                 struct error *error)
 {
@@ -345,7 +346,7 @@ static bool take_peer_addresses(struct node_options *options, struct told *told,
     return check_reachable(options->advertise_peer, told->where[OPTION_ADVERTISE_PEER], error);
 }
 
-/* ---- the nodes that found the cluster ---- */
+/* ---- initial members ---- */
 
 static const char *own_peer_address(const struct node_options *options)
 {
@@ -357,7 +358,8 @@ static const char *own_peer_address(const struct node_options *options)
     return NULL;
 }
 
-/* This node founds the cluster with others, or did once. */
+/* Reads --initial-cluster, which must list this node. The option may still be set after the cluster
+ * has been bootstrapped. */
 static bool take_founders(struct node_options *options, struct told *told, struct error *error)
 {
     const char *where = told->where[OPTION_INITIAL_CLUSTER];
@@ -389,13 +391,15 @@ static bool take_founders(struct node_options *options, struct told *told, struc
     return true;
 }
 
-/* The node's id is assigned by the cluster, and changes when the node is replaced. */
+/* Reads --join. It excludes --id, because the cluster assigns the id, and assigns a new one when
+ * the node is replaced. */
 static bool take_join(struct node_options *options, const struct told *told, struct error *error)
 {
     static const enum option_name others[] = {OPTION_INITIAL_CLUSTER, OPTION_CLUSTER_ID, OPTION_ID};
     const char *where = told->where[OPTION_JOIN];
     if (told->value[OPTION_JOIN] == NULL || options->restore != NULL) {
-        return true; /* a restore needs --id, and may read the node's usual file */
+        /* A restore ignores --join, because it needs --id but may use the node's config file. */
+        return true;
     }
     for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
         if (told->value[others[i]] != NULL) {
@@ -409,7 +413,7 @@ static bool take_join(struct node_options *options, const struct told *told, str
     return option_join_take(options, where, error);
 }
 
-/* ---- all of them ---- */
+/* ---- all options ---- */
 
 static bool take_all(struct node_options *options, struct told *told, struct error *error)
 {
@@ -436,7 +440,7 @@ static bool take_all(struct node_options *options, struct told *told, struct err
                 : take_peer_addresses(options, told, error));
 }
 
-/* What runs no node has nothing to check of one. */
+/* Refuses --check-config together with an option that does not start a node. */
 static bool has_purpose(const struct told *told, struct error *error)
 {
     static const enum option_name others[] = {OPTION_CHECK_BACKUP, OPTION_RESTORE,

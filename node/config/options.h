@@ -1,10 +1,12 @@
 /*
- * options.h - what holdfastd is told, checked and complete. option_table.h has the options,
- * daemon/option_sources.h the places where they stand, daemon/option_value.h what a value means.
+ * options.h - holdfastd's options, parsed, validated and completed with defaults.
  *
- * Ownership: options own their strings until options_free.
- * Errors: an unknown name, a value that does not parse, or something needed that is missing:
- * OPTIONS_REFUSED, with the name and where it stood.
+ * option_table.h lists the options, daemon/option_sources.h describes where they are read from, and
+ * daemon/option_value.h describes the syntax of a value.
+ *
+ * Ownership: the options own their strings until options_free.
+ * Errors: an unknown name, an invalid value or a missing required option results in
+ * OPTIONS_REFUSED. The error names the option and where it was set.
  */
 #ifndef NODE_OPTIONS_H
 #define NODE_OPTIONS_H
@@ -16,33 +18,35 @@
 #include "memory_plan.h"
 #include "raft/replica.h"
 
-/* The steps by which a cluster moves from plain connections to TLS, and back. Each works with the
- * one before and the one after on other nodes. */
+/* The steps by which a cluster moves from plaintext to TLS, or back. Nodes on adjacent steps can
+ * work together. */
 enum tls_step {
-    TLS_STEP_OFF,     /* clients and other nodes connect in plain */
-    TLS_STEP_ACCEPT,  /* or in TLS */
-    TLS_STEP_DIAL,    /* ... and so does this node to others, at both of their ports */
-    TLS_STEP_REQUIRE, /* ... and nobody in plain */
+    TLS_STEP_OFF,     /* all connections are plaintext */
+    TLS_STEP_ACCEPT,  /* incoming connections may use plaintext or TLS */
+    TLS_STEP_DIAL,    /* like ACCEPT, and this node uses TLS to both ports of other nodes */
+    TLS_STEP_REQUIRE, /* like DIAL, and plaintext connections are refused */
 };
 
 struct node_options {
-    uint64_t id; /* 0: as the data directory says (identity.h) */
+    uint64_t id; /* 0 if the id comes from the data directory (identity.h) */
     char *data;
-    char *client_address;   /* where clients connect */
-    char *peer_address;     /* where other nodes connect; default: advertise_peer. NULL: as the
-                               members' list on disk says */
-    char *advertise_client; /* what others are told; default: client_address */
-    char *host_names;       /* under which browsers may reach it, with commas between */
-    char *advertise_peer;   /* default: as in the initial cluster, else peer_address. NULL: as on
-                               disk */
-    char *initial_cluster;  /* NULL: not given */
-    uint64_t cluster_id;    /* 0: not given */
-    uint64_t accepted_loss_term; /* 0: not given */
-    char *force_new_cluster; /* a directory to make, instead of running (recovery.h); NULL: run */
+    char *client_address; /* listen address for clients */
+    /* Listen address for other nodes. Defaults to advertise_peer. If NULL, the address comes from
+     * the member list on disk. */
+    char *peer_address;
+    char *advertise_client; /* defaults to client_address */
+    char *host_names;       /* comma-separated host names that browsers may use */
+    /* Defaults to this node's address in initial_cluster, or else to peer_address. If NULL, the
+     * address comes from the member list on disk. */
+    char *advertise_peer;
+    char *initial_cluster;       /* NULL if not set */
+    uint64_t cluster_id;         /* 0 if not set */
+    uint64_t accepted_loss_term; /* 0 if not set */
+    char *force_new_cluster;     /* if set, create this directory and exit (recovery.h) */
     uint64_t confirmed_cluster_id;
     bool accept_damage;
-    char *restore;        /* a backup to make `data` from, instead of running (restore.h) */
-    uint64_t until_index; /* 0: not given, as the next three */
+    char *restore;        /* if set, restore this backup into `data` and exit (restore.h) */
+    uint64_t until_index; /* this and the next three are 0 if not set */
     int64_t until_ms;
     uint64_t timeline_id;
     uint64_t above_index;
@@ -51,27 +55,27 @@ struct node_options {
     bool is_rehearsal;
     bool is_read_only;
     bool remote;
-    char *check_backup; /* one to check (backup_copy.h): then nothing else is set */
+    char *check_backup; /* if set, only check this backup (backup_copy.h); all else is unset */
     enum tls_step tls;
-    char *node_cert; /* NULL only if TLS is off, as the next two */
+    char *node_cert; /* this, node_key and tls_ca are NULL only if TLS is off */
     char *node_key;
     char *tls_ca;
-    char *client_ca;   /* NULL: tls_ca */
-    char *server_cert; /* of the client port; NULL, as the next: the node's */
+    char *client_ca;   /* NULL means tls_ca */
+    char *server_cert; /* for the client port; NULL means node_cert and node_key */
     char *server_key;
-    char *server_ca;         /* NULL: tls_ca alone */
-    char *node_hosts;        /* as in tls/hosts.h; NULL: none */
-    bool needs_client_certs; /* of clients in TLS */
-    bool access;             /* callers are asked who they are */
-    char *admin_token;       /* files; NULL: there is none, as the next */
+    char *server_ca;         /* trusted in addition to tls_ca; may be NULL */
+    char *node_hosts;        /* in the format of tls/hosts.h; may be NULL */
+    bool needs_client_certs; /* TLS clients must present a certificate */
+    bool access;             /* access control is on */
+    char *admin_token;       /* this and jwt_keys are file paths; NULL if not set */
     char *jwt_keys;
-    char *jwt_issuer;   /* NULL: any */
-    char *jwt_audience; /* NULL: tokens must name none, unless: */
+    char *jwt_issuer;   /* NULL accepts any issuer */
+    char *jwt_audience; /* if NULL, tokens with `aud` require jwt_any_audience */
     bool jwt_any_audience;
-    char *jwt_user_claim; /* NULL: the default, as the next */
+    char *jwt_user_claim; /* this and jwt_role_claims are NULL for the defaults */
     char *jwt_role_claims;
-    char *audit_log;    /* NULL: the log */
-    uint64_t call_rate; /* of each client address, a second; 0: any */
+    char *audit_log;    /* NULL means the main log */
+    uint64_t call_rate; /* calls per second per client address; 0 means unlimited */
     uint64_t calls_at_once;
     uint32_t election_timeout_ms;
     uint32_t heartbeat_ms;
@@ -79,24 +83,24 @@ struct node_options {
     struct memory_plan memory;
     uint64_t disk_reserve_bytes;
     enum log_level log_level;
-    char *log_file;                /* NULL: stderr */
-    uint64_t snapshot_log_entries; /* a snapshot when the log has grown by this, */
-    uint64_t snapshot_log_bytes;   /* or by this */
-    uint64_t held_log_bytes;       /* while another node fetches a state: not before this */
+    char *log_file;                /* NULL means stderr */
+    uint64_t snapshot_log_entries; /* take a snapshot when the log has grown by this many entries */
+    uint64_t snapshot_log_bytes;   /* take a snapshot when the log has grown by this many bytes */
+    uint64_t held_log_bytes; /* maximum log size retained for a snapshot transfer or archiver */
     uint64_t log_segment_bytes;
-    uint64_t snapshot_rate_bytes; /* per second; 0: no limit */
-    uint64_t scrub_interval_ms;   /* 0: the scrubber is off */
+    uint64_t snapshot_rate_bytes; /* per second; 0 means unlimited */
+    uint64_t scrub_interval_ms;   /* 0 disables the scrubber */
     uint64_t scrub_rate_bytes;    /* per second */
-    char *trace_to;               /* NULL: no traces */
+    char *trace_to;               /* NULL disables tracing */
     double trace_sample;
-    struct replica_member members[LIMIT_NODES]; /* parsed from initial_cluster: may be none */
+    struct replica_member members[LIMIT_NODES]; /* parsed from initial_cluster; may be empty */
     size_t member_count;
-    char *join;                              /* NULL: not given */
-    const char *join_addresses[LIMIT_NODES]; /* views into `join` */
+    char *join;                              /* NULL if not set */
+    const char *join_addresses[LIMIT_NODES]; /* pointers into `join` */
     size_t join_count;
-    struct buffer join_hosts; /* a string: their hosts, with commas between; no data without join */
+    struct buffer join_hosts; /* their hosts as a comma-separated string; empty without `join` */
     struct option_doubts doubts;
-    struct told told; /* the texts, and where each comes from */
+    struct told told; /* the raw value and the source of each option */
 };
 
 enum options_outcome options_read(struct node_options *options, int argc, char **argv,
@@ -114,7 +118,8 @@ bool options_take_switch(const struct told *told, int option, bool *is_on, struc
 
 /* ---- recovery_options.c, for options.c ---- */
 
-/* Call it after `restore` and `force_new_cluster` are set. */
+/* Reads the options that qualify a restore. `restore` and `force_new_cluster` must already be
+ * set. */
 bool options_take_restore_point(struct node_options *options, const struct told *told,
                                 struct error *error);
 

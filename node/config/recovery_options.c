@@ -31,7 +31,7 @@ static int read_field(const char **text, const char *separators)
     return read_digits(text, 2);
 }
 
-/* Digits beyond milliseconds are dropped. */
+/* Reads an optional fraction of a second, and returns it truncated to milliseconds. */
 static int read_fraction_ms(const char **text)
 {
     int ms = 0;
@@ -44,7 +44,7 @@ static int read_fraction_ms(const char **text)
     return ms;
 }
 
-/* `zone` is "Z" or an offset such as "+01:00". */
+/* Parses `zone`, which is "Z" or an offset such as "+01:00". */
 static bool read_offset(const char *zone, time_t *seconds)
 {
     *seconds = 0;
@@ -58,7 +58,8 @@ static bool read_offset(const char *zone, time_t *seconds)
     return hours >= 0 && hours < 24 && minutes >= 0 && minutes < 60 && *zone == '\0';
 }
 
-/* RFC 3339, with optional seconds. Without a zone, it is this machine's local time. */
+/* Parses an RFC 3339 time whose seconds are optional. A time without a zone is in this machine's
+ * local time. */
 static bool read_time(const char *text, int64_t *time_ms)
 {
     struct tm fields = {.tm_year = read_digits(&text, 4) - 1900, .tm_isdst = -1};
@@ -72,7 +73,8 @@ static bool read_time(const char *text, int64_t *time_ms)
     if (*text != '\0' && !read_offset(text, &offset)) {
         return false;
     }
-    /* Both functions normalize fields that are out of range, which reveals them. */
+    /* timegm and mktime normalize fields that are out of range, so a changed field reveals an
+     * invalid date. */
     struct tm normal = fields;
     time_t seconds = *text != '\0' ? timegm(&normal) - offset : mktime(&normal);
     *time_ms = (int64_t)seconds * 1000 + ms;

@@ -1,7 +1,9 @@
 /*
- * reload.c - a second reading goes the whole way of the first one, and is then held against it
- * (daemon/option_holds.h). What reloads has its row in option_table.c, and its line in take_over
- * and in node_apply_options.
+ * reload.c - reads the options again exactly as at startup, and compares them with those in use
+ * (daemon/option_holds.h).
+ *
+ * To make an option reloadable, mark its row in option_table.c, and handle it in take_over and in
+ * node_apply_options.
  */
 #include "reload.h"
 
@@ -33,7 +35,7 @@ static void take_over(struct node_options *options, struct node_options *fresh)
     options->scrub_rate_bytes = fresh->scrub_rate_bytes;
 }
 
-/* As a start reads them. */
+/* Reads and validates the options as a start does. */
 static bool read_again(struct node_options *fresh, int argc, char **argv, struct error *error)
 {
     if (options_read(fresh, argc, argv, error) != OPTIONS_RUN) {
@@ -50,7 +52,7 @@ void node_reload(struct node *node, struct node_options *options, int argc, char
     struct node_options fresh;
     struct error error;
     if (node->requests.is_stopping) {
-        return; /* its parts are closing, and another start reads everything */
+        return; /* the node is shutting down, and the next start reads all options */
     }
     if (read_again(&fresh, argc, argv, &error) && log_file_open(fresh.log_file, &error)) {
         take_over(options, &fresh);

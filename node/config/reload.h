@@ -1,16 +1,17 @@
 /*
- * reload.h - reads the options again while the node runs (SIGHUP). Those whose row reloads hold
- * from then on; a line of the log says what has changed, and what needs a restart.
+ * reload.h - reloads the options on SIGHUP. Options marked `reloads` in option_table.c take effect
+ * immediately. A log line reports what has changed and what needs a restart.
  *
- * Errors: options that a start would refuse change nothing, and the log says why. The log's file is
- * opened anew in any case, for its name may be another file's by now.
+ * If the new options are invalid, nothing changes and the error is logged. The log file is reopened
+ * in either case, because it may have been rotated.
  */
 #ifndef NODE_RELOAD_H
 #define NODE_RELOAD_H
 
 #include "node.h"
 
-/* `options` are those that the node runs with; the arguments those that the process began with. */
+/* Updates `options`, which are the options in use. `argc` and `argv` are the process's original
+ * arguments. */
 void node_reload(struct node *node, struct node_options *options, int argc, char **argv);
 
 #endif

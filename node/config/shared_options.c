@@ -1,7 +1,4 @@
-/*
- * shared_options.c - a row for each option that says how nodes and clients speak to this cluster,
- * and who may. Nothing can fail.
- */
+/* shared_options.c - the list of options that should be the same on all nodes of a cluster. */
 #include "shared_options.h"
 
 #include <string.h>
@@ -10,7 +7,7 @@
 
 static const struct {
     enum option_name option;
-    bool is_file; /* of which each node has its own */
+    bool is_file; /* the value is a path, which may differ between nodes */
 } shared[] = {
     {OPTION_TLS, false},
     {OPTION_TLS_CA, true},

@@ -1,6 +1,6 @@
 /*
- * shared_options.h - the options that a new node needs because the others have them: those of TLS,
- * access, limits and timing, as this node was told.
+ * shared_options.h - prints the TLS, access, limit and timing options that a new node should copy
+ * from this one.
  */
 #ifndef NODE_SHARED_OPTIONS_H
 #define NODE_SHARED_OPTIONS_H
@@ -8,8 +8,8 @@
 #include "base/bytes.h"
 #include "daemon/option_sources.h"
 
-/* Appends "--tls require --tls-ca FILE": what is told, defaults left out, and FILE for each file's
- * own path. */
+/* Appends the options as flags, such as "--tls require --tls-ca FILE". Options left at their
+ * defaults are omitted, and each file path is printed as FILE. */
 void shared_options_print(const struct told *told, struct buffer *out);
 
 #endif
