@@ -1,6 +1,4 @@
-/*
- * page_token.c - two digits for each byte.
- */
+/* page_token.c - encodes a cursor as two lower-case hexadecimal digits per byte. */
 #include "page_token.h"
 
 #include <assert.h>
@@ -8,7 +6,7 @@
 
 #include "base/limits.h"
 
-/* -1: none. */
+/* Returns the digit's value, or -1 if `c` is not a lower-case hexadecimal digit. */
 static int hex_digit(char c)
 {
     return c >= '0' && c <= '9' ? c - '0' : c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;

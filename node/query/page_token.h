@@ -1,8 +1,8 @@
 /*
- * page_token.h - where a list goes on: the ledger's cursor in hexadecimal. It is opaque to callers,
- * printable, and what it says is checked by the ledger.
+ * page_token.h - page tokens. A token is the ledger's cursor in hexadecimal, and is opaque to
+ * clients. This module checks only the syntax, and the ledger validates the cursor.
  *
- * Ownership: what is decoded or encoded stands in the arena, which must have room.
+ * Ownership: results are allocated in the arena, which must have enough space.
  */
 #ifndef NODE_PAGE_TOKEN_H
 #define NODE_PAGE_TOKEN_H
@@ -11,9 +11,9 @@
 #include "base/error.h"
 #include "requests/decode_arena.h"
 
-/* Can it be one of ours? */
+/* Returns true if the token is well-formed. */
 bool page_token_check(const char *token, struct error *error);
-/* Of one that has passed. */
+/* Decodes a token that has passed page_token_check. */
 struct bytes page_token_decode(struct arena *arena, const char *token);
 char *page_token_encode(struct arena *arena, struct bytes cursor);
 

@@ -1,7 +1,11 @@
 /*
- * query.c - each read: decode, ask the ledger, fill the response in the arena, pack. Requests have
- * passed query_check, so decoding them again can't fail. A new read is its messages in
- * ledger.proto, an entry in proto/methods.toml, and the function query_run_<name>.
+ * query.c - the table of read methods, and the steps that they share.
+ *
+ * A read decodes its request, queries the ledger, builds the response in an arena and encodes it.
+ * Decoding cannot fail, because the request has already passed query_check.
+ *
+ * To add a read, define its messages in ledger.proto, add an entry to proto/methods.toml, and write
+ * the function query_run_<name>.
  */
 #include "query.h"
 
@@ -13,7 +17,7 @@
 
 struct query {
     const ProtobufCMessageDescriptor *request;
-    /* Where it says how fresh the answer must be, as every read does. */
+    /* Offsets of the two freshness fields that every read request has. */
     size_t consistency_offset;
     size_t min_log_index_offset;
     bool (*check)(const void *request, struct error *error); /* may be NULL */
@@ -86,7 +90,8 @@ const void *query_read_request(const struct query *query, struct arena *arena, s
     return decode(query, arena, request);
 }
 
-/* Where nothing is written, ledger time stands still in the ledger, and goes on all the same. */
+/* Picks the later of two ledger times. The time stored in the ledger advances only with writes, so
+ * on an idle cluster the node's own estimate is later. */
 static int64_t later(int64_t a, int64_t b)
 {
     return a > b ? a : b;

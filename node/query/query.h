@@ -1,9 +1,11 @@
 /*
- * query.h - the reads of the Ledger service, run on the node's own state once it is as fresh as
- * they ask for (core/reads.h).
+ * query.h - the read methods of the Ledger service. A read runs on the node's own state, once that
+ * state is as fresh as the request requires (core/reads.h).
  *
- * A request is checked when it comes (query_check), kept as bytes while it waits, and answered in
- * one go (query_run). Ownership: scratch memory is the runner's. Threads: one at a time.
+ * query_check validates a request when it arrives. The request then waits in encoded form until
+ * query_run answers it.
+ *
+ * Ownership: the caller provides the arenas. Threads: one at a time.
  */
 #ifndef NODE_QUERY_H
 #define NODE_QUERY_H
@@ -16,24 +18,27 @@
 #include "ledger/ledger.h"
 #include "requests/decode_arena.h"
 
-/* One read of ledger.proto. */
+/* One read method of ledger.proto. */
 struct query;
-/* The one with this request; NULL: there is none. */
+/* Returns the read method with this request type, or NULL if there is none. */
 const struct query *query_of(const ProtobufCMessageDescriptor *request);
-/* May it take long? Then it is for another thread, on a view of the state (view_query.h). */
+/* Returns true if the read can be slow, and must therefore run in the thread pool on a view of the
+ * state (view_query.h). */
 bool query_needs_view(const struct query *query);
 
-/* How fresh the state must be that a request is answered from. */
+/* How fresh the state must be to answer a request. */
 struct query_freshness {
     enum read_consistency consistency;
     uint64_t min_index;
 };
 
-/* True if the request can be run; else why not: INVALID_ARGUMENT. */
+/* Validates a request and extracts its freshness requirement. Returns false and sets `error` if the
+ * request must fail with INVALID_ARGUMENT. */
 bool query_check(const struct query *query, struct arena *arena, struct bytes request,
                  struct query_freshness *freshness, struct error *error);
 
-/* A request that query_check has let pass, in the arena; and its type. */
+/* Decodes a request that has passed query_check into the arena, and sets *type to its
+ * descriptor. */
 const void *query_read_request(const struct query *query, struct arena *arena, struct bytes request,
                                const ProtobufCMessageDescriptor **type);
 
@@ -41,19 +46,22 @@ const void *query_read_request(const struct query *query, struct arena *arena, s
 struct query_state {
     struct ledger *ledger;
     uint64_t applied_index;
-    int64_t now_ms;         /* ledger time, as far as the node knows it; 0: as of the last entry */
-    const uint64_t *age_ms; /* to be told; NULL: the request does not ask */
-    const struct ledger_breaks *breaks; /* of one that needs a view */
+    int64_t now_ms;         /* current ledger time; 0 means the time of the last applied entry */
+    const uint64_t *age_ms; /* age of the state to report; NULL to omit it */
+    const struct ledger_breaks *breaks; /* throttles a read that runs on a view */
 };
 
 enum query_outcome {
     QUERY_DONE,
-    QUERY_REFUSED /* ERROR_ARGUMENT, or ERROR_PRECONDITION if the ledger version is too low */,
-    QUERY_FAILED /* the store: stop the node */
+    QUERY_REFUSED, /* ERROR_ARGUMENT, or ERROR_PRECONDITION for too low a ledger version */
+    QUERY_FAILED   /* the state could not be read */
 };
-/* Appends the packed response. `arena` takes the request, within the limit that query_check has
- * seen it keep; `replies` takes what the answer is made of, so that a request which needs all of
- * its own can't leave too little for the answer. */
+/*
+ * Runs a read and appends the encoded response to `response`.
+ *
+ * The request is decoded into `arena`, in which query_check has verified that it fits. The response
+ * is built in `replies`, so that a large request cannot use up the memory that the response needs.
+ */
 enum query_outcome query_run(const struct query *query, struct arena *arena, struct arena *replies,
                              const struct query_state *state, struct bytes request,
                              struct buffer *response, struct error *error);

@@ -1,6 +1,6 @@
 /*
- * query_checks.c - validates the requests of reads: first the fields that all have in common, by
- * their types, then what is specific to a method.
+ * query_checks.c - validates read requests. The first part checks the fields of any request by
+ * their types, and the second has the checks for individual methods.
  */
 #include <assert.h>
 #include <string.h>
@@ -109,7 +109,7 @@ int64_t query_time_ms(const Google__Protobuf__Timestamp *time)
     return ms;
 }
 
-/* ---- single methods ---- */
+/* ---- individual methods ---- */
 
 static bool check_keys(Holdfast__V1__StockKey *const *keys, size_t count, struct error *error)
 {
@@ -210,7 +210,8 @@ bool query_check_list_history(const void *decoded, struct error *error)
     if (request->sku[0] != '\0' && request->all_skus) {
         return error_set(error, "sku and all_skus cannot both be set");
     }
-    /* A forgotten SKU must not mean all of them. */
+    /* Listing all SKUs must be explicit, so that a client cannot request it by omitting the SKU
+     * accidentally. */
     bool may_lack_sku = request->all_skus || request->order_id[0] != '\0';
     return (may_lack_sku || check_id("sku", request->sku, error)) &&
            check_range(request->since, request->until, error);

@@ -1,12 +1,10 @@
-/*
- * query_gets.c - reads of what the request names, one or many.
- */
+/* query_gets.c - reads that look up records by key, and CheckStock. */
 #include <stdlib.h>
 
 #include "query_parts.h"
 #include "requests/reply.h"
 
-/* One stock into *response; false on a store error. */
+/* Looks up one stock level and fills in *response. Returns false on a storage error. */
 static bool fill_stock(struct query_run *run, const char *sku, uint32_t warehouse,
                        Holdfast__V1__GetStockResponse *response)
 {
@@ -42,7 +40,7 @@ bool query_run_batch_get_stock(struct query_run *run, const void *decoded)
     Holdfast__V1__BatchGetStockResponse response = HOLDFAST__V1__BATCH_GET_STOCK_RESPONSE__INIT;
     response.log_index = run->applied_index;
     response.age = run->age;
-    /* Packed one by one: no array of 10,000 pointers. */
+    /* The results are encoded one at a time, which avoids an array of up to 10,000 pointers. */
     for (size_t i = 0; i < request->n_keys; i++) {
         Holdfast__V1__GetStockResponse one = HOLDFAST__V1__GET_STOCK_RESPONSE__INIT;
         if (!fill_stock(run, request->keys[i]->sku, request->keys[i]->warehouse, &one)) {

@@ -1,7 +1,8 @@
 /*
- * query_history.c - the past: changes, their sums, and stocks as they were.
+ * query_history.c - ListHistory, SumHistory and ListPastStock.
  *
- * The last two may read much. They run on a frozen view, in the pool (view_query.h).
+ * The last two can read many records, so they run in the thread pool on a frozen view of the state
+ * (view_query.h).
  */
 #include <stdlib.h>
 #include <time.h>
@@ -10,9 +11,10 @@
 #include "requests/proto_time.h"
 #include "requests/reply.h"
 
-/* ---- changes ---- */
+/* ---- ListHistory ---- */
 
-/* Its rows wait for the end of the search: then the ledger can be asked about them. */
+/* A page of history rows. They are encoded only after the search, because a transfer's row needs
+ * another lookup, which is not allowed while the ledger is visiting records. */
 struct changes {
     struct page page;
     Holdfast__V1__HistoryRow **rows;
@@ -25,7 +27,7 @@ static bool visit_change(void *context, struct bytes sku, uint32_t warehouse,
     struct changes *changes = context;
     struct page *page = &changes->page;
     if (changes->transfers == LIMIT_PAGE_TRANSFERS && page->rows < page->size) {
-        page->size = page->rows + 1; /* this row ends it */
+        page->size = page->rows + 1; /* make this row the last of the page */
     }
     if (!page_takes(page, cursor)) {
         return false;
@@ -62,7 +64,8 @@ static bool find_changes(struct changes *changes, const struct ledger_history_fi
     return found;
 }
 
-/* Is there what the request names? `since_ms` is when the answer can begin. */
+/* Sets *verdict according to whether the filter's stock level and order exist. Sets *since_ms to
+ * the earliest time that a matching row can have. Returns false on a storage error. */
 static bool find_named(struct query_run *run, const struct ledger_history_filter *filter,
                        Holdfast__V1__Verdict *verdict, int64_t *since_ms)
 {
@@ -118,7 +121,7 @@ bool query_run_list_history(struct query_run *run, const void *decoded)
     return true;
 }
 
-/* ---- sums ---- */
+/* ---- SumHistory ---- */
 
 static bool visit_sums(void *context, struct bytes sku, uint32_t warehouse,
                        const struct ledger_kind_sum kinds[HISTORY_KINDS], struct bytes cursor)
@@ -160,7 +163,7 @@ bool query_run_sum_history(struct query_run *run, const void *decoded)
     return true;
 }
 
-/* ---- stocks of a past time ---- */
+/* ---- ListPastStock ---- */
 
 static void pack_past(struct query_run *run, struct bytes sku, uint32_t warehouse,
                       const struct ledger_past_stock *stock)

@@ -1,10 +1,12 @@
 /*
- * query_lists.c - lists, page by page.
+ * query_lists.c - the paged lists of stock levels, orders, pending adjustments, warehouses,
+ * transfers and counts.
  */
 #include "query_page.h"
 #include "requests/reply.h"
 
-/* A record that is not shown. The page ends where it has come by too many. */
+/* Moves past a record without adding a row. Returns false and ends the page if LIMIT_PAGE_RECORDS
+ * records have been examined. */
 static bool page_passes(struct page *page, struct bytes cursor)
 {
     page->more = page->records >= LIMIT_PAGE_RECORDS;
@@ -67,7 +69,7 @@ static bool visit_transfer(void *context, struct bytes id, const struct transfer
     }
     reply_pack_field(page->run->response, 1,
                      &reply_transfer(page->run->arena, id, transfer, false)->base);
-    page->records += transfer->line_count; /* each had to be read */
+    page->records += transfer->line_count; /* every line had to be read */
     return page->records < LIMIT_PAGE_RECORDS || page_passes(page, cursor);
 }
 

@@ -1,6 +1,6 @@
 /*
- * query_page.h - a page of a list. It packs its rows as they are visited; one row more than the
- * page tells that there is a next page. Private to the files that answer lists.
+ * query_page.h - builds one page of a list response. Rows are encoded as the ledger visits them. If
+ * the ledger visits another row after the page is full, there is a next page. Private to query/.
  */
 #ifndef NODE_QUERY_PAGE_H
 #define NODE_QUERY_PAGE_H
@@ -14,13 +14,14 @@ struct page {
     struct query_run *run;
     uint32_t size;
     uint32_t rows;
-    uint32_t records;   /* that were looked at */
-    bool low_only;      /* of stocks */
-    bool retired_too;   /* of stocks */
-    uint32_t warehouse; /* of stocks; 0: any */
+    uint32_t records; /* records examined, including those that were filtered out */
+    bool low_only;    /* this and the next three members are ListStock filters */
+    bool retired_too;
+    uint32_t warehouse; /* 0 means all warehouses */
     bool overcommitted_only;
-    char *next_token; /* cursor after the last row of the page, or the last record that was looked
-                         at; used only if there may be more */
+    /* The cursor after the last row of the page, or after the last record examined. It is returned
+     * only if `more` is set. */
+    char *next_token;
     bool more;
 };
 
@@ -30,7 +31,8 @@ static inline struct page page_of(struct query_run *run, int32_t page_size)
                          .size = page_size != 0 ? (uint32_t)page_size : DEFAULT_PAGE_ROWS};
 }
 
-/* True if the row belongs to the page, which then has one row more. */
+/* Counts a row and returns true if it fits in the page. Returns false if the page is already
+ * full. */
 static inline bool page_takes(struct page *page, struct bytes cursor)
 {
     if (page->rows == page->size) {
@@ -44,8 +46,13 @@ static inline bool page_takes(struct page *page, struct bytes cursor)
     return true;
 }
 
-/* Packs what a response tells beside its rows. `stopped`: where the ledger has ended the list for
- * its work, empty if it has not; freed. NULL: it always goes through the whole list. */
+/*
+ * Encodes the response's fields other than its rows.
+ *
+ * If the ledger ended the list early to limit its work, `stopped` holds the cursor at which to
+ * continue. Otherwise it is empty. The buffer is freed. Pass NULL for lists that the ledger never
+ * ends early.
+ */
 #define PAGE_ANSWER(page, stopped, response)                                                       \
     page_answer((page), (stopped), &(response)->base, &(response)->log_index, &(response)->age,    \
                 &(response)->next_page_token)

@@ -9,40 +9,42 @@
 #include "query.h"
 
 struct query_run {
-    struct arena *arena; /* for the answer */
+    struct arena *arena; /* memory for the response */
     struct ledger *ledger;
     uint64_t applied_index;
     int64_t now_ms;                     /* ledger time */
-    Google__Protobuf__Duration *age;    /* to be told; NULL: nobody asks */
-    const struct ledger_breaks *breaks; /* of a slow read; else NULL */
+    Google__Protobuf__Duration *age;    /* age of the state to report; NULL to omit it */
+    const struct ledger_breaks *breaks; /* throttles a slow read; NULL for other reads */
     struct buffer *response;
     struct error *error;
 };
 
-/* Answers a valid request. An ERROR_ARGUMENT still refuses it; any other error is the store's. */
+/* Each of these functions answers a validated request. If one fails with ERROR_ARGUMENT, the
+ * request is refused. Any other error is a storage error. */
 #define X(Name, name, ...) bool query_run_##name(struct query_run *run, const void *decoded);
 QUERIES(X)
 #undef X
 
-/* What the method table says about one field of a request. */
+/* The rule for one field of a request, from the method table. */
 struct query_field {
     const char *name; /* NULL ends a list */
     bool required;
-    unsigned since; /* the ledger version that it needs */
+    unsigned since; /* the minimum ledger version for using the field */
 };
 
-/* Validates the ids, times and page of any request. */
+/* Validates the required fields, ids, timestamps and paging fields of any request. */
 bool query_check_fields(const ProtobufCMessage *request, const struct query_field *rules,
                         struct error *error);
-/* The ledger version that the fields of this request need. */
+/* Returns the minimum ledger version for the fields that are set in this request. */
 unsigned query_fields_since(const ProtobufCMessage *request, const struct query_field *rules);
 
-/* Validates the rest: lists, and fields that depend on each other. */
+/* These functions do the validation that is specific to a method, such as of repeated fields and of
+ * fields that depend on each other. */
 #define X(name) bool query_check_##name(const void *decoded, struct error *error);
 CHECKED_QUERIES(X)
 #undef X
 
-/* A time that query_check has validated; 0 if it is absent. */
+/* Converts a timestamp that query_check has validated to milliseconds. Returns 0 if it is NULL. */
 int64_t query_time_ms(const Google__Protobuf__Timestamp *time);
 
 #endif

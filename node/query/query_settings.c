@@ -1,6 +1,6 @@
 /*
- * query_settings.c - GetSettings: the numbers that the ledger goes by, each with all that there is
- * to say of it, from the one table that has them.
+ * query_settings.c - GetSettings, which returns each setting's value together with its default,
+ * range and description from ledger_setting_table.
  */
 #include "ledger/settings.h"
 #include "query_parts.h"

@@ -1,11 +1,11 @@
 /*
- * query_sums.c - SumStock: SKUs in all warehouses together.
+ * query_sums.c - SumStock, which sums the stock levels of each requested SKU over all warehouses.
  */
 #include "base/limits.h"
 #include "query_parts.h"
 #include "requests/reply.h"
 
-/* The next SKU's sum, packed by itself: no array of all. */
+/* Encodes one SKU's sum directly into the response, which avoids an array of all sums. */
 static bool add_sum(struct query_run *run, const char *sku, const struct ledger_promise_time *by,
                     uint32_t *most_records)
 {

@@ -1,5 +1,6 @@
 /*
- * query_users.c - ListUsers: who may do what. Hashes of tokens never leave whole.
+ * query_users.c - ListUsers, which returns the users and their roles. The response never contains
+ * the full hash of a token.
  */
 #include "query_page.h"
 #include "requests/reply.h"

@@ -1,6 +1,6 @@
 /*
- * view_breaks.c - a read rests as long as it has worked. When the processors are busy, the work
- * takes longer, and so does the rest.
+ * view_breaks.c - after each slice of work, a slow read sleeps for as long as the slice took. If
+ * the CPUs are busy, the slices take longer, and so do the pauses.
  */
 #include "view_breaks.h"
 

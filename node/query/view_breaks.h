@@ -1,6 +1,8 @@
 /*
- * view_breaks.h - paces a slow read, so that it leaves processor time to orders, and ends it when
- * it is told to stop. Threads: the pool thread that runs the read.
+ * view_breaks.h - throttles a slow read so that it leaves CPU time for commands, and aborts the
+ * read when its `stop` flag is set.
+ *
+ * Threads: only the pool thread that runs the read.
  */
 #ifndef NODE_VIEW_BREAKS_H
 #define NODE_VIEW_BREAKS_H
@@ -8,9 +10,9 @@
 #include "core/view_reads.h"
 
 struct view_breaks {
-    struct ledger_breaks breaks; /* for the ledger */
+    struct ledger_breaks breaks; /* the callback to pass to the ledger */
     struct view_read *read;
-    uint64_t since_ns; /* when the last break ended */
+    uint64_t since_ns; /* time at which the last pause ended */
 };
 
 /* Call when the read begins to run. */

@@ -1,9 +1,11 @@
 /*
- * view_query.c - the query runs in the pool as it would on the loop, with memory of its own.
+ * view_query.c - runs a query in the thread pool, with its own arenas.
  *
- * Possible failures, each answered: RESOURCE_EXHAUSTED (as many as may run already),
- * INVALID_ARGUMENT (what only the ledger can judge), CANCELLED (nobody waits any more: it ends
- * soon), UNAVAILABLE (the node stops). A damaged state halts the core (UNAVAILABLE).
+ * The call can fail with these statuses:
+ * - RESOURCE_EXHAUSTED: the maximum number of slow reads is already running.
+ * - INVALID_ARGUMENT: the ledger refused the request.
+ * - CANCELLED: the client stopped waiting, so the read was aborted.
+ * - UNAVAILABLE: the node is stopping, or its state is damaged. Damage also halts the core.
  */
 #include "view_query.h"
 
@@ -14,7 +16,7 @@
 #include "view_breaks.h"
 
 struct view_query {
-    struct view_read read; /* first: what ends is this */
+    struct view_read read; /* must be the first member */
     struct rpc_call *call;
     const struct query *query;
     struct buffer request;

@@ -1,6 +1,6 @@
 /*
- * view_query.h - a read that may take long (query_needs_view), as an answer to a call: in the pool,
- * on a frozen view of the state (core/view_reads.h).
+ * view_query.h - answers a slow read (query_needs_view) in the thread pool, on a frozen view of the
+ * state (core/view_reads.h).
  */
 #ifndef NODE_VIEW_QUERY_H
 #define NODE_VIEW_QUERY_H
@@ -10,8 +10,9 @@
 struct core;
 struct rpc_call;
 
-/* Answers the call, at once if there is no room for it. Takes the request, and leaves it empty.
- * age_ms NULL: nobody asks. */
+/* Starts the read, and answers the call when it ends. The call fails immediately if too many slow
+ * reads are running. Takes over the contents of `request` and leaves it empty. `age_ms` is the age
+ * of the state to report, or NULL to omit it. */
 void view_query_start(struct core *core, struct rpc_call *call, const struct query *query,
                       struct buffer *request, const uint64_t *age_ms);
 
