@@ -1,6 +1,4 @@
-/*
- * disk_scan.c - the steps of a scan, and what follows from their results.
- */
+/* disk_scan.c - runs the steps of a scan and reports the damage that they find. */
 #include "disk_scan.h"
 
 #include <assert.h>
@@ -33,7 +31,7 @@ static void move_to(struct disk_scan *scan, size_t index)
 static void resume(struct disk_scan *scan, const struct scan_position *from)
 {
     move_to(scan, scan_plan_seek(&scan->plan, from->kind, from->number));
-    /* Each start writes a new state manifest, so an offset in the old one means nothing. */
+    /* Each start writes a new state manifest, so a saved offset into that file cannot be reused. */
     if (!disk_scan_is_finished(scan) && from->kind != FILE_KIND_STATE_MANIFEST &&
         scan->check.kind == from->kind && scan->plan.targets[scan->index].number == from->number) {
         scan->check.offset = from->offset;
@@ -74,7 +72,8 @@ static void run_step(struct pool_work *work)
     scan->check.read_bytes = 0;
     scan->result = file_check_step(&scan->check, STEP_BYTES, &scan->error);
     if (scan->result == CHECK_DAMAGED && scan->check.kind == FILE_KIND_MANIFEST) {
-        /* The only file that is overwritten in place: the read may have overlapped a write. */
+        /* Try again, because the read may have overlapped a write. The manifest is the only file
+         * that is overwritten in place. */
         scan->result = file_check_step(&scan->check, STEP_BYTES, &scan->error);
     }
 }

@@ -1,11 +1,13 @@
 /*
- * disk_scan.h - one pass over a node's files that verifies their checksums on the disk and reports
- * damage to the core (core/damage.h). The scrubber paces one; Verify runs one at full speed.
+ * disk_scan.h - one pass over a node's files that verifies their checksums on disk and reports
+ * damage to the core (core/damage.h). The scrubber runs a scan at a limited rate, and the Verify
+ * method runs one at full speed.
  *
  * A scan covers the files that were in use when it began. Each step reads a few megabytes in the
- * pool. It uses paths only, so the log may be trimmed and the state replaced meanwhile.
+ * thread pool. The scan refers to files only by path, so the log may be trimmed and the state
+ * replaced while it runs.
  *
- * Threads: the loop's. Errors: nothing that a scan meets ends the node.
+ * Threads: event loop only. Errors: no error during a scan stops the node.
  */
 #ifndef NODE_SCRUB_DISK_SCAN_H
 #define NODE_SCRUB_DISK_SCAN_H
@@ -20,7 +22,7 @@ struct scan_position {
 };
 
 struct disk_scan {
-    struct pool_work work; /* first */
+    struct pool_work work; /* must be the first member */
     struct core *core;
     /* Called after each step, with `result`, `error` and `step_bytes` set. It may start the next
      * step, or free the scan. */
@@ -34,21 +36,23 @@ struct disk_scan {
     uint64_t unchecked_files;
 
     struct scan_plan plan;
-    size_t index; /* of the current target */
+    size_t index; /* index of the current file in plan.targets */
     char *path;
     struct file_check check;
 };
 
-/* `from` is a position of an earlier scan, or NULL to check everything. */
+/* Initializes a scan. `from` is a position at which to resume an earlier scan, or NULL to check all
+ * files. */
 void disk_scan_begin(struct disk_scan *scan, struct core *core, const struct scan_position *from,
                      void (*stepped)(struct disk_scan *scan));
-/* No step may be running. A zeroed scan is allowed. */
+/* Frees a scan, which must have no step running. A zeroed scan is allowed. */
 void disk_scan_free(struct disk_scan *scan);
 
 bool disk_scan_is_finished(const struct disk_scan *scan);
-/* The following two require a scan that is not finished. */
+/* Returns the position at which the next step begins. The scan must not be finished. */
 struct scan_position disk_scan_position(const struct disk_scan *scan);
-/* Returns false if the pool refuses the step; `stepped` is then not called. */
+/* Starts the next step of an unfinished scan. Returns false if the thread pool refuses the step, in
+ * which case `stepped` is not called. */
 bool disk_scan_step(struct disk_scan *scan, struct error *error);
 
 #endif

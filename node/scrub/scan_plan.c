@@ -1,6 +1,6 @@
 /*
- * scan_plan.c - asks the log and the state for their files. The directories are not listed, because
- * they also hold files that are half written or no longer needed.
+ * scan_plan.c - asks the log and the state for their files. Listing the directories would not work,
+ * because they also contain files that are half written or obsolete.
  */
 #include "scan_plan.h"
 
@@ -47,7 +47,7 @@ void scan_plan_make(struct scan_plan *plan, const struct core *core)
                                        .is_growing = segment.is_last});
     }
     if (!core_is_halted(core)) {
-        /* The node opens every state as a state_db. */
+        /* In holdfastd, the state is always a state_db. */
         const struct state_db *db = core->applier.state.state;
         plan->state_path = memory_strdup(state_db_path(db));
         add(plan, (struct scan_target){.kind = FILE_KIND_STATE_MANIFEST});

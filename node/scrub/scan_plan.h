@@ -1,8 +1,8 @@
 /*
- * scan_plan.h - the files that a node relies on at one moment, in the order in which a scan reads
- * them: the manifest, the log's segments, the state's manifest, the state's tables.
+ * scan_plan.h - a list of the files that a node is using, in the order in which a scan reads them:
+ * the node's manifest, the log segments, the state's manifest and the state's tables.
  *
- * Threads: the loop's. Making a plan does no I/O.
+ * Threads: event loop only. Making a plan does no I/O.
  */
 #ifndef NODE_SCRUB_SCAN_PLAN_H
 #define NODE_SCRUB_SCAN_PLAN_H
@@ -12,8 +12,8 @@
 
 struct scan_target {
     enum file_kind kind;
-    uint64_t number; /* of the segment or table; otherwise 0 */
-    /* As in struct file_check. */
+    uint64_t number; /* number of the segment or table; 0 for a manifest */
+    /* These three have the same meaning as in struct file_check. */
     uint64_t written_bytes;
     bool is_growing;
     uint64_t last_sequence;
@@ -30,11 +30,12 @@ struct scan_plan {
 void scan_plan_make(struct scan_plan *plan, const struct core *core);
 void scan_plan_free(struct scan_plan *plan);
 
-/* The index of the first target at or after this file; plan->count if there is none. */
+/* Returns the index of the first target at or after this file, or plan->count if there is none. */
 size_t scan_plan_seek(const struct scan_plan *plan, enum file_kind kind, uint64_t number);
-/* The path for struct file_check. The caller frees it. */
+/* Returns the target's path for struct file_check. The caller frees it. */
 char *scan_plan_path(const struct scan_plan *plan, const struct core *core, size_t index);
-/* Whether the node still relies on the file. Compaction, trimming and snapshots delete files. */
+/* Returns true if the node still uses the target's file. Compaction, log trimming and snapshots may
+ * have deleted it since the plan was made. */
 bool scan_plan_is_live(const struct scan_plan *plan, const struct core *core, size_t index);
 
 static inline bool scan_target_is_state(const struct scan_target *target)

@@ -1,9 +1,11 @@
 /*
- * scrubber.c - when a pass begins, how its steps are paced, and the record of its position.
+ * scrubber.c - schedules the scrubber's passes, limits their rate and saves their progress.
  *
- * The record is the note "scrub", little-endian: format u32 (1), begun i64, completed i64, in a
- * pass u8, has skipped u8, state generation u64, file kind u8, file number u64, offset u64. Losing
- * it only makes the next pass begin early.
+ * Progress is stored in the data directory's note "scrub". If the note is lost, the next pass
+ * merely begins early. Its fields are little-endian:
+ *
+ *   u32 format (1), i64 begun_ms, i64 completed_ms, u8 is_in_pass, u8 has_skipped,
+ *   u64 state generation, u8 file kind, u64 file number, u64 offset
  */
 #include "scrubber.h"
 
@@ -13,7 +15,8 @@
 #define NOTE_NAME     "scrub"
 #define RECORD_FORMAT 1u
 #define SAVE_MS       5000u
-/* A node that has just started needs its disk to catch up. */
+/* Delay before the first pass. A node that has just started needs its disk bandwidth to catch
+ * up. */
 #define START_DELAY_MS 60000u
 
 static int64_t wall_ms(const struct scrubber *scrubber)
@@ -150,7 +153,8 @@ static void stepped(struct disk_scan *scan)
     }
 }
 
-/* A clock that was set back must not postpone the next pass. */
+/* Returns true if a pass should begin or resume. A pass is also due if the wall clock was set back,
+ * which would otherwise postpone it. */
 static bool is_pass_due(const struct scrubber *scrubber, uint64_t interval_ms)
 {
     uint64_t up_ms = core_now_ms(scrubber->core) - scrubber->opened_ms;
@@ -187,10 +191,10 @@ void scrubber_upkeep(struct scrubber *scrubber, uint64_t interval_ms, uint64_t r
         begin_pass(scrubber);
     }
     if (disk_scan_is_finished(&scrubber->scan)) {
-        end_pass(scrubber); /* the files that a resumed pass had left are gone */
+        end_pass(scrubber); /* the remaining files of a resumed pass no longer exist */
         return;
     }
-    struct error refused; /* the next upkeep tries again */
+    struct error refused; /* ignored; the next upkeep tries again */
     scrubber->step_begun_ms = now_ms;
     scrubber->owed_bytes = 0;
     scrubber->is_busy = disk_scan_step(&scrubber->scan, &refused);

@@ -2,19 +2,19 @@
  * scrubber.h - scans the node's files in the background (disk_scan.h), so that damage is found
  * before a request or a new member needs the data.
  *
- * A pass begins every --scrub-interval and reads at most --scrub-rate. The position is saved in the
- * data directory every few seconds, and a restart resumes from it.
+ * A pass begins every --scrub-interval and reads at most --scrub-rate bytes per second. The
+ * position is saved in the data directory every few seconds, and a restart resumes from it.
  *
- * Threads: the loop's.
+ * Threads: event loop only.
  */
 #ifndef NODE_SCRUB_SCRUBBER_H
 #define NODE_SCRUB_SCRUBBER_H
 
 #include "disk_scan.h"
 
-/* What survives a restart. Times are Unix milliseconds; 0 means never. */
+/* The scrubber's persistent state. Times are Unix milliseconds, and 0 means never. */
 struct scrub_record {
-    int64_t begun_ms;     /* the latest pass */
+    int64_t begun_ms;     /* start of the latest pass */
     int64_t completed_ms; /* the end of the last pass that could check every file */
     bool is_in_pass;
     bool has_skipped; /* the current pass could not check some file */
@@ -22,18 +22,18 @@ struct scrub_record {
 };
 
 struct scrubber {
-    struct disk_scan scan; /* first; scan.core is NULL between passes */
+    struct disk_scan scan; /* must be the first member; scan.core is NULL between passes */
     struct pool_work save;
     struct core *core;
     struct scrub_record record;
-    uint64_t read_bytes; /* since the node started */
+    uint64_t read_bytes; /* total since the node started */
 
-    bool is_busy; /* a step or a save is in the pool */
-    /* Monotonic. */
+    bool is_busy; /* a step or a save is running in the thread pool */
+    /* Times on the monotonic clock. */
     uint64_t opened_ms;
     uint64_t step_begun_ms;
     uint64_t saved_ms;
-    uint64_t owed_bytes; /* read since step_begun_ms */
+    uint64_t owed_bytes; /* size of the last step, which determines the delay before the next */
 
     struct buffer encoded; /* the record that is being saved */
     bool is_saved;
@@ -41,7 +41,7 @@ struct scrubber {
 };
 
 void scrubber_open(struct scrubber *scrubber, struct core *core);
-/* Nothing of it may run in the pool. */
+/* Frees the scrubber. No step or save may be running in the thread pool. */
 void scrubber_close(struct scrubber *scrubber);
 /* Starts the next step if it is due. An interval of 0 pauses the scrubber. */
 void scrubber_upkeep(struct scrubber *scrubber, uint64_t interval_ms, uint64_t rate_bytes);
