@@ -1,14 +1,19 @@
 /*
- * watch.h - the readers of the ledger's events on this node (docs/internals/decisions.md, 20).
+ * watch.h - the Watch streams of this node, which deliver the change feed (decision 20 in
+ * docs/internals/decisions.md).
  *
- *   watch_service_begin -> a linearizable read -> READING <-> WAITING, at the end of what is
- * applied READING <-> FULL, until its client takes something
+ * A watch begins with a linearizable read. After that, it is always in one of three lists:
  *
- * A reader has a position and nothing that waits for it: events are read from the state when there
- * is room for them, TURN_WATCH_US in a turn of the loop, and one reader after the other. So one
- * that is slow costs the ledger nothing, and without readers a turn costs one comparison.
+ *   reading   it may have events to send
+ *   waiting   it has sent everything that is applied, and waits for the next entry
+ *   full      its stream's buffer is full, and it waits for the client to read
  *
- * Threads: the loop's. Bounds: LIMIT_STREAMS readers; the text of one request each.
+ * A watch has a position but no queue. Events are read from the state only when the stream has
+ * buffer space. Watches are served in round-robin order, for up to TURN_WATCH_US per event-loop
+ * iteration. A slow client therefore costs the ledger nothing, and without watches an iteration
+ * costs one comparison.
+ *
+ * Threads: event loop only. Bounds: up to LIMIT_STREAMS watches, each of which stores one request.
  */
 #ifndef NODE_WATCH_H
 #define NODE_WATCH_H
@@ -24,66 +29,69 @@
 TAILQ_HEAD(watch_list, watch);
 
 struct watch {
-    struct state_read read; /* first: what the reads give back is this; until it is answered */
+    struct state_read read; /* the initial read; must be the first member */
     struct watches *watches;
     struct requests *requests;
     struct rpc_call *call;
     Holdfast__V1__WatchRequest *request;
-    struct watch_list *list; /* that it stands in; NULL: it has not begun */
+    struct watch_list *list; /* the list that contains the watch; NULL before the stream begins */
     TAILQ_ENTRY(watch) link;
 
-    struct ledger_position next; /* change to look at */
-    bool change_sent;            /* of `next`, only SOLD_OUT or BACK_IN_STOCK remains to be sent */
-    int64_t ahead_ms;            /* of a hold's end it is told of it; 0: never */
-    char *expiring;              /* after this one: a cursor as text, "" for the first */
-    uint64_t looked_ms;          /* for holds, last */
-    uint64_t told_ms;            /* anything, last; 0: nothing yet */
+    struct ledger_position next; /* position of the next change to examine */
+    bool change_sent;            /* `next` was sent, but not its SOLD_OUT or BACK_IN_STOCK event */
+    int64_t ahead_ms;            /* lead time of EXPIRING events; 0 if none are wanted */
+    char *expiring;              /* encoded cursor after the last hold examined; "" at first */
+    uint64_t looked_ms;          /* time of the last complete check for expiring holds */
+    uint64_t told_ms;            /* time at which the last event was sent; 0 if none was */
 };
 
 struct watches {
     struct requests *requests;
-    size_t count; /* that have begun */
+    size_t count; /* number of watches in the three lists */
     struct watch_list reading;
     struct watch_list waiting;
     struct watch_list full;
-    uint64_t seen_index; /* those that wait have seen all up to here */
+    uint64_t seen_index; /* applied index when the waiting watches were last woken */
     struct watch_batch batch;
-    struct buffer position; /* of the event being sent, as text */
+    struct buffer position; /* scratch buffer for the position of the event being sent */
     struct buffer event;
 };
 
 /* ---- watches.c ---- */
 
 void watches_open(struct watches *watches, struct requests *requests);
-void watches_close(struct watches *watches); /* all calls have ended */
-/* Into this list, at its end, out of the one that it stands in. */
+void watches_close(struct watches *watches); /* all calls must have ended */
+/* Moves the watch from its current list, if any, to the end of `list`. */
 void watch_put(struct watch *watch, struct watch_list *list);
-/* Its call has been answered. */
+/* Frees a watch whose call has been answered. */
 void watch_free(struct watch *watch);
 
 /* ---- watch_service.c ---- */
 
-/* Watch: a method of holdfast.v1.Ledger. */
+/* Handles the method holdfast.v1.Ledger/Watch. */
 void watch_service_begin(void *context, struct rpc_call *call, struct bytes message);
-/* The end of a turn of the loop, and whether another one is wanted at once. */
+/* watch_service_turn sends events, and runs at the end of each event-loop iteration. If
+ * watch_service_has_work returns true, the loop should run another iteration without waiting. */
 void watch_service_turn(struct watches *watches);
 bool watch_service_has_work(const struct watches *watches);
-/* Now and then: wakes those who are to hear how fresh the state is; ends all if nobody knows. */
+/* Wakes the watches that are due (watch_is_due), and ends those that are no longer authorized. Ends
+ * all watches if the node cannot confirm that its state is current. Call it periodically. */
 void watch_service_upkeep(struct watches *watches);
 
 /* ---- watch_feed.c ---- */
 
 enum watch_fed {
-    WATCH_FED_SOME, /* and there is more to look at */
-    WATCH_FED_ALL,  /* that there is by now */
-    WATCH_FULL,     /* the client has to take something first, or is gone */
-    WATCH_REFUSED,  /* its position is none: and why */
-    WATCH_GONE,     /* what follows its position is not kept any more */
-    WATCH_FAILED,   /* the state can't be read: the node must stop */
+    WATCH_FED_SOME, /* more remains to be examined */
+    WATCH_FED_ALL,  /* the watch has caught up */
+    WATCH_FULL,     /* the stream's buffer is full, or the client has disconnected */
+    WATCH_REFUSED,  /* the position is invalid; see the error */
+    WATCH_GONE,     /* changes after the position have been purged */
+    WATCH_FAILED,   /* the state could not be read */
 };
-/* Gives the reader a bounded part of what it has not seen. */
+/* Sends the watch's next events. One call does a bounded amount of work. */
 enum watch_fed watch_feed(struct watch *watch, struct error *error);
-/* Is it to hear anything though nothing has happened? */
+/* Returns true if the watch needs service even without new changes, either to report its position
+ * or to check for expiring holds. */
 bool watch_is_due(const struct watch *watch, uint64_t now_ms);
 
 #endif

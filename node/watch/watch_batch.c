@@ -1,6 +1,4 @@
-/*
- * watch_batch.c - see watch_batch.h. What can fail: the state.
- */
+/* watch_batch.c - reads changes from the state and encodes their events. */
 #include "watch_batch.h"
 
 #include <assert.h>

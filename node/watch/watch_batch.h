@@ -1,12 +1,13 @@
 /*
- * watch_batch.h - some changes that follow one another, as they were read from the state last. Most
- * readers stand at the same place, the end: what the first of them has read and packed the others
- * are given, too.
+ * watch_batch.h - a cache of the consecutive changes that were most recently read from the state.
+ * Most watches are at the end of the feed, so they share the events that the first of them has read
+ * and encoded.
  *
- * A change never changes again, so a batch is right for as long as the node runs. What nobody wants
- * is not looked up: of each change the stock is known, and its row is read when it is asked for.
+ * Changes are immutable, so a batch never needs to be invalidated. At first, the batch holds only
+ * the SKU and the warehouse of each change. The history row is read when a watch wants that stock
+ * level.
  *
- * Threads: the loop's. Bounds: LIMIT_CHANGES_PER_RECORD changes.
+ * Threads: event loop only. Bounds: up to LIMIT_CHANGES_PER_RECORD changes.
  */
 #ifndef NODE_WATCH_BATCH_H
 #define NODE_WATCH_BATCH_H
@@ -17,23 +18,25 @@
 
 struct watch_change {
     struct ledger_position at;
-    size_t sku_at; /* in `texts` */
+    size_t sku_at; /* offset in watch_batch.texts */
     size_t sku_len;
     uint32_t warehouse;
-    bool is_loaded; /* then: */
+    bool is_loaded; /* the following members are valid */
     enum history_op op;
-    size_t order_at; /* in `texts` */
+    size_t order_at; /* offset of the order id in watch_batch.texts */
     size_t order_len;
-    size_t event_at; /* in `events` */
+    size_t event_at; /* offset in watch_batch.events */
     size_t event_len;
-    enum history_op crossing; /* SOLD_OUT or BACK_IN_STOCK, whose event follows in `events`; or 0 */
+    /* SOLD_OUT or BACK_IN_STOCK if the change caused such an event, or else 0. That event directly
+     * follows the change's own in watch_batch.events. */
+    enum history_op crossing;
     size_t crossing_len;
 };
 
-/* Zero-initialise: empty. */
+/* A zero-initialized batch is empty. */
 struct watch_batch {
-    struct ledger_position from; /* it has all changes from here on, */
-    struct ledger_position to;   /* and up to here */
+    struct ledger_position from; /* start of the range that the batch covers, inclusive */
+    struct ledger_position to;   /* end of the range, exclusive */
     struct watch_change changes[LIMIT_CHANGES_PER_RECORD];
     size_t count;
     struct buffer texts;
@@ -42,17 +45,18 @@ struct watch_batch {
 
 void watch_batch_free(struct watch_batch *batch);
 
-/* Has, afterwards, what stands at this place, up to the end of what is applied or some changes
- * further on; the place must not lie after that end. False: the state can't be read. *is_kept
- * false: something that stood after the place is gone. */
+/* Makes the batch cover the position `at`, and reads the next changes from the state if necessary.
+ * `at` must not be beyond the end of the applied entries. Sets *is_kept to false if changes after
+ * `at` have been purged. Returns false if the state cannot be read. */
 bool watch_batch_reach(struct watch_batch *batch, struct ledger *ledger, uint64_t applied_index,
                        struct ledger_position at, bool *is_kept, struct error *error);
 static inline struct bytes watch_batch_text(const struct watch_batch *batch, size_t at, size_t len)
 {
     return bytes_of(batch->texts.data + at, len);
 }
-/* Reads the change's row, unless it has been read, and packs its event: a WatchEvent but for the
- * position. False: the state can't be read. *is_kept false: the row is gone by now. */
+/* Reads the change's history row and encodes it as a WatchEvent without a position. Does nothing if
+ * the change is already loaded. Sets *is_kept to false if the row has been purged. Returns false if
+ * the state cannot be read. */
 bool watch_batch_load(struct watch_batch *batch, struct ledger *ledger, struct watch_change *change,
                       struct arena *arena, bool *is_kept, struct error *error);
 

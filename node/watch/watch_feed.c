@@ -1,9 +1,9 @@
 /*
- * watch_feed.c - what a reader is given: the changes after its position, those that fit its
- * request; holds that end soon; and where it stands, if there was nothing else for a while.
+ * watch_feed.c - sends a watch's events. These are the matching changes after its position, the
+ * holds that expire soon, and a position update if the stream has been idle.
  *
- * What is sent moves the position, what was not taken does not: so nothing is sent twice, and
- * nothing left out. What can fail: the state.
+ * The position advances past an event only if the stream accepts the event, so no event is
+ * duplicated or skipped.
  */
 #include <stdlib.h>
 
@@ -15,10 +15,11 @@
 #include "watch_filter.h"
 #include "watch_position.h"
 
-/* Holds that one reader is told of at a time. */
+/* Maximum number of holds that one call of watch_feed examines. */
 #define HOLDS_AT_ONCE 32
 
-/* False: the client does not take it. */
+/* Sends an encoded event with the given position. Returns false if the stream does not accept
+ * it. */
 static bool send_event(struct watch *watch, struct ledger_position next, bool change_sent,
                        const char *expiring, struct bytes event)
 {
@@ -31,7 +32,7 @@ static bool send_event(struct watch *watch, struct ledger_position next, bool ch
     watch_position_write(&watches->position, &position);
     head.position = (char *)watches->position.data;
     reply_pack(&watches->event, &head.base);
-    buffer_append_bytes(&watches->event, event); /* its other fields: one message together */
+    buffer_append_bytes(&watches->event, event); /* concatenated protobuf messages are merged */
     if (!rpc_call_send(watch->call, buffer_bytes(&watches->event))) {
         return false;
     }
@@ -41,8 +42,8 @@ static bool send_event(struct watch *watch, struct ledger_position next, bool ch
 
 /* ---- changes ---- */
 
-/* Sends the change's events that the reader wants and does not have yet. False: the client does not
- * take one of them. */
+/* Sends those events of a change that the client wants and has not received yet. Returns false if
+ * the stream does not accept one of them. */
 static bool send_change(struct watch *watch, const struct watch_change *change)
 {
     const struct watch_batch *batch = &watch->watches->batch;
@@ -101,7 +102,7 @@ static enum watch_fed feed_changes(struct watch *watch, struct error *error)
     return watch->next.index > applied_index ? WATCH_FED_ALL : WATCH_FED_SOME;
 }
 
-/* ---- holds that end soon ---- */
+/* ---- expiring holds ---- */
 
 struct look {
     struct watch *watch;
@@ -165,7 +166,7 @@ static enum watch_fed feed_holds(struct watch *watch, struct error *error)
     return WATCH_FED_ALL;
 }
 
-/* ---- all of it ---- */
+/* ---- position updates and scheduling ---- */
 
 static bool looks_for_holds(const struct watch *watch, uint64_t now_ms)
 {
@@ -182,8 +183,8 @@ bool watch_is_due(const struct watch *watch, uint64_t now_ms)
     return is_quiet(watch, now_ms) || looks_for_holds(watch, now_ms);
 }
 
-/* With the age of the state: whoever gets nothing else knows by it that nothing is missing. While
- * there is more to look at that can't be said. */
+/* Sends an event that contains only the position. If the watch has caught up, the event also has
+ * the age of the state, which tells an idle client that it has missed nothing. */
 static bool tell_place(struct watch *watch, bool has_all)
 {
     uint64_t age_ms;

@@ -1,5 +1,6 @@
 /*
- * watch_filter.c - lists of a request are short (LIMIT_WATCHED) and are gone through.
+ * watch_filter.c - matches events against a request. The request's lists are short (LIMIT_WATCHED),
+ * so they are searched linearly.
  */
 #include "watch_filter.h"
 

@@ -1,8 +1,8 @@
 /*
- * watch_filter.h - what of the ledger's events a WatchRequest wants to see.
+ * watch_filter.h - validates the filter in a WatchRequest, and matches events against it.
  *
- * A request is checked when it comes, and then asked about each event: first by the stock alone,
- * which costs no look into the state.
+ * A change is first matched by its SKU and warehouse, which does not require reading its history
+ * row.
  */
 #ifndef NODE_WATCH_FILTER_H
 #define NODE_WATCH_FILTER_H
@@ -10,16 +10,18 @@
 #include "holdfast/v1/ledger.pb-c.h"
 #include "ledger/ledger.h"
 
-/* False, and why: INVALID_ARGUMENT. *ahead_ms: of EXPIRING; 0: none is wanted. */
+/* Validates the request. Sets *ahead_ms to the lead time of EXPIRING events, or to 0 if none are
+ * wanted. Returns false and sets `error` if the request must fail with INVALID_ARGUMENT. */
 bool watch_filter_check(const Holdfast__V1__WatchRequest *request, int64_t *ahead_ms,
                         struct error *error);
 
 bool watch_wants_stock(const Holdfast__V1__WatchRequest *request, struct bytes sku,
                        uint32_t warehouse);
-/* Of such a stock. */
+/* Returns true if the request wants this change. The change must already have passed
+ * watch_wants_stock. */
 bool watch_wants_change(const Holdfast__V1__WatchRequest *request, enum history_op op,
                         struct bytes order_id);
-/* As EXPIRING. */
+/* Returns true if the request wants an EXPIRING event for this order. */
 bool watch_wants_hold(const Holdfast__V1__WatchRequest *request, struct bytes order_id,
                       const struct order_record *order);
 

@@ -1,5 +1,6 @@
 /*
- * watch_position.c - the text is read as strictly as it is written: one position has one text.
+ * watch_position.c - parses and formats positions. Parsing is strict, so each position has exactly
+ * one string form.
  */
 #include "watch_position.h"
 
@@ -10,7 +11,7 @@
 
 #define CLUSTER_DIGITS 16
 
-/* A decimal number; *text is after it then. */
+/* Parses a decimal number without leading zeros, and advances *text past it. */
 static bool read_number(const char **text, uint64_t most, uint64_t *number)
 {
     const char *at = *text;
@@ -72,7 +73,8 @@ void watch_position_write(struct buffer *out, const struct watch_position *posit
 void watch_position_write_ways(struct buffer *out, uint64_t cluster_id, const struct ledger *ledger)
 {
     const struct watch_position oldest = {cluster_id, ledger_oldest_change(ledger), "", false};
-    /* Older ones are kept then, and from_oldest is refused until they can be had. */
+    /* If this is set, older changes exist but are not indexed yet, and from_oldest is refused until
+     * they are. */
     bool is_half = ledger_has_unplaced_changes(ledger);
     buffer_printf(out, "Resume from %sposition ", is_half ? "" : "the oldest retained change, ");
     watch_position_write(out, &oldest);

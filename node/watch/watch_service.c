@@ -1,14 +1,16 @@
 /*
- * watch_service.c - Watch: who reads the ledger's events here, and whose turn it is.
+ * watch_service.c - starts, schedules and ends Watch streams.
  *
- * A watch begins as a linearizable read: once that may be answered the state holds all that anybody
- * was told of, on whichever node, so a position that lies beyond it is none of this ledger. Who
- * reads is judged by that state, too.
+ * A watch begins with a linearizable read. After that read, the state contains every change that
+ * any node has reported, so a position beyond the end of the state must be invalid. The caller is
+ * authorized against the same state.
  *
- * Possible failures, each answered: a position that can't be gone on from (OUT_OF_RANGE); a request
- * that is none (INVALID_ARGUMENT); a ledger of version 1, which has no order of changes
- * (FAILED_PRECONDITION); too many streams (RESOURCE_EXHAUSTED); no leader, a node that stops, was
- * removed, is cut off or has a damaged state (UNAVAILABLE).
+ * The call can fail with these statuses:
+ * - OUT_OF_RANGE: the feed cannot be resumed from the position.
+ * - INVALID_ARGUMENT: the request is malformed.
+ * - FAILED_PRECONDITION: the ledger is at version 1, which has no change feed.
+ * - RESOURCE_EXHAUSTED: there are too many streams.
+ * - UNAVAILABLE: there is no leader, or this node is stopping, removed, cut off or damaged.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -20,10 +22,11 @@
 #include "watch_filter.h"
 #include "watch_position.h"
 
-/* How long one waits for this node to have what was committed when it came. */
+/* How long a new watch waits for this node to apply the entries that were committed when the
+ * request arrived. */
 #define BEGIN_WAIT_MS 10000
 
-/* ---- what the stream says ---- */
+/* ---- stream callbacks ---- */
 
 static void on_ready(void *context, struct rpc_call *call)
 {
@@ -38,7 +41,7 @@ static void on_gone(void *context, struct rpc_call *call)
     rpc_call_end(call);
 }
 
-/* ---- where it begins ---- */
+/* ---- the starting position ---- */
 
 static bool refuse_position(const struct watch *watch, const char *why)
 {
@@ -57,7 +60,8 @@ static bool refuse_gone(const struct watch *watch)
                                       : "The changes after this position have been purged");
 }
 
-/* Even a position from before the branch is refused: its consumer has to learn of the restore. */
+/* Refuses a position from another cluster. Even a position from before the restore point is
+ * refused, because the client must learn about the restore. */
 static bool refuse_other_timeline(const struct watch *watch, struct watch_position from,
                                   const struct ledger_position *oldest)
 {
@@ -91,7 +95,7 @@ static bool refuse_other_timeline(const struct watch *watch, struct watch_positi
     return false;
 }
 
-/* False: the call is answered. */
+/* Sets the watch's starting position. Returns false if the call has been answered with an error. */
 static bool find_beginning(struct watch *watch, const struct ledger_position *oldest)
 {
     const Holdfast__V1__WatchRequest *request = watch->request;
@@ -128,7 +132,8 @@ static bool find_beginning(struct watch *watch, const struct ledger_position *ol
     return true;
 }
 
-/* Who wants everything must not begin in the middle. */
+/* Refuses from_oldest while older changes are still being indexed, because the client would miss
+ * them. Returns true if the call was refused. */
 static bool refuse_half(const struct watch *watch)
 {
     if (!watch->request->from_oldest ||
@@ -141,7 +146,7 @@ static bool refuse_half(const struct watch *watch)
     return true;
 }
 
-/* True: the ledger has no order of changes yet. */
+/* Refuses the call and returns true if the ledger version is too low for the change feed. */
 static bool refuse_first_version(const struct requests *requests, struct rpc_call *call)
 {
     if (requests->core->applier.facts.version >= 2) {
@@ -158,7 +163,8 @@ static bool refuse_first_version(const struct requests *requests, struct rpc_cal
     return true;
 }
 
-/* May who has made the call see all of this, as things stand now? False: the call is answered. */
+/* Authorizes the request against the current users. Returns false if the call has been answered
+ * with an error. */
 static bool may_see(struct requests *requests, struct rpc_call *call,
                     const Holdfast__V1__WatchRequest *request)
 {
@@ -207,7 +213,8 @@ static void begin_failed(struct state_read *read, enum read_failure failure)
 
 /* ---- the request ---- */
 
-/* NULL: the call is answered. Its memory is its own, for it lives as long as the stream. */
+/* Decodes and validates the request. The result is allocated on the heap, because it lives as long
+ * as the stream. Returns NULL if the call has been answered with an error. */
 static Holdfast__V1__WatchRequest *decode(struct requests *requests, struct rpc_call *call,
                                           struct bytes message, int64_t *ahead_ms)
 {
@@ -224,7 +231,7 @@ static Holdfast__V1__WatchRequest *decode(struct requests *requests, struct rpc_
         }
     }
     if (request == NULL &&
-        access_caller(requests->access, call, &caller)) { /* a stranger hears that it is one */
+        access_caller(requests->access, call, &caller)) { /* authentication errors come first */
         rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
     }
     return request;
@@ -258,7 +265,7 @@ void watch_service_begin(void *context, struct rpc_call *call, struct bytes mess
     }
 }
 
-/* ---- turns ---- */
+/* ---- scheduling ---- */
 
 static void feed(struct watch *watch)
 {
@@ -292,7 +299,7 @@ static void feed(struct watch *watch)
     }
 }
 
-/* The state is the pool's while it applies an entry that touches much. */
+/* The state cannot be read while the thread pool is applying a large entry. */
 bool watch_service_has_work(const struct watches *watches)
 {
     struct requests *requests = watches->requests;
@@ -321,7 +328,7 @@ void watch_service_turn(struct watches *watches)
              uv_hrtime() - begun_ns < UINT64_C(1000) * TURN_WATCH_US);
 }
 
-/* ---- how fresh it is ---- */
+/* ---- periodic checks ---- */
 
 static void end_all(struct watch_list *list, const char *words)
 {
@@ -332,7 +339,7 @@ static void end_all(struct watch_list *list, const char *words)
     }
 }
 
-/* Who loses a role, or whose token ends, reads no further. */
+/* Ends the watches whose callers have lost a required role or whose tokens are no longer valid. */
 static void end_unseeing(struct requests *requests, struct watch_list *list)
 {
     struct watch *next;
@@ -353,7 +360,7 @@ void watch_service_upkeep(struct watches *watches)
     if (watches->count == 0) {
         return;
     }
-    if (!applier_is_busy(&requests->core->applier)) { /* else the next time */
+    if (!applier_is_busy(&requests->core->applier)) { /* otherwise, check on a later call */
         end_unseeing(requests, &watches->reading);
         end_unseeing(requests, &watches->waiting);
         end_unseeing(requests, &watches->full);

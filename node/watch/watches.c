@@ -1,5 +1,6 @@
 /*
- * watches.c - the lists in which readers stand: each in one of them from its beginning to its end.
+ * watches.c - the lists of watches. Each watch is in exactly one list from the start of its stream
+ * to the end.
  */
 #include <assert.h>
 #include <stdlib.h>
