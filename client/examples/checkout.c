@@ -98,7 +98,8 @@ static hf_verdict restock(hf_client *client, json_t *event)
         return HF_INVALID_ARGUMENT;
     }
     hf_line lines[MAX_LINES];
-    size_t count = parse_lines(event, lines); /* 0 is refused, and never means the whole order */
+    /* hf_call_lines refuses a count of 0, so invalid lines never return the whole order. */
+    size_t count = parse_lines(event, lines);
     request.command.request_id = refund.request_id;
     request.command.requested_at_ms = created * 1000;
     hf_verdict verdict = hf_call_lines(client, &request, lines, count, NULL, NULL);
@@ -113,7 +114,7 @@ static hf_verdict restock(hf_client *client, json_t *event)
     if (!hf_ok(verdict) || refund.is_in_history) {
         return verdict;
     }
-    /* The first id now stands for the refusal, so the late attempt needs its own. */
+    /* The ledger has recorded the refusal under the first id, so this attempt needs a new id. */
     request.command.request_id = refund.late_id;
     request.command.requested_at_ms = 0;
     return hf_call_lines(client, &request, lines, count, NULL, NULL);
@@ -121,7 +122,7 @@ static hf_verdict restock(hf_client *client, json_t *event)
 
 /* ---- HTTP ---- */
 
-/* Matches a path of the form PREFIX ID SUFFIX, and stores its id. */
+/* Returns true if the path has the form PREFIX ID SUFFIX, and copies the ID into `id`. */
 static bool match(const char *path, const char *prefix, char id[ID_BYTES], const char *suffix)
 {
     if (strncmp(path, prefix, strlen(prefix)) != 0) {
@@ -133,7 +134,7 @@ static bool match(const char *path, const char *prefix, char id[ID_BYTES], const
     return len < ID_BYTES && strcmp(rest + len, suffix) == 0;
 }
 
-/* Returns HF_VERDICT_UNSPECIFIED if there is no such route. */
+/* Handles a request. Returns HF_VERDICT_UNSPECIFIED if no route matches. */
 static hf_verdict route(hf_client *client, const char *method, const char *path, json_t *body,
                         json_t **reply)
 {
@@ -171,7 +172,8 @@ static unsigned status_of(hf_verdict verdict)
     return is_missing ? MHD_HTTP_NOT_FOUND : MHD_HTTP_CONFLICT;
 }
 
-/* Takes ownership of `reply`. If it is NULL, the body is the verdict. */
+/* Sends the response, and takes ownership of `reply`. If `reply` is NULL, the body holds the
+ * verdict's name. */
 static enum MHD_Result respond(struct MHD_Connection *connection, hf_verdict verdict, json_t *reply)
 {
     if (reply == NULL) {
@@ -198,7 +200,8 @@ struct upload {
     size_t len;
 };
 
-/* Called for the headers, for each part of the body, and at its end. */
+/* Called by libmicrohttpd after the headers, for each chunk of the body, and at the end of the
+ * body. */
 static enum MHD_Result on_request(void *client, struct MHD_Connection *connection, const char *path,
                                   const char *method, const char *version, const char *part,
                                   size_t *part_len, void **state)

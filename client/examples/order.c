@@ -67,7 +67,7 @@ static hf_verdict verdict_of_now(const hf_result *result)
     }
 }
 
-/* Hold, pay, sell. */
+/* Places a hold, takes the payment and completes the sale. */
 static hf_verdict sell(hf_client *client, const char *order_id)
 {
     /* SKU, warehouse, quantity. */
@@ -122,9 +122,9 @@ int main(int argc, char **argv)
     }
 
     hf_options options;
-    hf_options_init(&options);       /* every field at its default */
-    options.endpoints = argv[1];     /* any nodes of the cluster; the leader is found from them */
-    options.timeout_ms = 5000;       /* for a call with all its retries */
+    hf_options_init(&options);       /* sets every field to its default */
+    options.endpoints = argv[1];     /* any nodes of the cluster; the client finds the leader */
+    options.timeout_ms = 5000;       /* per call, including retries */
     options.actor = "order-example"; /* recorded in the history */
 
     /* One thread-safe client serves the whole process. It connects on demand. */

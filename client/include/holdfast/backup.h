@@ -1,7 +1,7 @@
 /*
- * backup.h - reading backups and the log from a single node. The rules of node.h for single-node
- * calls apply. Include holdfast.h instead; its rules for values, ownership and errors apply here
- * too.
+ * backup.h - reading backups and the log from a single node. Like the calls in node.h, each call
+ * makes one attempt at the given endpoint. Include holdfast.h instead; its rules for values,
+ * ownership and errors apply here too.
  */
 #ifndef HF_BACKUP_H
 #define HF_BACKUP_H
@@ -22,11 +22,11 @@ typedef struct hf_backup {
     hf_verdict verdict;
     const char *message;
     uint32_t attempts;
-    /* with HF_OK */
+    /* The remaining fields are set only with HF_OK. */
     const char *backup_id;
     uint64_t node_id;
     const char *cluster_id;
-    uint64_t log_index; /* the last entry in the backup */
+    uint64_t log_index; /* index of the last log entry in the backup */
     int64_t taken_at_ms;
     size_t file_count;
     const hf_backup_file *files;
@@ -42,18 +42,19 @@ typedef struct hf_backup_part {
     hf_verdict verdict;
     const char *message;
     uint32_t attempts;
-    /* with HF_OK */
+    /* The remaining fields are set only with HF_OK. */
     const void *data;
     size_t size;
 } hf_backup_part;
 
-/* Reads a chunk at `offset`. `file` is an index into `files`. Read each file sequentially. Returns
- * HF_REFUSED if the backup has expired. */
+/* Reads the chunk of a file that starts at `offset`. `file` is an index into hf_backup.files. Read
+ * each file sequentially. Returns HF_REFUSED if the backup has expired. */
 HF_API HF_MUST_CHECK hf_verdict hf_read_backup(hf_client *client, const char *endpoint,
                                                const char *backup_id, uint32_t file,
                                                uint64_t offset, const hf_call_options *options,
                                                hf_backup_part **out);
-/* Completes a backup after all files have been read. Returns the description to store with them. */
+/* Completes a backup after all files have been read. (*out)->data is the backup's description,
+ * which must be stored with the files. */
 HF_API HF_MUST_CHECK hf_verdict hf_finish_backup(hf_client *client, const char *endpoint,
                                                  const char *backup_id,
                                                  const hf_call_options *options,
@@ -62,7 +63,8 @@ HF_API HF_MUST_CHECK hf_verdict hf_finish_backup(hf_client *client, const char *
 HF_API hf_verdict hf_abandon_backup(hf_client *client, const char *endpoint, const char *backup_id,
                                     const hf_call_options *options);
 
-/* Equal for copies of the same immutable file. All zeros if the file can change. */
+/* Identifies the contents of an immutable file: copies of the same file have the same identity. The
+ * identity is all zeros for a file that can change. */
 typedef struct hf_file_identity {
     uint8_t bytes[16];
 } hf_file_identity;
@@ -73,15 +75,17 @@ typedef struct hf_incremental_backup {
 } hf_incremental_backup;
 
 typedef struct hf_skipped_file {
-    uint32_t file;     /* an index into `files` */
+    uint32_t file;     /* an index into hf_backup.files */
     uint32_t checksum; /* CRC-32C of the earlier copy */
 } hf_skipped_file;
 
-/* Like hf_begin_backup. A file need not be read if an earlier backup has one with its identity. */
+/* Like hf_begin_backup, but also returns each file's identity. You can skip a file if an earlier
+ * backup has a file with the same nonzero identity. */
 HF_API HF_MUST_CHECK hf_verdict hf_begin_incremental_backup(hf_client *client, const char *endpoint,
                                                             const hf_call_options *options,
                                                             hf_incremental_backup **out);
-/* Like hf_finish_backup, after all files but `skipped` have been read. */
+/* Like hf_finish_backup, for an incremental backup. `skipped` lists the files that were not
+ * read. */
 HF_API HF_MUST_CHECK hf_verdict hf_finish_incremental_backup(
     hf_client *client, const char *endpoint, const char *backup_id, const hf_skipped_file *skipped,
     size_t skipped_count, const hf_call_options *options, hf_backup_part **out);
@@ -102,7 +106,7 @@ typedef struct hf_registration {
 typedef struct hf_ancestor {
     const char *cluster_id;
     uint64_t known_index;
-    int64_t left_at_ms; /* 0 if it is not known */
+    int64_t left_at_ms; /* time of the recovery that replaced this cluster; 0 if unknown */
 } hf_ancestor;
 
 /* The members are described in ReadLogResponse (cluster.proto). */
@@ -110,7 +114,7 @@ typedef struct hf_log {
     hf_verdict verdict;
     const char *message;
     uint32_t attempts;
-    /* with HF_OK */
+    /* The remaining fields are set only with HF_OK. */
     const char *cluster_id;
     const char *predecessor_cluster_id;
     uint64_t node_id;
@@ -130,14 +134,14 @@ typedef struct hf_log {
     const hf_ancestor *ancestors;
 } hf_log;
 
-/* Asks a node not to trim its log from this index on, as far as its limits allow. */
+/* Asks a node to retain its log from from_index onward, within the node's retention limits. */
 typedef struct hf_log_hold {
-    uint64_t reader_id; /* any number but 0 */
+    uint64_t reader_id; /* any nonzero number that identifies the reader */
     uint64_t from_index;
 } hf_log_hold;
 
-/* Reads committed log entries from a node, beginning at `from_index`; with 0, only the node's
- * position. `hold` may be NULL. `holdfast archive` is built on this call. */
+/* Reads committed log entries from a node, starting at from_index. If from_index is 0, returns only
+ * the node's position in the log. `hold` may be NULL. `holdfast archive` is built on this call. */
 HF_API HF_MUST_CHECK hf_verdict hf_read_log(hf_client *client, const char *endpoint,
                                             uint64_t from_index, const hf_log_hold *hold,
                                             const hf_call_options *options, hf_log **out);

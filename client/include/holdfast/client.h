@@ -65,7 +65,7 @@ typedef struct hf_tls {
     size_t size;                  /* sizeof this struct, set by the initializer */
     const char *ca_file;          /* trusted CAs; NULL: the system's trust store */
     const char *certificate_file; /* the client certificate; NULL: none */
-    const char *key_file;         /* its private key */
+    const char *key_file;         /* the client certificate's private key */
 } hf_tls;
 
 #define HF_TLS {sizeof(hf_tls), NULL, NULL, NULL}
@@ -78,24 +78,27 @@ HF_API HF_MUST_CHECK hf_client *hf_client_open_tls(const hf_options *options, co
  * bytes or has invalid characters; the previous token is then kept. See hf_last_error. */
 HF_API HF_MUST_CHECK hf_verdict hf_client_set_token(hf_client *client, const char *token);
 
-/* Turns leader hints on (the default) or off, for all calls that begin afterwards.
+/*
+ * Turns leader hints on (the default) or off, for all calls that begin afterwards.
  *
- * A follower forwards a command and reports the leader's address. With hints on, the client checks
- * in the background that this address is reachable and leads to that leader, and then calls it
- * directly. With hints off, it calls only its configured endpoints. Membership changes, leadership
- * transfers and ledger upgrades are not forwarded, so they then need the leader among the
- * endpoints.
+ * A follower forwards a command and reports the leader's address. With hints on, the client
+ * verifies in the background that the leader is reachable at this address, and then calls it
+ * directly. With hints off, the client calls only its configured endpoints. Followers do not
+ * forward membership changes, leadership transfers or ledger upgrades, so with hints off these
+ * calls work only if the leader is a configured endpoint.
  *
- * The setting is shared with the clients that hf_client_for has made from this one. */
+ * The setting is shared with the delegated clients that hf_client_for creates from this one.
+ */
 HF_API void hf_client_set_leader_hints(hf_client *client, bool follow);
 
-/* Ends all calls in flight with HF_CLOSED, waits for their callbacks and blocking calls to return,
- * and frees the client. Do not start calls afterwards, or call this from a callback. Accepts
- * NULL. */
+/* Ends all calls in flight with HF_CLOSED, waits for their callbacks to return, and frees the
+ * client. Blocking calls on other threads return HF_CLOSED. Do not start calls afterwards, and do
+ * not call this function from a callback. Accepts NULL. */
 HF_API void hf_client_close(hf_client *client);
 
-/* Returns why this thread's last hf_client_open, hf_submit*, iterator or hf_test_node_start call
- * failed, or "". The string is valid until the thread's next call. */
+/* Returns the error message of this thread's last call to hf_client_open, hf_submit*, an iterator
+ * or hf_test_node_start, or "" if there is none. The string is valid until the thread's next
+ * call. */
 HF_API const char *hf_last_error(void);
 
 /* Frees any object returned by the library. Accepts NULL. */
@@ -108,8 +111,8 @@ HF_API const char *hf_version(void);
 typedef enum hf_consistency {
     /* Includes every write acknowledged before the call. Sent to the leader if it is known. */
     HF_LINEARIZABLE = 0,
-    /* Reads a node's local state; `age_ms` is the maximum staleness. These reads are spread across
-     * the nodes and do not need a quorum. */
+    /* Reads a node's local state. The reply's `age_ms` is an upper bound on its staleness. These
+     * reads are spread across the nodes and do not need a quorum. */
     HF_STALE = 1
 } hf_consistency;
 
@@ -135,17 +138,21 @@ typedef struct hf_guest {
 
 #define HF_GUEST {sizeof(hf_guest), NULL, NULL}
 
-/* Creates a lightweight delegated client that shares this client's connections, limits and options.
- * Nodes authorize its calls as the guest, ignoring the parent's token and certificate, and record
- * the guest in the history. Denials carry the node's message.
+/*
+ * Creates a lightweight delegated client that shares this client's connections, limits and options.
+ * Nodes authorize its calls with the guest's credentials, ignoring the parent's token and
+ * certificate, and record the guest in the history. If a call is denied, `message` has the node's
+ * reason.
  *
- * Close it with hf_client_close before its parent; calls in flight continue. Returns NULL if
- * `guest` is invalid; see hf_last_error. */
+ * Close the delegated client with hf_client_close before you close its parent. Closing it does not
+ * cancel its calls in flight. Returns NULL if `guest` is invalid; see hf_last_error.
+ */
 HF_API HF_MUST_CHECK hf_client *hf_client_for(hf_client *client, const hf_guest *guest);
 
 typedef struct hf_identity {
-    hf_verdict verdict; /* HF_OK: has at least read access. HF_DENIED: authenticated, but has no
-                           access. HF_UNAUTHENTICATED: authentication failed */
+    /* HF_OK if the caller has at least read access, HF_DENIED if it is authenticated but has no
+     * access, or HF_UNAUTHENTICATED if authentication failed. */
+    hf_verdict verdict;
     const char *message;
     uint32_t attempts;
     const char *user; /* the user name; "" if access control is off or access was refused */

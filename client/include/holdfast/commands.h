@@ -38,7 +38,7 @@ typedef struct hf_stock {
     uint32_t warehouse;
     int64_t on_hand;
     int64_t reserved;
-    int64_t available; /* what a new hold can take; 0 if retired or the warehouse is disabled */
+    int64_t available; /* units that a new hold can take; 0 if retired or in a disabled warehouse */
     uint64_t version;  /* increases when on_hand changes */
     int64_t low_stock_threshold;
     int64_t created_at_ms;
@@ -48,11 +48,13 @@ typedef struct hf_stock {
 
 /* Additional fields of a stock level. hf_v1_stock has all of them. */
 typedef struct hf_stock_details {
-    int64_t safety_stock;    /* units withheld from sale */
-    bool retired;            /* no longer sold */
-    int64_t incoming;        /* units in transit */
-    int64_t overcommitted;   /* reserved units that are not on hand */
-    int64_t counted_at_ms;   /* the last count, or SetStock that changed on_hand; 0: never */
+    int64_t safety_stock;  /* units withheld from sale */
+    bool retired;          /* no longer sold */
+    int64_t incoming;      /* units in transit */
+    int64_t overcommitted; /* reserved units that are not on hand */
+    /* The time of the last count, or of the last SetStock that changed on_hand. 0 if there was
+     * none. */
+    int64_t counted_at_ms;
     int64_t backorder_limit; /* maximum backordered units */
     int64_t backordered;     /* not included in `reserved` */
 } hf_stock_details;
@@ -60,29 +62,32 @@ typedef struct hf_stock_details {
 /* The result of one command. */
 typedef struct hf_result {
     hf_verdict verdict;
-    bool may_have_executed; /* always true with HF_OUTCOME_UNKNOWN, possibly true with HF_CLOSED,
-                               otherwise false. A positive verdict is final */
+    /* Always true with HF_OUTCOME_UNKNOWN, and possibly true with HF_CLOSED. False with all other
+     * verdicts, because their outcome is known. */
+    bool may_have_executed;
     const char *message;    /* a human-readable explanation; never NULL */
     const char *request_id; /* the id that was sent; NULL if the command was invalid and not sent */
-    int64_t requested_at_ms; /* as sent */
+    int64_t requested_at_ms; /* the request time that was sent */
     uint32_t attempts;       /* the number of attempts */
 
     /* The remaining fields are set only with positive verdicts. */
     bool replayed;      /* this is an earlier command's result; nothing was executed */
     uint64_t log_index; /* (log_index, log_position) is the order of commands in the log */
     uint32_t log_position;
-    hf_order_state order_state; /* the order's current state; after a replayed HF_OK it may be
-                                   closed */
-    bool existed;               /* Release: the order existed */
+    /* The order's current state. After a replayed HF_OK, the order may already be closed. */
+    hf_order_state order_state;
+    bool existed;          /* Release: the order existed */
     int64_t expires_at_ms; /* Reserve, Extend, ReturnOrder with hold_again: the hold's expiry */
-    /* In request order. After the first 2 MiB in a batch, each result lists one line. */
+    /* The lines that failed, in request order. Once the results of a batch exceed 2 MiB, each
+     * further result lists only one line. */
     const hf_failed_line *failed_lines;
     size_t failed_line_count;
     const hf_stock *stock; /* SetStock, AdjustStock, SetPolicy: the new level; may be NULL */
 } hf_result;
 
-/* Returns the lines and chosen warehouses of a successful command with `sources`. Otherwise returns
- * NULL and sets *count to 0. `result` must come from hf_call or hf_call_request. */
+/* Returns the lines of a successful command that had `sources`, each with the warehouse that was
+ * chosen for it. For other commands, returns NULL and sets *count to 0. `result` must come from
+ * hf_call or hf_call_request. */
 HF_API const hf_line *hf_placed_lines(const hf_result *result, size_t *count);
 /* Like hf_placed_lines, but returns the backordered units of a Reserve with allow_backorder. */
 HF_API const hf_line *hf_backordered_lines(const hf_result *result, size_t *count);
@@ -94,12 +99,13 @@ HF_API const hf_stock_details *hf_result_details(const hf_result *result);
 typedef struct hf_count_totals {
     uint32_t lines;   /* SKUs in the count, including unplanned ones */
     uint32_t counted; /* lines counted */
-    uint32_t posted;  /* lines posted. PostCount without lines posts at most 10,000; repeat it while
-                         this is less than `counted` */
+    /* The number of lines posted. A PostCount without lines posts at most 10,000, so repeat it
+     * while `posted` is less than `counted`. */
+    uint32_t posted;
 } hf_count_totals;
 
-/* Returns the progress after a command on an existing count, otherwise NULL. `result` must come
- * from hf_call_request. */
+/* Returns the count's progress if the command applied to an existing count, otherwise NULL.
+ * `result` must come from hf_call_request. */
 HF_API const hf_count_totals *hf_result_count(const hf_result *result);
 
 /* Returns the adjustment number of a SetStock or AdjustStock that required approval, otherwise 0.
@@ -108,13 +114,14 @@ HF_API uint64_t hf_result_adjustment(const hf_result *result);
 
 /* The results of a batch. */
 typedef struct hf_results {
-    hf_verdict verdict; /* HF_OK if all commands succeeded, otherwise the first other verdict */
+    hf_verdict verdict; /* HF_OK if all commands succeeded, otherwise the first failure's verdict */
     size_t count;       /* one result per command, in order */
     const hf_result *items;
 } hf_results;
 
-/* Like hf_placed_lines, for one command in a batch. After the first 2 MiB of results, lists with
- * several lines are omitted; use hf_get_order. */
+/* Like hf_placed_lines and hf_backordered_lines, for one command in a batch. Once the results
+ * exceed 2 MiB, further lists with more than one line are omitted. Use hf_get_order to read
+ * them. */
 HF_API const hf_line *hf_placed_lines_at(const hf_results *results, size_t at, size_t *count);
 HF_API const hf_line *hf_backordered_lines_at(const hf_results *results, size_t at, size_t *count);
 
@@ -149,15 +156,17 @@ HF_API HF_MUST_CHECK hf_verdict hf_execute_atomic(hf_client *client, const hf_re
 
 /* Shortcuts for common commands. All other fields have their defaults. */
 
-/* Holds all lines of the order for ttl_ms (0: the ledger's default), or none. */
+/* Places a hold on all lines of the order, or on none. The hold lasts for ttl_ms, or for the
+ * ledger's default TTL if ttl_ms is 0. */
 HF_API HF_MUST_CHECK hf_verdict hf_reserve(hf_client *client, const char *order_id,
                                            const hf_line *lines, size_t line_count, int64_t ttl_ms,
                                            hf_result **out);
-/* hf_deduct sells, and hf_release releases, all units that the order still holds. */
+/* hf_deduct sells all units that the order still holds. hf_release releases them. */
 HF_API HF_MUST_CHECK hf_verdict hf_deduct(hf_client *client, const char *order_id, hf_result **out);
 HF_API HF_MUST_CHECK hf_verdict hf_release(hf_client *client, const char *order_id,
                                            hf_result **out);
-/* If request_id is NULL, the library generates one and returns it in the result. */
+/* hf_set_stock sets on_hand, and hf_adjust_stock changes it. If request_id is NULL, the library
+ * generates one and returns it in the result. */
 HF_API HF_MUST_CHECK hf_verdict hf_set_stock(hf_client *client, const char *sku, uint32_t warehouse,
                                              int64_t on_hand, const char *request_id,
                                              hf_result **out);

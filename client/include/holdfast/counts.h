@@ -29,9 +29,9 @@ typedef struct hf_count {
     uint32_t warehouse;
     hf_count_state state;
     bool strict;
-    bool whole; /* opened for the whole warehouse */
+    bool whole; /* true if the count covers the whole warehouse */
     int64_t opened_at_ms;
-    int64_t closed_at_ms; /* 0: it is open */
+    int64_t closed_at_ms; /* 0 while the count is open */
     const char *actor;
     const char *reason;
     hf_count_totals totals;
@@ -44,7 +44,7 @@ typedef struct hf_count_list {
     uint64_t log_index;
     int64_t age_ms; /* as in hf_stock_list */
     size_t count;
-    const hf_count *items;       /* by id */
+    const hf_count *items;       /* sorted by id */
     const char *next_page_token; /* as in hf_stock_list */
 } hf_count_list;
 
@@ -59,14 +59,14 @@ HF_API HF_MUST_CHECK hf_verdict hf_list_counts(hf_client *client, uint32_t page_
 /* The expected and counted quantities of a SKU. */
 typedef struct hf_counted_line {
     const char *sku;
-    int64_t expected; /* on hand when it was counted */
+    int64_t expected; /* on_hand at the time of counting */
     int64_t counted;
-    int64_t difference;    /* counted - expected: what posting adds to on_hand */
+    int64_t difference;    /* counted - expected; posting adds this to on_hand */
     int64_t counted_at_ms; /* 0: not counted yet */
-    const char *actor;     /* who counted */
+    const char *actor;     /* the actor that submitted the line */
     bool posted;
-    bool stale;      /* needs a recount, because the stock has changed since */
-    int64_t on_hand; /* current, like `reserved` */
+    bool stale;      /* needs a recount, because the stock changed after counting */
+    int64_t on_hand; /* on_hand and `reserved` are the current values */
     int64_t reserved;
 } hf_counted_line;
 
@@ -77,7 +77,7 @@ typedef struct hf_counted_list {
     uint64_t log_index;
     int64_t age_ms; /* as in hf_stock_list */
     size_t count;
-    const hf_counted_line *items; /* by SKU */
+    const hf_counted_line *items; /* sorted by SKU */
     const char *next_page_token;  /* as in hf_stock_list */
 } hf_counted_list;
 

@@ -2,9 +2,10 @@
  * enrollment.h - the enrollment of new nodes, for operators. Include holdfast.h instead; its rules
  * for values, ownership and errors apply here too.
  *
- * These calls give an empty node that runs with --join its identity. `holdfast cluster init` and
- * `holdfast cluster replace` make them in a safe order; see cluster.proto before you use them. Each
- * call goes to one node, once, and is safe to repeat.
+ * These calls assign a cluster id and a node id to an empty node that was started with --join.
+ * `holdfast cluster init` and `holdfast cluster replace` make the calls in a safe order. Read
+ * cluster.proto before you use them directly. Each call makes one attempt at one node, and is safe
+ * to repeat.
  */
 #ifndef HF_ENROLLMENT_H
 #define HF_ENROLLMENT_H
@@ -27,7 +28,7 @@ typedef struct hf_enrollment {
     hf_verdict verdict;
     const char *message;
     uint32_t attempts;
-    /* with HF_OK */
+    /* The remaining fields are set only with HF_OK. */
     hf_enrollment_state state;
     size_t join_count;
     const char *const *join; /* the node's --join list */
@@ -35,20 +36,20 @@ typedef struct hf_enrollment {
     const char *cluster_id;    /* "" if the node is empty */
     uint64_t node_id;          /* 0 if the node is empty */
     bool founder;              /* if prepared: the plan is for a new cluster */
-    uint64_t replaces_node_id; /* if prepared: as in the plan */
-    bool standby;              /* if prepared: as in the plan */
-    uint64_t next_node_id;     /* of a member: an id above all that it knows to have been used */
+    uint64_t replaces_node_id; /* if prepared: the plan's replaces_node_id */
+    bool standby;              /* if prepared: the plan's `standby` */
+    uint64_t next_node_id;     /* if a member: greater than every node id that it knows of */
 } hf_enrollment;
 
-/* Initialize one with HF_ENROLLMENT_PLAN. */
+/* The identity that an empty node will take. Initialize with HF_ENROLLMENT_PLAN. */
 typedef struct hf_enrollment_plan {
     size_t size;            /* sizeof this struct, set by the initializer */
-    const char *cluster_id; /* NULL, for founder 1 only: the node chooses the id */
+    const char *cluster_id; /* node 1 of a new cluster may pass NULL to generate the id */
     uint64_t node_id;
     size_t founder_count;        /* 0: the node joins an existing cluster */
     const char *const *founders; /* the peer addresses of nodes 1, 2, ... of a new cluster */
-    uint64_t replaces_node_id;   /* stored, so that an interrupted replacement can be resumed */
-    bool standby;                /* likewise: the replaced member was a standby */
+    uint64_t replaces_node_id;   /* stored so that an interrupted replacement can be resumed */
+    bool standby;                /* true if the replaced member was a standby */
 } hf_enrollment_plan;
 
 #define HF_ENROLLMENT_PLAN {sizeof(hf_enrollment_plan), NULL, 0, 0, NULL, 0, false}
@@ -57,12 +58,13 @@ typedef struct hf_enrollment_plan {
 HF_API HF_MUST_CHECK hf_verdict hf_get_enrollment(hf_client *client, const char *endpoint,
                                                   const hf_call_options *options,
                                                   hf_enrollment **out);
-/* Stores a plan on an empty node. HF_REFUSED: the node is a member. */
+/* Stores a plan on an empty node. Returns HF_REFUSED if the node is already a member. */
 HF_API HF_MUST_CHECK hf_verdict hf_prepare_enrollment(hf_client *client, const char *endpoint,
                                                       const hf_enrollment_plan *plan,
                                                       const hf_call_options *options,
                                                       hf_enrollment **out);
-/* Starts a node under its stored plan. HF_REFUSED: it has another plan or identity. */
+/* Starts a node with its stored plan. Returns HF_REFUSED if the node has a different plan or
+ * identity. */
 HF_API HF_MUST_CHECK hf_verdict hf_commit_enrollment(hf_client *client, const char *endpoint,
                                                      const char *cluster_id, uint64_t node_id,
                                                      const hf_call_options *options,

@@ -1,9 +1,10 @@
 /*
- * explicit.h - calls that leave nothing to a forgotten field, and checks of verdicts. Include
- * holdfast.h instead; its rules for values, ownership and errors apply here too.
+ * explicit.h - calls that guard against forgotten fields, and helpers for checking verdicts.
+ * Include holdfast.h instead; its rules for values, ownership and errors apply here too.
  *
- * An omitted member of hf_command is zero. For `line_count` that means all lines, and for
- * SetStock's `quantity` an empty stock level. These calls make the program state what it means:
+ * An omitted member of hf_command is zero. A `line_count` of zero selects all lines, and a
+ * `quantity` of zero makes SetStock empty the stock level. These calls require the program to state
+ * its intent:
  *
  *     hf_request refund = HF_REQUEST(HF_RETURN_ORDER);
  *     refund.command.order_id = "order-17";
@@ -21,19 +22,21 @@ extern "C" {
 /* Returns whether the verdict is HF_OK. No verdict is 0, so `if (verdict)` is always true. */
 HF_API HF_MUST_CHECK bool hf_ok(hf_verdict verdict);
 
-/* Return the verdict of the read, or else that of the first item that was not found. hf_get_stocks
- * and hf_sum_stock return HF_OK even if a SKU is unknown, and its quantities then read as 0. */
+/* These functions return HF_OK only if the read succeeded and every item was found. Otherwise they
+ * return the first failure. Use them after hf_get_stocks and hf_sum_stock, which return HF_OK even
+ * if a SKU is unknown, and report its quantities as 0. */
 HF_API HF_MUST_CHECK hf_verdict hf_stock_list_verdict(const hf_stock_list *list);
 HF_API HF_MUST_CHECK hf_verdict hf_stock_sums_verdict(const hf_stock_sums *sums);
 
-/* Like hf_call_request for HF_DEDUCT, HF_RELEASE, HF_RETURN_ORDER, HF_RECEIVE_TRANSFER,
- * HF_OPEN_COUNT or HF_POST_COUNT, applied to these lines. Returns HF_INVALID_ARGUMENT if there are
- * none, or if the request has lines of its own. */
+/* Like hf_call_request, but applies the command to the given lines. The command must be HF_DEDUCT,
+ * HF_RELEASE, HF_RETURN_ORDER, HF_RECEIVE_TRANSFER, HF_OPEN_COUNT or HF_POST_COUNT. Returns
+ * HF_INVALID_ARGUMENT if `lines` is empty, or if the request has lines of its own. */
 HF_API HF_MUST_CHECK hf_verdict hf_call_lines(hf_client *client, const hf_request *request,
                                               const hf_line *lines, size_t line_count,
                                               const hf_call_options *options, hf_result **out);
 
-/* The same, applied to all lines. Returns HF_INVALID_ARGUMENT if the request has lines. */
+/* Like hf_call_lines, but applies the command to all lines. Returns HF_INVALID_ARGUMENT if the
+ * request has lines. */
 HF_API HF_MUST_CHECK hf_verdict hf_call_all(hf_client *client, const hf_request *request,
                                             const hf_call_options *options, hf_result **out);
 

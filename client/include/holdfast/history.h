@@ -26,13 +26,13 @@ typedef enum hf_history_op {
     HF_OP_TRANSFER_OUT = 8,
     HF_OP_TRANSFER_IN = 9,
     HF_OP_COUNT = 10,
-    HF_OP_LOW_STOCK = 20, /* alerts: rows that change nothing */
+    HF_OP_LOW_STOCK = 20, /* an alert: a row that changes no quantity */
     HF_OP_RECOVERED = 21,
     HF_OP_OVERCOMMITTED = 22,  /* reserved exceeds on_hand */
     HF_OP_MADE_GOOD = 23,      /* no longer overcommitted */
-    HF_OP_RESERVE_FAILED = 24, /* an order lacked stock: with the setting reserve_failed_events */
+    HF_OP_RESERVE_FAILED = 24, /* an order lacked stock; needs the setting reserve_failed_events */
     HF_OP_REJECTED = 25,       /* a pending adjustment was rejected */
-    HF_OP_EXPIRING = 30 /* events only: a hold expires soon */,
+    HF_OP_EXPIRING = 30 /* events only: a hold is about to expire */,
     HF_OP_CONFIRM = 15,   /* reserved units were confirmed */
     HF_OP_MARK = 17,      /* units became damaged, in inspection or sellable */
     HF_OP_WRITE_OFF = 18, /* units were discarded */
@@ -66,7 +66,7 @@ typedef struct hf_history_row {
     int64_t reserved_before;
     int64_t reserved_after;
     const char *order_id;   /* unset strings are "" */
-    const char *request_id; /* for commands that require one */
+    const char *request_id; /* set only for commands that require a request id */
     int64_t time_ms;
     const char *actor;
     const char *reason;
@@ -78,12 +78,12 @@ typedef struct hf_history_row {
 typedef struct hf_history_details {
     int64_t backordered_before; /* backordered units */
     int64_t backordered_after;
-    int64_t low_stock_threshold; /* alerts: the value at that time */
+    int64_t low_stock_threshold; /* alerts: the threshold at the time of the alert */
     int64_t safety_stock;
-    int64_t overcommitted;    /* HF_OP_OVERCOMMITTED: units that are missing */
-    int64_t requested;        /* HF_OP_RESERVE_FAILED: the quantity requested; HF_OP_REJECTED: the
-                                 signed change */
-    int64_t available;        /* alerts, HF_OP_RESERVE_FAILED: the quantity available then */
+    int64_t overcommitted; /* HF_OP_OVERCOMMITTED: units that are missing */
+    /* HF_OP_RESERVE_FAILED: the quantity requested. HF_OP_REJECTED: the signed change. */
+    int64_t requested;
+    int64_t available;        /* alerts, HF_OP_RESERVE_FAILED: the quantity available at the time */
     uint32_t other_warehouse; /* immediate transfers: the source or destination */
     const char *approved_by;  /* the approver, or "" */
     const char *asked_by;     /* HF_OP_REJECTED: the requester; otherwise "" */
@@ -98,9 +98,9 @@ typedef struct hf_history {
     size_t count;
     const hf_history_row *rows; /* oldest first, unless newest_first was set */
     const char *next_page_token;
-    const hf_stock_key *stocks;  /* the stock level of each row */
-    int64_t incomplete_until_ms; /* hf_find_history: changes up to this time may be missing; 0:
-                                    complete */
+    const hf_stock_key *stocks; /* the stock level of each row */
+    /* hf_find_history: changes up to this time may be missing. 0 if the history is complete. */
+    int64_t incomplete_until_ms;
     const hf_history_details *details; /* one for each row */
 } hf_history;
 
@@ -114,8 +114,8 @@ HF_API HF_MUST_CHECK hf_verdict hf_list_history(hf_client *client, const char *s
 typedef struct hf_history_filter {
     size_t size;          /* sizeof this struct, set by the initializer */
     const char *sku;      /* NULL: all SKUs, in log order */
-    uint32_t warehouse;   /* 0 means 1 with a SKU, otherwise all */
-    const char *order_id; /* only this order's changes, until it is purged */
+    uint32_t warehouse;   /* 0 means warehouse 1 if `sku` is set, otherwise all */
+    const char *order_id; /* only this order's changes; works until the order is purged */
     const char *actor;
     int64_t since_ms; /* inclusive */
     int64_t until_ms; /* exclusive */
@@ -132,13 +132,14 @@ HF_API HF_MUST_CHECK hf_verdict hf_find_history(hf_client *client, const hf_hist
                                                 uint32_t page_size, const char *page_token,
                                                 const hf_call_options *options, hf_history **out);
 
-/* Totals for one operation. `units` is unsigned, and counts requested units for
- * HF_OP_RESERVE_FAILED. The two `change` sums are signed. */
+/* Totals for one operation. `units` is the sum of the absolute quantities; for
+ * HF_OP_RESERVE_FAILED, these are the requested units. on_hand_change and reserved_change are
+ * signed sums. */
 typedef struct hf_kind_sum {
     hf_history_op op;
     uint64_t count;
     int64_t units;
-    int64_t smallest; /* units in one change */
+    int64_t smallest; /* the smallest, largest and mean number of units in one change */
     int64_t largest;
     double mean;
     int64_t on_hand_change;
@@ -159,21 +160,22 @@ typedef struct hf_history_sums {
     uint64_t log_index;
     int64_t age_ms; /* as in hf_stock_list */
     size_t count;
-    const hf_stock_movements *items; /* by SKU, then warehouse; only those with changes */
+    const hf_stock_movements *items; /* sorted by SKU, then warehouse; only levels that changed */
     const char *next_page_token;
     int64_t incomplete_until_ms; /* as in hf_history */
 } hf_history_sums;
 
-/* Totals the changes by operation, for one SKU or each. The filter must not set order_id or
- * newest_first. May take seconds, and nodes limit how many run at once (HF_OVERLOADED). Paginated
- * like hf_list_stock; an until_ms in the past makes all pages consistent. */
+/* Totals the changes by operation, for one SKU or for every SKU. The filter must not set order_id
+ * or newest_first. The call may take seconds, and returns HF_OVERLOADED if the node is already
+ * running too many. Paginated like hf_list_stock. To keep all pages consistent, set until_ms to a
+ * time in the past. */
 HF_API HF_MUST_CHECK hf_verdict hf_sum_history(hf_client *client, const hf_history_filter *filter,
                                                uint32_t page_size, const char *page_token,
                                                const hf_call_options *options,
                                                hf_history_sums **out);
 
 typedef struct hf_past_stock {
-    hf_verdict verdict; /* HF_OK, or HF_SKU_NOT_FOUND if it did not exist yet */
+    hf_verdict verdict; /* HF_OK, or HF_SKU_NOT_FOUND if the stock level did not exist yet */
     const char *sku;
     uint32_t warehouse;
     int64_t on_hand;
@@ -192,9 +194,9 @@ typedef struct hf_past_stock_list {
     const char *next_page_token;
 } hf_past_stock_list;
 
-/* Returns stock levels as of at_ms (inclusive): one item for each of 1 to 1,000 keys, in order. If
- * `keys` is NULL, lists all that existed, paginated like hf_list_stock. Returns HF_INVALID_ARGUMENT
- * if the history of that time has been purged. */
+/* Returns stock levels as of at_ms (inclusive), with one item for each of 1 to 1,000 keys, in
+ * order. If `keys` is NULL, lists all stock levels that existed then, paginated like hf_list_stock.
+ * Returns HF_INVALID_ARGUMENT if the history of that time has been purged. */
 HF_API HF_MUST_CHECK hf_verdict hf_list_past_stock(hf_client *client, int64_t at_ms,
                                                    const hf_stock_key *keys, size_t key_count,
                                                    uint32_t page_size, const char *page_token,

@@ -15,11 +15,12 @@
  * errors, and indicate whether the command may have been executed. 0 is never returned.
  *
  * Idempotency. A command that is sent twice is executed once. It is identified by its request id,
- * which the library generates if you give none, and by its order id (hf_reserve, and deducting or
- * releasing a whole order). A verdict is final: a delayed attempt cannot succeed after a refusal.
- * After HF_OUTCOME_UNKNOWN, retry with the same order id, request id and requested_at_ms; hf_result
- * has the values that were used. A new request id makes a new request: a stock command is then
- * executed twice. An order command is not, but delayed attempts of the first may still arrive.
+ * which the library generates if you give none. Reserving, deducting or releasing a whole order is
+ * also identified by the order id. A verdict is final: a delayed attempt cannot succeed after a
+ * refusal. After HF_OUTCOME_UNKNOWN, retry with the same order id, request id and requested_at_ms;
+ * hf_result has the values that were used. A retry with a new request id is a new request. A stock
+ * command may then be executed twice. An order command is still deduplicated by its order id, but a
+ * delayed attempt of the first request may succeed after the second was refused.
  *
  * Values. Strings are NUL-terminated UTF-8. Ids (SKU, order, request) are 1 to 255 bytes, compared
  * byte for byte. Actor, reason, remark and trace id are at most 255 bytes. Quantities are 1 to

@@ -13,7 +13,7 @@
  * The item is valid only during that call. `visit` may call the client, and returns false to stop.
  * The timeout applies to each page.
  *
- * The result is HF_OK after the last item, or after `visit` has stopped. Otherwise it is the
+ * The result is HF_OK after the last item, or if `visit` returned false. Otherwise it is the
  * verdict of the page that failed, and hf_last_error has its message.
  */
 #ifndef HOLDFAST_ITERATORS_H

@@ -2,8 +2,10 @@
  * membership.h - membership, leadership, the ledger version and the ledger's time, for operators.
  * Include holdfast.h instead; its rules for values, ownership and errors apply here too.
  *
- * These calls find the leader as commands do. HF_OK: the change is committed, or was not needed
- * (`unchanged`). HF_REFUSED: nothing changed. HF_OUTCOME_UNKNOWN: retry, or check hf_get_status.
+ * These calls find the leader in the same way as commands. Their main verdicts are:
+ * - HF_OK: the change is committed, or was not needed, in which case `unchanged` is true.
+ * - HF_REFUSED: nothing changed.
+ * - HF_OUTCOME_UNKNOWN: the change may have been made. Retry, or check with hf_get_status.
  */
 #ifndef HF_MEMBERSHIP_H
 #define HF_MEMBERSHIP_H
@@ -21,13 +23,13 @@ typedef struct hf_membership {
     bool may_have_executed; /* as in hf_result */
     const char *message;
     uint32_t attempts;
-    /* with HF_OK */
+    /* The remaining fields are set only with HF_OK. */
     bool unchanged;
     uint64_t log_index;
     const char *cluster_id;
     size_t member_count;
     const hf_member *members; /* after the change */
-    /* The leader's options that a new node also needs, such as "--tls require --tls-ca FILE"; may
+    /* The leader's options that a new node also needs, such as "--tls require --tls-ca FILE". May
      * be "". */
     const char *shared_options;
 } hf_membership;
@@ -36,7 +38,7 @@ typedef struct hf_membership {
 HF_API HF_MUST_CHECK hf_verdict hf_add_server(hf_client *client, uint64_t node_id,
                                               const char *peer_address,
                                               const hf_call_options *options, hf_membership **out);
-/* Promotes a standby that has caught up to voter. */
+/* Promotes a standby to a voter. The standby must have caught up with the leader. */
 HF_API HF_MUST_CHECK hf_verdict hf_promote_server(hf_client *client, uint64_t node_id,
                                                   const hf_call_options *options,
                                                   hf_membership **out);
@@ -50,7 +52,7 @@ typedef struct hf_leadership {
     bool may_have_executed;
     const char *message;
     uint32_t attempts;
-    /* with HF_OK */
+    /* The remaining fields are set only with HF_OK. */
     bool unchanged;
     uint64_t leader_id;
     uint64_t term;
@@ -68,15 +70,15 @@ typedef struct hf_upgrade {
     bool may_have_executed;
     const char *message;
     uint32_t attempts;
-    /* with HF_OK */
+    /* The remaining fields are set only with HF_OK. */
     uint32_t ledger_version;
     bool unchanged;
     uint64_t log_index;
 } hf_upgrade;
 
-/* Raises the ledger version permanently; releases that do not support it can no longer run. 0 means
- * the highest that all members support. With HF_REFUSED, `message` lists the members that are not
- * ready. */
+/* Raises the ledger version permanently. Releases that do not support the new version can no longer
+ * run. If `to` is 0, uses the highest version that all members support. With HF_REFUSED, `message`
+ * lists the members that are not ready. */
 HF_API HF_MUST_CHECK hf_verdict hf_raise_ledger_version(hf_client *client, uint32_t to,
                                                         const hf_call_options *options,
                                                         hf_upgrade **out);
@@ -86,16 +88,16 @@ typedef struct hf_time_confirmation {
     bool may_have_executed;
     const char *message;
     uint32_t attempts;
-    /* with HF_OK */
+    /* The remaining fields are set only with HF_OK. */
     int64_t previous_time_ms; /* ledger time before the call */
     int64_t ledger_time_ms;
     bool unchanged;
     uint64_t log_index;
 } hf_time_confirmation;
 
-/* Confirms that the voters' clocks are right, and sets ledger time to their time if it differs by
- * more than a minute. Unless expected_time_ms is 0, the clocks must be within a minute of that Unix
- * time. With HF_REFUSED, `message` has the reason. */
+/* Confirms that the voters' clocks are correct, and sets ledger time to their time if the two
+ * differ by more than a minute. If expected_time_ms is not 0, the clocks must be within a minute of
+ * that Unix time. With HF_REFUSED, `message` has the reason. */
 HF_API HF_MUST_CHECK hf_verdict hf_confirm_time(hf_client *client, int64_t expected_time_ms,
                                                 const hf_call_options *options,
                                                 hf_time_confirmation **out);

@@ -39,10 +39,10 @@ typedef struct hf_member {
     const char *client_address; /* "" if unknown */
     bool connected;             /* to the responding node */
     uint64_t match_index;       /* leader only: the last entry known to be replicated */
-    bool heard;                 /* leader only: there has been contact since it started */
-    uint64_t last_contact_ms;   /* if `heard`: time since the last contact; 0 for the leader */
-    bool clock_is_known;        /* clock_offset_ms is valid */
-    int64_t clock_offset_ms;    /* how far its clock is ahead of the responding node's */
+    bool heard; /* leader only: true if the member has been in contact since startup */
+    uint64_t last_contact_ms; /* if `heard`: time since the last contact; 0 for the leader */
+    bool clock_is_known;      /* clock_offset_ms is valid */
+    int64_t clock_offset_ms;  /* how far the member's clock is ahead of the responding node's */
 } hf_member;
 
 /* A snapshot that a node is receiving. */
@@ -66,7 +66,7 @@ typedef struct hf_status {
     hf_verdict verdict;
     const char *message;
     uint32_t attempts;
-    /* with HF_OK */
+    /* The remaining fields are set only with HF_OK. */
     const char *cluster_id;
     uint64_t node_id;
     const char *incarnation;
@@ -80,44 +80,46 @@ typedef struct hf_status {
     uint64_t last_index;
     uint64_t transferring_to; /* the target of a leadership transfer in progress, or 0 */
     uint64_t removed_index;   /* the node was removed at or before this index, or 0 */
-    const char *digest;       /* of the state at applied_index, 32 hexadecimal digits */
+    const char *digest;       /* digest of the state at applied_index, as 32 hexadecimal digits */
     int64_t ledger_time_ms;
     size_t member_count;
     const hf_member *members;
     uint64_t disk_free_bytes;
     uint64_t disk_reserve_bytes; /* a leader with less free space refuses commands; 0: none */
-    const char *refuses;         /* why it refuses commands, or would as leader; otherwise "" */
-    uint64_t log_first_index;    /* the first index in its log files */
-    uint64_t log_bytes;          /* total size of the log files */
-    uint64_t snapshot_index;     /* the last entry in its latest snapshot; 0: none */
-    int64_t snapshot_time_ms;    /* 0: none taken or installed since the node started */
+    const char *refuses;      /* why the node refuses commands, or would as leader; otherwise "" */
+    uint64_t log_first_index; /* the first index in its log files */
+    uint64_t log_bytes;       /* total size of the log files */
+    uint64_t snapshot_index;  /* the last entry in its latest snapshot; 0: none */
+    int64_t snapshot_time_ms; /* 0: none taken or installed since the node started */
     const hf_fetching *fetching; /* NULL unless it is receiving a snapshot */
-    /* Leader only: the last log index at which the members' digests were compared (0: none),
-     * whether they were equal, and an alarm message if they differ and none has a majority
-     * (otherwise ""). */
+    /* Leader only: the result of the last comparison of the members' digests. The index is 0 if
+     * there has been no comparison. digest_alarm is "" unless the digests differ and none of them
+     * has a majority. */
     uint64_t digest_compared_index;
     bool digests_agree;
     const char *digest_alarm;
-    uint32_t ledger_version;       /* as applied by this node */
-    uint32_t ledger_version_known; /* the highest that this node supports */
+    uint32_t ledger_version;       /* the version that this node has applied */
+    uint32_t ledger_version_known; /* the highest version that this node supports */
     const char *clock_warning;     /* describes a clock problem; "": none */
-    /* The highest ledger version that all members support; 0 if one has not reported recently. If
-     * it exceeds ledger_version, hf_raise_ledger_version can raise it. */
+    /* The highest ledger version that all members support, or 0 if a member has not reported
+     * recently. If this exceeds ledger_version, hf_raise_ledger_version can upgrade the ledger. */
     uint32_t ledger_version_ready;
-    /* Expired history is kept until it is exported (history_awaits_export), so disk usage grows. */
+    /* True if expired history is being kept until it is exported (history_awaits_export), so disk
+     * usage grows. */
     bool history_waits;
-    /* In read-only mode, where commands fail with HF_REFUSED: who enabled it, when, and how to end
-     * it. Otherwise "". */
+    /* If the ledger is read-only, a message that says who enabled that mode, when, and how to end
+     * it. Otherwise "". In read-only mode, commands fail with HF_REFUSED. */
     const char *read_only;
-    /* Damage in the node's data directory that is not repaired yet, and what the repair is doing or
-     * what an operator can do ("" if there is nothing to report). */
+    /* Damaged files in the node's data directory that are not yet repaired. `repair` describes the
+     * progress of the repair or the operator's options, or is "". */
     size_t damage_count;
     const hf_damage *damage;
     const char *repair;
-    /* The cluster that this one was restored or forced from; "": none. */
+    /* The id of the cluster from which this one was restored or force-recovered, or "". */
     const char *predecessor_cluster_id;
-    /* The last log index of the predecessor that the ledger contains, and the index after which
-     * this cluster's own entries begin; both 0 if there is no predecessor or they are unknown. */
+    /* branch_index is the predecessor's last log index that this ledger contains. This cluster's
+     * own entries begin after timeline_start_index. Both are 0 if there is no predecessor, or if
+     * they are unknown. */
     uint64_t branch_index;
     uint64_t timeline_start_index;
     bool remote;             /* the node is a standby at another site */
@@ -132,27 +134,27 @@ typedef struct hf_verification {
     hf_verdict verdict; /* HF_OK: the node responded; check `sound` */
     const char *message;
     uint32_t attempts;
-    /* with HF_OK */
-    bool sound; /* no violation, and the digests are equal */
+    /* The remaining fields are set only with HF_OK. */
+    bool sound; /* true if there are no violations and the two digests are equal */
     uint64_t applied_index;
     const char *digest;            /* maintained incrementally */
-    const char *recomputed_digest; /* from the records */
+    const char *recomputed_digest; /* computed from the records */
     uint64_t stocks;
     uint64_t orders;
     uint64_t history_rows;
     uint64_t violation_count;
     size_t violation_text_count;
-    const char *const *violations; /* the first 100 */
+    const char *const *violations; /* descriptions of the first 100 violations */
 } hf_verification;
 
 /* Verifies a node's state at one log index: recomputes the digest and checks all invariants. Choose
  * a timeout that suits the size of the ledger; the single attempt may use all of it. */
 HF_API HF_MUST_CHECK hf_verdict hf_verify(hf_client *client, const char *endpoint,
                                           const hf_call_options *options, hf_verification **out);
-/* Like hf_verify, but at the given log index, so that nodes can be compared; 0 means the current
- * index. The node waits up to 30 s to apply it, then returns HF_UNREACHABLE. The leader writes up
- * to 1,024 empty entries to reach it. Returns HF_INVALID_ARGUMENT if the node is already past
- * it. */
+/* Like hf_verify, but at the given log index, so that nodes can be compared. 0 means the current
+ * index. The leader writes up to 1,024 empty entries to reach a future index. Returns
+ * HF_UNREACHABLE if the node has not applied the index within 30 s, and HF_INVALID_ARGUMENT if it
+ * is already past the index. */
 HF_API HF_MUST_CHECK hf_verdict hf_verify_at(hf_client *client, const char *endpoint,
                                              uint64_t at_index, const hf_call_options *options,
                                              hf_verification **out);
@@ -161,12 +163,12 @@ typedef struct hf_snapshot {
     hf_verdict verdict;
     const char *message;
     uint32_t attempts;
-    /* with HF_OK */
+    /* The remaining fields are set only with HF_OK. */
     uint64_t node_id;
     uint64_t snapshot_index; /* the last entry in the snapshot */
 } hf_snapshot;
 
-/* Takes a snapshot on a node and trims its log. Refused while it is sending a snapshot. */
+/* Takes a snapshot on a node and trims its log. The node refuses while it is sending a snapshot. */
 HF_API HF_MUST_CHECK hf_verdict hf_take_snapshot(hf_client *client, const char *endpoint,
                                                  const hf_call_options *options, hf_snapshot **out);
 
@@ -174,7 +176,7 @@ typedef struct hf_fence {
     hf_verdict verdict;
     const char *message;
     uint32_t attempts;
-    /* with HF_OK */
+    /* The remaining fields are set only with HF_OK. */
     uint64_t node_id;
     bool unchanged; /* the node was not fenced */
 } hf_fence;

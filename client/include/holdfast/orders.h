@@ -30,11 +30,11 @@ typedef struct hf_order {
     uint32_t attempts;
     uint64_t log_index;
     int64_t age_ms; /* as in hf_stock_list */
-    /* with HF_OK */
+    /* The remaining fields are set only with HF_OK. */
     const char *order_id;
     hf_order_state state;
     size_t line_count;
-    const hf_order_line *lines; /* by SKU, then warehouse */
+    const hf_order_line *lines; /* sorted by SKU, then warehouse */
     int64_t created_at_ms;
     int64_t expires_at_ms;
     int64_t closed_at_ms;
@@ -46,16 +46,16 @@ typedef struct hf_order {
 HF_API HF_MUST_CHECK hf_verdict hf_get_order(hf_client *client, const char *order_id,
                                              const hf_call_options *options, hf_order **out);
 
-/* The expiry of a confirmed order, which never expires: 2200-01-01. */
+/* The expires_at_ms of a confirmed order, which never expires. The value is 2200-01-01. */
 #define HF_NEVER_EXPIRES_MS INT64_C(7258118400000)
 
 /* Initialize with HF_ORDER_FILTER. Zero fields do not filter. */
 typedef struct hf_order_filter {
-    size_t size;               /* sizeof this struct, set by the initializer */
-    hf_order_state state;      /* active orders are sorted by expiry; other lists by id */
-    const char *sku;           /* only orders with this SKU */
-    uint32_t warehouse;        /* the SKU's warehouse */
-    int64_t expires_before_ms; /* only with HF_STATE_ACTIVE */
+    size_t size;          /* sizeof this struct, set by the initializer */
+    hf_order_state state; /* with HF_STATE_ACTIVE the list is sorted by expiry, otherwise by id */
+    const char *sku;      /* only orders with this SKU */
+    uint32_t warehouse;   /* the SKU's warehouse */
+    int64_t expires_before_ms; /* allowed only with HF_STATE_ACTIVE */
 } hf_order_filter;
 
 #define HF_ORDER_FILTER {sizeof(hf_order_filter), HF_STATE_NONE, NULL, 0, 0}

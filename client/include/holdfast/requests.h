@@ -13,7 +13,7 @@ extern "C" {
 
 typedef struct hf_line {
     const char *sku;
-    uint32_t warehouse; /* 0: 1 */
+    uint32_t warehouse; /* 0 means warehouse 1 */
     int64_t quantity;
 } hf_line;
 
@@ -68,34 +68,37 @@ typedef enum hf_command_kind {
  * HF_INVALID_ARGUMENT. */
 typedef struct hf_command {
     hf_command_kind kind;
-    /* Order commands. Transfers and counts also use `lines`. */
+    /* For order commands. Transfers and counts also use `lines`. */
     const char *order_id;
-    const hf_line *lines; /* Deduct, Release: omit for all open units. ReturnOrder: omit for all
-                             sold units */
+    /* Deduct, Release: omit to select all units that are still held. ReturnOrder: omit to select
+     * all sold units. */
+    const hf_line *lines;
     size_t line_count;
-    int64_t ttl_ms; /* Reserve, Extend: the minimum duration of the hold, from now. For Reserve, 0
-                       means default_ttl (30 minutes), and an existing order keeps its expiry */
-    bool add_lines; /* Reserve: add new lines to the order; identical lines are replayed */
+    /* Reserve, Extend: the minimum duration of the hold, from now. For Reserve, 0 means default_ttl
+     * (30 minutes) for a new order, and no change for an existing one. */
+    int64_t ttl_ms;
+    bool add_lines; /* Reserve: add lines to an existing order; identical lines count as a retry */
     bool final;     /* Deduct with lines: release the rest */
     bool reacquire; /* Deduct: sell the units of an expired or released hold, if available */
     /* SetStock, AdjustStock, SetPolicy, RetireSku. PutWarehouse also uses `warehouse`. */
     const char *sku;
     uint32_t warehouse;
     int64_t quantity; /* SetStock: on hand, 0 or more. AdjustStock: a signed, nonzero change */
-    bool has_expected_version; /* refuse with VERSION_MISMATCH unless the stock has this version */
-    uint64_t expected_version; /* 0: it must not exist yet, else ALREADY_EXISTS */
+    bool has_expected_version; /* refuse with VERSION_MISMATCH unless the version matches */
+    uint64_t expected_version; /* 0: create only; refuse with ALREADY_EXISTS if it exists */
     /* The remaining fields apply to every kind and may be NULL. */
     /* The idempotency key. A retry with the same id, fields and requested_at_ms returns the first
      * result, even a refusal. If NULL, the library generates an id for this call, so a later call
      * for the same order is a new request. */
     const char *request_id;
-    int64_t requested_at_ms; /* the time of the first attempt, 0 for now, or HF_UNDATED. Refused
-                                with REQUEST_EXPIRED if it is over 23 hours old (request_retention
-                                minus one hour) or over one hour in the future */
-    const char *actor;       /* NULL: the client's actor */
-    const char *reason;      /* required for AdjustStock: RECEIVE, ADJUST, DAMAGE, RETURN, ... */
+    /* The time of the first attempt, 0 for now, or HF_UNDATED. The command is refused with
+     * REQUEST_EXPIRED if this time is over 23 hours ago (request_retention minus one hour), or over
+     * one hour in the future. */
+    int64_t requested_at_ms;
+    const char *actor;  /* NULL: the client's actor */
+    const char *reason; /* required for AdjustStock: RECEIVE, ADJUST, DAMAGE, RETURN, ... */
     const char *remark;
-    const char *trace_id; /* your trace id; with a traceparent, nodes report their spans */
+    const char *trace_id; /* your trace id; if it is a traceparent, nodes report their spans */
 } hf_command;
 
 /* A new value for a ledger setting. hf_get_settings returns the names and ranges. */
@@ -171,18 +174,20 @@ typedef struct hf_request {
     hf_command command;
     /* ReturnOrder: hold the returned units under this new order id, with the default TTL. */
     const char *hold_again;
-    /* Reserve: replace the held lines atomically; sold units are kept. Excludes add_lines. */
+    /* Reserve: replace the held lines atomically; sold units are kept. Cannot be combined with
+     * add_lines. */
     bool set_lines;
     /* Reserve, DeductNow */
-    const char *replaces;    /* an order, such as a cart, to release in the same step; its units
-                                count as available */
-    const uint32_t *sources; /* lines without a warehouse use the first of these that has them all;
-                                at most 16. See hf_placed_lines */
+    /* Another order, such as a cart, to release in the same step. Its units count as available. */
+    const char *replaces;
+    /* Up to 16 warehouses, in order of preference. Lines without a warehouse are placed in the
+     * first source that can supply all of those lines. See hf_placed_lines. */
+    const uint32_t *sources;
     size_t source_count;
-    bool split; /* if no source has them all, choose per line */
+    bool split; /* if no source can supply all lines, choose one for each line */
     /* SetPolicy: omitted values are unchanged. */
     bool has_low_stock_threshold;
-    int64_t low_stock_threshold; /* stock is low at or below this available quantity */
+    int64_t low_stock_threshold; /* stock is low when `available` is at or below this value */
     bool has_safety_stock;
     int64_t safety_stock; /* units withheld from sale */
     /* PutWarehouse: NULL leaves a field unchanged; "" clears it. */
@@ -201,9 +206,9 @@ typedef struct hf_request {
     int64_t expected_at_ms; /* 0: unknown */
     /* SetStock: allow on_hand below `reserved`. See hf_stock_details.overcommitted. */
     bool force;
-    /* OpenCount, SubmitCount, PostCount, CancelCount. Lines have no warehouse. For OpenCount and
-     * PostCount they have no quantity either, and omitting them means all. OpenCount also uses
-     * command.warehouse. */
+    /* OpenCount, SubmitCount, PostCount, CancelCount. The lines of these commands have no
+     * warehouse. For OpenCount and PostCount, the lines have no quantity either, and omitting them
+     * selects all. OpenCount also uses command.warehouse. */
     const char *count_id;
     bool strict;           /* OpenCount: require a recount if stock changes after counting */
     int64_t counted_at_ms; /* SubmitCount: when the units were counted; 0: now */
@@ -214,22 +219,22 @@ typedef struct hf_request {
     /* SetPolicy */
     bool has_backorder_limit;
     int64_t backorder_limit; /* maximum backordered units */
-    /* Reserve: backorder missing units; see hf_backordered_lines. They are reserved when they
-     * arrive. The hold may then last up to 90 days. */
+    /* Reserve: backorder any missing units; see hf_backordered_lines. The units are reserved when
+     * they arrive. A hold with backorders may last up to 90 days. */
     bool allow_backorder;
     /* ApproveAdjustment, RejectAdjustment: the adjustment number. Both require an actor. The
      * requester cannot approve. */
     uint64_t adjustment;
     /* SetUser, RemoveUser, AddToken, RemoveToken: the user name */
     const char *user;
-    /* SetUser: replaces all grants; none means no access. The command's remark is stored with the
-     * user. */
+    /* SetUser: replaces all grants. A user without grants has no access. The command's remark is
+     * stored with the user. */
     const hf_grant *grants;
     size_t grant_count; /* at most 16 */
-    /* AddToken: SHA-256 of the token, as 64 lowercase hexadecimal digits. command.ttl_ms is its
-     * lifetime; 0 never expires. RemoveToken: the first 8 digits are enough. */
+    /* AddToken: the SHA-256 of the token, as 64 lowercase hexadecimal digits. command.ttl_ms is the
+     * token's lifetime, or 0 if it never expires. RemoveToken: the first 8 digits are enough. */
     const char *token_hash;
-    /* SetUser: replaces all limits; none means the nodes' defaults. */
+    /* SetUser: replaces all limits. A user without limits gets the nodes' defaults. */
     const hf_call_limit *limits;
     size_t limit_count; /* at most 8 */
     /* clang-format off */

@@ -23,10 +23,10 @@ typedef struct hf_setting {
     hf_setting_kind kind;
     int64_t value;
     int64_t default_value; /* the value in a new cluster */
-    int64_t least;
-    int64_t most;
-    const char *zero;  /* the meaning of 0 as a special value; "" if it has none */
-    const char *about; /* a description */
+    int64_t least;         /* the minimum value */
+    int64_t most;          /* the maximum value */
+    const char *zero;      /* the meaning of 0 as a special value; "" if it has none */
+    const char *about;     /* a description */
 } hf_setting;
 
 typedef struct hf_settings {
@@ -38,7 +38,7 @@ typedef struct hf_settings {
     size_t count;
     const hf_setting *items;
     int64_t changed_at_ms; /* 0: never changed */
-    const char *actor;     /* who made the last change */
+    const char *actor;     /* the actor of the last change */
 } hf_settings;
 
 /* Returns the ledger settings. */

@@ -22,7 +22,7 @@ typedef struct hf_stock_key {
 
 typedef struct hf_stock_item {
     hf_verdict verdict; /* HF_OK or HF_SKU_NOT_FOUND */
-    hf_stock stock;     /* sku and warehouse are always set; the rest with HF_OK */
+    hf_stock stock;     /* sku and warehouse are always set; the rest only with HF_OK */
 } hf_stock_item;
 
 typedef struct hf_stock_list {
@@ -30,11 +30,11 @@ typedef struct hf_stock_list {
     const char *message; /* never NULL */
     uint32_t attempts;
     uint64_t log_index; /* all items were read at this index */
-    int64_t age_ms;     /* the maximum staleness with HF_STALE, otherwise 0 */
+    int64_t age_ms;     /* with HF_STALE, an upper bound on the staleness; otherwise 0 */
     size_t count;
     const hf_stock_item *items;
-    const char *next_page_token; /* hf_list_stock: the token for the next page; "" on the last */
-    const void *details;         /* private: hf_stock_list_details */
+    const char *next_page_token; /* hf_list_stock: token for the next page; "" on the last page */
+    const void *details;         /* private; use hf_stock_list_details */
 } hf_stock_list;
 
 /* Returns the details of list->items[at].stock. Valid as long as `list`. */
@@ -48,9 +48,9 @@ HF_API HF_MUST_CHECK hf_verdict hf_get_stock(hf_client *client, const char *sku,
 HF_API HF_MUST_CHECK hf_verdict hf_get_stocks(hf_client *client, const hf_stock_key *keys,
                                               size_t count, const hf_call_options *options,
                                               hf_stock_list **out);
-/* Lists stock levels by SKU, then warehouse, excluding retired ones. page_size is at most 1,000; 0
- * means 100. page_token is the previous next_page_token, or NULL or "" for the first page. A short
- * or empty page is not the last if it has a next_page_token. */
+/* Lists stock levels, excluding retired ones, sorted by SKU and then warehouse. page_size is at
+ * most 1,000, and 0 means 100. page_token is the previous page's next_page_token, or NULL or "" for
+ * the first page. Continue until next_page_token is "", even if a page is short or empty. */
 HF_API HF_MUST_CHECK hf_verdict hf_list_stock(hf_client *client, uint32_t page_size,
                                               const char *page_token,
                                               const hf_call_options *options, hf_stock_list **out);
@@ -78,7 +78,8 @@ typedef struct hf_stock_filter {
     size_t size;            /* sizeof this struct, set by the initializer */
     const char *sku_prefix; /* only SKUs with this prefix */
     uint32_t warehouse;
-    bool low_only; /* these three select as the functions above do */
+    /* These flags correspond to hf_list_low_stock, hf_list_overcommitted and hf_list_all_stock. */
+    bool low_only;
     bool overcommitted_only;
     bool retired_too;
 } hf_stock_filter;
@@ -116,7 +117,7 @@ HF_API HF_MUST_CHECK hf_verdict hf_check_stock(hf_client *client, const hf_line 
 /* A prospective order. Initialize with HF_ORDER_CHECK. */
 typedef struct hf_order_check {
     size_t size;          /* sizeof this struct, set by the initializer */
-    const hf_line *lines; /* as hf_check_stock */
+    const hf_line *lines; /* as in hf_check_stock */
     size_t line_count;
     const char *replaces; /* count this order's held units as available; may be NULL */
     bool allow_backorder; /* count units that can be backordered as available */
@@ -129,7 +130,7 @@ HF_API HF_MUST_CHECK hf_verdict hf_check_order(hf_client *client, const hf_order
                                                const hf_call_options *options,
                                                hf_availability **out);
 
-/* The units expected at one time. */
+/* Incoming units that are expected at the same time. */
 typedef struct hf_arrival {
     int64_t expected_at_ms; /* 0: unknown */
     int64_t quantity;
@@ -140,13 +141,13 @@ typedef struct hf_stock_place {
     const hf_stock *stock;
     const hf_stock_details *details;
     bool disabled; /* the warehouse is disabled; nothing here is available */
-    /* With promise_by_ms, the incoming units are divided into: */
-    int64_t arriving; /* expected from now until then */
+    /* If promise_by_ms was given, the next three fields divide the incoming units by date. */
+    int64_t arriving; /* expected between now and promise_by_ms */
     int64_t overdue;  /* expected before now */
     int64_t undated;  /* no expected time */
     int64_t promisable;
     size_t arrival_count;
-    const hf_arrival *arrivals; /* undated first, then by time */
+    const hf_arrival *arrivals; /* undated first, then sorted by time */
 } hf_stock_place;
 
 /* A SKU's totals across all warehouses. */
@@ -162,7 +163,7 @@ typedef struct hf_stock_sum {
     int64_t undated;
     int64_t promisable; /* available at promise_by_ms if all `arriving` units arrive */
     size_t place_count;
-    const hf_stock_place *const *places; /* by warehouse */
+    const hf_stock_place *const *places; /* sorted by warehouse */
 } hf_stock_sum;
 
 typedef struct hf_stock_sums {
@@ -175,9 +176,9 @@ typedef struct hf_stock_sums {
     const hf_stock_sum *const *items; /* one for each SKU, in order */
 } hf_stock_sums;
 
-/* Returns the totals of 1 to 1,000 SKUs across warehouses. They may have 10,000 stock levels in
- * total; with promise_by_ms, each arrival counts as one more. HF_OK means that the read succeeded;
- * each item has its own verdict. */
+/* Returns the totals of 1 to 1,000 SKUs across warehouses. Together, the SKUs may have at most
+ * 10,000 stock levels. If promise_by_ms is set, each arrival also counts toward that limit. HF_OK
+ * means that the read succeeded; each item has its own verdict. */
 HF_API HF_MUST_CHECK hf_verdict hf_sum_stock(hf_client *client, const char *const *skus,
                                              size_t count, int64_t promise_by_ms,
                                              const hf_call_options *options, hf_stock_sums **out);
@@ -206,7 +207,7 @@ typedef struct hf_adjustment_list {
     uint64_t log_index;
     int64_t age_ms; /* as in hf_stock_list */
     size_t count;
-    const hf_adjustment *items;  /* by number: the oldest first */
+    const hf_adjustment *items;  /* sorted by number, oldest first */
     const char *next_page_token; /* as in hf_stock_list */
 } hf_adjustment_list;
 

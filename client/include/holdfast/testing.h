@@ -17,11 +17,13 @@ extern "C" {
 
 typedef struct hf_test_node hf_test_node;
 
-/* Starts an empty single-node cluster on a free port, and waits until it serves. The node ends with
- * this process at the latest, and logs its errors to standard error.
+/*
+ * Starts an empty single-node cluster on a free port, and waits until it is ready. The node logs
+ * its errors to standard error, and exits when this process exits if it was not stopped earlier.
  *
- * The program is $HOLDFASTD, or holdfastd on the PATH. `options` is NULL, or a NULL-terminated list
- * of at most 64 additional arguments for it. Returns NULL if it does not start; see hf_last_error.
+ * The program that is run is $HOLDFASTD, or else holdfastd on the PATH. `options` is NULL, or a
+ * NULL-terminated list of at most 64 additional arguments. Returns NULL if the node does not start;
+ * see hf_last_error.
  */
 HF_API HF_MUST_CHECK hf_test_node *hf_test_node_start(const char *const *options);
 
@@ -31,11 +33,11 @@ HF_API const char *hf_test_node_address(const hf_test_node *node);
 /* Returns a client of the node. The node owns it: do not close it. */
 HF_API hf_client *hf_test_node_client(const hf_test_node *node);
 
-/* Closes that client, stops the node and removes its data. Accepts NULL. */
+/* Closes the node's client, stops the node and removes its data. Accepts NULL. */
 HF_API void hf_test_node_stop(hf_test_node *node);
 
-/* Unless the verdict is HF_OK, prints it with the place of the call, and aborts the process. Unlike
- * assert, it ignores NDEBUG. */
+/* If the verdict is not HF_OK, prints it with the file and line of the call, and aborts the
+ * process. Unlike assert, this macro is not disabled by NDEBUG. */
 #define HF_ASSERT_OK(verdict) hf_assert_ok((verdict), #verdict, __FILE__, __LINE__)
 HF_API void hf_assert_ok(hf_verdict verdict, const char *expression, const char *file, int line);
 

@@ -23,7 +23,7 @@ typedef struct hf_transfer {
     const char *actor;
     const char *reason;
     size_t line_count;
-    const hf_line *lines; /* by SKU, then warehouse; hf_list_transfers: NULL */
+    const hf_line *lines; /* sorted by SKU, then warehouse; NULL in hf_list_transfers */
 } hf_transfer;
 
 typedef struct hf_transfer_list {
@@ -33,7 +33,7 @@ typedef struct hf_transfer_list {
     uint64_t log_index;
     int64_t age_ms; /* as in hf_stock_list */
     size_t count;
-    const hf_transfer *items;    /* by id */
+    const hf_transfer *items;    /* sorted by id */
     const char *next_page_token; /* as in hf_stock_list */
 } hf_transfer_list;
 

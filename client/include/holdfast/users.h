@@ -14,7 +14,7 @@ extern "C" {
 #endif
 
 typedef struct hf_user_token {
-    const char *id; /* the first 8 digits of its hash */
+    const char *id; /* the first 8 hexadecimal digits of the token's hash */
     int64_t added_at_ms;
     int64_t expires_at_ms; /* 0: never expires */
 } hf_user_token;
@@ -28,7 +28,7 @@ typedef struct hf_user {
     const char *remark; /* remark and actor are "" if unset */
     int64_t created_at_ms;
     int64_t updated_at_ms;
-    const char *actor; /* who made the last change */
+    const char *actor; /* the actor of the last change */
     size_t limit_count;
     const hf_call_limit *limits;
 } hf_user;
@@ -40,7 +40,7 @@ typedef struct hf_user_list {
     uint64_t log_index;
     int64_t age_ms; /* as in hf_stock_list */
     size_t count;
-    const hf_user *items;        /* by name */
+    const hf_user *items;        /* sorted by name */
     const char *next_page_token; /* as in hf_stock_list */
 } hf_user_list;
 

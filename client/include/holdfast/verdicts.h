@@ -40,17 +40,19 @@ typedef enum hf_verdict {
     HF_IDEMPOTENCY_MISMATCH = 21,
     HF_REQUEST_EXPIRED = 22,
     HF_MALFORMED_COMMAND = 23,
-    HF_BATCH_REFUSED = 24,   /* hf_execute_atomic: another command was refused; nothing changed */
-    HF_USER_NOT_FOUND = 25,  /* or the user has no such token */
-    HF_AWAITS_APPROVAL = 26, /* nothing changed yet; hf_result_adjustment returns the number of the
-                                pending adjustment */
-    HF_NOT_APPROVED = 27,    /* rejected, expired, or the approver is the requester */
+    HF_BATCH_REFUSED = 24,  /* hf_execute_atomic: another command was refused; nothing changed */
+    HF_USER_NOT_FOUND = 25, /* the user does not exist, or has no such token */
+    /* Nothing has changed yet. hf_result_adjustment returns the number of the pending
+     * adjustment. */
+    HF_AWAITS_APPROVAL = 26,
+    HF_NOT_APPROVED = 27,         /* rejected, expired, or the approver is the requester */
     HF_ADJUSTMENT_NOT_FOUND = 28, /* no pending adjustment has this number */
     HF_TIME_OUT_OF_RANGE = 29,    /* as_of or occurred_at is in the future, or too far back */
     HF_IMPORT_UNDONE = 30,
     HF_IMPORT_NOT_FOUND = 31,
 
-    /* Errors. Except after HF_OUTCOME_UNKNOWN and HF_CLOSED, the command was not executed. */
+    /* Errors. With all of these except HF_OUTCOME_UNKNOWN and HF_CLOSED, the command was not
+     * executed. */
 
     /* No node accepted the command, or answered the read, before the deadline. */
     HF_UNREACHABLE = -1,
@@ -61,8 +63,8 @@ typedef enum hf_verdict {
     HF_INVALID_ARGUMENT = -3,
     /* The client was closed before a reply arrived. Check hf_result.may_have_executed. */
     HF_CLOSED = -4,
-    /* This client has too many calls in flight, or the cluster was overloaded until the deadline
-     * (or on the first attempt, with options.fail_when_overloaded). */
+    /* This client has too many calls in flight, or the cluster stayed overloaded until the
+     * deadline. With options.fail_when_overloaded, the first overloaded attempt returns this. */
     HF_OVERLOADED = -5,
     /* The client lacks the required credentials or permissions. */
     HF_DENIED = -6,

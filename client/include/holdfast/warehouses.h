@@ -31,12 +31,12 @@ typedef struct hf_warehouse_list {
     uint64_t log_index;
     int64_t age_ms; /* as in hf_stock_list */
     size_t count;
-    const hf_warehouse *items;   /* by number */
+    const hf_warehouse *items;   /* sorted by number */
     const char *next_page_token; /* as in hf_stock_list */
 } hf_warehouse_list;
 
 /* Reads a warehouse into items[0]. Returns HF_OK, or HF_WAREHOUSE_NOT_FOUND if it was never created
- * (it still accepts holds). */
+ * with PutWarehouse. Such a warehouse still accepts holds. */
 HF_API HF_MUST_CHECK hf_verdict hf_get_warehouse(hf_client *client, uint32_t warehouse,
                                                  const hf_call_options *options,
                                                  hf_warehouse_list **out);

@@ -32,11 +32,11 @@ typedef struct hf_watch hf_watch;
 /* Initialize with HF_WATCH_OPTIONS. Events must match all filters that are not 0 or NULL. */
 typedef struct hf_watch_options {
     size_t size;          /* sizeof this struct, set by the initializer */
-    const char *position; /* of the last processed event; NULL or "": start now */
+    const char *position; /* position of the last processed event; NULL or "": start now */
     bool from_oldest;     /* without a position: start at the oldest retained change */
     const char *const *skus;
     size_t sku_count;       /* at most 100 */
-    const char *sku_prefix; /* matches in addition to `skus` */
+    const char *sku_prefix; /* also match SKUs with this prefix, in addition to `skus` */
     const uint32_t *warehouses;
     size_t warehouse_count; /* at most 100 */
     const hf_history_op *ops;
@@ -51,17 +51,18 @@ typedef struct hf_watch_options {
 typedef struct hf_event {
     hf_verdict verdict;
     const char *message; /* never NULL */
-    /* Store this after processing the event. At most 1,300 bytes of text. If there is no event, it
-     * is the last position. */
+    /* The position from which to resume, as at most 1,300 bytes of text. Store it after processing
+     * the event. If there is no event, this is the latest position. */
     const char *position;
-    /* with HF_OK */
+    /* The remaining fields are set only with HF_OK. */
     hf_history_op op; /* 0: no matching event up to this position */
     const char *sku;  /* "" if the event has no SKU */
     uint32_t warehouse;
-    const hf_history_row *change; /* NULL: `op` is 0 or HF_OP_EXPIRING */
+    const hf_history_row *change; /* NULL if `op` is 0 or HF_OP_EXPIRING */
     const hf_order *expiring;     /* HF_OP_EXPIRING: the order, without its lines */
-    hf_history_details details;   /* of `change` */
-    /* If `op` is 0: all changes older than this have been delivered; -1: unknown. */
+    hf_history_details details;   /* additional fields of `change` */
+    /* If `op` is 0, all changes older than this age have been delivered. -1 if the age is
+     * unknown. */
     int64_t age_ms;
 } hf_event;
 
@@ -69,9 +70,10 @@ typedef struct hf_event {
  * Returns NULL if an option is invalid or the client is closed; see hf_last_error. */
 HF_API HF_MUST_CHECK hf_watch *hf_watch_open(hf_client *client, const hf_watch_options *options);
 
-/* Waits up to timeout_ms (0: the client's timeout) for the next event. Returns HF_OK with `op` 0 if
- * there is none yet, and HF_UNREACHABLE if no node is serving the stream; call again in both cases.
- * Any other verdict but HF_OK ends the stream. Use a watch from one thread at a time. */
+/* Waits for the next event, for up to timeout_ms, or for the client's timeout if timeout_ms is 0.
+ * Returns HF_OK with `op` 0 if there is no event yet, and HF_UNREACHABLE if no node is serving the
+ * stream. In both cases, call again. Any other error ends the stream. Use a watch from one thread
+ * at a time. */
 HF_API HF_MUST_CHECK hf_verdict hf_watch_next(hf_watch *watch, uint32_t timeout_ms, hf_event **out);
 
 /* Closes a stream, before or after its client is closed. Do not call this during hf_watch_next or
