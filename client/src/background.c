@@ -1,9 +1,10 @@
 /*
- * background.c - see background.h: opening and closing a client, the hand-over of calls, and
- * waiting for them.
+ * background.c - opens and closes a client, passes calls to its loop thread, and waits for them.
+ * See background.h.
  *
- * What can fail: hf_client_open, for want of resources or for a wrong option, and then nothing is
- * left behind; a hand-over, because the client is closing or has too much to do.
+ * hf_client_open fails if an option is invalid or resources are exhausted, and then frees
+ * everything that it has allocated. Queuing a call fails if the client is closing or has too many
+ * calls in flight.
  */
 #include "background.h"
 
@@ -21,44 +22,47 @@
 #include "guest.h"
 #include "tls_files.h"
 
-/* Where everything is that clients for guests share with the one that they are of. */
+/* The state of a client. Its delegated clients share this state. */
 struct background {
-    hf_client own; /* the program's handle */
-    /* set when it is opened, and only read from then on */
+    hf_client own; /* the handle that hf_client_open returns */
+    /* Set when the client is opened, and read-only afterwards. */
     uint32_t timeout_ms;
     uint32_t attempt_timeout_ms;
     uint32_t max_waiting;
     bool no_resend;
     char *actor;
-    struct tls_context *tls; /* NULL: plain */
+    struct tls_context *tls; /* NULL: plaintext */
     uv_thread_t thread;
 
-    /* of calls handed over and not yet ended */
+    /* The number of calls in flight, and the total size of their requests. */
     atomic_uint calls;
     atomic_size_t request_bytes;
-    atomic_uint guests; /* clients for them */
+    atomic_uint guests; /* number of open delegated clients */
 
+    /* Protects the members from here to `wake`. */
     pthread_mutex_t lock;
-    pthread_cond_t left; /* `inside` has become 0 */
-    uint32_t inside;     /* program's threads between request_begin and the hand-over */
-    bool closing;        /* nothing is handed over any more */
-    struct call *queue;  /* handed over, oldest first */
+    pthread_cond_t left; /* signaled when `inside` drops to 0 */
+    /* The number of application threads that have begun a request and not yet queued it. */
+    uint32_t inside;
+    bool closing;       /* true once no more calls are accepted */
+    struct call *queue; /* calls for the loop thread, oldest first */
     struct call **queue_end;
-    struct errand *errands; /* the last one first */
-    char *authorization;    /* for the dispatch, if it is new; NULL: none */
+    struct errand *errands; /* tasks for the loop thread, newest first */
+    char *authorization;    /* new header value for the loop thread; NULL: no token */
     bool has_new_authorization;
     bool ignores_hints;
-    uv_async_t wake; /* sent under the lock, and not once closing has been seen */
+    /* Signaled only with the lock held, and never after the loop has seen `closing`. */
+    uv_async_t wake;
 
-    /* the loop's thread only */
+    /* Used only on the loop thread. */
     uv_loop_t loop;
     struct dispatch dispatch;
     struct background_streams streams;
 };
 
-/* A thread that waits for its call; lives on that thread's stack. */
+/* A thread that is blocked on a call. The struct is on that thread's stack. */
 struct waiter {
-    uv_sem_t ended; /* one futex, no lock */
+    uv_sem_t ended; /* a semaphore needs one futex and no mutex */
     hf_verdict verdict;
 };
 
@@ -69,7 +73,7 @@ const char *hf_last_error(void)
     return last_error.text;
 }
 
-/* ---- the loop's thread ---- */
+/* ---- the loop thread ---- */
 
 static struct call *take_queue(struct background *client, struct errand **errands, bool *closing)
 {
@@ -81,7 +85,8 @@ static struct call *take_queue(struct background *client, struct errand **errand
     client->queue_end = &client->queue;
     *closing = client->closing;
     hints_ignore(&client->dispatch.hints, client->ignores_hints);
-    if (client->has_new_authorization) { /* before the calls that were given after it */
+    /* Install a new token before dispatching the calls that were made after it was set. */
+    if (client->has_new_authorization) {
         free(client->dispatch.connections.authorization);
         client->dispatch.connections.authorization = client->authorization;
         client->authorization = NULL;
@@ -127,14 +132,14 @@ static void on_wake(uv_async_t *wake)
 static void run_loop(void *context)
 {
     struct background *client = context;
-    int busy = uv_run(&client->loop, UV_RUN_DEFAULT); /* until every handle is closed */
+    int busy = uv_run(&client->loop, UV_RUN_DEFAULT); /* runs until every handle is closed */
     assert(busy == 0);
 }
 
 static void wake_waiter(struct waiter *waiter, hf_verdict verdict)
 {
     waiter->verdict = verdict;
-    uv_sem_post(&waiter->ended); /* from here on it is gone */
+    uv_sem_post(&waiter->ended); /* the waiter's memory may be invalid after this */
 }
 
 static void call_back(const struct program_callback *callback, void *object)
@@ -148,8 +153,9 @@ static void call_back(const struct program_callback *callback, void *object)
     }
 }
 
-/* The object is the receiver's from here on. The places are given back first, so that a program
- * that keeps exactly max_waiting calls under way is never refused. */
+/* Passes the reply object to the waiting thread or the callback, which then owns it. Releases the
+ * call's slot first, so that an application that keeps exactly max_waiting calls in flight is never
+ * refused. */
 static void on_call_ended(struct call *call)
 {
     struct background *client = call->owner;
@@ -163,7 +169,7 @@ static void on_call_ended(struct call *call)
     call_free(call);
 }
 
-/* ---- errands, and what they need ---- */
+/* ---- tasks and streams ---- */
 
 bool background_send(struct background *client, struct errand *errand)
 {
@@ -200,7 +206,7 @@ struct error *background_last_error(void)
     return &last_error;
 }
 
-/* ---- hand-over ---- */
+/* ---- queuing calls ---- */
 
 static uint64_t monotonic_ms(void)
 {
@@ -307,7 +313,7 @@ static bool set_times(struct request *request, const hf_call_options *options)
     return true;
 }
 
-/* What would be lost silently is refused. */
+/* Refuses read options on a call that would silently ignore them. */
 static bool check_freshness(struct request *request, const hf_call_options *options)
 {
     return options == NULL || request->takes_freshness ||
@@ -315,7 +321,8 @@ static bool check_freshness(struct request *request, const hf_call_options *opti
            error_set(&request->error, "consistency and min_log_index apply only to ledger reads");
 }
 
-/* A place among the calls under way, or none. */
+/* Reserves a slot among the calls in flight. Returns false if the limit on their number or their
+ * total size would be exceeded. */
 static bool take_place(struct request *request)
 {
     struct background *client = request->client;
@@ -341,7 +348,8 @@ static void give_place_back(struct request *request)
     atomic_fetch_sub(&request->client->calls, 1);
 }
 
-/* Appends the call to the queue; the loop's thread is woken by whoever finds the queue empty. */
+/* Appends the call to the queue, and wakes the loop thread if the queue was empty. Returns false if
+ * the client is closing. */
 static bool append_to_queue(struct request *request)
 {
     struct background *client = request->client;
@@ -367,7 +375,8 @@ static bool append_to_queue(struct request *request)
     return !closing;
 }
 
-/* True: the call is the loop's. False: it is still ours, and the refusal is set. */
+/* Passes the call to the loop thread, which then owns it. On failure, sets request->refusal and
+ * returns false, and the caller still owns the call. */
 static bool hand_over(struct request *request, const char *path, const hf_call_options *options)
 {
     if (request->refusal != HF_OK) {
@@ -397,7 +406,7 @@ static hf_verdict wait_for_end(struct request *request, const char *path,
 {
     struct waiter waiter = {.verdict = HF_VERDICT_UNSPECIFIED};
     int rc = uv_sem_init(&waiter.ended, 0);
-    assert(rc == 0); /* it only sets a word */
+    assert(rc == 0); /* cannot fail: it only initializes a counter */
     struct call *call = request->call;
     call->waiter = &waiter;
     if (!hand_over(request, path, options)) {
@@ -419,7 +428,8 @@ hf_verdict request_wait(struct request *request, const char *path, const hf_call
 {
     hf_verdict verdict = wait_for_end(request, path, options);
     if (out != NULL) {
-        memcpy(out, &request->object, sizeof(request->object)); /* whatever it points to */
+        /* `out` may point to any type of object pointer, so use memcpy. */
+        memcpy(out, &request->object, sizeof(request->object));
     } else {
         object_free(request->object);
     }
@@ -446,7 +456,7 @@ int request_submit(struct request *request, const char *path, const hf_call_opti
     return 0;
 }
 
-/* ---- life ---- */
+/* ---- opening, configuring and closing ---- */
 
 void hf_options_init(hf_options *options)
 {
@@ -503,8 +513,8 @@ static bool open_dispatch(struct background *client, const hf_options *options)
     return dispatch_open(&client->dispatch, &client->loop, &config, &last_error);
 }
 
-/* Signals are the program's: its handlers run in its threads, and a write to a broken connection
- * must not raise SIGPIPE here. */
+/* Starts the loop thread with all signals blocked. The application's signal handlers must run on
+ * its own threads, and a write to a broken connection must not raise SIGPIPE. */
 static bool start_thread(struct background *client)
 {
     sigset_t all;
@@ -562,7 +572,8 @@ hf_client *hf_client_open_tls(const hf_options *given, const hf_tls *tls)
     client->tls = context;
     client->queue_end = &client->queue;
     TAILQ_INIT(&client->streams);
-    pthread_mutex_init(&client->lock, NULL); /* neither can fail on Linux with default attributes */
+    /* With default attributes, these two calls cannot fail on Linux. */
+    pthread_mutex_init(&client->lock, NULL);
     pthread_cond_init(&client->left, NULL);
 
     int rc = uv_loop_init(&client->loop);
@@ -588,7 +599,7 @@ err_after_dispatch:
     dispatch_close(&client->dispatch);
 err_after_wake:
     uv_close((uv_handle_t *)&client->wake, NULL);
-    run_loop(client); /* the handles' own last turns */
+    run_loop(client); /* lets the handles finish closing */
 err_after_loop:
     close_loop(client);
 err_after_lock:
@@ -617,7 +628,7 @@ hf_verdict hf_client_set_token(hf_client *handle, const char *token)
     client->authorization = authorization;
     client->has_new_authorization = true;
     if (!client->closing) {
-        uv_async_send(&client->wake); /* for attempts that follow without a new call */
+        uv_async_send(&client->wake); /* so that retries of calls in flight use the new token */
     }
     pthread_mutex_unlock(&client->lock);
     return HF_OK;

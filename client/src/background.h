@@ -1,17 +1,20 @@
 /*
- * background.h - a client from the inside: the background thread with its loop, the queue by which
- * the program's threads hand calls over to it, and the way of a request through both.
+ * background.h - the internals of a client: its background thread, which runs an event loop, and
+ * the queue through which application threads pass calls to that thread.
  *
- *     program's thread                         loop's thread
+ *     application thread                       loop thread
  *     request_begin, encode
  *     request_wait -> hand_over  --queue-->    on_wake -> dispatch_begin ... -> on_call_ended
  *          wait              <--semaphore--    wake_waiter
  *
- * Invariants. A call is handed over only while the client is not closing; `closing` and the queue
- * change under one lock, and uv_async_send is called under it, so the loop never sees a call after
- * it has begun to close. hf_client_close waits until nobody is between request_begin and the
- * hand-over
- * (`inside`); whoever waits for an answer touches only memory of its own.
+ * Invariants:
+ * - A call is queued only while the client is not closing. One lock protects `closing` and the
+ *   queue, and uv_async_send is called with that lock held. The loop therefore never receives a
+ *   call after it has begun to close.
+ * - hf_client_close waits for all threads that have called request_begin and have not yet queued
+ *   their call. `inside` counts these threads.
+ * - A thread that waits for a reply touches only its own memory, so the client may be freed
+ *   meanwhile.
  */
 #ifndef CLIENT_BACKGROUND_H
 #define CLIENT_BACKGROUND_H
@@ -25,16 +28,17 @@
 struct background;
 struct guest;
 
-/* Something that a program's thread has the loop's thread do. */
+/* A task that an application thread asks the loop thread to run. */
 struct errand {
     struct errand *next;
     void (*run)(struct errand *errand);
 };
-/* False: the client closes, and it is not run. */
+/* Queues a task for the loop thread. Returns false if the client is closing, in which case the task
+ * is not run. */
 bool background_send(struct background *client, struct errand *errand);
 
-/* An open stream of a client; the loop's thread only. When the client closes, it calls `close`,
- * which must remove the stream from the list. */
+/* An open stream of a client, used only on the loop thread. When the client closes, it calls
+ * `close`, which must remove the stream from the list. */
 struct background_stream {
     TAILQ_ENTRY(background_stream) link;
     void (*close)(void *context);
@@ -43,50 +47,57 @@ struct background_stream {
 TAILQ_HEAD(background_streams, background_stream);
 struct background_streams *background_streams(struct background *client);
 struct dispatch *background_dispatch(struct background *client);
-/* How long a call waits where nobody says, and the loop's thread. */
+/* Returns the client's default timeout and the id of its loop thread. */
 void background_describe(const struct background *client, uint32_t *timeout_ms,
                          uv_thread_t *thread);
-/* What hf_last_error tells this thread. */
+/* Returns this thread's error buffer, which hf_last_error reads. */
 struct error *background_last_error(void);
 
-/* What a program has: a client of its own, or one for a guest of that client's. */
+/* The public handle: either a regular client, or a delegated client from hf_client_for. */
 struct hf_client {
     struct background *background;
-    struct guest *guest; /* NULL: it calls for itself */
+    struct guest *guest; /* the delegated caller; NULL for a regular client */
 };
 
-/* One public call while it is in the program's thread. */
+/* The state of one public API call while the application thread prepares it. */
 struct request {
     struct background *client;
-    struct call *call; /* NULL once handed over */
+    struct call *call; /* NULL once the call is queued */
     void *object;
-    hf_verdict refusal; /* HF_OK: none so far */
+    hf_verdict refusal; /* the reason why the call is not sent; HF_OK if there is none yet */
     bool inside;
-    bool takes_freshness; /* its options may say how fresh the answer must be */
-    struct error error;   /* the words of the refusal */
+    bool takes_freshness; /* true if the options may set consistency and min_log_index */
+    struct error error;   /* the message for `refusal` */
 };
 
 enum request_mode { REQUEST_WAITS, REQUEST_SUBMITS };
 
-/* Begins a request for an object of the shape, with about room_bytes more for what it points to.
- * False: refused already (no client, closed, a blocking call within a callback); go on to
- * request_wait or request_submit all the same, they tell. */
+/*
+ * Begins a request, and allocates its reply object with about room_bytes extra for strings and
+ * arrays.
+ *
+ * Returns false if the request is refused: the client is NULL or closed, or this is a blocking call
+ * from a callback. The caller must still call request_wait or request_submit, which reports the
+ * refusal.
+ */
 bool request_begin(struct request *request, hf_client *client, enum request_mode mode,
                    const struct reply_shape *shape, size_t room_bytes);
-/* What commands get where they do not say; only after request_begin was true. */
+/* Returns the defaults for fields that a command omits. request_begin must have succeeded. */
 struct encode_defaults request_defaults(const struct request *request);
-/* Refuses with HF_INVALID_ARGUMENT unless `good`; request->error has the words then. */
+/* Refuses the request with HF_INVALID_ARGUMENT if `good` is false. The caller must then have stored
+ * the message in request->error. */
 void request_check(struct request *request, bool good);
-/* Of exactly this endpoint, which is checked where it is used; once. Refuses NULL. */
+/* Directs the call to this endpoint only, with a single attempt. Refuses the request if `endpoint`
+ * is NULL. The address is validated later, on the loop thread. */
 void request_ask_only(struct request *request, const char *endpoint);
 
-/* Hands the call over and waits for its end. `out` is where the pointer to the object goes, which
- * is complete whatever the verdict; NULL: nobody wants the object, and it is freed. */
+/* Queues the call and waits for it to end. Stores a pointer to the reply object in *out. The object
+ * is filled in for every verdict. If `out` is NULL, the object is freed. */
 hf_verdict request_wait(struct request *request, const char *path, const hf_call_options *options,
                         void *out);
 
-/* Hands the call over; and who is called back. 0, or the refusal, negative: then nothing is left,
- * and hf_last_error has the words. */
+/* Queues the call without waiting, and returns 0. `callback` runs when the call ends. If the
+ * request is refused, frees it, sets hf_last_error and returns a negative verdict. */
 int request_submit(struct request *request, const char *path, const hf_call_options *options,
                    struct program_callback callback);
 

@@ -1,8 +1,8 @@
 /*
- * backup_calls.c - the public calls that copy a node's state, with their requests and replies: each
- * of one node, and safe to repeat.
+ * backup_calls.c - the public calls that back up a node's state, with their encoders and decoders.
+ * Each call goes to a single node and is safe to retry.
  *
- * A reply that is none: a backup without a name or files, a part without bytes.
+ * A reply is treated as malformed if a backup has no id or no files, or if a chunk has no data.
  */
 #include <stdlib.h>
 
@@ -25,7 +25,7 @@ static bool encode(struct request *request, const char *backup_id, const Protobu
     return true;
 }
 
-/* ---- beginning ---- */
+/* ---- beginning a backup ---- */
 
 static void fill_backup(hf_incremental_backup *whole, struct arena *arena,
                         const Holdfast__V1__BeginBackupResponse *reply)
@@ -79,7 +79,7 @@ static void fail_backup(void *object, const struct reply_failure *failure)
     backup->attempts = failure->attempts;
 }
 
-/* Another one that nobody reads is removed by its node. */
+/* Beginning a backup counts as a read, because the node discards a backup that is never read. */
 static const struct reply_shape REPLY_BACKUP = {sizeof(hf_incremental_backup), true, decode_backup,
                                                 fail_backup, .says_resent = false};
 
@@ -106,7 +106,7 @@ hf_verdict hf_begin_incremental_backup(hf_client *client, const char *endpoint,
     return begin(client, endpoint, options, (void *)out);
 }
 
-/* ---- bytes ---- */
+/* ---- reading and finishing a backup ---- */
 
 static hf_verdict fill_part(hf_backup_part *part, const ProtobufCBinaryData *bytes,
                             uint32_t attempts, struct error *error)

@@ -1,6 +1,4 @@
-/*
- * client_call.c - see client_call.h: the allowed ways between the states, and the memory of a call.
- */
+/* client_call.c - allocation and state transitions of a call. See client_call.h. */
 #include "client_call.h"
 
 #include <assert.h>
@@ -10,10 +8,11 @@
 
 #define STATE(state) (1u << (state))
 
-/* From each state, where it may go. */
+/* For each state, the set of states that may follow it. */
 static const unsigned WAYS[] = {
     [CALL_PREPARING] = STATE(CALL_QUEUED),
-    [CALL_QUEUED] = STATE(CALL_ATTEMPTING) | STATE(CALL_ENDED), /* closed, or too late already */
+    /* A queued call ends without an attempt if the client is closed or the deadline has passed. */
+    [CALL_QUEUED] = STATE(CALL_ATTEMPTING) | STATE(CALL_ENDED),
     [CALL_ATTEMPTING] = STATE(CALL_PAUSING) | STATE(CALL_ENDED),
     [CALL_PAUSING] = STATE(CALL_ATTEMPTING) | STATE(CALL_ENDED),
     [CALL_ENDED] = 0,

@@ -1,15 +1,16 @@
 /*
- * client_call.h - one call on its way from a program to an answer, as an explicit state machine.
+ * client_call.h - the state machine of one call, from its preparation to its reply.
  *
  *     PREPARING -> QUEUED -> ATTEMPTING -> ENDED
  *                                |  ^
  *                                v  |
  *                               PAUSING
  *
- * Ownership: a call belongs to the thread that prepares it, then to the queue, then to the loop's
- * thread, which ends it exactly once; `ended` takes it over. The object is completed before that
- * and goes to the program. Threads: one owner at a time. Clock: uv_hrtime in milliseconds (the
- * loop's uv_now is the same clock).
+ * A call has one owner at a time: first the thread that prepares it, then the queue, then the loop
+ * thread. The loop thread ends each call exactly once. It fills in the reply object, which goes to
+ * the application, and passes ownership of the call to the `ended` callback.
+ *
+ * Times are uv_hrtime in milliseconds. The loop's uv_now reads the same clock.
  */
 #ifndef CLIENT_CLIENT_CALL_H
 #define CLIENT_CLIENT_CALL_H
@@ -21,14 +22,14 @@
 #include "retry.h"
 
 enum call_state {
-    CALL_PREPARING,  /* in the program's thread */
-    CALL_QUEUED,     /* handed over, not yet taken */
+    CALL_PREPARING,  /* being built on the application thread */
+    CALL_QUEUED,     /* waiting for the loop thread */
     CALL_ATTEMPTING, /* sent to an endpoint */
-    CALL_PAUSING,    /* between two attempts */
-    CALL_ENDED,      /* its object is complete */
+    CALL_PAUSING,    /* waiting to be retried */
+    CALL_ENDED,      /* the reply object is filled in */
 };
 
-/* With which others a call may leave as one request (gather.h). */
+/* The kind of batch request in which a call may be sent together with others. See gather.h. */
 enum gathered_as {
     GATHERED_NEVER,
     GATHERED_COMMANDS,
@@ -38,7 +39,7 @@ enum gathered_as {
 
 struct dispatch;
 
-/* Of a program that does not wait; one of them. */
+/* The callback of an asynchronous call. Only one of the function pointers is set. */
 struct program_callback {
     hf_results_callback on_results;
     hf_stock_callback on_stocks;
@@ -46,7 +47,7 @@ struct program_callback {
     void *user;
 };
 
-/* Why there is no answer yet. */
+/* A record of a failed attempt, kept for the call's error message. */
 struct attempt_words {
     uint32_t attempt;
     char where[LIMIT_ADDRESS_BYTES + 1];
@@ -55,48 +56,54 @@ struct attempt_words {
 
 struct call {
     enum call_state state;
-    struct call *next; /* in the queue, or among those that go together */
+    struct call *next; /* the next call in the queue or in the same batch */
 
-    /* what is asked */
-    struct guest *guest; /* for whom; NULL: the program itself */
+    /* The request. */
+    struct guest *guest; /* the delegated caller; NULL if the call is not delegated */
     const struct reply_shape *shape;
-    const char *path;    /* static */
-    char *only_endpoint; /* asked of this one, once; NULL: of any, until there is an answer */
-    bool is_spread;      /* any node will do as well as the leader */
-    bool is_asked_once;  /* not given again after an attempt that may have been executed */
+    const char *path; /* the RPC method's path, a static string */
+    /* If set, the call makes one attempt at this endpoint. If NULL, it may go to any endpoint and
+     * is retried. */
+    char *only_endpoint;
+    bool is_spread; /* true if the call goes to a random node instead of the leader */
+    /* If true, the call is not retried after an attempt that may have been executed. */
+    bool is_asked_once;
     enum gathered_as gathered_as;
-    uint32_t command_number; /* of a single command: its number in Command */
-    bool goes_alone;         /* those with which it went were refused as a whole */
-    struct buffer request;   /* the same bytes for every attempt: the same identity; and `resent` */
-    bool is_resent;          /* they say so */
-    size_t held_bytes;       /* of it, in the client's count of all: what it had at first */
+    uint32_t command_number; /* for a single command, its field number in the Command message */
+    bool goes_alone;         /* true after its batch was refused; the call is then sent alone */
+    /* The encoded request. Every attempt sends these bytes, and thus the same request id. Only the
+     * `resent` field may be appended. */
+    struct buffer request;
+    bool is_resent;    /* true once `resent` has been appended */
+    size_t held_bytes; /* the request's initial size, as counted in the client's request_bytes */
     uint64_t deadline_ms;
     uint32_t attempt_timeout_ms;
 
-    /* what happened */
+    /* The attempts so far. */
     struct dispatch *dispatch;
     uint32_t attempts;
-    enum attempt_class last_class; /* of the last attempt that is over */
-    bool may_have_executed;        /* an attempt that is over may have been */
-    struct attempt_words *words;   /* of the last attempt that met something; NULL: none */
-    size_t endpoint;               /* ATTEMPTING: the entry it was sent to */
-    uint64_t attempt_began_ms;     /* ATTEMPTING */
-    uint64_t pause_ends_ms;        /* PAUSING */
+    enum attempt_class last_class; /* the outcome of the last finished attempt */
+    bool may_have_executed;        /* true if any finished attempt may have been executed */
+    /* The last failed attempt that has a useful error message, or NULL. */
+    struct attempt_words *words;
+    size_t endpoint;           /* while ATTEMPTING: the index of the endpoint */
+    uint64_t attempt_began_ms; /* valid while ATTEMPTING */
+    uint64_t pause_ends_ms;    /* valid while PAUSING */
 
-    /* what is told, and to whom */
+    /* The result and its recipient. */
     void *object;
-    hf_verdict verdict; /* once ENDED */
+    hf_verdict verdict; /* valid once ENDED */
     void (*ended)(struct call *call);
-    void *owner;  /* for `ended` */
-    void *waiter; /* the thread that waits, or NULL */
+    void *owner;  /* context for `ended` */
+    void *waiter; /* the blocked thread; NULL for an asynchronous call */
     struct program_callback callback;
 };
 
 struct call *call_new(const struct reply_shape *shape, void *object);
-/* Not the object. */
+/* Frees the call, but not its reply object. */
 void call_free(struct call *call);
 
-/* Goes to a state; that the way leads there is asserted. */
+/* Moves the call to a new state. Asserts that the transition is allowed. */
 void call_enter(struct call *call, enum call_state state);
 
 #endif

@@ -1,11 +1,11 @@
 /*
- * cluster.c - the public calls that change the cluster's members, its leader, and the ledger's
- * version: encode, hand over, wait, decode. They go wherever commands go: the leader, and where it
- * isn't known the node that names it.
+ * cluster.c - the public calls that change the cluster's membership, leader, ledger version or
+ * ledger time. Like commands, they go to the leader. If the leader is not known, they go to another
+ * node, whose reply names it.
  *
- * A change of members may be given again after an attempt that nothing is known of: what is done
- * already is answered with `unchanged`. A hand-over to nobody in particular may not: the second one
- * would hand the leadership on.
+ * A membership change is safe to retry after an unknown outcome, because the node replies with
+ * `unchanged` if the change is already done. A leadership transfer without a target is not retried,
+ * because a second attempt would transfer leadership again.
  */
 #include <assert.h>
 

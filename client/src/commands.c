@@ -1,17 +1,19 @@
 /*
- * commands.c - the public calls that change the ledger: one command, many, and many without
- * waiting, each for both structs that say a command; and the common commands in one line each.
+ * commands.c - the public calls that change the ledger: single commands, batches, asynchronous
+ * batches, and shortcuts for common commands. The general calls have one form for hf_command and
+ * one for hf_request.
  *
- * Each is: begin a request, encode it, hand it over, wait or not.
+ * Each call begins a request, encodes it and queues it for the loop thread. A blocking call then
+ * waits for the reply.
  */
 #include "background.h"
 
 #include "base/limits.h"
 
-/* What a granted command's result usually points to: words, ids, a stock. */
+/* The initial arena size for a result: enough for a typical message, request id and stock level. */
 #define RESULT_ROOM_BYTES 640
 
-/* A single command may go with others. */
+/* Allows a single command to be batched with other calls (gather.h). */
 static void allow_gathering(struct call *call, const struct given_commands *given)
 {
     call->command_number = (uint32_t)encode_single_kind(given);
@@ -36,10 +38,11 @@ static hf_verdict call(hf_client *client, const struct given_commands *given,
     return request_wait(&request, path, options, out);
 }
 
-/* Encodes what is sent as a batch; the path, or NULL when it is refused. */
+/* Encodes the commands of a batch. Returns the method's path, or NULL if the commands are
+ * invalid. */
 static const char *encode_batch(struct request *request, const struct given_commands *given)
 {
-    /* Before room is made for so many results. */
+    /* Validate the count before allocating that many results. */
     bool encoded = encode_check_commands(given, &request->error);
     if (encoded) {
         struct encode_defaults defaults = request_defaults(request);
@@ -143,7 +146,7 @@ int hf_submit_requests(hf_client *client, const hf_request *requests, size_t cou
                   callback, user);
 }
 
-/* ---- in one line each ---- */
+/* ---- shortcuts ---- */
 
 hf_verdict hf_reserve(hf_client *client, const char *order_id, const hf_line *lines,
                       size_t line_count, int64_t ttl_ms, hf_result **out)

@@ -1,8 +1,8 @@
 /*
- * connections.h - a client's connections to its endpoints, which calls, streams and the probes of
- * leader hints share.
+ * connections.h - a client's connections to its endpoints. Calls, streams and the probes that
+ * verify leader hints all share these connections.
  *
- * Threads: the loop's. Bounds: LIMIT_CLIENT_ENDPOINTS connections.
+ * Used only on the loop thread. There are at most LIMIT_CLIENT_ENDPOINTS connections.
  */
 #ifndef CLIENT_CONNECTIONS_H
 #define CLIENT_CONNECTIONS_H
@@ -14,7 +14,7 @@
 
 struct connections {
     uv_loop_t *loop;
-    struct tls_context *tls; /* outlives the loop; NULL: plaintext */
+    struct tls_context *tls; /* must outlive the loop; NULL: plaintext */
     char *authorization;     /* "Bearer ..."; NULL: no token */
     bool closing;
     struct endpoints endpoints;

@@ -1,16 +1,20 @@
 /*
- * dispatch.c - see dispatch.h.
+ * dispatch.c - attempts, retries and batching of calls. See dispatch.h.
  *
- * The happy path: the preferred endpoint, which is the leader, answers the first attempt; of calls
- * that any node can answer as well, one that was drawn.
+ * A call normally goes to the preferred endpoint, which is the leader. A call that any node can
+ * serve equally well goes to a random endpoint. Failures are handled as follows:
  *
- * What can fail, and what then: no connection, a lost one, time that passes, a node that can't
- * serve or lost its leadership: the endpoint is suspect for a while, and the call goes to another
- * one after a pause, with the same bytes, and says `resent` if it may have been executed: then a
- * refusal is the answer to every attempt. Overload: the same endpoint again after a pause. A
- * refusal that would only be repeated ends the call at once. `may_have_executed` is true from the
- * first attempt on whose outcome is not known, and never false again. What went together and is
- * refused goes again one by one: the refusal is one call's.
+ * - If the connection fails, the attempt times out, or the node is unavailable or has lost
+ *   leadership, the endpoint becomes suspect for a while. After a pause, the same request goes to
+ *   another endpoint.
+ * - If the node is overloaded, the call is retried on the same endpoint after a pause.
+ * - A permanent error ends the call immediately.
+ * - If a batch is refused, each of its calls is retried alone, because a single call may have
+ *   caused the refusal.
+ *
+ * `may_have_executed` becomes true after the first attempt with an unknown outcome, and stays true.
+ * Later attempts of a command set `resent`, so that a refusal by the ledger also applies to any
+ * delayed earlier attempt.
  */
 #include "dispatch.h"
 
@@ -23,19 +27,20 @@
 #include "guest.h"
 #include "rpc/client.h"
 
-/* So many requests of a kind are under way before others wait for their answers, */
+/* New calls are held back for batching while this many requests of their kind are in flight. */
 #define GATHER_UNDER_WAY 2
-/* and so long they wait at most. */
+/* The maximum time for which a call is held back. */
 #define GATHER_WAIT_MS 2
 
-/* So many attempts outlast an election, and so long are the pauses between them at most. */
+/* The number of attempts that is enough to outlast an election, and the maximum pause between those
+ * attempts. */
 #define ELECTION_ATTEMPTS 10
 #define ELECTION_PAUSE_MS 200
 
 static void attempt(struct call *call);
 static void on_timer(uv_timer_t *timer);
 
-/* ---- ends ---- */
+/* ---- ending a call ---- */
 
 static void end(struct call *call, hf_verdict verdict)
 {
@@ -63,7 +68,8 @@ void dispatch_end_closed(struct call *call)
     end_without_answer(call, HF_CLOSED, hf_verdict_text(HF_CLOSED));
 }
 
-/* What went wrong with a connection begins with its address, which stands in front of it anyway. */
+/* Strips a leading "ADDRESS: " from a connection error, because the call's message already includes
+ * the address. */
 static const char *without_address(const char *what, const char *where)
 {
     size_t len = strlen(where);
@@ -71,8 +77,8 @@ static const char *without_address(const char *what, const char *where)
     return repeated ? what + len + 2 : what;
 }
 
-/* Where time runs out before the last attempt has met anything, what the one before met tells more.
- */
+/* Saves the error of a failed attempt. If a later attempt merely times out, the saved error is the
+ * more useful one to report. */
 static void keep_words(struct call *call, const char *where, const char *what)
 {
     if (call->words == NULL) {
@@ -83,7 +89,8 @@ static void keep_words(struct call *call, const char *where, const char *what)
     error_set(&call->words->what, "%s", without_address(what, where));
 }
 
-/* The words name the last attempt that had something to say: where, and what came of it. */
+/* Ends a call whose last attempt failed. The message gives the endpoint and the error of the last
+ * attempt that has a useful one. */
 static void end_after_attempt(struct call *call, struct attempt_end last, const char *where,
                               const char *what)
 {
@@ -91,7 +98,7 @@ static void end_after_attempt(struct call *call, struct attempt_end last, const 
     struct error message;
     bool is_judged = call->guest != NULL && (verdict == HF_DENIED || verdict == HF_UNAUTHENTICATED);
     if (verdict == HF_INVALID_ARGUMENT || verdict == HF_REFUSED || is_judged) {
-        error_set(&message, "%s", what); /* the node says why: that is all there is to say */
+        error_set(&message, "%s", what); /* the node's message is sufficient */
     } else if (last.ran_out_of_time && call->words != NULL) {
         error_set(&message, "%s (attempt %u, %s: %s)", hf_verdict_text(verdict),
                   call->words->attempt, call->words->where, call->words->what.text);
@@ -125,7 +132,7 @@ static void on_timer(uv_timer_t *timer)
         attempt(pauses_pop(&dispatch->pauses));
     }
     dispatch_flush(dispatch);
-    first = pauses_first(&dispatch->pauses); /* another one, if a call has begun to pause */
+    first = pauses_first(&dispatch->pauses); /* the calls above may have started new pauses */
     if (first != NULL) {
         uint64_t pause_ms = first->pause_ends_ms > now_ms ? first->pause_ends_ms - now_ms : 0;
         int rc = uv_timer_start(timer, on_timer, pause_ms, 0);
@@ -133,8 +140,9 @@ static void on_timer(uv_timer_t *timer)
     }
 }
 
-/* A node would count gathered reads as one call, and of another method. A guest's limits are its
- * own, and are not known. */
+/* Decides from a reply whether reads may be batched. They are not batched if the user has rate
+ * limits, because a node would count a batch as one call of a different method. Delegated calls are
+ * ignored, because each delegated caller has its own limits. */
 static void learn_limits(const struct call *call, const struct rpc_outcome *outcome)
 {
     if (call->gathered_as != GATHERED_NEVER && call->guest == NULL) {
@@ -160,8 +168,9 @@ static void learn_endpoint(struct dispatch *dispatch, const struct call *call,
     }
 }
 
-/* A longer pause would add more to a failover than the election takes. A program that has named its
- * own pauses gets those. */
+/* Returns true if the pause should be capped because an election may be in progress. A longer pause
+ * would delay a failover by more than the election takes. The cap does not apply if the application
+ * has configured its own backoff. */
 static bool awaits_election(const struct call *call, struct attempt_end last)
 {
     struct retry_backoff backoff = call->dispatch->backoff;
@@ -192,8 +201,8 @@ static void retry_or_end(struct call *call, struct attempt_end last, const char 
     end_after_attempt(call, last, where, what);
 }
 
-/* Nobody has said why. A server whose deadline passed a moment before ours says what the status
- * says anyway. */
+/* Returns true if the attempt timed out without a specific reason. This includes a node whose
+ * deadline passed just before ours, and whose message only repeats the status. */
 static bool ran_out_of_time(const struct rpc_outcome *outcome)
 {
     return outcome->status == RPC_DEADLINE_EXCEEDED &&
@@ -201,7 +210,8 @@ static bool ran_out_of_time(const struct rpc_outcome *outcome)
             strcmp(outcome->message, rpc_status_text(outcome->status)) == 0);
 }
 
-/* Calls of which programs have always heard HF_DENIED go on to hear it. */
+/* Returns true if the call reports failed authentication as HF_UNAUTHENTICATED. For compatibility,
+ * all other calls report it as HF_DENIED. */
 static bool tells_strangers(const struct call *call)
 {
     return call->guest != NULL || call->shape == &REPLY_IDENTITY;
@@ -234,14 +244,16 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
     }
     call->last_class = last.class;
     call->may_have_executed |= last.class == ATTEMPT_UNKNOWN;
-    /* A command's is the doubt itself. */
+    /* Only reads fall back to an earlier error. For a command, the timeout is itself the reason why
+     * the outcome is unknown, so it must be reported. */
     last.ran_out_of_time = call->shape->is_read && ran_out_of_time(outcome);
     if (!last.ran_out_of_time && last.class != ATTEMPT_ANSWERED) {
         keep_words(call, endpoint->address, what);
     }
 
     if (!dispatch->connections.closing) {
-        if (call->only_endpoint == NULL) { /* else it says nothing about where others should go */
+        /* A call to a specific node must not affect the routing of other calls. */
+        if (call->only_endpoint == NULL) {
             hints_learn(&dispatch->hints, call->endpoint, outcome,
                         last.class == ATTEMPT_NOT_EXECUTED || last.class == ATTEMPT_UNKNOWN);
             learn_endpoint(dispatch, call, last.class);
@@ -249,7 +261,7 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
         learn_limits(call, outcome);
     }
     endpoints_end(&dispatch->connections.endpoints,
-                  call->endpoint); /* last: an entry in use is not dropped */
+                  call->endpoint); /* last, because the entry may be evicted once it is idle */
 
     if (last.class == ATTEMPT_ANSWERED) {
         end(call, verdict);
@@ -260,7 +272,7 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
     }
 }
 
-/* ---- to a node ---- */
+/* ---- sending one call ---- */
 
 static void on_attempt_done(void *context, const struct rpc_outcome *outcome)
 {
@@ -270,7 +282,7 @@ static void on_attempt_done(void *context, const struct rpc_outcome *outcome)
     dispatch_flush(dispatch);
 }
 
-/* The time until when the attempt may take. */
+/* Records the start of an attempt, and returns the attempt's deadline. */
 static uint64_t begin_attempt(struct call *call, size_t index, uint64_t now_ms)
 {
     uint64_t until_ms = now_ms + call->attempt_timeout_ms;
@@ -299,7 +311,7 @@ static void send_to(struct call *call, size_t index, uint64_t now_ms, rpc_callba
                     buffer_bytes(&call->request), until_ms, metadata, metadata_count, done, call);
 }
 
-/* ---- several calls to a node ---- */
+/* ---- sending a batch ---- */
 
 struct together {
     struct dispatch *dispatch;
@@ -317,7 +329,8 @@ static size_t count_results(struct bytes response)
     return count;
 }
 
-/* One of them is at fault, and nobody says which; nothing was executed. */
+/* Retries a call alone after its batch was refused. Nothing in the batch was executed, and the
+ * error does not identify the call that caused it. */
 static void send_alone_next(struct call *call)
 {
     call->goes_alone = true;
@@ -341,7 +354,7 @@ static void on_together_done(void *context, const struct rpc_outcome *outcome)
     for (struct call *call = together.first, *next; call != NULL; call = next) {
         struct rpc_outcome part = *outcome;
         next = call->next;
-        part.body = bytes_of(NULL, 0); /* no reply, if others than asked for have come */
+        part.body = bytes_of(NULL, 0); /* stays empty if the number of results is wrong */
         if (is_refused) {
             send_alone_next(call);
             continue;
@@ -354,7 +367,7 @@ static void on_together_done(void *context, const struct rpc_outcome *outcome)
     dispatch_flush(dispatch);
 }
 
-/* Of one that has found no other to go with. */
+/* Completes a batch that had only one call, which was sent as a plain request. */
 static void on_only_one_done(void *context, const struct rpc_outcome *outcome)
 {
     struct call *call = context;
@@ -379,7 +392,7 @@ static void send_gathered(struct dispatch *dispatch, struct gather *gather)
     uint64_t until_ms = UINT64_MAX;
     const struct guest *guest = NULL;
     for (struct call *call = together->first; call != NULL; call = call->next) {
-        guest = call->guest; /* of all the same */
+        guest = call->guest; /* the same for all calls in a batch */
         uint64_t call_until_ms = begin_attempt(call, index, now_ms);
         until_ms = call_until_ms < until_ms ? call_until_ms : until_ms;
     }
@@ -394,8 +407,8 @@ static void send_gathered(struct dispatch *dispatch, struct gather *gather)
     buffer_free(&request);
 }
 
-/* Sends what waits while fewer than so many requests of its kind are under way. True: some still
- * wait. */
+/* Sends the held-back calls of each kind as long as fewer than most_under_way requests of that kind
+ * are in flight. Returns true if any calls are still held back. */
 static bool send_waiting(struct dispatch *dispatch, uint32_t most_under_way)
 {
     bool some_wait = false;
@@ -434,7 +447,7 @@ static void attempt(struct call *call)
 {
     struct dispatch *dispatch = call->dispatch;
     uint64_t now_ms = uv_now(dispatch->loop);
-    if (now_ms >= call->deadline_ms) { /* the loop came late */
+    if (now_ms >= call->deadline_ms) { /* the loop reached this call too late */
         const struct attempt_end last = {
             .class = call->attempts > 0 ? call->last_class : ATTEMPT_NOT_EXECUTED,
             .ran_out_of_time = true,
@@ -466,7 +479,7 @@ static void attempt(struct call *call)
     send_to(call, index, now_ms, on_attempt_done);
 }
 
-/* ---- life ---- */
+/* ---- opening and closing ---- */
 
 bool dispatch_open(struct dispatch *dispatch, uv_loop_t *loop, const struct dispatch_config *config,
                    struct error *error)
@@ -484,7 +497,7 @@ bool dispatch_open(struct dispatch *dispatch, uv_loop_t *loop, const struct disp
         return false;
     }
     int rc = uv_timer_init(loop, &dispatch->timer) + uv_timer_init(loop, &dispatch->gather_timer);
-    assert(rc == 0); /* it only links the handles */
+    assert(rc == 0); /* uv_timer_init cannot fail */
     dispatch->timer.data = dispatch;
     dispatch->gather_timer.data = dispatch;
     for (size_t kind = 0; kind < GATHERED_KINDS; kind++) {
@@ -534,7 +547,7 @@ void dispatch_close(struct dispatch *dispatch)
     for (size_t i = 0; i < dispatch->connections.endpoints.count; i++) {
         struct endpoint *endpoint = &dispatch->connections.endpoints.items[i];
         if (endpoint->connection != NULL) {
-            rpc_client_close(endpoint->connection, NULL, NULL); /* on_attempt_done for each call */
+            rpc_client_close(endpoint->connection, NULL, NULL); /* ends its calls in flight */
             endpoint->connection = NULL;
         }
     }

@@ -1,17 +1,19 @@
 /*
- * dispatch.h - calls to endpoints: chooses where each attempt goes, judges what comes back, and
- * gives a call again until it has an answer or its deadline passes. All on the loop's thread.
+ * dispatch.h - sends calls to endpoints. Chooses the endpoint for each attempt, classifies the
+ * outcome, and retries until the call has a reply or its deadline passes. All functions run on the
+ * loop thread.
  *
  *     dispatch_begin -> attempt -> rpc_client_call -> finish_attempt -> end -> call->ended
  *                          ^                                |
  *                          +---- on_timer <--- pause <------+
  *
- * Single commands wait while others are on their way, and leave as one request (gather.h); so do
- * reads of one stock. The first never waits, and none for longer than GATHER_WAIT_MS.
+ * While earlier requests are in flight, single commands are held back and then sent as one batch
+ * (gather.h). Reads of a single stock level are batched in the same way. The first call is never
+ * delayed, and no call is delayed for longer than GATHER_WAIT_MS.
  *
- * Ownership: a call belongs to the dispatch from dispatch_begin to call->ended. Errors: every call
- * that has begun ends, with a verdict that says what is known. Bounds: connections by
- * LIMIT_CLIENT_ENDPOINTS; calls by whoever begins them.
+ * The dispatcher owns a call from dispatch_begin until it invokes call->ended. Every call ends with
+ * a verdict, even if no node replies. There are at most LIMIT_CLIENT_ENDPOINTS connections. The
+ * caller of dispatch_begin must limit the number of calls.
  */
 #ifndef CLIENT_DISPATCH_H
 #define CLIENT_DISPATCH_H
@@ -31,39 +33,43 @@ struct dispatch_config {
     const char *endpoints;
     struct retry_backoff backoff;
     bool fail_when_overloaded;
-    uint64_t random;         /* a seed: first endpoint, jitter */
-    struct tls_context *tls; /* outlives the loop; NULL: plain */
+    uint64_t random;         /* seed for the choice of endpoints and for jitter */
+    struct tls_context *tls; /* must outlive the loop; NULL: plaintext */
 };
 
 struct dispatch {
     uv_loop_t *loop;
-    uv_timer_t timer; /* the end of the first pause */
+    uv_timer_t timer; /* fires when the next retry is due */
     struct retry_backoff backoff;
     bool fail_when_overloaded;
     struct random random;
     struct connections connections;
     struct hints hints;
     struct pauses pauses;
-    struct gather gathers[GATHERED_KINDS]; /* calls that wait to leave */
-    uv_timer_t gather_timer;               /* they leave at last */
-    bool gathers_reads;                    /* the last answer has told that we have no limits */
+    struct gather gathers[GATHERED_KINDS]; /* calls waiting to be batched, by kind */
+    uv_timer_t gather_timer;               /* fires when those calls must be sent */
+    /* True if reads may be batched, because the last reply showed that this user has no rate
+     * limits. */
+    bool gathers_reads;
 };
 
-/* Checks the endpoints; connects to none yet. On failure nothing is left, but for handles that
- * close on the loop's next turns. */
+/* Initializes the dispatcher and validates the endpoints, without connecting. On failure, returns
+ * false and releases everything. The caller must then run the loop so that the handles finish
+ * closing. */
 bool dispatch_open(struct dispatch *dispatch, uv_loop_t *loop, const struct dispatch_config *config,
                    struct error *error);
 
-/* Takes over a call that is QUEUED. It may have ended when this returns; or it waits for others,
- * until dispatch_flush, which follows the last of those that come at once. */
+/* Takes ownership of a QUEUED call and starts it. The call may end before this function returns, or
+ * be held back for batching. After starting all available calls, call dispatch_flush to send the
+ * batches. */
 void dispatch_begin(struct dispatch *dispatch, struct call *call);
 void dispatch_flush(struct dispatch *dispatch);
 
-/* Ends all calls with HF_CLOSED, from within, and lets go of every handle: the loop runs out of
- * them on its next turns. */
+/* Ends all calls with HF_CLOSED before it returns, and closes all handles. The handles finish
+ * closing in the next iterations of the loop. */
 void dispatch_close(struct dispatch *dispatch);
 
-/* Ends a call that was never begun, with HF_CLOSED. */
+/* Ends a call with HF_CLOSED. The call need not have been passed to dispatch_begin. */
 void dispatch_end_closed(struct call *call);
 
 #endif

@@ -1,7 +1,4 @@
-/*
- * endpoints.c - see endpoints.h. The happy path: endpoints_choose returns the preferred entry. What
- * can fail: a list that is malformed, a table without a free place; both are told to the caller.
- */
+/* endpoints.c - the table of known nodes. See endpoints.h. */
 #include "endpoints.h"
 
 #include <assert.h>
@@ -68,8 +65,8 @@ bool endpoint_is_suspect(const struct endpoint *entry, uint64_t now_ms)
     return entry->suspect_until_ms > now_ms;
 }
 
-/* The first entry from this one on, round the table, that is fit and not suspect; where all are
- * suspect, the one whose time is over first. */
+/* Returns the first usable entry that is not suspect, searching from `first` and wrapping around.
+ * If all usable entries are suspect, returns the one whose suspect period ends first. */
 static size_t choose_from(const struct endpoints *endpoints, size_t first, uint64_t now_ms)
 {
     size_t best = ENDPOINT_NONE;
@@ -101,8 +98,8 @@ size_t endpoints_choose_any(const struct endpoints *endpoints, uint64_t random, 
     return choose_from(endpoints, (size_t)(random % endpoints->count), now_ms);
 }
 
-/* The idle entry that may go, unused for longest. The preferred one stays: `preferred` is an index.
- */
+/* Returns the least recently used entry that may be evicted, or ENDPOINT_NONE. The preferred entry
+ * is kept, because `preferred` refers to it by index. */
 static size_t find_droppable(const struct endpoints *endpoints)
 {
     size_t oldest = ENDPOINT_NONE;
@@ -135,7 +132,8 @@ size_t endpoints_find(struct endpoints *endpoints, const char *address, enum end
     if (index != ENDPOINT_NONE) {
         struct endpoint *entry = &endpoints->items[index];
         if (origin < entry->origin) {
-            entry->origin = origin; /* a node that was only asked turns out to be the leader */
+            /* For example, the target of a single-node call turns out to be the leader. */
+            entry->origin = origin;
         }
         return index;
     }

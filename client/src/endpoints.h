@@ -1,16 +1,21 @@
 /*
- * endpoints.h - which node to ask next. Pure: no clock, no I/O; connections are somebody else's.
+ * endpoints.h - the table of known nodes, and the choice of a node for the next attempt. This
+ * module uses no clock or I/O, and the caller manages the connections.
  *
- * There is one preferred endpoint, the leader as far as is known. A reply that names the leader
- * moves it there; a failure of the preferred one moves it on. An endpoint that failed is suspect
- * for a while, which doubles with each further failure: it is not chosen while another can be, and
- * not preferred because somebody names it, for nodes go on naming a leader that has just died.
+ * One endpoint is preferred: the presumed leader. The preference changes when a reply names another
+ * leader, or when the preferred endpoint fails.
  *
- * Any node takes any call, so a wrong choice costs a detour and never an answer. That holds only
- * within one cluster: an address from a leader hint is not chosen until it is verified (hints.h).
+ * An endpoint that has failed is suspect for a period that doubles with each consecutive failure. A
+ * suspect endpoint is chosen only if there is no alternative. A leader hint does not make it
+ * preferred, because nodes keep naming a leader for a short time after it has died.
  *
- * Invariants: `preferred` is an entry; given endpoints are never dropped; at most
- * LIMIT_CLIENT_ENDPOINTS entries. Threads: one at a time. Clock: milliseconds, monotonic.
+ * Every node accepts every call, so a wrong choice only costs an extra hop. That is true only
+ * within one cluster, so an address from a leader hint is not chosen until it is verified
+ * (hints.h).
+ *
+ * Invariants: `preferred` is always a valid index, configured endpoints are never evicted, and
+ * there are at most LIMIT_CLIENT_ENDPOINTS entries. The table is not thread-safe. Times are
+ * milliseconds on a monotonic clock.
  */
 #ifndef CLIENT_ENDPOINTS_H
 #define CLIENT_ENDPOINTS_H
@@ -22,9 +27,9 @@
 #include <stdint.h>
 
 enum endpoint_origin {
-    ENDPOINT_GIVEN,  /* by the program: always kept */
-    ENDPOINT_LEADER, /* named by a node: kept while there is room */
-    ENDPOINT_ASKED,  /* asked for its own status: never chosen for a call that any node may take */
+    ENDPOINT_GIVEN,  /* configured by the application; never evicted */
+    ENDPOINT_LEADER, /* from a leader hint; may be evicted if the table is full */
+    ENDPOINT_ASKED,  /* the target of a single-node call; never chosen for other calls */
 };
 
 #define ENDPOINT_IDENTITY_BYTES 64
@@ -32,15 +37,18 @@ enum endpoint_origin {
 struct endpoint {
     char address[LIMIT_ADDRESS_BYTES + 1];
     enum endpoint_origin origin;
-    bool is_verified; /* it is reachable and, unless it was given, known to be the hinted node */
-    bool is_probed;   /* a probe is in flight */
-    char identity[ENDPOINT_IDENTITY_BYTES + 1]; /* expected of a hinted node; else empty */
-    uint32_t failures;                          /* in a row */
+    /* True if the endpoint is reachable. An endpoint from a hint must also have the expected
+     * identity. */
+    bool is_verified;
+    bool is_probed; /* true while a probe is in flight */
+    /* The identity that a leader hint gave for this address, or "". */
+    char identity[ENDPOINT_IDENTITY_BYTES + 1];
+    uint32_t failures; /* number of consecutive failures */
     uint64_t failed_at_ms;
     uint64_t suspect_until_ms;
     uint64_t used_at_ms;
-    uint32_t calls;   /* in flight: not dropped while there are any */
-    void *connection; /* the caller's; NULL at first */
+    uint32_t calls;   /* number of calls in flight; the entry is not evicted unless this is 0 */
+    void *connection; /* owned by the caller; initially NULL */
 };
 
 struct endpoints {
@@ -51,41 +59,47 @@ struct endpoints {
 
 #define ENDPOINT_NONE SIZE_MAX
 
-/* Takes "host:port,host:port" apart; what stands between the commas is checked only for length. A
- * repeated address counts once. `random` picks the first to prefer, so that many clients spread. */
+/* Initializes the table from a list such as "host:port,host:port", ignoring duplicates. Only the
+ * length of each address is validated. `random` selects the first preferred endpoint, so that
+ * clients spread across the nodes. Returns false if the list is invalid. */
 bool endpoints_init(struct endpoints *endpoints, const char *list, uint64_t random,
                     struct error *error);
 
-/* May it get calls that any node can take? */
+/* Returns true if the endpoint may be chosen for calls: it is either configured or verified. */
 bool endpoint_is_usable(const struct endpoint *entry);
 bool endpoint_is_suspect(const struct endpoint *entry, uint64_t now_ms);
 
-/* The endpoint for the next attempt. */
+/* Returns the index of the endpoint for the next attempt. */
 size_t endpoints_choose(const struct endpoints *endpoints, uint64_t now_ms);
-/* For calls that need not go to the leader: beginning anywhere. */
+/* Like endpoints_choose, but starts at a random endpoint. For calls that need not go to the
+ * leader. */
 size_t endpoints_choose_any(const struct endpoints *endpoints, uint64_t random, uint64_t now_ms);
 
-/* The entry of an address; NONE: there is none. */
+/* Returns the index of an address, or ENDPOINT_NONE if it is not in the table. */
 size_t endpoints_lookup(const struct endpoints *endpoints, const char *address);
 
-/* The entry of an address, made if need be, in place of the one unused for longest where the table
- * is full; that one's connection is handed back in *dropped (else NULL) for the caller to close.
- * NONE: too long, or no place. */
+/*
+ * Returns the index of an address, and adds an entry if necessary. Returns ENDPOINT_NONE if the
+ * address is empty or too long, or if no entry is available.
+ *
+ * If the table is full, the least recently used idle entry is evicted. Its connection is stored in
+ * *dropped, and the caller must close it. Otherwise *dropped is NULL.
+ */
 size_t endpoints_find(struct endpoints *endpoints, const char *address, enum endpoint_origin origin,
                       uint64_t now_ms, void **dropped);
 
-/* A call begins and ends on it. */
+/* Marks the endpoint as in use until the matching endpoints_end. */
 void endpoints_begin(struct endpoints *endpoints, size_t index, uint64_t now_ms);
-/* It gave an answer. */
+/* Records a reply, which clears the endpoint's failures. */
 void endpoints_answered(struct endpoints *endpoints, size_t index);
-/* It did not, or it could not help. One failure counts once, however many calls it ended: those
- * that began before the last failure was seen say nothing new. */
+/* Records a failed attempt, and makes the endpoint suspect. An attempt that began before the last
+ * recorded failure is ignored, so that one outage counts once however many calls it ends. */
 void endpoints_failed(struct endpoints *endpoints, size_t index, uint64_t began_at_ms,
                       uint64_t now_ms);
 void endpoints_end(struct endpoints *endpoints, size_t index);
 
-/* A node names the entry as the leader: it is preferred from now on, if it is verified and not
- * suspect. */
+/* Records that a node named this endpoint as the leader. The endpoint becomes preferred if it is
+ * verified and not suspect. */
 void endpoints_leader_named(struct endpoints *endpoints, size_t index, uint64_t now_ms);
 
 #endif

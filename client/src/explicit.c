@@ -48,7 +48,8 @@ static bool copy_request(hf_request *copy, const hf_request *request, struct err
     return true;
 }
 
-/* Checks that the command is one that applies to all lines if it has none, and that it has none. */
+/* Checks that the command is of a kind for which omitting the lines means all lines, and that its
+ * lines are not set. */
 static bool check_selects_lines(const hf_command *command, struct error *error)
 {
     hf_command_kind kind = command->kind;

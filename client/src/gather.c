@@ -1,7 +1,9 @@
 /*
- * gather.c - see gather.h. Encoded messages nest as they are: a request becomes a member of Command
- * by its number and length in front, and a GetStockRequest that says only which stock is a
- * StockKey. What can fail is a response that is none.
+ * gather.c - encodes batch requests and splits their responses. See gather.h.
+ *
+ * The calls' requests are not encoded again, because protobuf messages can be nested by prefixing a
+ * field number and a length. That turns a command's request into a member of Command. A
+ * GetStockRequest that has only a SKU and a warehouse is already a valid StockKey.
  */
 #include "gather.h"
 
@@ -9,9 +11,9 @@
 #include "holdfast/v1/ledger.pb-c.h"
 #include "rpc/protobuf_wire.h"
 
-#define FIELD_COMMANDS 1 /* of ExecuteRequest */
-#define FIELD_KEYS     1 /* of BatchGetStockRequest */
-#define FIELD_RESULTS  1 /* of ExecuteResponse; the stocks of BatchGetStockResponse */
+#define FIELD_COMMANDS 1 /* ExecuteRequest.commands */
+#define FIELD_KEYS     1 /* BatchGetStockRequest.keys */
+#define FIELD_RESULTS  1 /* ExecuteResponse.results and BatchGetStockResponse.stocks */
 
 void gather_init(struct gather *gather)
 {
@@ -21,8 +23,9 @@ void gather_init(struct gather *gather)
 
 bool gather_takes(const struct gather *gather, const struct call *call, uint64_t now_ms)
 {
-    /* One that has little time left would end the attempt of all others with its own. Where there
-     * is no other attempt, that is the end of the calls: they lose next to nothing. */
+    /* A batch times out at the earliest deadline of its calls, so a call with little time left is
+     * sent alone. The margin is stricter for calls that are not retried, because a timeout of the
+     * batch ends them. */
     uint32_t least_ms = call->attempt_timeout_ms / 2;
     if (call->is_asked_once) {
         least_ms = call->attempt_timeout_ms - call->attempt_timeout_ms / 16;
@@ -112,7 +115,7 @@ bool gather_next_result(struct bytes *response, struct bytes *result)
     while (response->len > 0 && read_varint(response, &head)) {
         if (head != (FIELD_RESULTS << 3 | WIRE_BYTES)) {
             if (!skip(response, head & 7)) {
-                return false; /* a field that a newer node sends, cut off */
+                return false; /* an unknown field is truncated or malformed */
             }
             continue;
         }

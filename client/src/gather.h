@@ -1,14 +1,14 @@
 /*
- * gather.h - several calls that leave as one request, and its answer in parts again: commands as an
- * Execute, linearizable reads of one stock as a BatchGetStock.
+ * gather.h - combines independent calls into one batch request, and splits its response. Commands
+ * become an Execute, and linearizable reads of single stock levels become a BatchGetStock. Batching
+ * halves the cost of these calls for a node and its followers.
  *
- * Each keeps the bytes that its call has encoded, and a command with them its identity; each part
- * of the answer is what its own method would have answered. Many in one request cost a node and its
- * followers half as much. Where they are refused as a whole, each goes again alone: one attempt
- * more.
+ * Each call's encoded request is embedded unchanged, so a command keeps its request id. Each result
+ * in the response is the reply that the call would have received alone. If the whole batch is
+ * refused, each call is retried alone, which costs one extra attempt.
  *
- * Ownership: calls that wait here belong to the dispatch, as all that have begun. Bounds: what goes
- * together is GATHER_CALLS and GATHER_BYTES at most, so that a node has no heavy entry of it.
+ * The dispatcher owns the calls that are queued here. A batch has at most GATHER_CALLS calls and
+ * GATHER_BYTES bytes, so that it does not become an expensive log entry.
  */
 #ifndef CLIENT_GATHER_H
 #define CLIENT_GATHER_H
@@ -18,25 +18,28 @@
 #define GATHER_CALLS 256
 #define GATHER_BYTES (32u << 10)
 
-/* Calls of one kind, the oldest first. */
+/* A queue of calls of one kind that wait to be batched, oldest first. */
 struct gather {
     struct call *first;
     struct call **end;
     size_t count;
-    uint32_t under_way; /* requests that have left from here, and have no answer yet */
+    uint32_t under_way; /* number of requests from this queue that are in flight */
 };
 
 void gather_init(struct gather *gather);
-/* May it go with those that wait? Only with calls of the same guest, which give an attempt as long
- * as it does: a request shows one token, and is judged by that. */
+/* Returns true if the call may join the queued calls. They must all have the same attempt timeout.
+ * They must also have the same delegated caller, because a request is authorized by a single
+ * token. */
 bool gather_takes(const struct gather *gather, const struct call *call, uint64_t now_ms);
 void gather_add(struct gather *gather, struct call *call);
-/* The first ones, as many as go together: a list by `next`, its length in *count. */
+/* Removes one batch from the front of the queue. Returns its calls, linked by `next`, and stores
+ * their number in *count. */
 struct call *gather_take(struct gather *gather, size_t *count);
 
-/* Their requests as one; the path of its method. */
+/* Encodes a list of calls as one request, and returns the path of its method. */
 const char *gather_encode(const struct call *first, struct buffer *out);
-/* Takes a call's part off the front of the response. False: there is none. */
+/* Removes the next result from the front of the response. Returns false if there are no more
+ * results, or if the response is malformed. */
 bool gather_next_result(struct bytes *response, struct bytes *result);
 
 #endif

@@ -1,6 +1,4 @@
-/*
- * guest.c - what can fail: a token that is none, or an address that no header can carry.
- */
+/* guest.c - validates and stores the credentials of a delegated caller. See guest.h. */
 #include "guest.h"
 
 #include <stdlib.h>
@@ -11,8 +9,8 @@
 #include "rpc/client.h"
 #include "tls/token.h"
 
-/* To a node: the call is made for somebody else, who calls from there. The certificate of the
- * connection says nothing of who that is. */
+/* This header marks a call as delegated, and holds the delegated caller's address. The node then
+ * does not use the connection's certificate to identify the caller. */
 #define METADATA_FOR "holdfast-for"
 
 static bool check_token(const char *token, struct error *error)

@@ -1,8 +1,9 @@
 /*
- * guest.h - for whom a program calls (hf_client_for), and what each attempt says of that.
+ * guest.h - the credentials of a delegated caller, or guest, on whose behalf the application calls
+ * the cluster (see hf_client_for).
  *
- * Ownership: counted, for calls under way may outlive the client that they were given to; the last
- * one that lets go frees it. Threads: any. It does not change.
+ * A guest is reference-counted, because calls in flight may outlive the delegated client that
+ * started them. It is immutable, and may be used from any thread.
  */
 #ifndef CLIENT_GUEST_H
 #define CLIENT_GUEST_H
@@ -16,20 +17,22 @@ struct rpc_metadata;
 
 struct guest {
     atomic_uint references;
-    char *authorization; /* as below; NULL: the guest has shown no token */
-    char *address;       /* where it calls from, or a dash */
+    char *authorization; /* "Bearer TOKEN"; NULL if the guest has no token */
+    char *address;       /* the guest's network address, or "-" if it is unknown */
 };
 
-/* "Bearer TOKEN", for the caller to free. NULL: that is no token. */
+/* Returns the header value "Bearer TOKEN", which the caller must free. Returns NULL if the token is
+ * invalid. */
 char *authorization_of(const char *token, struct error *error);
 
-/* With one reference. NULL: `about` is wrong, and why. */
+/* Creates a guest with one reference. Returns NULL and sets `error` if `about` is invalid. */
 struct guest *guest_new(const hf_guest *about, struct error *error);
 struct guest *guest_keep(struct guest *guest);
-void guest_let_go(struct guest *guest); /* NULL is fine in both */
+void guest_let_go(struct guest *guest); /* this function and guest_keep accept NULL */
 
-/* What an attempt shows: the guest's, or where there is none the client's own `authorization`,
- * which may be NULL. Views both. Returns how many there are. */
+/* Fills in the authentication metadata for an attempt, and returns the number of fields. If `guest`
+ * is NULL, uses the client's own `authorization`, which may also be NULL. The metadata points to
+ * these strings and does not copy them. */
 #define GUEST_METADATA 2
 size_t guest_tell(const struct guest *guest, const char *authorization,
                   struct rpc_metadata *metadata);

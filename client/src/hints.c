@@ -1,5 +1,6 @@
 /*
- * hints.c - see hints.h. A failed probe only makes its endpoint suspect: no call waits for one.
+ * hints.c - follows and verifies leader hints. See hints.h. No call waits for a probe, so a failed
+ * probe only makes its endpoint suspect.
  */
 #include "hints.h"
 
@@ -12,12 +13,12 @@
 #include "holdfast/v1/cluster.pb-c.h"
 
 #define HEALTH_CHECK     "/grpc.health.v1.Health/Check"
-#define PROBE_TIMEOUT_MS 3000 /* for each step */
+#define PROBE_TIMEOUT_MS 3000 /* for each RPC of a probe */
 
 struct probe {
     struct hints *hints;
     size_t target;
-    size_t source; /* gave the hint */
+    size_t source; /* the endpoint that sent the hint */
     uint64_t generation;
     uint64_t began_ms;
 };
@@ -27,7 +28,8 @@ static struct endpoint *entry_at(struct hints *hints, size_t index)
     return &hints->connections->endpoints.items[index];
 }
 
-/* Returns "" if the field is absent or malformed. */
+/* Returns the cluster id or node identity in a metadata field, or "" if the field is absent or
+ * malformed. */
 static const char *read_id(const struct rpc_outcome *outcome, const char *name, size_t max_len)
 {
     const char *text = rpc_outcome_metadata(outcome, name);
@@ -35,7 +37,8 @@ static const char *read_id(const struct rpc_outcome *outcome, const char *name, 
     return len >= CLUSTER_ID_DIGITS && len <= max_len && text[len] == '\0' ? text : "";
 }
 
-/* The nodes that need this write the cluster id first: field 1, 16 digits. */
+/* Reads the cluster id from a Status reply, and returns false if there is none. Only older nodes
+ * are asked for it, and they always encode it first, as field 1 with 16 digits. */
 static bool read_status(const struct rpc_outcome *outcome, char cluster[CLUSTER_ID_DIGITS + 1])
 {
     if (outcome->body.len < 2 + CLUSTER_ID_DIGITS ||
@@ -149,7 +152,7 @@ static void probe_if_due(struct hints *hints, size_t target, size_t source)
     }
 }
 
-/* ---- what replies report ---- */
+/* ---- hints in replies ---- */
 
 static void forget_hinted(struct hints *hints)
 {
@@ -187,7 +190,7 @@ static void follow_hint(struct hints *hints, size_t source, const struct rpc_out
     if (address == NULL || address[0] == '\0' || hints->are_ignored) {
         return;
     }
-    struct error error; /* an invalid address or a full table: the other nodes forward */
+    struct error error; /* ignored: without the hint, the other nodes still forward calls */
     size_t index = connections_find(hints->connections, address, ENDPOINT_LEADER, &error);
     if (index == ENDPOINT_NONE || entry_at(hints, index)->is_probed) {
         return;
@@ -204,8 +207,8 @@ static void follow_hint(struct hints *hints, size_t source, const struct rpc_out
     probe_if_due(hints, index, source);
 }
 
-/* If the configured endpoints are down, no further hint will come: earlier ones are all there is.
- */
+/* Probes the addresses from earlier hints. If all configured endpoints are down, no new hint will
+ * arrive, so these addresses are the only way to reach the cluster. */
 static void probe_earlier_hints(struct hints *hints, size_t failed)
 {
     for (size_t i = 0; i < hints->connections->endpoints.count; i++) {
@@ -221,7 +224,7 @@ void hints_learn(struct hints *hints, size_t index, const struct rpc_outcome *ou
     struct endpoint *entry = entry_at(hints, index);
     const char *cluster = read_id(outcome, RPC_CLUSTER, CLUSTER_ID_DIGITS);
     if (!endpoint_is_usable(entry) || is_retired(hints, cluster)) {
-        return; /* an attempt that began before the client knew better */
+        return; /* the attempt began before its endpoint or cluster was ruled out */
     }
     if (entry->origin == ENDPOINT_GIVEN) {
         entry->is_verified = true;
@@ -233,7 +236,8 @@ void hints_learn(struct hints *hints, size_t index, const struct rpc_outcome *ou
     retire(hints, read_id(outcome, RPC_PREDECESSOR, CLUSTER_ID_DIGITS));
     follow_hint(hints, index, outcome);
     if (has_failed) {
-        /* A failure that names the cluster comes from the right node, during an election, say. */
+        /* The endpoint stays verified if its error includes the cluster id. Such an error comes
+         * from the expected node, for example during an election. */
         entry->is_verified &= cluster[0] != '\0';
         probe_earlier_hints(hints, index);
     }

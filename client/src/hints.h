@@ -1,22 +1,25 @@
 /*
- * hints.h - keeps a client in its cluster while it follows leader hints.
+ * hints.h - follows leader hints, and ensures that they never lead the client to another cluster.
  *
- * Configured endpoints are trusted. An address from a hint may be unreachable from here, or lead to
- * another cluster, so it gets no calls until a background probe has verified it:
+ * Configured endpoints are trusted. An address from a hint may be unreachable from here, or belong
+ * to another cluster, so it gets no calls until a background probe has verified it:
  *
- *   1. The hint carries the leader's identity. If it comes from an older node that sends none, the
- *      probe reads the cluster id from that node's Status.
- *   2. A health check without credentials goes to the address and names the expected identity. The
- *      wrong node refuses it; the right one confirms its cluster id.
- *   3. If the answer confirms nothing, the node is an older one, and its Status is compared.
+ * 1. The hint includes the leader's identity. Older nodes send no identity, so the probe then reads
+ *    the cluster id from the Status of the node that sent the hint.
+ * 2. The probe sends a health check to the address, with the expected identity and without
+ *    credentials. A node with another identity refuses the check. The expected node replies with
+ *    its cluster id.
+ * 3. If the reply has no cluster id, the node runs an older release. The probe then compares the
+ *    cluster id in that node's Status.
  *
- * Every later call to that address names the identity too. A hint that names a configured endpoint
- * only needs step 2, as a test of reachability.
+ * Every later call to the address also includes the expected identity. A hint that names a
+ * configured endpoint needs only step 2, as a test of reachability.
  *
- * A restored cluster names its predecessor. From then on every call lists the predecessor as
- * retired, and its nodes refuse the call.
+ * A restored cluster reports the id of its predecessor. From then on, every call lists the
+ * predecessor as retired, so that the predecessor's nodes refuse the call.
  *
- * Threads: the loop's. Bounds: one probe per endpoint, paced by the endpoint's failure backoff.
+ * Used only on the loop thread. Each endpoint has at most one probe in flight, and is not probed
+ * while it is suspect.
  */
 #ifndef CLIENT_HINTS_H
 #define CLIENT_HINTS_H
@@ -25,13 +28,13 @@
 #include "rpc/client.h"
 
 #define CLUSTER_ID_DIGITS 16
-#define RETIRED_CLUSTERS  8 /* the most recent ones are remembered */
+#define RETIRED_CLUSTERS  8 /* maximum number of retired cluster ids; the newest are kept */
 
 struct hints {
     struct connections *connections;
     bool are_ignored;
-    uint64_t generation;                 /* grows when hinted addresses are forgotten */
-    char cluster[CLUSTER_ID_DIGITS + 1]; /* as a configured endpoint last reported it, or empty */
+    uint64_t generation; /* incremented when hints are invalidated; older probes are then ignored */
+    char cluster[CLUSTER_ID_DIGITS + 1]; /* the id last reported by a configured endpoint, or "" */
     char retired[RETIRED_CLUSTERS * (CLUSTER_ID_DIGITS + 1)]; /* comma-separated, newest first */
 };
 
@@ -39,8 +42,8 @@ struct hints {
 #define HINTS_METADATA 2
 size_t hints_metadata(const struct hints *hints, size_t index, struct rpc_metadata *metadata);
 
-/* Learns from an attempt at the endpoint, which must still count as in use. `has_failed`: the
- * attempt counts against the endpoint. */
+/* Processes the leader hint and cluster ids in the outcome of an attempt. Call this before
+ * endpoints_end. has_failed is true if the attempt counts as a failure of the endpoint. */
 void hints_learn(struct hints *hints, size_t index, const struct rpc_outcome *outcome,
                  bool has_failed);
 

@@ -1,5 +1,6 @@
 /*
- * log_calls.c - hf_read_log. The entries' data stays where the reply was unpacked.
+ * log_calls.c - implements hf_read_log. The reply is unpacked into the returned object's arena, so
+ * the data of the entries is not copied again.
  */
 #include <stdlib.h>
 

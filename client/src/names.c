@@ -1,8 +1,9 @@
 /*
- * names.c - the names and words of every number that the public header gives out. The ledger's
- * own answers have theirs in base/verdicts.h, enums of the .proto files in those.
+ * names.c - the names and descriptions of the public enum values. Those of the ledger's verdicts
+ * come from base/verdicts.h, and the names of other enums from the .proto files.
  *
- * Numbers come from the wire too, so every lookup is total.
+ * A newer node may send values that this library does not know, so every function accepts any
+ * number.
  */
 #include "base/verdicts.h"
 
@@ -15,7 +16,7 @@
 VERDICTS(X)
 #undef X
 
-/* Why there is no answer. */
+/* The negative verdicts, which report errors, and their descriptions. */
 #define FAILURES(X)                                                                                \
     X(UNREACHABLE, "no node could serve the call before the deadline; not executed")               \
     X(OUTCOME_UNKNOWN,                                                                             \
@@ -64,7 +65,8 @@ const char *hf_verdict_text(hf_verdict verdict)
     }
 }
 
-/* Of a number that is not 0, for that one is never told. */
+/* Returns the name of an enum value. Returns UNRECOGNISED for an unknown value, and for 0, which
+ * nodes never send. */
 static const char *name_in(const ProtobufCEnumDescriptor *descriptor, int number)
 {
     const ProtobufCEnumValue *value = protobuf_c_enum_descriptor_get_value(descriptor, number);

@@ -8,17 +8,19 @@
 #include "holdfast/holdfast.h"
 
 struct pager {
-    hf_call_options options; /* for the next page */
-    void *page;              /* the current one, which holds the next one's token; may be NULL */
+    hf_call_options options; /* the options for fetching the next page */
+    void *page;              /* the current page, which holds the next page's token; may be NULL */
     hf_verdict verdict;
 };
 
-/* Copies the program's request, which begins with its size, into a zeroed one of this library.
- * Returns false if an argument is invalid. */
+/* Initializes the pager, and copies the application's request `given` into the zeroed struct
+ * `copy`. The request begins with its size, which may differ from this library's `size`. Returns
+ * false if an argument is invalid. */
 bool pager_begin(struct pager *pager, void *copy, size_t size, const void *given,
                  const hf_call_options *options, bool has_visitor);
 
-/* Takes ownership of a page, and frees the previous one. Returns false if the page is a failure. */
+/* Takes ownership of a page, and frees the previous one. Returns false and sets hf_last_error if
+ * the verdict is not HF_OK. */
 bool pager_take(struct pager *pager, void *page, hf_verdict verdict, const char *message,
                 uint64_t log_index);
 

@@ -1,5 +1,6 @@
 /*
- * pauses.c - see pauses.h. Invariant: no item's pause ends before its parent's, items[(i - 1) / 2].
+ * pauses.c - the heap of calls that wait to be retried. See pauses.h. The parent of items[i] is
+ * items[(i - 1) / 2], and no item's pause ends before its parent's.
  */
 #include "pauses.h"
 
@@ -40,7 +41,7 @@ struct call *pauses_pop(struct pauses *pauses)
     struct call *first = pauses->items[0];
     struct call *last = pauses->items[--pauses->count];
     size_t at = 0;
-    for (;;) { /* sinks the last one from the root */
+    for (;;) { /* sift the last item down from the root */
         size_t child = 2 * at + 1;
         if (child >= pauses->count) {
             break;
@@ -55,7 +56,7 @@ struct call *pauses_pop(struct pauses *pauses)
         pauses->items[at] = pauses->items[child];
         at = child;
     }
-    pauses->items[at] = last; /* items[0] once more where none is left: capacity is at least 16 */
+    pauses->items[at] = last; /* harmless if the heap is now empty: items[0] is still allocated */
     return first;
 }
 

@@ -1,6 +1,6 @@
 /*
- * pauses.h - calls that wait for their next attempt, by the end of their pause: a binary heap. Push
- * and pop cost O(log n); memory is bounded by the calls that may be under way.
+ * pauses.h - a binary min-heap of the calls that wait to be retried, ordered by pause_ends_ms. Push
+ * and pop take O(log n) time. The limit on calls in flight bounds the size of the heap.
  */
 #ifndef CLIENT_PAUSES_H
 #define CLIENT_PAUSES_H
@@ -15,10 +15,10 @@ struct pauses {
     size_t capacity;
 };
 
-void pauses_push(struct pauses *pauses, struct call *call); /* by call->pause_ends_ms */
-/* The one whose pause ends first; NULL: none waits. */
+void pauses_push(struct pauses *pauses, struct call *call);
+/* Returns the call whose pause ends first, or NULL if the heap is empty. */
 struct call *pauses_first(const struct pauses *pauses);
 struct call *pauses_pop(struct pauses *pauses);
-void pauses_free(struct pauses *pauses); /* which must be empty */
+void pauses_free(struct pauses *pauses); /* the heap must be empty */
 
 #endif

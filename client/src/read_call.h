@@ -1,5 +1,6 @@
 /*
- * read_call.h - one blocking read of the ledger, from an hf_v1_*_request to the returned object.
+ * read_call.h - runs one blocking read of the ledger: encodes an hf_v1_*_request, sends it, and
+ * returns the reply object.
  */
 #ifndef CLIENT_READ_CALL_H
 #define CLIENT_READ_CALL_H
@@ -8,14 +9,16 @@
 
 #define READ_ROOM_BYTES 1024
 
-/* Encodes a read into a request that has begun. False: it is refused. */
+/* Encodes a read into a request, after request_begin. If the read is invalid, refuses the request
+ * and returns false. */
 bool read_encode(struct request *request, const struct read_method *method, const void *message,
                  const hf_call_options *options);
 
-/* `out` is as in request_wait. */
+/* Runs a read and waits for its verdict. Stores the reply object in *out, as request_wait does. */
 hf_verdict read_call(hf_client *client, const struct read_method *method, const void *message,
                      const struct reply_shape *shape, const hf_call_options *options, void *out);
-/* The same for a request of the program, which begins with its size. `copy` is a zeroed request. */
+/* Like read_call, for a request that the application supplied. The request begins with its size,
+ * which may differ from this library's. `copy` is a zeroed struct into which it is copied. */
 hf_verdict read_call_sized(hf_client *client, const struct read_method *method, const void *given,
                            void *copy, const struct reply_shape *shape,
                            const hf_call_options *options, void *out);

@@ -1,13 +1,13 @@
 /*
- * read_calls.c - the reads of holdfast.h, each expressed as a request of messages.h, and the calls
- * that ask one node about itself.
+ * read_calls.c - the public reads of holdfast.h, and the single-node calls of node.h. Each read is
+ * converted to the corresponding request of messages.h.
  */
 #include "codec/method.h"
 #include "codecs.h"
 #include "holdfast/v1/cluster.pb-c.h"
 #include "read_call.h"
 
-/* The released filters do not grow. */
+/* Checks the `size` of a filter struct. These structs never grow, so it must match exactly. */
 static bool check_size(size_t size, size_t expected, const char *initializer, struct error *error)
 {
     return size == expected ||
@@ -39,7 +39,7 @@ static const char *encode_keys(struct request *request, const hf_stock_key *keys
                    : read_encode(request, &READ_BATCH_GET_STOCK, &many, options)) {
         decode_prepare_stocks(request->object, keys, count);
     }
-    /* Only reads that need no age and no index are gathered. */
+    /* A read is batched only if it is linearizable and has no min_log_index. */
     if (count == 1 && (options == NULL ||
                        (options->consistency == HF_LINEARIZABLE && options->min_log_index == 0))) {
         request->call->gathered_as = GATHERED_STOCKS;
@@ -279,7 +279,7 @@ hf_verdict hf_list_orders(hf_client *client, const hf_order_filter *filter, uint
 int hf_submit_identify(hf_client *client, const hf_call_options *options,
                        hf_identity_callback callback, void *user)
 {
-    struct request request; /* whose message is empty */
+    struct request request; /* Identify has an empty request, so there is nothing to encode */
     (void)request_begin(&request, client, REQUEST_SUBMITS, &REPLY_IDENTITY, READ_ROOM_BYTES);
     return request_submit(&request, METHOD_PATH(identify), options,
                           (struct program_callback){.on_identity = callback, .user = user});
@@ -365,7 +365,7 @@ hf_verdict hf_list_past_stock(hf_client *client, int64_t at_ms, const hf_stock_k
     return read_call(client, &READ_LIST_PAST_STOCK, &read, &REPLY_PAST_STOCK, options, out);
 }
 
-/* ---- one node ---- */
+/* ---- single-node calls ---- */
 
 hf_verdict hf_get_status(hf_client *client, const char *endpoint, const hf_call_options *options,
                          hf_status **out)

@@ -1,14 +1,12 @@
-/*
- * retry.c - see retry.h. The table of statuses is the whole policy; everything else is arithmetic.
- */
+/* retry.c - classifies RPC statuses, and computes retry delays and timeouts. See retry.h. */
 #include "retry.h"
 
 #include <assert.h>
 
 #define ATTEMPT_TIMEOUT_FLOOR_MS 500
 
-/* A node's UNAVAILABLE is a promise (ledger.proto): surely not executed. Statuses that no rule of
- * Holdfast gives a meaning are taken at their worst: it may have been executed. */
+/* Classifies a status that a node sent. UNAVAILABLE guarantees that the command was not executed
+ * (see ledger.proto). For a status without such a guarantee, the command may have been executed. */
 static struct attempt_end classify_of_node(enum rpc_status status)
 {
     switch (status) {
@@ -19,7 +17,7 @@ static struct attempt_end classify_of_node(enum rpc_status status)
     case RPC_RESOURCE_EXHAUSTED:
         return (struct attempt_end){.class = ATTEMPT_OVERLOADED};
     case RPC_INVALID_ARGUMENT:
-    case RPC_OUT_OF_RANGE: /* an index that is gone */
+    case RPC_OUT_OF_RANGE: /* the requested index is no longer available */
         return (struct attempt_end){.class = ATTEMPT_REFUSED, .refusal = HF_INVALID_ARGUMENT};
     case RPC_FAILED_PRECONDITION:
         return (struct attempt_end){.class = ATTEMPT_REFUSED, .refusal = HF_REFUSED};
@@ -51,8 +49,8 @@ struct attempt_end retry_classify(enum rpc_status status, bool from_node, bool n
     if (from_node) {
         return classify_of_node(status);
     }
-    /* The transport speaks: the connection broke, time passed, the reply was none. All it knows is
-     * that the request may have left. */
+    /* The status comes from the transport: the connection broke, the attempt timed out, or the
+     * reply was malformed. The request may have reached a node. */
     return (struct attempt_end){.class = ATTEMPT_UNKNOWN};
 }
 
@@ -83,7 +81,7 @@ uint64_t retry_pause_ms(struct retry_backoff backoff, uint32_t attempts, uint32_
         pause_ms = backoff.max_ms;
     }
     pause_ms -= random % (pause_ms / 2 + 1);
-    if (pause_ms < wait_ms) { /* and not all who were told so at once */
+    if (pause_ms < wait_ms) { /* the jitter keeps throttled clients from retrying together */
         pause_ms = wait_ms + random % (wait_ms / 4 + 1);
     }
     uint64_t longest_ms = left_ms - RETRY_LAST_ATTEMPT_MS;

@@ -1,10 +1,11 @@
 /*
- * retry.h - when a call is given again, how long it waits before, and what it is told when it ends
- * without an answer. Pure: no clock, no I/O, randomness handed in.
+ * retry.h - the retry policy: whether a call is retried, how long it waits first, and which verdict
+ * it gets if there is no reply. The functions are pure: they use no clock or I/O, and the caller
+ * supplies random numbers.
  *
- * Invariants. A verdict that says "surely not executed" is given only when every attempt was surely
- * not executed. A call is never given again after an answer, nor after a refusal that would only be
- * repeated.
+ * Invariants:
+ * - A verdict reports a command as not executed only if every attempt was definitely not executed.
+ * - A call is never retried after a reply or a permanent error.
  */
 #ifndef CLIENT_RETRY_H
 #define CLIENT_RETRY_H
@@ -15,29 +16,30 @@
 #include "holdfast/holdfast.h"
 #include "rpc/status.h"
 
-/* What one attempt tells about the command. */
+/* The outcome of one attempt. */
 enum attempt_class {
-    ATTEMPT_ANSWERED,     /* the ledger's reply is here */
-    ATTEMPT_NOT_EXECUTED, /* surely not; another node may */
-    ATTEMPT_OVERLOADED,   /* surely not; this cluster has too much to do */
-    ATTEMPT_UNKNOWN,      /* it may have been */
-    ATTEMPT_REFUSED,      /* surely not, and asking again is of no use */
+    ATTEMPT_ANSWERED,     /* the ledger's reply arrived */
+    ATTEMPT_NOT_EXECUTED, /* not executed; another node may succeed */
+    ATTEMPT_OVERLOADED,   /* not executed, because the cluster is overloaded */
+    ATTEMPT_UNKNOWN,      /* may have been executed */
+    ATTEMPT_REFUSED,      /* not executed, and retrying does not help */
 };
 
 struct attempt_end {
     enum attempt_class class;
-    hf_verdict refusal;   /* ATTEMPT_REFUSED: what to tell */
-    uint32_t wait_ms;     /* ATTEMPT_OVERLOADED: before that it would be refused again; 0: unsaid */
-    bool ran_out_of_time; /* before anybody had said anything */
+    hf_verdict refusal;   /* ATTEMPT_REFUSED: the verdict to return */
+    uint32_t wait_ms;     /* ATTEMPT_OVERLOADED: the delay that the node asked for, or 0 */
+    bool ran_out_of_time; /* true if the attempt timed out without a specific error */
 };
 
-/* `from_node`: a node gave this status; else the transport did. `never_sent`: the transport knows
- * that no node has executed it. */
+/* Classifies an attempt by its status. from_node is true if a node sent the status, and false if
+ * the transport produced it. never_sent is true if the transport knows that no node executed the
+ * request. */
 struct attempt_end retry_classify(enum rpc_status status, bool from_node, bool never_sent);
 
-/* The verdict of a call that ends with this last attempt. `is_read`: nothing to execute, so nothing
- * can be unknown. `may_have_executed`: any attempt, the last one included, may have been executed.
- */
+/* Returns the verdict of a call that ends after the failed attempt `last`. may_have_executed is
+ * true if any attempt, including the last, may have been executed. A read changes nothing, so it
+ * never gets HF_OUTCOME_UNKNOWN. */
 hf_verdict retry_end_verdict(struct attempt_end last, bool is_read, bool may_have_executed);
 
 struct retry_backoff {
@@ -45,19 +47,23 @@ struct retry_backoff {
     uint32_t max_ms;
 };
 
-/* What the last attempt of a call is left with. One that has less rarely gets an answer, and one
- * that gets none makes the outcome unknown where it was known before. */
+/* The minimum time left for the last attempt of a call. A shorter attempt would probably time out,
+ * and so turn a definite failure into an unknown outcome. */
 #define RETRY_LAST_ATTEMPT_MS 50
 
-/* The pause after `attempts` >= 1 attempts: min * 2^(attempts-1), at most max, of which between
- * half and all by `random`; or `wait_ms` and up to a quarter more, where the node has asked for
- * that and it is longer. Shortened so that the last attempt begins RETRY_LAST_ATTEMPT_MS before the
- * deadline. 0: too little is left for another attempt. */
+/*
+ * Returns the pause after `attempts` attempts (at least 1), or 0 if too little time is left for
+ * another attempt.
+ *
+ * The pause is min_ms * 2^(attempts-1), capped at max_ms, with random jitter between 50% and 100%.
+ * If the node asked for a longer delay, the pause is wait_ms plus up to 25%. The pause is shortened
+ * if necessary, so that the next attempt begins at least RETRY_LAST_ATTEMPT_MS before the deadline.
+ */
 uint64_t retry_pause_ms(struct retry_backoff backoff, uint32_t attempts, uint32_t wait_ms,
                         uint64_t left_ms, uint64_t random);
 
-/* How long one attempt of a call may take: `chosen_ms` or, where that is 0, a quarter of the call's
- * timeout but at least 500 ms; never more than the timeout. */
+/* Returns the timeout of one attempt. This is chosen_ms if it is not 0, and otherwise a quarter of
+ * the call's timeout, but at least 500 ms. The result never exceeds the call's timeout. */
 uint32_t retry_attempt_timeout_ms(uint32_t timeout_ms, uint32_t chosen_ms);
 
 #endif

@@ -1,6 +1,6 @@
 /*
  * testing.c - see holdfast/testing.h. Runs `holdfastd --ephemeral`, which prints its address when
- * it serves, and exits when its standard input ends.
+ * it is ready, and exits when its standard input is closed.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -20,13 +20,13 @@
 
 struct hf_test_node {
     pid_t pid;  /* 0: not running */
-    int input;  /* this end of the node's standard input; -1: none */
-    int output; /* the same of its standard output */
+    int input;  /* the pipe to the node's standard input; -1: none */
+    int output; /* the pipe from the node's standard output; -1: none */
     char address[LIMIT_ADDRESS_BYTES + 2];
     hf_client *client;
 };
 
-/* Returns 0 or an errno. */
+/* Starts the node's process. Returns 0 or an errno value. */
 static int spawn(hf_test_node *node, char *const *arguments, int input, int output)
 {
     posix_spawn_file_actions_t actions;
@@ -78,7 +78,7 @@ static bool start(hf_test_node *node, const char *program, const char *const *op
                      program, strerror(failure));
 }
 
-/* Returns the exit status, as a shell reports it. */
+/* Waits for the node to exit, and returns its exit status as a shell reports it. */
 static int reap(hf_test_node *node)
 {
     int status = 0;
@@ -88,7 +88,8 @@ static int reap(hf_test_node *node)
     return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
 }
 
-/* The node writes the line at once, and a pipe does not split so short a write. */
+/* Waits for the node to print its address. One read is enough, because the node prints the line
+ * with a single write, and short writes to a pipe are atomic. */
 static bool read_address(hf_test_node *node, const char *program, struct error *error)
 {
     struct pollfd output = {.fd = node->output, .events = POLLIN};
@@ -157,7 +158,8 @@ void hf_test_node_stop(hf_test_node *node)
     }
     hf_client_close(node->client);
     if (node->pid != 0) {
-        kill(node->pid, SIGTERM); /* a forked process may hold the pipe open */
+        /* Closing the pipe is not enough, because a forked process may still hold it open. */
+        kill(node->pid, SIGTERM);
         (void)reap(node);
     }
     if (node->input >= 0) {

@@ -1,14 +1,11 @@
-/*
- * tls_files.c - see the header. What can fail: a size of another library's, a certificate without
- * its key, a file that is none.
- */
+/* tls_files.c - validates the TLS settings and loads their files. See tls_files.h. */
 #include "tls_files.h"
 
 #include <stddef.h>
 
 struct tls_context *tls_files_open(const hf_tls *tls, struct error *error)
 {
-    if (tls->size != sizeof(*tls)) { /* it has not grown yet */
+    if (tls->size != sizeof(*tls)) { /* hf_tls has the same size in all releases */
         error_set(error, "tls.size is %zu; initialize it with HF_TLS", tls->size);
         return NULL;
     }

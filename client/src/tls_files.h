@@ -1,6 +1,4 @@
-/*
- * tls_files.h - what a program says of TLS, checked and read.
- */
+/* tls_files.h - creates a TLS context from the application's hf_tls settings. */
 #ifndef CLIENT_TLS_FILES_H
 #define CLIENT_TLS_FILES_H
 
@@ -8,7 +6,8 @@
 
 #include "tls/context.h"
 
-/* NULL and a reason: a field is wrong, or a file. */
+/* Validates the settings and loads their files. Returns NULL and sets `error` if a field or a file
+ * is invalid. */
 struct tls_context *tls_files_open(const hf_tls *tls, struct error *error);
 
 #endif

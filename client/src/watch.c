@@ -1,9 +1,9 @@
 /*
- * watch.c - the program's half of a stream of events (watch.h).
+ * watch.c - the application thread's side of a change-feed stream. See watch.h.
  *
- * The happy path: hf_watch_open sends an errand to the loop's thread; hf_watch_next takes what has
- * come, and sends another one when half of the room is free. What can fail: the options; everything
- * else is told by hf_watch_next.
+ * hf_watch_open queues a task that starts the stream on the loop thread. hf_watch_next takes events
+ * from the buffer, and queues the task again when half of the buffer is free. hf_watch_open fails
+ * only for invalid arguments or a closed client. hf_watch_next reports all other errors.
  */
 #include "watch.h"
 
@@ -14,7 +14,9 @@
 #include "base/limits.h"
 #include "guest.h"
 
-/* Under the lock. A client that closes runs no errands any more, and ends the stream itself. */
+/* Queues the watch's task, unless it is already queued or the stream has ended. The caller holds
+ * the lock. Returns false if the client is closing, in which case the client ends the stream
+ * itself. */
 static bool send_errand(struct hf_watch *watch)
 {
     if (watch->has_ended || watch->is_sent) {
@@ -23,7 +25,7 @@ static bool send_errand(struct hf_watch *watch)
     atomic_fetch_add(&watch->users, 1);
     watch->is_sent = background_send(watch->background, &watch->errand);
     if (!watch->is_sent) {
-        atomic_fetch_sub(&watch->users, 1); /* never the last */
+        atomic_fetch_sub(&watch->users, 1); /* never the last reference */
     }
     return watch->is_sent;
 }
@@ -107,7 +109,8 @@ static struct timespec time_from_now(uint32_t ms)
     return until;
 }
 
-/* The next event, or NULL: under the lock, which is let go of meanwhile. */
+/* Waits up to timeout_ms for the next event. Returns NULL on timeout, or if the stream has ended.
+ * The caller holds the lock, which is released during the wait. */
 static hf_event *take_event(struct hf_watch *watch, uint32_t timeout_ms)
 {
     const struct timespec until = time_from_now(timeout_ms);
@@ -127,7 +130,7 @@ static hf_event *take_event(struct hf_watch *watch, uint32_t timeout_ms)
     return event;
 }
 
-/* An object that says why there is no event. */
+/* Returns an hf_event that has no change, only a verdict, a message and the last position. */
 static hf_event *no_event(const struct hf_watch *watch, hf_verdict verdict, const char *message)
 {
     hf_event *event = object_new(sizeof(*event), 0);

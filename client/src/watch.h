@@ -1,17 +1,18 @@
 /*
- * watch.h - a stream of events from the inside: the loop's thread receives them and keeps the
- * stream alive (watch_stream.c), the program's takes them (watch.c).
+ * watch.h - the internals of a change-feed stream. The loop thread receives events and reconnects
+ * the stream (watch_stream.c). The application thread consumes the events (watch.c).
  *
- *     hf_watch_next <- events, WATCH_AHEAD at most <- on_message <- a node, then another
- *          |                                                         ^
- *          room again: an errand for the loop's thread --------------'  rpc_client_want
+ *     node -> on_message -> event buffer -> hf_watch_next
+ *      ^                                         |
+ *      +--- rpc_client_want <--- loop task <-----+  when half of the buffer is free
  *
- * Invariants: events that wait and events that are asked for are WATCH_AHEAD together at most, so a
- * program that is slow holds up its node and nothing else. A stream goes on after the last event
- * that was received.
+ * The buffered events and the events requested from the node total at most WATCH_AHEAD, so a slow
+ * application delays only its own stream. After a reconnect, the stream resumes after the last
+ * event that was received.
  *
- * Ownership: `users` counts who still needs the memory: the program, until hf_watch_close; the
- * loop's thread, until the stream has ended; an errand that is on its way.
+ * A watch is reference-counted by `users`. The application holds a reference until hf_watch_close,
+ * the loop thread holds one until the stream has ended, and a queued task holds one until it has
+ * run.
  */
 #ifndef CLIENT_WATCH_H
 #define CLIENT_WATCH_H
@@ -24,58 +25,59 @@
 #define WATCH_AHEAD 64
 
 enum stream_state {
-    STREAM_NEW,     /* its first errand has not been run */
-    STREAM_READING, /* from a node */
-    STREAM_PAUSING, /* before the next one is asked */
-    STREAM_RESTING, /* the program has to take something first */
+    STREAM_NEW,     /* the loop thread has not started the stream yet */
+    STREAM_READING, /* receiving from a node */
+    STREAM_PAUSING, /* waiting to retry */
+    STREAM_RESTING, /* not connected, and waiting for space in the event buffer */
     STREAM_ENDED,
 };
 
 struct hf_watch {
-    struct errand errand; /* first: what is run is this */
+    struct errand errand; /* must be first: watch_stream_run casts it to the watch */
     atomic_uint users;
 
-    /* set when it is opened, and only read from then on */
-    struct background *background; /* there until the stream has ended */
-    struct guest *guest;           /* for whom; NULL: the program itself */
+    /* Set when the watch is opened, and read-only afterwards. */
+    struct background *background; /* valid until the stream has ended */
+    struct guest *guest;           /* the delegated caller; NULL if the watch is not delegated */
     uv_thread_t client_thread;
     uint32_t timeout_ms;
-    struct buffer request; /* but for where it begins */
+    struct buffer request; /* the encoded request, without the start position */
     bool from_oldest;
 
-    /* under the lock */
+    /* Protected by `lock`. */
     pthread_mutex_t lock;
     pthread_cond_t changed;
-    hf_event *events[WATCH_AHEAD]; /* a ring */
+    hf_event *events[WATCH_AHEAD]; /* a ring buffer */
     size_t first;
     size_t count;
-    size_t wanted;  /* asked for, and not here yet */
-    bool is_sent;   /* the errand is on its way */
-    bool is_served; /* by a node: the last attempt has brought something */
-    bool is_closed; /* by the program */
-    bool has_ended; /* for the loop's thread: */
+    size_t wanted;  /* number of events requested but not yet received */
+    bool is_sent;   /* true while the task is queued */
+    bool is_served; /* true if the current attempt has delivered a message */
+    bool is_closed; /* true after hf_watch_close */
+    bool has_ended; /* true once the loop thread has ended the stream with `verdict` */
     hf_verdict verdict;
-    struct error words; /* why it has ended, or is not served */
+    struct error words; /* the reason why the stream ended, or why the last attempt failed */
 
-    /* the program's thread only */
-    char *taken; /* position of the last event that was taken */
+    /* Used only on the application thread. */
+    char *taken; /* position of the last event that hf_watch_next returned */
 
-    /* the loop's thread only */
+    /* Used only on the loop thread. */
     enum stream_state state;
     struct background_stream stream;
-    uv_timer_t timer; /* the end of a pause, or of the patience with a silent node */
+    uv_timer_t timer; /* ends a retry pause, or detects a silent node */
     struct rpc_request *call;
     size_t endpoint;
-    uint32_t attempts; /* since the last event */
+    uint32_t attempts; /* number of failed attempts since the last event */
     uint64_t attempt_began_ms;
     uint64_t heard_ms;
-    struct buffer position; /* of the last event received, as text with its NUL */
+    struct buffer position; /* position of the last event received, NUL-terminated */
 };
 
-/* An errand: begins the stream, has it take more, or ends it. */
+/* The watch's task on the loop thread. Starts the stream, requests more events, or ends the stream,
+ * depending on its state. */
 void watch_stream_run(struct errand *errand);
 
-/* Somebody does not need it any more. */
+/* Releases a reference. Frees the watch if it was the last one. */
 void watch_release(struct hf_watch *watch);
 
 #endif

@@ -1,11 +1,12 @@
 /*
- * watch_stream.c - the loop's half of a stream of events (watch.h).
+ * watch_stream.c - the loop thread's side of a change-feed stream. See watch.h.
  *
- * The happy path: any node is asked, and sends for as long as it lives. When it ends, or says
- * nothing for too long, another one is asked for what follows the last event that was received.
+ * The stream is opened on a random node. If that node ends the stream or stays silent for too long,
+ * the stream is reopened on another node, after the last event that was received.
  *
- * What ends the stream for good: the program, the client, and an answer that another node would
- * give as well - a position that can't be gone on from, a request that is none.
+ * The stream ends permanently if the application closes the watch or the client. It also ends on an
+ * error that every node would return, such as an invalid request or a position from which it cannot
+ * resume.
  */
 #include "watch.h"
 
@@ -20,16 +21,17 @@
 #include "holdfast/v1/ledger.pb-c.h"
 #include "rpc/client.h"
 
-/* A node says something each WATCH_QUIET_MS: one that does not for so long is not heard. */
+/* A node sends a message at least every WATCH_QUIET_MS. After this much silence, it is considered
+ * unreachable. */
 #define SILENCE_MS (UINT64_C(5) * WATCH_QUIET_MS)
-/* Of an event with its texts. */
+/* The initial arena size for an event and its strings. */
 #define EVENT_ROOM_BYTES 768
 
 static void attempt(struct hf_watch *watch);
 
 static void set_timer(struct hf_watch *watch, uint64_t ms);
 
-/* ---- the end ---- */
+/* ---- ending the stream ---- */
 
 void watch_release(struct hf_watch *watch)
 {
@@ -58,12 +60,12 @@ static void end(struct hf_watch *watch, hf_verdict verdict, const char *words)
 {
     watch->state = STREAM_ENDED;
     if (watch->call != NULL) {
-        rpc_client_cancel(watch->call); /* on_done runs inside */
+        rpc_client_cancel(watch->call); /* calls on_done before it returns */
     }
     TAILQ_REMOVE(background_streams(watch->background), &watch->stream, link);
     uv_close((uv_handle_t *)&watch->timer, on_timer_closed);
     pthread_mutex_lock(&watch->lock);
-    watch->has_ended = true; /* from here on the client may be gone */
+    watch->has_ended = true; /* the client may be freed after this */
     watch->verdict = verdict;
     error_set(&watch->words, "%s", words);
     pthread_cond_signal(&watch->changed);
@@ -77,7 +79,7 @@ static void on_client_closing(void *watch)
 
 /* ---- events ---- */
 
-/* So many may come more. */
+/* Returns the number of additional events that fit in the buffer, and counts them as requested. */
 static size_t claim_room(struct hf_watch *watch)
 {
     pthread_mutex_lock(&watch->lock);
@@ -94,7 +96,7 @@ static void on_message(void *context, struct rpc_request *request, struct bytes 
     hf_event *event = object_new(sizeof(*event), EVENT_ROOM_BYTES);
     if (!decode_event(event, message, &error)) {
         object_free(event);
-        rpc_client_cancel(request); /* and another node is asked */
+        rpc_client_cancel(request); /* on_done then retries on another node */
         return;
     }
     buffer_clear(&watch->position);
@@ -141,7 +143,8 @@ static void on_done(void *context, const struct rpc_outcome *outcome)
     const char *what =
         outcome->message[0] != '\0' ? outcome->message : rpc_status_text(outcome->status);
     watch->call = NULL;
-    /* A reader that was too slow, or one too many, says nothing about the node. */
+    /* A stream that is rejected because the reader is too slow, or because the node has too many
+     * streams, does not count as a failure of the node. */
     bool has_failed = watch->state != STREAM_ENDED && last.class != ATTEMPT_REFUSED &&
                       last.class != ATTEMPT_OVERLOADED;
     if (watch->state != STREAM_ENDED) {
@@ -170,7 +173,7 @@ static void attempt(struct hf_watch *watch)
     struct rpc_metadata metadata[GUEST_METADATA + HINTS_METADATA];
     size_t metadata_count = guest_tell(watch->guest, dispatch->connections.authorization, metadata);
     pthread_mutex_lock(&watch->lock);
-    watch->wanted = 0; /* nobody sends what was asked for last */
+    watch->wanted = 0; /* events requested from the previous attempt will not arrive */
     pthread_mutex_unlock(&watch->lock);
     size_t room = claim_room(watch);
     if (room == 0) {
@@ -219,7 +222,7 @@ static void set_timer(struct hf_watch *watch, uint64_t ms)
     assert(rc == 0);
 }
 
-/* ---- errands ---- */
+/* ---- the watch's task ---- */
 
 static size_t count_streams(const struct background_streams *streams)
 {
@@ -238,7 +241,8 @@ static void begin(struct hf_watch *watch)
     int rc = uv_timer_init(background_dispatch(watch->background)->loop, &watch->timer);
     assert(rc == 0);
     watch->timer.data = watch;
-    atomic_fetch_add(&watch->users, 1); /* the stream's, until its timer is closed */
+    atomic_fetch_add(&watch->users,
+                     1); /* the stream's reference, released when its timer is closed */
     watch->stream = (struct background_stream){.close = on_client_closing, .context = watch};
     TAILQ_INSERT_TAIL(streams, &watch->stream, link);
     if (count_streams(streams) > LIMIT_CLIENT_WATCHES) {

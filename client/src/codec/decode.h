@@ -1,15 +1,19 @@
 /*
- * decode.h - from the bytes of a reply to the objects that the public header gives out: one shape
- * for each kind of object and way to fill it. A reply of the ledger is unpacked into the object's
- * arena and converted to its hf_v1_* struct, from which the released structs are filled.
+ * decode.h - decodes replies into the objects of the public API. A `struct reply_shape` describes
+ * one type of object and how it is filled. A reply of the ledger is unpacked into the object's
+ * arena and converted to its hf_v1_* struct. The public struct, such as hf_order, is then filled
+ * from the hf_v1_* struct.
  *
- * Ownership: an object is made by the caller before the call begins (object_new(shape->size, ...)),
- * with what is known by then (request ids, keys), and completed here. Threads: one at a time per
- * object. Errors: bytes come from outside and may be anything; a reply that is none is told as
- * such, and the call may then have been executed. None is: bytes that don't parse, a missing
- * verdict (an empty reply must not read as success), another number of results than commands.
- * Numbers beyond the enums are passed on: they come from a newer node, and the header says what
- * they mean.
+ * The caller creates the object with object_new before the call begins, and stores the values that
+ * it already knows, such as request ids and keys. The decoder fills in the rest. Only one thread
+ * may use an object at a time.
+ *
+ * Replies are untrusted input. A reply is malformed if it does not parse, if it has no verdict, or
+ * if the number of results differs from the number of commands. In particular, an empty reply is
+ * never a success. After a malformed reply, the command may have been executed.
+ *
+ * Unknown enum values come from a newer node, and are passed to the application unchanged. The
+ * public headers explain how to treat them.
  */
 #ifndef CLIENT_DECODE_H
 #define CLIENT_DECODE_H
@@ -20,38 +24,38 @@
 #include "object_arena.h"
 
 struct reply_failure {
-    hf_verdict verdict; /* negative */
+    hf_verdict verdict; /* always negative */
     bool may_have_executed;
     uint32_t attempts;
-    const char *message; /* copied */
+    const char *message; /* copied into the object */
 };
 
-/* Copies the members of one struct into another, which is zeroed or was filled before. */
+/* Converts one struct into another. `target` is either zeroed or was filled by an earlier call. */
 typedef void (*converter)(void *target, const void *source, struct arena *arena);
 
-/* The response of a read. codecs.h has one for each, such as GET_STOCK_RESPONSE. */
+/* Describes the response of a read. codecs.h has one for each, such as GET_STOCK_RESPONSE. */
 struct response_type {
     const ProtobufCMessageDescriptor *descriptor;
-    size_t size;      /* of its hf_v1_* struct */
-    converter decode; /* from protobuf-c's struct */
+    size_t size;      /* size of the hf_v1_* struct */
+    converter decode; /* converts protobuf-c's struct to the hf_v1_* struct */
 };
 
 struct reply_shape {
-    size_t size; /* of the public struct */
-    /* Nothing to execute: no outcome can be unknown. */
+    size_t size; /* size of the public struct */
+    /* True if the call changes nothing, so it never ends with HF_OUTCOME_UNKNOWN. */
     bool is_read;
-    /* Fills the object; the verdict of the call, or HF_VERDICT_UNSPECIFIED and a reason when the
-     * bytes are no reply. What it leaves then may be half filled: another attempt, or
-     * `set_failure`, comes after it. */
+    /* Fills the object from a reply, and returns the call's verdict. If the reply is malformed,
+     * sets `error` and returns HF_VERDICT_UNSPECIFIED. The object may then be partly filled, and is
+     * completed by another attempt or by set_failure. */
     hf_verdict (*decode)(void *object, struct bytes reply, uint32_t attempts, struct error *error);
     void (*set_failure)(void *object, const struct reply_failure *failure);
-    /* Commands of the ledger: an attempt after one that may have been executed says that it is
-     * `resent` (encode_resent). */
+    /* True for ledger commands, whose retries set `resent` if an earlier attempt may have been
+     * executed. See encode_resent. */
     bool says_resent;
-    /* Reads of the ledger have these instead of `decode` and `set_failure`. */
+    /* Reads of the ledger use the following members instead of `decode` and `set_failure`. */
     const struct response_type *response;
-    converter fill; /* from the response; NULL: the object is the response itself */
-    /* Whether the response is one that a node can send; may be NULL. */
+    converter fill; /* fills the object from the response; NULL if the object is the response */
+    /* Returns false if the response is malformed. May be NULL. */
     bool (*check)(const void *object, const void *response, struct error *error);
 };
 
@@ -62,20 +66,23 @@ struct reply_shape {
      .fill = (fill_object),                                                                        \
      .check = (check_response)}
 
-/* Complete an object of any shape: see `decode` and `set_failure`. */
+/* These functions fill an object of any shape, from a reply or from a failure. See `decode` and
+ * `set_failure` above. */
 hf_verdict decode_reply(const struct reply_shape *shape, void *object, struct bytes reply,
                         uint32_t attempts, struct error *error);
 void decode_failure(const struct reply_shape *shape, void *object,
                     const struct reply_failure *failure);
 
-extern const struct reply_shape REPLY_RESULT;         /* hf_result: one command */
-extern const struct reply_shape REPLY_RESULTS_OF_ONE; /* hf_results with one item, sent alone */
-extern const struct reply_shape REPLY_RESULTS;        /* hf_results of an Execute */
-extern const struct reply_shape REPLY_STOCK; /* hf_stock_list with the verdict of its item */
-extern const struct reply_shape REPLY_STOCKS_OF_ONE; /* hf_stock_list with one item, sent alone */
-extern const struct reply_shape REPLY_STOCKS;        /* hf_stock_list of a BatchGetStock */
-extern const struct reply_shape REPLY_STOCK_PAGE;    /* hf_stock_list of a ListStock */
-extern const struct reply_shape REPLY_SUMS;          /* hf_stock_sums */
+extern const struct reply_shape REPLY_RESULT; /* hf_result: one command */
+extern const struct reply_shape
+    REPLY_RESULTS_OF_ONE;                      /* hf_results of one command, sent without Execute */
+extern const struct reply_shape REPLY_RESULTS; /* hf_results of an Execute */
+extern const struct reply_shape REPLY_STOCK;   /* hf_stock_list with the verdict of its item */
+extern const struct reply_shape
+    REPLY_STOCKS_OF_ONE;                          /* hf_stock_list of one key, read with GetStock */
+extern const struct reply_shape REPLY_STOCKS;     /* hf_stock_list of a BatchGetStock */
+extern const struct reply_shape REPLY_STOCK_PAGE; /* hf_stock_list of a ListStock */
+extern const struct reply_shape REPLY_SUMS;       /* hf_stock_sums */
 extern const struct reply_shape REPLY_AVAILABILITY;
 extern const struct reply_shape REPLY_HISTORY_SUMS;
 extern const struct reply_shape REPLY_PAST_STOCK;
@@ -102,10 +109,11 @@ extern const struct reply_shape REPLY_LEADERSHIP;
 extern const struct reply_shape REPLY_UPGRADE;
 extern const struct reply_shape REPLY_TIME_CONFIRMATION;
 
-/* A WatchEvent. False: the bytes are none; the reason is in the error. */
+/* Decodes a WatchEvent. Returns false and sets `error` if the message is malformed. */
 bool decode_event(hf_event *event, struct bytes message, struct error *error);
 
-/* The arrays that a reply completes: items of hf_results, and of hf_stock_list for keys. */
+/* These functions allocate the `items` arrays that a reply fills in: one item for each command, or
+ * for each key. */
 hf_result *decode_prepare_results(hf_results *results, size_t count);
 void decode_prepare_stocks(hf_stock_list *list, const hf_stock_key *keys, size_t count);
 

@@ -1,9 +1,9 @@
 /*
- * decode_cluster.c - the Cluster service's replies, as the others have the Ledger's: of one node,
- * and of changes of the cluster.
+ * decode_cluster.c - decodes the replies of the Cluster service: single-node calls and changes to
+ * the cluster.
  *
- * A reply that is none: bytes that don't parse, and an empty one, which must not read as a status,
- * as sound, or as done.
+ * An empty message is valid protobuf, but must not be taken for a success. Each decoder therefore
+ * checks a field that every real reply has.
  */
 #include "decode.h"
 
@@ -31,7 +31,7 @@ static const hf_member *members_of(struct arena *arena, Holdfast__V1__Member *co
     return items;
 }
 
-/* ---- one node ---- */
+/* ---- single-node calls ---- */
 
 static void fill_status(hf_status *status, struct arena *arena,
                         const Holdfast__V1__StatusResponse *reply)
@@ -108,7 +108,7 @@ static hf_verdict decode_status(void *object, struct bytes reply, uint32_t attem
     const Holdfast__V1__StatusResponse *message =
         decode_unpack(&scratch, &holdfast__v1__status_response__descriptor, reply, error);
     bool good = message != NULL;
-    if (good && message->node_id == 0) { /* an empty reply must not read as a status */
+    if (good && message->node_id == 0) { /* rejects an empty reply */
         good = error_set(error, "the reply has no node id");
     }
     if (good) {
@@ -161,7 +161,7 @@ static hf_verdict decode_verification(void *object, struct bytes reply, uint32_t
         decode_unpack(&scratch, &holdfast__v1__verify_response__descriptor, reply, error);
     bool good = message != NULL;
     if (good && (message->digest[0] == '\0' || message->recomputed_digest[0] == '\0')) {
-        good = error_set(error, "the reply has no digest"); /* empty must not read as sound */
+        good = error_set(error, "the reply has no digest"); /* empty digests would be equal */
     }
     if (good) {
         verification->verdict = HF_OK;
@@ -214,7 +214,7 @@ static void fail_snapshot(void *object, const struct reply_failure *failure)
     snapshot->attempts = failure->attempts;
 }
 
-/* Another one harms nobody. */
+/* Taking a second snapshot is harmless, so the call counts as a read. */
 const struct reply_shape REPLY_SNAPSHOT = {sizeof(hf_snapshot), true, decode_snapshot,
                                            fail_snapshot, .says_resent = false};
 
@@ -248,11 +248,11 @@ static void fail_fence(void *object, const struct reply_failure *failure)
     fence->attempts = failure->attempts;
 }
 
-/* Lifting a fence twice is harmless, so the call is retried like a read. */
+/* Lifting a fence twice is harmless, so the call counts as a read. */
 const struct reply_shape REPLY_FENCE = {sizeof(hf_fence), true, decode_fence, fail_fence,
                                         .says_resent = false};
 
-/* ---- changes ---- */
+/* ---- changes to the cluster ---- */
 
 static hf_verdict decode_membership(void *object, struct bytes reply, uint32_t attempts,
                                     struct error *error)
@@ -263,7 +263,7 @@ static hf_verdict decode_membership(void *object, struct bytes reply, uint32_t a
     const Holdfast__V1__ChangeMembersResponse *message =
         decode_unpack(&scratch, &holdfast__v1__change_members_response__descriptor, reply, error);
     bool good = message != NULL;
-    if (good && message->n_members == 0) { /* an empty reply must not read as done */
+    if (good && message->n_members == 0) { /* rejects an empty reply */
         good = error_set(error, "the reply has no members");
     }
     if (good) {

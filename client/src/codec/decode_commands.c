@@ -1,12 +1,10 @@
-/*
- * decode_commands.c - answers to commands, one or many: see decode.h.
- */
+/* decode_commands.c - decodes the results of single commands and batches. See decode.h. */
 #include <assert.h>
 
 #include "codecs.h"
 #include "decode_parts.h"
 
-/* What a result's `stock` points to. */
+/* The allocation behind hf_result.stock, which also holds the details for hf_result_details. */
 struct stock_of_result {
     hf_stock stock;
     hf_stock_details details;
@@ -18,7 +16,8 @@ const hf_stock_details *hf_result_details(const hf_result *result)
     return stock != NULL ? &stock->details : NULL;
 }
 
-/* What the public structs have no room for: they have the size that the first release gave them. */
+/* Additional fields of a result. They are stored separately because the ABI fixes the size of
+ * hf_result. */
 struct more {
     const hf_v1_command_result *message; /* NULL: there was no reply */
     const hf_line *placed;
@@ -189,7 +188,8 @@ static struct more *more_to_fill(hf_results *results, size_t at)
     return &((struct results_object *)(void *)results)->more[at];
 }
 
-/* The items were made by decode_prepare_results; to users they are const. */
+/* Returns the items for writing. decode_prepare_results allocated them, and they are const only for
+ * the application. */
 static hf_result *items_of(hf_results *results)
 {
     return (hf_result *)results->items;

@@ -1,5 +1,6 @@
 /*
- * decode_parts.c - see decode_parts.h.
+ * decode_parts.c - helpers for the decoders (decode_parts.h), and the decoding steps that all reads
+ * of the ledger share.
  */
 #include "decode_parts.h"
 
@@ -44,7 +45,7 @@ const char *decode_text(struct arena *arena, const char *text)
     return text == NULL || text[0] == '\0' ? "" : arena_copy_string(arena, text);
 }
 
-/* 0 and negative numbers are not sent. */
+/* Nodes send only positive verdicts. */
 hf_verdict decode_verdict(int number, struct error *error)
 {
     if (number <= 0) {
@@ -66,7 +67,7 @@ void *decode_message(struct arena *arena, size_t size, converter convert, const 
 
 /* ---- reads of the ledger ---- */
 
-/* What every hf_v1_*_response and every released object of a read begins with. */
+/* The first members of every hf_v1_*_response, and of every public object that a read returns. */
 struct head {
     hf_verdict verdict;
     const char *message;
@@ -75,7 +76,8 @@ struct head {
     int64_t age_ms;
 };
 
-/* A response with a verdict has its record in field 2, and must have it if the verdict is OK. */
+/* Checks that a response with the verdict OK includes its record. This applies to responses that
+ * have a verdict in their first field and a single record in field 2. */
 static bool check_found(const ProtobufCMessage *message, struct error *error)
 {
     const ProtobufCFieldDescriptor *fields = message->descriptor->fields;
@@ -126,7 +128,8 @@ hf_verdict decode_reply(const struct reply_shape *shape, void *object, struct by
     return *(const hf_verdict *)object;
 }
 
-/* After a failure, a read's object is that of an empty response: its strings are "", not NULL. */
+/* After a failure, the object of a read is filled from an empty response, so that its strings are
+ * "" instead of NULL. */
 void decode_failure(const struct reply_shape *shape, void *object,
                     const struct reply_failure *failure)
 {

@@ -1,6 +1,6 @@
 /*
- * decode_parts.h - what the decode files share: the way from a reply's bytes to a
- * message, and from its fields to those of the public structs.
+ * decode_parts.h - helpers for the decoders, which unpack replies and convert their fields for the
+ * public structs.
  */
 #ifndef CLIENT_DECODE_PARTS_H
 #define CLIENT_DECODE_PARTS_H
@@ -15,7 +15,8 @@
 #include "holdfast/v1/ledger.pb-c.h"
 #include "object_arena.h"
 
-/* A reply's message lives here until its object is filled; a common one needs no malloc. */
+/* Temporary memory for an unpacked reply, used until the public object is filled. A typical reply
+ * fits without a malloc. */
 #define SCRATCH_BYTES 4096
 
 struct scratch {
@@ -23,24 +24,29 @@ struct scratch {
     struct arena arena;
 };
 
-/* The message, valid until arena_free(&scratch->arena). NULL: the bytes are none. */
+/* Unpacks a reply into scratch memory. The message is valid until arena_free(&scratch->arena).
+ * Returns NULL if the reply is malformed. */
 void *decode_unpack(struct scratch *scratch, const ProtobufCMessageDescriptor *descriptor,
                     struct bytes reply, struct error *error);
 
-/* Unix time; NULL is 0. */
+/* Returns the Unix time in milliseconds, or 0 if `timestamp` is NULL. */
 int64_t decode_timestamp_ms(const Google__Protobuf__Timestamp *timestamp);
-/* In milliseconds, rounded up: an age is the most that it can be. NULL is 0. */
+/* Returns the duration in milliseconds, or 0 if `duration` is NULL. Rounds up, so that an age
+ * remains an upper bound. */
 int64_t decode_duration_ms(const Google__Protobuf__Duration *duration);
-/* A verdict from the wire. HF_VERDICT_UNSPECIFIED, and a reason: no node sends it. */
+/* Converts a verdict from a reply. Sets `error` and returns HF_VERDICT_UNSPECIFIED if the number is
+ * not positive. */
 hf_verdict decode_verdict(int number, struct error *error);
-/* Strings of replies are never NULL. */
+/* Copies a string into the arena. Returns "" for NULL, because the strings of a reply are never
+ * NULL. */
 const char *decode_text(struct arena *arena, const char *text);
 
-/* The message in the arena of the object that will point to its strings. NULL: the bytes are none.
- */
+/* Unpacks a reply into an object's arena, so that the object can point to its strings. Returns NULL
+ * if the reply is malformed. */
 void *decode_unpack_into(struct arena *arena, const ProtobufCMessageDescriptor *descriptor,
                          struct bytes reply, struct error *error);
-/* A new struct of `size` bytes, converted from `source`; NULL if that is NULL. */
+/* Allocates a struct of `size` bytes and converts `source` into it. Returns NULL if `source` is
+ * NULL. */
 void *decode_message(struct arena *arena, size_t size, converter convert, const void *source);
 
 #endif

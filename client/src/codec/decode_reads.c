@@ -1,7 +1,7 @@
 /*
- * decode_reads.c - the released objects of reads and events, from their hf_v1_* responses. The
- * generated fill_* functions copy the members that have the same name; this file adds the rest.
- * Each object keeps its messages for the accessors of messages.h.
+ * decode_reads.c - fills the public objects of reads and events from their hf_v1_* responses. The
+ * generated fill_* functions copy the members whose names match, and this file adds the rest. Each
+ * object keeps its hf_v1_* messages for the accessors in messages.h.
  */
 #include "codecs.h"
 #include "decode_parts.h"
@@ -21,7 +21,7 @@ const struct reply_shape REPLY_USERS =
 const struct reply_shape REPLY_HISTORY_SUMS =
     READ_REPLY(hf_history_sums, SUM_HISTORY_RESPONSE, fill_history_sums, NULL);
 
-/* ---- one record, as a list ---- */
+/* ---- single records, returned as lists of one item ---- */
 
 static void fill_one_warehouse(void *object, const void *source, struct arena *arena)
 {
@@ -203,7 +203,7 @@ bool decode_event(hf_event *event, struct bytes message, struct error *error)
     return true;
 }
 
-/* ---- who calls ---- */
+/* ---- the caller's identity ---- */
 
 static hf_verdict decode_identity(void *object, struct bytes reply, uint32_t attempts,
                                   struct error *error)

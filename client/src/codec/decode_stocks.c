@@ -1,11 +1,11 @@
 /*
- * decode_stocks.c - the released objects for stock levels, their totals and availability. See
+ * decode_stocks.c - fills the public objects for stock levels, their totals and availability. See
  * decode_reads.c.
  */
 #include "codecs.h"
 #include "decode_parts.h"
 
-/* What hf_stock_list.details points to, for each item. */
+/* An element of the array behind hf_stock_list.details. There is one for each item. */
 struct stock_extra {
     hf_stock_details details;
     const hf_v1_stock *message;
@@ -50,7 +50,7 @@ static void fill_item(hf_stock_list *list, size_t at, hf_verdict verdict, const 
         fill_stock_details(&extra->details, stock, object_arena(list));
         extra->message = stock;
     }
-    if (key.sku != NULL) { /* the key that was requested stays */
+    if (key.sku != NULL) { /* keep the key that was requested */
         item->stock.sku = key.sku;
         item->stock.warehouse = key.warehouse;
     }
@@ -62,7 +62,7 @@ static void fill_one(void *object, const void *source, struct arena *arena)
     hf_stock_list *list = object;
     (void)arena;
     list->next_page_token = "";
-    if (list->count == 1) { /* 0 if the arguments were refused */
+    if (list->count == 1) { /* the count is 0 if the arguments were invalid */
         fill_item(list, 0, response->verdict, response->stock);
     }
 }

@@ -1,6 +1,6 @@
 /*
- * encode.c - what the generated encoders of reads share. They check only what the node cannot:
- * pointers and counts. Commands are in encode_command.c.
+ * encode.c - helpers for the generated encoders of reads. They check only pointers and counts, and
+ * leave all other validation to the node. Commands are encoded in encode_command.c.
  */
 #include "encode.h"
 

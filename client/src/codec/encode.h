@@ -1,10 +1,11 @@
 /*
- * encode.h - from the public structs to the bytes of a request, in the caller's thread, once per
- * call: every attempt sends the same bytes, and so the same identity; one after an attempt that
- * may have been executed says so at their end.
+ * encode.h - encodes the public structs as protobuf requests.
  *
- * Ownership: the buffer and what is put into the arena belong to the caller. Errors: false, and the
- * reason names the field.
+ * A request is encoded once, on the caller's thread. Every attempt sends the same bytes, and thus
+ * the same request id. The only later change is that encode_resent may append a field.
+ *
+ * The caller owns the buffer and the arena. On invalid input, a function returns false and sets an
+ * error that names the field.
  */
 #ifndef CLIENT_ENCODE_H
 #define CLIENT_ENCODE_H
@@ -14,57 +15,61 @@
 #include "object_arena.h"
 #include "writer.h"
 
-/* What a command gets where it does not say. */
+/* Defaults for the fields that a command omits. */
 struct encode_defaults {
     const char *actor; /* may be NULL */
     int64_t now_ms;    /* Unix time */
 };
 
-/* What a program gives: `count` commands in either form; the other one is NULL. */
+/* The `count` commands that the application passed. Only one of `commands` and `requests` is
+ * set. */
 struct given_commands {
     const hf_command *commands;
-    const hf_request *requests; /* each as large as the first says */
+    const hf_request *requests; /* the first element's `size` is the stride of the array */
     size_t count;
-    /* All or none: one request, whose identity is this. */
+    /* True for an atomic batch, which has a single request id and time, given below. */
     bool atomic;
-    const char *request_id;  /* NULL: to be made */
+    const char *request_id;  /* NULL: generate one */
     int64_t requested_at_ms; /* 0: now */
 };
 
-/* Says of a request with commands, whose bytes these are, that it is sent again. Nothing else
- * changes: an encoded message may be followed by further fields. */
+/* Appends the `resent` field to an encoded command or batch. The existing bytes do not change,
+ * because protobuf allows fields to be appended to a message. */
 void encode_resent(struct buffer *out);
 
-/* One command as the request of its own method, many as an ExecuteRequest. Each result gets the
- * request id (copied into `kept`, made where none was given) and the time it is sent under. */
+/* Encodes a single command as the request of its own method, or a batch as an ExecuteRequest.
+ * Stores each command's request id and requested_at_ms in `results`. The ids are allocated in
+ * `kept`, and are generated for commands that have none. */
 bool encode_commands(struct buffer *out, const struct given_commands *given,
                      const struct encode_defaults *defaults, hf_result *results, struct arena *kept,
                      struct error *error);
-/* Their method; only after encode_commands was true. */
+/* Returns the path of the method for these commands. encode_commands must have succeeded. */
 const char *encode_commands_path(const struct given_commands *given);
-/* Of a command that is alone, which has a method of its own; 0: they are executed together. */
+/* Returns the kind of a single command, which is sent with its own method. Returns 0 for a batch,
+ * which is sent with Execute. */
 hf_command_kind encode_single_kind(const struct given_commands *given);
-/* As encode_commands does it first. */
+/* Validates the commands without encoding them. encode_commands makes the same checks. */
 bool encode_check_commands(const struct given_commands *given, struct error *error);
 bool encode_check_lines(const hf_line *lines, size_t count, struct error *error);
 
-/* Copies a struct that the program declares to have `given_size` bytes into a zeroed one of `size`
- * bytes. False if it is larger, and uses a member that this library does not have. */
+/* Copies the application's struct of given_size bytes into this library's zeroed struct of `size`
+ * bytes. Returns false if the application's struct is larger and any of its extra bytes is not
+ * zero. */
 bool encode_copy_sized(void *copy, size_t size, const void *given, size_t given_size,
                        struct error *error);
 
-/* A read of ledger.proto. codecs.h has one for each, such as READ_GET_STOCK. */
+/* Describes a read method of ledger.proto. codecs.h has one for each, such as READ_GET_STOCK. */
 struct read_method {
-    const ProtobufCMessageDescriptor *descriptor; /* of its request */
-    size_t size;                                  /* of its hf_v1_*_request */
+    const ProtobufCMessageDescriptor *descriptor; /* descriptor of the request message */
+    size_t size;                                  /* size of the hf_v1_*_request struct */
     bool (*encode)(struct message *message, const void *request, struct error *error);
 };
 
-/* `options` may be NULL. */
+/* Encodes a read with its consistency options. `options` may be NULL. */
 bool encode_read(struct buffer *out, const struct read_method *method, const void *request,
                  const hf_call_options *options, struct error *error);
 
-/* For the generated encoders. Each validates the list that it writes. */
+/* Helpers for the generated encoders. Each put_* function validates the list that it writes. */
 bool encode_check_page(uint32_t page_size, struct error *error);
 bool put_line_list(struct message *message, uint32_t number, const char *name, const hf_line *lines,
                    size_t count, struct error *error);
@@ -75,11 +80,12 @@ bool put_text_list(struct message *message, uint32_t number, const char *name,
 bool put_u32_list(struct message *message, uint32_t number, const char *name,
                   const uint32_t *values, size_t count, struct error *error);
 
-/* Without where the stream begins: that is added for each attempt, as the last fields. */
+/* encode_watch encodes a WatchRequest without its start position. encode_watch_from appends the
+ * position for each attempt. */
 bool encode_watch(struct buffer *out, const hf_watch_options *options, struct error *error);
 void encode_watch_from(struct buffer *out, const char *position, bool from_oldest);
 
-/* Can't fail. */
+/* Encodes a VerifyRequest. Cannot fail. */
 void encode_verify(struct buffer *out, uint64_t at_index);
 
 #endif

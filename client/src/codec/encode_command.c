@@ -1,12 +1,14 @@
 /*
- * encode_command.c - commands as bytes, by two descriptions: the request messages of ledger.proto
- * say which fields a kind has and under which numbers, and FIELDS where the public structs have
- * them. The two meet by name, once. The rows of new fields are generated.
+ * encode_command.c - validates commands and encodes them as protobuf.
  *
- * What is checked here is what can't be left to the node: pointers, fields that would be lost
- * because the kind has no place for them, and counts, before memory is taken for them. The ledger's
- * own rules of form (lengths of ids, ranges of quantities, UTF-8) are the node's to judge, so that
- * there is one place that knows them; it answers INVALID_ARGUMENT and names the field.
+ * The encoder is driven by two tables. The descriptors of ledger.proto give the fields of each kind
+ * of command and their numbers. FIELDS gives the location of each field in hf_request. The tables
+ * are joined by field name on first use. The rows of FIELDS for newer fields are generated.
+ *
+ * This file checks only what the node cannot: NULL pointers, counts that determine allocations, and
+ * fields that the command's kind does not have, which would be lost silently. The node validates
+ * everything else, such as lengths of ids, ranges of quantities and UTF-8, so that those rules
+ * exist in one place. It replies with INVALID_ARGUMENT and names the field.
  */
 #include "encode.h"
 
@@ -19,26 +21,27 @@
 #include "method.h"
 #include "request_id.h"
 
-/* ---- the description ---- */
+/* ---- field tables ---- */
 
 enum value_type {
     VALUE_TEXT,     /* const char * */
-    VALUE_ANY_TEXT, /* the same; an empty one says something, too */
+    VALUE_ANY_TEXT, /* const char *; sent even if it is empty */
     VALUE_LINES,    /* const hf_line *, with line_count */
-    VALUE_DURATION, /* int64_t, milliseconds; a point in time, too */
-    VALUE_FLAG,     /* bool; of an enum, its second value */
+    VALUE_DURATION, /* int64_t in milliseconds: a duration or a timestamp */
+    VALUE_FLAG,     /* bool, sent as 1; in an enum field, that is the second value */
     VALUE_U32,
     VALUE_U64,
     VALUE_I64,
-    VALUE_OPTIONAL, /* bool; another member has the value: optional_value */
-    VALUE_THIRD,    /* bool; of an enum, its third value */
+    VALUE_OPTIONAL, /* a has_* flag; optional_value returns the value */
+    VALUE_THIRD,    /* bool, sent as 2: the third value of an enum field */
     VALUE_SOURCES,  /* const uint32_t *, with source_count */
-    VALUE_SETTINGS, /* const hf_setting_value *, with setting_count: each a field by its name */
+    VALUE_SETTINGS, /* hf_setting_value array, with setting_count; each names its own field */
     VALUE_GRANTS,   /* const hf_grant *, with grant_count */
     VALUE_LIMITS,   /* const hf_call_limit *, with limit_count */
 };
 
-/* The name here, which words for people use; in ledger.proto; in ledger.proto for other kinds. */
+/* The columns are: the name used in C and in error messages, the name in ledger.proto, an
+ * alternative name that some kinds of command use there, the type, and the member of hf_request. */
 #define FIELDS(X)                                                                                  \
     X(order_id, "order_id", "", VALUE_TEXT, command.order_id)                                      \
     X(lines, "lines", "", VALUE_LINES, command.lines)                                              \
@@ -88,7 +91,7 @@ enum field {
         FIELD_COUNT
 };
 
-/* A bit for every field. */
+/* A set of fields, with one bit for each. */
 typedef uint64_t field_set;
 _Static_assert(FIELD_COUNT <= 64, "a set has room for every field");
 
@@ -103,7 +106,7 @@ static const struct {
 #undef X
 };
 
-/* Every command has these, at the same numbers (ledger.proto). */
+/* The numbers of the fields that every command has in ledger.proto. */
 enum {
     NUMBER_REQUEST_ID = 11,
     NUMBER_REQUESTED_AT = 12,
@@ -114,13 +117,14 @@ enum {
     NUMBER_RESENT = 17,
 };
 
-/* ExecuteRequest has the identity at the same numbers, and: */
+/* ExecuteRequest uses the same numbers for request_id, requested_at and resent, and adds this
+ * field. */
 enum { NUMBER_ATOMIC = 2 };
 
 #define KINDS 64
 
 struct command_form {
-    const char *name; /* "ReturnOrder"; NULL: there is no such kind */
+    const char *name; /* such as "ReturnOrder"; NULL if there is no such kind */
     const char *path;
     uint32_t numbers[FIELD_COUNT];
     field_set taken;
@@ -199,7 +203,7 @@ static const void *value_of(const hf_request *request, size_t field)
     return (const char *)request + fields[field].offset;
 }
 
-/* Is a value of this type there? */
+/* For each type, tests whether a field is set. */
 #define IS_VALUE_TEXT(value)     ((value) != NULL)
 #define IS_VALUE_ANY_TEXT(value) ((value) != NULL)
 #define IS_VALUE_LINES(value)    (request->command.line_count > 0)
@@ -215,7 +219,8 @@ static const void *value_of(const hf_request *request, size_t field)
 #define IS_VALUE_GRANTS(value)   (request->grant_count > 0)
 #define IS_VALUE_LIMITS(value)   (request->limit_count > 0)
 
-/* Some thirty fields, of which a command has three or four: a few instructions for each. */
+/* Returns the fields that are set in the request. A typical command sets three or four of more than
+ * thirty fields, so the tests are unrolled to a few instructions each. */
 static field_set fields_set(const hf_request *request)
 {
     field_set set = 0;
@@ -247,7 +252,8 @@ bool encode_check_lines(const hf_line *lines, size_t count, struct error *error)
     return true;
 }
 
-/* NULL: there is none, or the name is one of the fields that every command has. */
+/* Returns the field of ChangeSettingsRequest for a setting. Returns NULL if the name is unknown, or
+ * is one of the fields that every command has. */
 static const ProtobufCFieldDescriptor *setting_field(const char *name)
 {
     const ProtobufCFieldDescriptor *field = protobuf_c_message_descriptor_get_field_by_name(
@@ -313,9 +319,9 @@ static bool check_command(const hf_request *request, struct error *error)
            encode_check_lines(command->lines, command->line_count, error);
 }
 
-/* ---- what is given ---- */
+/* ---- reading the application's commands ---- */
 
-/* The size of hf_request when it came into being: no program has a smaller one. */
+/* The size of the first released version of hf_request. No application has a smaller one. */
 #define LEAST_REQUEST_BYTES (offsetof(hf_request, hold_again) + sizeof(const char *))
 
 static bool take_request(const hf_request *given, hf_request *request, struct error *error)
@@ -327,7 +333,9 @@ static bool take_request(const hf_request *given, hf_request *request, struct er
     return encode_copy_sized(request, sizeof(*request), given, size, error);
 }
 
-/* The command as today's struct has it, whatever the program was built with. */
+/* Copies command `at` into this library's version of hf_request, whichever version the application
+ * was built with. Returns false if the command's size is invalid or it sets an unsupported
+ * field. */
 static bool take_command(const struct given_commands *given, size_t at, hf_request *request,
                          struct error *error)
 {
@@ -364,7 +372,8 @@ bool encode_check_commands(const struct given_commands *given, struct error *err
                 "batch, set them only on the batch",
                 i);
         }
-        line_count += request.command.line_count; /* each at most LIMIT_LINES: no overflow */
+        line_count +=
+            request.command.line_count; /* cannot overflow: each count is at most LIMIT_LINES */
     }
     return line_count <= LIMIT_LINES ||
            error_set(error, "the commands have %zu lines in total; the maximum is %d", line_count,
@@ -385,7 +394,7 @@ const char *encode_commands_path(const struct given_commands *given)
     return kind == 0 ? METHOD_PATH(execute) : form_of(kind)->path;
 }
 
-/* ---- identities ---- */
+/* ---- request ids ---- */
 
 static char *make_request_id(struct arena *kept, int64_t now_ms)
 {
@@ -394,8 +403,9 @@ static char *make_request_id(struct arena *kept, int64_t now_ms)
     return id;
 }
 
-/* Every command has a request id. Those that their order tells from their repetition have it so
- * that a refusal can be kept under it: a call's answer is final. */
+/* Stores the command's request id and time in `result`, and generates them if they are missing.
+ * Even a command that is deduplicated by its order id gets a request id. The ledger records a
+ * refusal under that id, which makes the verdict final. */
 static void give_identity(const hf_command *command, const struct encode_defaults *defaults,
                           hf_result *result, struct arena *kept)
 {
@@ -414,7 +424,7 @@ static void put_settings(struct message *message, const hf_request *request)
         int64_t value = request->settings[i].value;
         if (field->type == PROTOBUF_C_TYPE_MESSAGE) {
             put_time(message, field->id, value);
-        } else { /* a 0 is said, too */
+        } else { /* written even if the value is 0 */
             put_head(message, field->id, WIRE_VARINT, (uint64_t)value);
         }
     }
@@ -498,7 +508,7 @@ static void put_field(struct message *message, uint32_t number, const hf_request
         put_number(message, number, 2);
         return;
     case VALUE_SOURCES:
-        for (size_t i = 0; i < request->source_count; i++) { /* one by one: a 0 is said, too */
+        for (size_t i = 0; i < request->source_count; i++) { /* unpacked; zeros are written too */
             put_head(message, number, WIRE_VARINT, request->sources[i]);
         }
         return;
@@ -511,13 +521,14 @@ static void put_field(struct message *message, uint32_t number, const hf_request
     case VALUE_LIMITS:
         put_limits(message, number, request);
         return;
-    case VALUE_OPTIONAL: /* a 0 is said, too */
+    case VALUE_OPTIONAL: /* written even if the value is 0 */
         put_head(message, number, WIRE_VARINT, optional_value(request, field));
         return;
     }
 }
 
-/* An id that the program has given may have been sent by an earlier call. */
+/* Writes the request id and time. Sets `resent` if the application supplied the id, because an
+ * earlier call may have sent the same id. */
 static void put_identity(struct message *message, const hf_result *result, bool is_given)
 {
     put_text(message, NUMBER_REQUEST_ID, result->request_id);
@@ -527,7 +538,8 @@ static void put_identity(struct message *message, const hf_result *result, bool 
     put_number(message, NUMBER_RESENT, is_given);
 }
 
-/* `result` NULL: the command is one of several that have an identity together. */
+/* Writes the fields of one command. `result` is NULL in an atomic batch, where only the batch has a
+ * request id. */
 static void put_command(struct message *message, const hf_request *request,
                         const struct encode_defaults *defaults, const hf_result *result)
 {
@@ -552,7 +564,7 @@ void encode_resent(struct buffer *out)
     put_number(&message, NUMBER_RESENT, true);
 }
 
-/* Of a command with a few lines: room that is taken at once. */
+/* The initial size of the request buffer: enough for a command with a few lines. */
 #define LIKELY_BYTES 256
 
 bool encode_commands(struct buffer *out, const struct given_commands *given,

@@ -1,6 +1,4 @@
-/*
- * encode_watch.c - what a program wants to see of the ledger's events, as a WatchRequest.
- */
+/* encode_watch.c - validates hf_watch_options and encodes them as a WatchRequest. */
 #include <stdlib.h>
 
 #include "base/limits.h"
@@ -23,7 +21,7 @@ static bool check_array(const char *name, const void *items, size_t count, struc
 
 static bool check(const hf_watch_options *options, struct error *error)
 {
-    if (options->size != sizeof(*options)) { /* it has not grown yet */
+    if (options->size != sizeof(*options)) { /* the struct has the same size in all releases */
         return error_set(error, "the options' size is %zu; initialize them with HF_WATCH_OPTIONS",
                          options->size);
     }

@@ -1,6 +1,4 @@
-/*
- * method.c - see method.h. The paths are put together once, by the first thread that asks.
- */
+/* method.c - the table of RPC methods, which is built on first use. See method.h. */
 #include "method.h"
 
 #include <assert.h>

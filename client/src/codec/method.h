@@ -1,17 +1,15 @@
-/*
- * method.h - the paths of the cluster's methods, as the services in the .proto files have them.
- */
+/* method.h - looks up the path and name of an RPC method in the services of the .proto files. */
 #ifndef CLIENT_METHOD_H
 #define CLIENT_METHOD_H
 
 #include <protobuf-c/protobuf-c.h>
 
-/* "/holdfast.v1.Ledger/GetStock", of the method that takes this request; static. There is one:
- * asserted. */
+/* Returns the path of the method that takes this request, such as "/holdfast.v1.Ledger/GetStock".
+ * The string is static. Asserts that the method exists. */
 const char *method_path(const ProtobufCMessageDescriptor *request);
-/* By the request's name in C: METHOD_PATH(get_stock). */
+/* Like method_path, but takes the request's C name, as in METHOD_PATH(get_stock). */
 #define METHOD_PATH(name) method_path(&holdfast__v1__##name##_request__descriptor)
-/* "GetStock" */
+/* Returns the name of the method that takes this request, such as "GetStock". */
 const char *method_name(const ProtobufCMessageDescriptor *request);
 
 #endif

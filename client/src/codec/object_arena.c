@@ -1,7 +1,6 @@
 /*
- * object_arena.c - see object_arena.h. The happy path is one comparison and one addition; a request
- * that does not fit opens a new chunk and leaves the rest of the old one unused. Nothing here can
- * fail.
+ * object_arena.c - a bump allocator. See object_arena.h. An allocation that does not fit starts a
+ * new chunk, and the rest of the previous chunk stays unused.
  */
 #include "object_arena.h"
 
@@ -19,8 +18,8 @@ struct arena_chunk {
     alignas(max_align_t) uint8_t data[];
 };
 
-/* What stands in front of every public struct. The word is a guard against pointers that hf_free
- * never gave out, and against freeing twice. */
+/* The hidden header before every public struct. `state` holds one of these magic numbers, to detect
+ * double frees and pointers that the library did not return. */
 #define OBJECT_ALIVE UINT64_C(0x686f6c6466617374)
 #define OBJECT_FREED UINT64_C(0x6465616464656164)
 

@@ -1,14 +1,15 @@
 /*
- * object_arena.h - memory that is taken piece by piece and given back at once.
+ * object_arena.h - an arena allocator, and the objects that the library returns to applications.
  *
- * An arena serves one encode or one decode. It begins with room that its owner lends (on the
- * stack), so that a common call needs no malloc, and goes on in chunks. An object is what the
- * library hands to its users: a public struct at the front of a block that also holds the arena of
- * everything it points to, so that hf_free needs nothing but the pointer.
+ * An arena serves one encoding or decoding, and is freed as a whole. It starts with a buffer that
+ * its owner provides, often on the stack, so that a typical call needs no malloc. When that buffer
+ * is full, the arena allocates chunks. arena_free frees the chunks, but not the initial buffer.
  *
- * Ownership: arena_free gives back the chunks, not the lent room. An object belongs to whoever has
- * the pointer. Threads: one at a time. Errors: memory that can't be had aborts. Bounds: what is put
- * in is bounded by the size of a message, which is checked before.
+ * An object is a public struct with a hidden header. The header holds the arena for the struct's
+ * strings and arrays, so hf_free needs only the pointer to the struct.
+ *
+ * Arenas and objects are not thread-safe. Running out of memory aborts the process. The size of an
+ * arena is bounded by the size of a message, which is checked beforehand.
  */
 #ifndef CLIENT_OBJECT_ARENA_H
 #define CLIENT_OBJECT_ARENA_H
@@ -25,28 +26,30 @@ struct arena {
     struct arena_chunk *chunks;
 };
 
-/* `room` may be NULL with room_bytes 0. */
+/* Initializes an arena with an initial buffer. `room` may be NULL if room_bytes is 0. */
 void arena_init(struct arena *arena, void *room, size_t room_bytes);
 void arena_free(struct arena *arena);
 
-/* Aligned for anything; not zeroed. */
+/* Returns uninitialized memory that is aligned for any type. */
 void *arena_alloc(struct arena *arena, size_t size);
-/* count * size, zeroed; NULL when count is 0. */
+/* Returns a zeroed array, or NULL if `count` is 0. */
 void *arena_zalloc_array(struct arena *arena, size_t count, size_t size);
-/* A copy with a closing NUL; NULL stays NULL. */
+/* Returns a copy of the string, or NULL if `text` is NULL. */
 char *arena_copy_string(struct arena *arena, const char *text);
 
-/* For protobuf-c: its free does nothing. Valid while the arena is. */
+/* Returns a protobuf-c allocator that is valid as long as the arena. Its free function does
+ * nothing. */
 ProtobufCAllocator arena_allocator(struct arena *arena);
 
-/* A zeroed public struct of `size` bytes, with room for about `room_bytes` more in the same block.
- */
+/* Allocates a zeroed public struct of `size` bytes. The same block holds an initial arena buffer of
+ * about room_bytes. */
 void *object_new(size_t size, size_t room_bytes);
-/* The arena of what the object points to. */
+/* Returns the arena that holds the object's strings and arrays. */
 struct arena *object_arena(void *object);
-/* What the accessors of messages.h return for this object; NULL until it is set. */
+/* Set and get the hf_v1_* messages that the accessors in messages.h return for this object. The
+ * pointer is initially NULL. */
 void object_set_messages(void *object, const void *messages);
 const void *object_messages(const void *object);
-void object_free(void *object); /* NULL is fine */
+void object_free(void *object); /* accepts NULL */
 
 #endif

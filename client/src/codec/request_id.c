@@ -1,9 +1,10 @@
 /*
- * request_id.c - the kernel is asked for several ids at once: one at a time took a fifth of a busy
- * caller's time.
+ * request_id.c - generates request ids. Each thread caches the random bytes for several ids,
+ * because one getrandom call per id would take a fifth of a busy caller's time.
  *
- * A copy of the process must not use the same ones. So the child of a fork drops them, and they are
- * good for one millisecond only, which a snapshot of the machine outlasts.
+ * A copy of the process must not reuse the cached bytes. The child of a fork therefore discards
+ * them. They also expire after one millisecond, which is less time than a snapshot of the machine
+ * takes.
  */
 #include "request_id.h"
 
@@ -13,7 +14,7 @@
 #include <stddef.h>
 #include <sys/random.h>
 
-/* Up to 256 bytes getrandom can't fail or fall short. */
+/* The number of ids per getrandom call. Requests of up to 256 bytes never fail or return short. */
 #define DRAWN_IDS 12
 
 struct drawn {
@@ -26,7 +27,8 @@ static _Thread_local struct drawn drawn;
 static pthread_once_t once = PTHREAD_ONCE_INIT;
 static bool hears_of_forks;
 
-/* The thread that has forked is the child's only one. */
+/* Discards the cache in the child of a fork. The forking thread is the child's only thread, so
+ * there is no other cache. */
 static void drop_drawn(void)
 {
     drawn.left = 0;

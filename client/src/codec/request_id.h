@@ -1,8 +1,8 @@
 /*
- * request_id.h - an id for a command that its program has given none.
+ * request_id.h - generates request ids for commands that have none.
  *
- * It has 100 random bits: among the 10^12 commands of a busy day no two share an id, but for a
- * chance of one in a million. Threads: any. Errors: none.
+ * An id has 100 random bits. Even among 10^12 commands in one day, the chance of a collision is
+ * below one in a million. Generating an id is thread-safe and cannot fail.
  */
 #ifndef CLIENT_REQUEST_ID_H
 #define CLIENT_REQUEST_ID_H
@@ -11,7 +11,7 @@
 
 #define REQUEST_ID_LETTERS 20
 
-/* Ends with a NUL. `now_ms` is the wall clock's. */
+/* Writes a new NUL-terminated id. now_ms is the wall-clock time. */
 void request_id_make(char id[REQUEST_ID_LETTERS + 1], int64_t now_ms);
 
 #endif

@@ -9,10 +9,11 @@
 #include "holdfast/holdfast.h"
 #include "rpc/protobuf_wire.h"
 
-/* Leaves room for `resent` in a message of LIMIT_MESSAGE_BYTES. */
+/* The maximum size of a request. It leaves space to append `resent` within LIMIT_MESSAGE_BYTES. */
 #define ENCODE_MOST_BYTES (LIMIT_MESSAGE_BYTES - 3)
 
-/* Counts what does not fit, and writes no more of it: a text may have any length. */
+/* A message being encoded. Input strings may have any length, so bytes beyond the size limit are
+ * counted in `size` but not written. */
 struct message {
     struct buffer *out;
     size_t size;
@@ -26,7 +27,7 @@ static inline void put(struct message *message, const void *data, size_t len)
     }
 }
 
-/* What a field begins with: its number and type, then a number or a length. */
+/* Writes a field's tag, followed by a varint that is either the field's value or its length. */
 static inline void put_head(struct message *message, uint32_t number, uint32_t type, uint64_t value)
 {
     uint8_t head[2 * VARINT_BYTES];
@@ -34,7 +35,8 @@ static inline void put_head(struct message *message, uint32_t number, uint32_t t
     put(message, head, len + write_varint(head + len, value));
 }
 
-/* Zeros, and texts that are empty, stand for themselves when they are left out. */
+/* Writes an integer field, unless it has the default value 0. put_text likewise omits an empty
+ * string, whereas put_any_text writes it. */
 static inline void put_number(struct message *message, uint32_t number, uint64_t value)
 {
     if (value != 0) {
@@ -56,8 +58,8 @@ static inline void put_text(struct message *message, uint32_t number, const char
     }
 }
 
-/* A nested message: its length is known at its end, and mostly fits the byte that is kept for it.
- */
+/* Begins a nested message, and returns the offset to pass to end_part. Reserves one byte for the
+ * length, which is usually enough. end_part moves the contents if the length needs more. */
 static inline size_t begin_part(struct message *message, uint32_t number)
 {
     put_head(message, number, WIRE_BYTES, 0);
@@ -85,7 +87,8 @@ static inline void end_part(struct message *message, size_t began)
     *at = (uint8_t)len;
 }
 
-/* Timestamp and Duration have the same fields; nanos count forward, before 1970 too. */
+/* Writes a Timestamp or a Duration, which have the same fields. The nanos are never negative, even
+ * before 1970. */
 static inline void put_time(struct message *message, uint32_t number, int64_t ms)
 {
     int64_t seconds = ms / 1000 - (ms % 1000 < 0);
@@ -107,7 +110,8 @@ static inline void put_lines(struct message *message, uint32_t number, const hf_
     }
 }
 
-/* False, and the buffer is cleared, if the message has become too large. */
+/* Returns true if the message is within the size limit. Otherwise clears the buffer, sets `error`
+ * and returns false. */
 static inline bool message_fits(struct message *message, struct error *error)
 {
     if (message->size <= ENCODE_MOST_BYTES) {
