@@ -51,7 +51,7 @@ typedef struct hf_stock_details {
     int64_t safety_stock;  /* units withheld from sale */
     bool retired;          /* no longer sold */
     int64_t incoming;      /* units in transit */
-    int64_t overcommitted; /* reserved units that are not on hand */
+    int64_t overcommitted; /* reserved units in excess of the sellable units */
     /* The time of the last count, or of the last SetStock that changed on_hand. 0 if there was
      * none. */
     int64_t counted_at_ms;

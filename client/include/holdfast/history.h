@@ -28,8 +28,8 @@ typedef enum hf_history_op {
     HF_OP_COUNT = 10,
     HF_OP_LOW_STOCK = 20, /* an alert: a row that changes no quantity */
     HF_OP_RECOVERED = 21,
-    HF_OP_OVERCOMMITTED = 22,  /* reserved exceeds on_hand */
-    HF_OP_MADE_GOOD = 23,      /* no longer overcommitted */
+    HF_OP_OVERCOMMITTED = 22,  /* an alert: more units are reserved than are sellable */
+    HF_OP_MADE_GOOD = 23,      /* an alert: no longer overcommitted */
     HF_OP_RESERVE_FAILED = 24, /* an order lacked stock; needs the setting reserve_failed_events */
     HF_OP_REJECTED = 25,       /* a pending adjustment was rejected */
     HF_OP_EXPIRING = 30 /* events only: a hold is about to expire */,
