@@ -192,7 +192,7 @@ const struct option_row option_table[OPTION_COUNT] = {
     [OPTION_ACCEPT_DAMAGE] = {.name = "accept-damage",
                               .value = "off|on",
                               .default_words = "off",
-                              .help = "on: let --force-new-cluster use a state that fails "
+                              .help = "on: let --force-new-cluster use a state or a log that fails "
                                       "verification, as a last resort"},
     [OPTION_RESTORE] =
         {.name = "restore",

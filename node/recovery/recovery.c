@@ -156,7 +156,17 @@ static bool check_confirmed(const struct recovery *recovery, struct error *error
 
 static bool check_sound(const struct recovery *recovery, struct error *error)
 {
-    return survivor_is_sound(&recovery->check) || recovery->options->accept_damage ||
+    if (recovery->options->accept_damage) {
+        return true;
+    }
+    if (survivor_is_sound(&recovery->check) && recovery->check.log_loss.text[0] != '\0') {
+        return error_set(error,
+                         "nothing was created: the log in %s has lost acknowledged entries. Use "
+                         "another node's directory, or restore an archive. If none goes further, "
+                         "add --accept-damage on; the writes in those entries are then lost",
+                         recovery->options->data);
+    }
+    return survivor_is_sound(&recovery->check) ||
            error_set(error,
                      "nothing was created: the state in %s is damaged. Use another node's "
                      "directory, or restore an archive or a backup. If there is none, add "

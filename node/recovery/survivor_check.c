@@ -37,6 +37,9 @@ bool survivor_check_records(struct survivor_check *check, const struct core *cor
                             struct error *error)
 {
     const struct state_store *state = &core->applier.state;
+    if (!log_tail_inspect(core, &check->log_loss, error)) {
+        return false;
+    }
     if (!survivor_is_sound(check)) {
         return true;
     }
@@ -64,5 +67,10 @@ void survivor_check_print(const struct survivor_check *check, const struct core 
         printf("  verified: the state's files and records are sound\n");
     } else {
         printf("  THE STATE IS DAMAGED: %s\n", check->problem.text);
+    }
+    if (check->log_loss.text[0] != '\0') {
+        printf("  THE LOG IS DAMAGED: %s\n"
+               "  this directory does not count toward a majority of the voters\n",
+               check->log_loss.text);
     }
 }

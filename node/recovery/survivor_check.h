@@ -1,5 +1,5 @@
 /*
- * survivor_check.h - verifies the state from which --force-new-cluster makes a cluster.
+ * survivor_check.h - verifies the state and the log from which --force-new-cluster makes a cluster.
  *
  * The new cluster's only member has no peer to repair it, and every other member must begin with a
  * copy of its state. Damage that a standby has survived so far would keep the cluster from growing.
@@ -10,7 +10,8 @@
 #include "core/core.h"
 
 struct survivor_check {
-    struct error problem; /* the first one; empty if the state is sound */
+    struct error problem;  /* the first one; empty if the state is sound */
+    struct error log_loss; /* empty unless the log has lost acknowledged entries */
     struct ledger_audit audit;
 };
 
@@ -20,7 +21,7 @@ struct survivor_check {
  * database replaces its files. */
 bool survivor_check_files(struct survivor_check *check, const char *data, uint64_t node_id,
                           struct error *error);
-/* Then audits the records of the opened state. */
+/* Then compares the log with its mark, and audits the records of the opened state. */
 bool survivor_check_records(struct survivor_check *check, const struct core *core,
                             struct error *error);
 

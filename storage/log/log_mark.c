@@ -4,6 +4,7 @@
 #include "storage/log_mark.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/codec.h"
 #include "base/hash.h"
@@ -47,8 +48,9 @@ static bool read_slot(struct log_mark *mark, uint64_t slot, struct log_end *foun
     return true;
 }
 
-struct log_mark *log_mark_open(const struct file_system *files, const char *directory,
-                               uint64_t incarnation, struct log_end *found, struct error *error)
+static struct log_mark *open_file(const struct file_system *files, const char *directory,
+                                  uint64_t incarnation, bool create, struct log_end *found,
+                                  struct error *error)
 {
     struct log_mark *mark = memory_zalloc(sizeof *mark);
     struct buffer path = {0};
@@ -56,16 +58,50 @@ struct log_mark *log_mark_open(const struct file_system *files, const char *dire
     buffer_append(&path, "", 1);
     mark->files = files;
     mark->incarnation = incarnation;
-    mark->file = files->open(files->context, (const char *)path.data, true, error);
+    mark->file = files->open(files->context, (const char *)path.data, create, error);
     buffer_free(&path);
     *found = (struct log_end){0};
     if (mark->file == NULL || !read_slot(mark, 0, found, error) ||
-        !read_slot(mark, 1, found, error) ||
-        !files->sync_directory(files->context, directory, error)) {
+        !read_slot(mark, 1, found, error)) {
         log_mark_close(mark);
         return NULL;
     }
     return mark;
+}
+
+struct log_mark *log_mark_open(const struct file_system *files, const char *directory,
+                               uint64_t incarnation, struct log_end *found, struct error *error)
+{
+    struct log_mark *mark = open_file(files, directory, incarnation, true, found, error);
+    if (mark != NULL && !files->sync_directory(files->context, directory, error)) {
+        log_mark_close(mark);
+        return NULL;
+    }
+    return mark;
+}
+
+static bool find_file(void *context, const char *name)
+{
+    bool *exists = context;
+    *exists |= strcmp(name, FILE_NAME) == 0;
+    return true;
+}
+
+bool log_mark_read(const struct file_system *files, const char *directory, uint64_t incarnation,
+                   struct log_end *found, struct error *error)
+{
+    bool exists = false;
+    *found = (struct log_end){0};
+    if (!files->list(files->context, directory, find_file, &exists, error)) {
+        return false;
+    }
+    if (!exists) {
+        return true;
+    }
+    struct log_mark *mark = open_file(files, directory, incarnation, false, found, error);
+    bool is_read = mark != NULL;
+    log_mark_close(mark);
+    return is_read;
 }
 
 void log_mark_close(struct log_mark *mark)

@@ -9,6 +9,7 @@ import harness  # first: it finds grpcio and the stubs
 
 # isort: split
 from harness import seconds, wait_until
+from recovery import run
 from test_damage import metrics
 
 from cluster import Client, get_order, reserve, set_stock, verdict_name
@@ -93,7 +94,7 @@ class LogLossCase(harness.TestCase):
 
 
 class LogLoss(LogLossCase):
-    def lose_the_second_copy(self, at_batch_boundary):
+    def lose_the_second_copy(self, at_batch_boundary, restart=True):
         """Only the leader, which is down, still has the last orders."""
         cluster = self.open_cluster(3, election_timeout_ms=1000)
         leader = cluster.leader()
@@ -103,8 +104,9 @@ class LogLoss(LogLossCase):
         self.kill_when_marked(cluster, victim)
         leader.kill()
         zero_last_4_kib(victim, at_batch_boundary)
-        victim.start()
-        behind.start()
+        if restart:
+            victim.start()
+            behind.start()
         return cluster, leader, victim, behind, orders
 
     def no_order_vanishes(self, at_batch_boundary):
@@ -138,6 +140,40 @@ class LogLoss(LogLossCase):
         cluster.wait_ready(60)
         self.assertEqual(list(status_of(victim).damage), [])
         self.assert_orders_exist(cluster, orders[:1] + self.sell(cluster, "coffee", 1))
+
+    def test_a_forced_cluster_does_not_count_on_the_log(self):
+        _, leader, victim, _, _ = self.lose_the_second_copy(at_batch_boundary=False, restart=False)
+        target = victim.data.with_name("forced")
+
+        def force(node, *options):
+            return run(node.program, "--data", node.data, "--force-new-cluster", target, *options)
+
+        def assert_refused():
+            mark = (victim.data / "log-mark").read_bytes()
+            for options in ((), confirmation):
+                done = force(victim, *options)
+                self.assertRegex(done.stdout, "THE LOG IS DAMAGED: .* has lost entries")
+                self.assertIn("--accept-damage on", done.stderr)
+                self.assertEqual((done.returncode, target.exists()), (1, False))
+            self.assertEqual((victim.data / "log-mark").read_bytes(), mark)
+
+        sound = force(leader).stdout
+        self.assertNotIn("DAMAGED", sound)
+        confirmation = re.search(r"(--confirm-data-loss) (\w+)", sound).groups()
+        (leader.data / "log-mark").unlink()  # as in a directory of an earlier release
+        self.assertEqual((force(leader).stdout, (leader.data / "log-mark").exists()), (sound, False))
+        assert_refused()
+
+        # A start lowers the mark, and leaves only the record of the damage.
+        victim.start()
+        status_of(victim)
+        victim.kill()
+        assert_refused()
+        self.assertEqual(force(victim, *confirmation, "--accept-damage", "on").returncode, 0)
+        victim.data, victim.told = target, []
+        victim.start()
+        wait_until(victim.serving, "the forced cluster does not serve", 60)
+        self.assertEqual(list(status_of(victim).damage), [])
 
     def test_a_running_leader_sends_the_entries_again(self):
         cluster = self.open_cluster(3, election_timeout_ms=2000)

@@ -44,19 +44,42 @@ bool log_tail_report(struct core *core, uint64_t term, uint64_t index, struct er
 
 /* ---- startup ---- */
 
-static bool compare(struct core *core, struct log_end marked, struct error *error)
+static bool shows_loss(const struct core *core, struct log_end marked, struct error *finding)
 {
     const struct log_end end = log_store_end(core->log);
-    struct error finding;
     if (!log_mark_shows_loss(marked, end)) {
-        return true;
+        return false;
     }
-    error_set(&finding,
+    error_set(finding,
               "%s has lost entries: it ends at entry %" PRIu64 " of term %" PRIu64
               ", but had reached entry %" PRIu64 " of term %" PRIu64 "; check the disk",
               data_directory_log_path(core->directory), end.index, end.term, marked.index,
               marked.term);
-    return report(core, data_directory_term(core->directory), &finding, error);
+    return true;
+}
+
+static bool compare(struct core *core, struct log_end marked, struct error *error)
+{
+    struct error finding;
+    return !shows_loss(core, marked, &finding) ||
+           report(core, data_directory_term(core->directory), &finding, error);
+}
+
+bool log_tail_inspect(const struct core *core, struct error *finding, struct error *error)
+{
+    const struct damage *damage = damage_find(core, DAMAGE_LOG_TAIL);
+    struct log_end marked;
+    *finding = (struct error){0};
+    if (!log_mark_read(core->config.files, core->config.data,
+                       data_directory_incarnation(core->directory), &marked, error)) {
+        return false;
+    }
+    /* A start since the loss has recorded it, and lowered the mark. */
+    if (!shows_loss(core, marked, finding) && damage != NULL &&
+        log_store_end(core->log).term <= damage->number) {
+        error_set(finding, "%s", damage->message);
+    }
+    return true;
 }
 
 /* The option names the term, so that it cannot cover a later loss if it is left in place. */

@@ -34,6 +34,9 @@ struct log_tail_watch {
 
 /* Compares the log with its mark before the replica starts. Sets replica_disk's lost_term. */
 bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error);
+/* For a core that is open but not started; writes nothing. `finding` describes a loss that has not
+ * been repaired, or is empty. */
+bool log_tail_inspect(const struct core *core, struct error *finding, struct error *error);
 /* Implements replica_env's log_lost. */
 bool log_tail_report(struct core *core, uint64_t term, uint64_t index, struct error *error);
 /* Updates the mark, and clears the damage when the replica has caught up. */

@@ -27,6 +27,9 @@ struct log_mark;
  * no slot is valid for this incarnation. */
 struct log_mark *log_mark_open(const struct file_system *files, const char *directory,
                                uint64_t incarnation, struct log_end *found, struct error *error);
+/* Only reads the mark. *found is also all zeros if the file is missing. */
+bool log_mark_read(const struct file_system *files, const char *directory, uint64_t incarnation,
+                   struct log_end *found, struct error *error);
 void log_mark_close(struct log_mark *mark); /* NULL is allowed */
 
 /* Replaces the mark, also by a lower one. It is synced when this returns true. */
