@@ -1,6 +1,9 @@
 #!/usr/bin/python3
 """What keeps an upgrade, an eviction or a restore from stopping a live cluster. The pods run as chart.py describes."""
 
+import json
+import subprocess
+
 import chart  # first: it finds the other modules
 
 # isort: split
@@ -53,7 +56,8 @@ class Checks(PodsCase):
     def test_an_upgrade_is_refused_if_it_would_stop_a_second_voter(self) -> None:
         objects, check = chart.render("holdfast", SECURED), chart.hook("holdfast", SECURED)
         self.assert_job(check, 0, "no quorum to protect")  # Argo CD runs it before the first installation
-        self.start_nodes(objects)
+        for node in self.start_nodes(objects):
+            self.shop.wait_for_probe(node.name, 503)
         self.assert_job(check, 0, "no quorum to protect")
         self.install(objects)
         self.assert_job(check, 0, "3 of 3 voters")
@@ -76,6 +80,44 @@ class Checks(PodsCase):
         second.stop()
         wait_until(lambda: "LEADER" not in last.holdfast("cluster", "status"), "the last node loses the quorum", 30)
         self.assert_job(check, 0, "no quorum to protect")
+        last.stop()
+        self.assert_job(check, 1, "no node answers")
+
+    def test_fewer_replicas_are_refused_until_the_voter_is_removed(self) -> None:
+        first = self.install(chart.render("holdfast", {}))
+        self.assert_job(chart.hook("holdfast", {"replicas": 1}), 1, "would delete pod holdfast-1")
+        self.assert_job(chart.hook("holdfast", {"replicas": 2}), 1, "would delete pod holdfast-2")
+        first.holdfast("cluster", "remove", 3)
+        self.assert_job(chart.hook("holdfast", {"replicas": 2}), 0, "2 of 2 voters")
+        self.shop.pods["holdfast-1"].stop()
+        wait_until(lambda: "LEADER" not in first.holdfast("cluster", "status"), "the first node loses the quorum", 30)
+        self.assert_job(chart.hook("holdfast", {"replicas": 1}), 1, "would delete pod holdfast-1")
+
+    def test_a_follower_that_has_lost_log_entries_is_not_available(self) -> None:
+        """A real node is in this state only briefly, so a script prints its status."""
+        members = [
+            {"node_id": number + 1, "role": "VOTER", "peer_address": f"holdfast-{number}.nodes:7071"}
+            for number in range(3)
+        ]
+        program = harness.WORK.new("bin") / "holdfast"
+        names = {"RELEASE": "holdfast", "NODES": "nodes", "LAST_POD": "holdfast-2"}
+        for kind, status, message in (("log", 0, "3 of 3 voters"), ("log-tail", 1, "voters are down: 2.")):
+            nodes = [
+                {"endpoint": "", "node_id": number, "state": state, "leader_id": 1, "members": members, "damage": []}
+                for number, state in enumerate(("LEADER", "FOLLOWER", "FOLLOWER"), 1)
+            ]
+            nodes[1]["damage"] = [{"kind": kind}]
+            lines = "\n".join(json.dumps(node, separators=(",", ":")) for node in nodes)
+            program.write_text(f"#!/bin/sh\necho '{lines}'\n")
+            program.chmod(0o755)
+            done = subprocess.run(
+                ["sh", harness.SOURCES / "packaging/helm/files/check-quorum.sh"],
+                env=names | {"PATH": f"{program.parent}:/usr/bin:/bin"},
+                capture_output=True,
+                text=True,
+                check=False,
+            )
+            self.assertEqual((done.returncode, message in done.stdout + done.stderr), (status, True), done)
 
     def test_a_standby_is_ready_only_if_a_voter_can_be_spared(self) -> None:
         first = self.install(chart.render("holdfast", {"replicas": 2}))

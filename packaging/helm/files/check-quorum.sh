@@ -1,6 +1,6 @@
 #!/bin/sh
-# Fails if a rolling update would take the quorum from a cluster that has one. It uses only what every release's image
-# has, because an upgrade may also go back to an earlier image. Variables: RELEASE and LAST_POD.
+# Fails if an update would delete a voter, or take the quorum from a cluster that has one. It uses only what every
+# release's image has, because an upgrade may also go back to an earlier image. Variables: RELEASE, NODES and LAST_POD.
 set -u
 
 refuse() {
@@ -23,16 +23,29 @@ for pause in 2 4 0; do
     fi
     sleep "$pause"
 done
+
+# Without a leader, every node's member list counts.
+members=$(matching "${leader:-$status}" '"state":' | grep -o '{"node_id":[^}]*}')
+for pod in $(matching "$members" '"role":"VOTER"' | sed -n "s/.*\"peer_address\":\"\($RELEASE-[0-9]*\)[.]$NODES:.*/\1/p"); do
+    if [ "${pod##*-}" -gt "${LAST_POD##*-}" ]; then
+        refuse "this value of replicas would delete pod $pod, which is a voter. Run holdfast cluster remove for it first"
+    fi
+done
+
 if [ -z "$leader" ]; then
     if matching "$status" '"error":"[^"]*authentication is required' >/dev/null; then
         refuse "the nodes do not accept the token in access.adminTokenSecret, so the quorum cannot be checked"
+    fi
+    # The headless Service resolves while it has any pod. A node with an empty volume answers with an error.
+    if ! matching "$status" '"state":|"error":"[^"]*waiting to join a cluster' >/dev/null && getent hosts "$NODES." >/dev/null; then
+        refuse "pods of $RELEASE exist, but no node answers, so the quorum cannot be checked. Check the pods, the network policies and the tls values"
     fi
     echo "No leader was found, so there is no quorum to protect."
     exit 0
 fi
 
-members=$(printf '%s\n' "$leader" | grep -o '{"node_id":[^}]*}')
-following=$(matching "$status" '"leader_id":[1-9]' | sed -e '/"fetching":{/d' -e 's/"members":.*//')
+# A node that has lost log entries follows the leader, but does not vote.
+following=$(matching "$status" '"leader_id":[1-9]' | sed -e '/"fetching":{/d' -e '/"kind":"log-tail"/d' -e 's/"members":.*//')
 voters=0
 spared=0
 down=
