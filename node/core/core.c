@@ -214,8 +214,10 @@ bool core_read(struct core *core, struct state_read *read)
 
 bool core_propose(struct core *core, struct proposal *proposal)
 {
-    return core_leads(core) && (core_has_usable_state(core) || PLANTED(HALTED_TAKES_COMMANDS)) &&
-           (!disk_watch_is_low(core->disk_watch) || PLANTED(LOW_DISK_IGNORED)) &&
+    return core_leads(core) &&
+           (core_has_usable_state(core) || PLANTED(HALTED_TAKES_COMMANDS)) &&
+           (!disk_watch_is_low(core->disk_watch) || proposal->is_revocation ||
+            PLANTED(LOW_DISK_IGNORED)) &&
            proposer_add(core->proposer, proposal);
 }
 

@@ -4,7 +4,7 @@
  *
  * A disk that is full ends the node (Raft rule 2). Before that, below core_config's
  * disk_reserve_bytes,
- *   - the leader refuses commands, all of them: each makes the log and the state grow. Reads go on,
+ *   - the leader refuses commands, except revocations: each makes the log grow. Reads go on,
  *     and so do the entries that the cluster needs itself (barriers, expiry, members);
  *   - the leader hands over, for another node may have room. Earlier releases do not report it, so
  *     the hand-over goes to the voter with the next id that is heard from: once round it has met

@@ -50,6 +50,7 @@ struct proposal {
     /* Whose turn it takes (waiting.h): a number that is the same for all commands of a caller, at
      * least for a while; 0: the cluster's own. */
     uint32_t caller;
+    bool is_revocation; /* it is accepted even below the disk reserve */
 
     /* The proposer's. */
     STAILQ_ENTRY(proposal) next;

@@ -111,6 +111,8 @@ static void encode(struct filling *filling, struct admitted *admitted)
     }
     ledger_command_encode(&admitted->encoded, command);
     admitted->command_count++;
+    admitted->needs_disk_reserve |=
+        command->kind != LEDGER_BATCH && !command_is_revocation(command);
 }
 
 static bool admit(struct filling *filling, struct admitted *admitted, struct error *error)
@@ -243,6 +245,7 @@ static bool admit_whole(struct batch *batch, struct bytes message, struct admitt
     admitted->follower = NULL; /* its members are followed, and not the whole once more */
     bool good = message_read(&reading, descriptor, message, take_command, batch);
     if (good) {
+        admitted->needs_disk_reserve = members.needs_disk_reserve;
         batch->whole.kind = LEDGER_BATCH;
         batch->whole.commands =
             (struct ledger_commands){members.command_count, buffer_bytes(&members.encoded)};

@@ -53,6 +53,7 @@ struct admitted {
     struct buffer encoded;
     uint32_t command_count;
     uint32_t line_count;
+    bool needs_disk_reserve; /* at least one command is not a revocation */
 };
 
 struct admission *admission_new(void);

@@ -153,7 +153,8 @@ void pending_call_propose(struct requests *requests, struct rpc_call *call,
                      .data = admitted->encoded,
                      .command_count = admitted->command_count,
                      .line_count = admitted->line_count,
-                     .caller = admitted->turn},
+                     .caller = admitted->turn,
+                     .is_revocation = !admitted->needs_disk_reserve},
         .requests = requests,
         .call = call,
         .shape = shape,
@@ -404,12 +405,20 @@ static bool refused_if(struct rpc_call *call, bool is_full)
     return is_full;
 }
 
-bool pending_call_refused_unread(struct requests *requests, struct rpc_call *call,
-                                 size_t message_bytes, uint32_t turn)
+bool pending_call_refused_for_disk(struct requests *requests, struct rpc_call *call)
 {
     struct error why;
-    if (disk_watch_refuses(requests->core->disk_watch, &why)) {
-        rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "%s; nothing was executed", why.text);
+    if (!disk_watch_refuses(requests->core->disk_watch, &why)) {
+        return false;
+    }
+    rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "%s; nothing was executed", why.text);
+    return true;
+}
+
+bool pending_call_refused_unread(struct requests *requests, struct rpc_call *call,
+                                 size_t message_bytes, uint32_t turn, bool may_revoke)
+{
+    if (!may_revoke && pending_call_refused_for_disk(requests, call)) {
         return true;
     }
     return refused_if(call, proposer_is_full(requests->core->proposer, turn, message_bytes));

@@ -23,11 +23,13 @@ void pending_call_wait_for_latest(struct requests *requests, struct rpc_call *ca
                                   struct bytes message, rpc_handler go_on, void *context);
 void pending_call_read(struct requests *requests, struct rpc_call *call, const struct query *query,
                        const struct query_freshness *freshness, struct bytes request);
+/* True, and the call is answered: free disk space is below the reserve. */
+bool pending_call_refused_for_disk(struct requests *requests, struct rpc_call *call);
 /* True, and the call is answered: the queue would not take so many bytes, or, of a command, the
- * disk is low. Before anything is decoded: under overload most requests come this far only. `turn`
- * as in struct admitted. */
+ * node is fenced or the disk is low. Before anything is decoded: under overload most requests come
+ * this far only. `turn` as in struct admitted. With `may_revoke`, the disk is not checked. */
 bool pending_call_refused_unread(struct requests *requests, struct rpc_call *call,
-                                 size_t message_bytes, uint32_t turn);
+                                 size_t message_bytes, uint32_t turn, bool may_revoke);
 bool pending_call_read_refused_unread(struct requests *requests, struct rpc_call *call,
                                       size_t message_bytes);
 

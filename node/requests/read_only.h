@@ -9,7 +9,7 @@
 #define NODE_READ_ONLY_H
 
 #include "base/error.h"
-#include "ledger/command.h"
+#include "revocation.h"
 
 struct core;
 
@@ -19,9 +19,7 @@ bool read_only_is_on(struct core *core, struct error *why);
 /* Revoking access must not require an operator to allow sales first. */
 static inline bool read_only_allows(const struct ledger_command *command)
 {
-    return command->kind == LEDGER_CHANGE_SETTINGS || command->kind == LEDGER_REMOVE_USER ||
-           command->kind == LEDGER_REMOVE_TOKEN ||
-           (command->kind == LEDGER_SET_USER && command->grants.count == 0);
+    return command->kind == LEDGER_CHANGE_SETTINGS || command_is_revocation(command);
 }
 
 #endif

@@ -109,7 +109,9 @@ static void take_commands(struct ledger_service *service, struct rpc_call *call,
         return;
     }
     uint32_t turn = call_turn_of(requests->peers, call);
-    if (pending_call_refused_unread(requests, call, message.len, turn)) {
+    enum ledger_command_kind kind = service_method_of(service->methods, call)->command;
+    bool may_revoke = shape == PENDING_BATCH || command_may_be_revocation(kind);
+    if (pending_call_refused_unread(requests, call, message.len, turn, may_revoke)) {
         return;
     }
     struct call_batch counting = call_batch_of(service->limits, call);
@@ -136,13 +138,14 @@ static void take_commands(struct ledger_service *service, struct rpc_call *call,
         admitted.judge = access_judge;
         admitted.judgement = &judgement;
     }
-    if (admit(service->admission, service_method_of(service->methods, call)->command, message,
-              &admitted, &error)) {
+    if (admit(service->admission, kind, message, &admitted, &error)) {
         if (judgement.is_admins && shape == PENDING_BATCH) {
             access_note_batch(requests->access, call);
         }
-        call_batch_take(&counting);
-        pending_call_propose(requests, call, &admitted, shape);
+        if (!admitted.needs_disk_reserve || !pending_call_refused_for_disk(requests, call)) {
+            call_batch_take(&counting);
+            pending_call_propose(requests, call, &admitted, shape);
+        }
     } else if (counting.wait_ms > 0) {
         rpc_call_set_pause(call, counting.wait_ms);
         rpc_call_set_not_overload(call);

@@ -54,8 +54,8 @@ static bool propose(struct confirm_call *confirm, int64_t expected_ms)
 {
     struct core *core = confirm->requests->core;
     struct error why;
-    if (pending_call_refused_unread(confirm->requests, confirm->call, confirm->proposal.data.len,
-                                    0)) {
+    if (pending_call_refused_unread(confirm->requests, confirm->call, confirm->proposal.data.len, 0,
+                                    false)) {
         return false;
     }
     if (!core_confirm_time(core, expected_ms, &confirm->change, &why)) {

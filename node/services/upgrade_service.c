@@ -77,7 +77,7 @@ static void propose(struct requests *requests, struct rpc_call *call, unsigned v
     raise->requests = requests;
     raise->call = call;
     core_fill_raise_version(&raise->proposal, version);
-    if (pending_call_refused_unread(requests, call, raise->proposal.data.len, 0)) {
+    if (pending_call_refused_unread(requests, call, raise->proposal.data.len, 0, false)) {
         buffer_free(&raise->proposal.data);
         free(raise);
         return;

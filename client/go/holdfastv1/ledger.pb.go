@@ -4582,8 +4582,8 @@ type isChangeSettingsRequest_WhetherItIsReadOnly interface {
 }
 
 type ChangeSettingsRequest_ReadOnly struct {
-	// Refuse all other commands with FAILED_PRECONDITION; they can be retried later. Reads continue and holds expire.
-	// Requires ledger version 3.
+	// Refuse all commands except changes of settings and revocations of access with FAILED_PRECONDITION; they can be
+	// retried later. Reads continue and holds expire. Requires ledger version 3.
 	ReadOnly bool `protobuf:"varint,20,opt,name=read_only,json=readOnly,proto3,oneof"`
 }
 

@@ -51,7 +51,7 @@ enum ledger_setting_kind { SETTING_NUMBER, SETTING_DURATION, SETTING_SWITCH };
       "log index up to which history has been exported")                                           \
     X(reserve_failed_events, SWITCH, 0, 1, 1, "no",                                                \
       "whether an order refused for lack of stock is recorded as RESERVE_FAILED")                  \
-    X(read_only, SWITCH, 0, 1, 1, "no", "whether all commands except setting changes are refused")
+    X(read_only, SWITCH, 0, 1, 1, "no", "whether only setting changes and revocations are accepted")
 
 /* Durations are in milliseconds. */
 struct ledger_settings {
