@@ -75,7 +75,8 @@ static void on_told_removed(void *context, uint64_t peer_id, uint64_t removed_in
 }
 
 /* A node that so many voters refuse that the rest can't make a majority with it will never take
- * part: it says so and ends. One refusal may be the other's mistake. */
+ * part: it says so and ends. One refusal may be the other's mistake. A fenced node stays up,
+ * because it serves stale reads. */
 static void on_refused(void *context, uint64_t peer_id, const char *reason)
 {
     struct peers *peers = context;
@@ -84,7 +85,7 @@ static void on_refused(void *context, uint64_t peer_id, const char *reason)
     log_error("refused-by-peer", LOG_NUMBER("peer", peer_id), LOG_TEXT("reason", reason));
     refusals_note(&peers->refusals, peer_id, members, count);
     bool was_removed = peers->core->removed_index != 0 || peers->core->told_removed_index != 0;
-    if (!peers->core->is_abandoned && !was_removed &&
+    if (!peers->core->is_abandoned && !was_removed && !fence_is_set(&peers->fence) &&
         !refusals_leave_majority(&peers->refusals, members, count)) {
         log_fatal("refused", reason);
     }
@@ -122,18 +123,25 @@ static void on_met_predecessor(void *context, const struct transport_relative *n
     fence_saw_predecessor(&peers->fence, &sighting, node->is_fenced);
 }
 
+static void follow_fence(struct peers *peers)
+{
+    transport_set_fenced(peers->transport, fence_is_set(&peers->fence));
+    core_set_fenced(peers->core, fence_is_set(&peers->fence));
+}
+
 static void on_met_successor(void *context, const struct transport_relative *node)
 {
     struct peers *peers = context;
     const struct fence_sighting sighting = sighting_of(peers, node, true);
     fence_saw_successor(&peers->fence, &sighting, node->replaces_predecessor);
-    transport_set_fenced(peers->transport, fence_is_set(&peers->fence));
+    follow_fence(peers);
 }
 
 bool peers_lift_fence(struct peers *peers)
 {
-    transport_set_fenced(peers->transport, false);
-    return fence_lift(&peers->fence);
+    bool was_fenced = fence_lift(&peers->fence);
+    follow_fence(peers);
+    return was_fenced;
 }
 
 bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
@@ -180,6 +188,7 @@ bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
     if (peers->transport == NULL) {
         return false;
     }
+    follow_fence(peers);
     peers->forwarder = forwarder_new(loop, peers->certificates->client);
     return true;
 }

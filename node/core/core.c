@@ -102,6 +102,15 @@ bool core_log_written(struct core *core, uint64_t generation, uint64_t last_inde
         error);
 }
 
+void core_set_fenced(struct core *core, bool is_fenced)
+{
+    bool was_fenced = core->is_fenced;
+    core->is_fenced = is_fenced;
+    if (is_fenced && !was_fenced && core->proposer != NULL) {
+        proposer_abandon(core->proposer);
+    }
+}
+
 /* An audit waits for an index that nobody else brings about: entries, one after the other. */
 static void want_audited_entry(struct core *core)
 {
@@ -214,7 +223,7 @@ bool core_read(struct core *core, struct state_read *read)
 
 bool core_propose(struct core *core, struct proposal *proposal)
 {
-    return core_leads(core) &&
+    return core_leads(core) && !core->is_fenced &&
            (core_has_usable_state(core) || PLANTED(HALTED_TAKES_COMMANDS)) &&
            (!disk_watch_is_low(core->disk_watch) || proposal->is_revocation ||
             PLANTED(LOW_DISK_IGNORED)) &&

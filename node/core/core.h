@@ -213,6 +213,7 @@ struct core {
     struct view_read *view_reads[LIMIT_VIEW_READS]; /* that run */
     unsigned view_read_count;
     unsigned works; /* that run there, an audit among them */
+    bool is_fenced; /* see core_set_fenced */
     bool is_abandoned;
     bool failed; /* a callback without a way to say so has failed: */
     struct error failure;
@@ -254,6 +255,9 @@ bool core_hears(struct core *core, uint64_t peer_id);
 uint64_t core_removed_at(const struct core *core, uint64_t id);
 /* Another node refuses this one because it was removed. */
 void core_told_removed(struct core *core, uint64_t removed_index);
+/* A fenced core proposes nothing, not even the ticks that expire holds, and fails the proposals
+ * that wait. A lone voter needs this, because it leads without its peers. Valid after core_open. */
+void core_set_fenced(struct core *core, bool is_fenced);
 /* A connection to the peer has been made anew, and its hello said this. */
 void core_peer_connected(struct core *core, uint64_t peer_id, uint64_t incarnation);
 /* The log's thread: see write_log. */

@@ -149,7 +149,8 @@ struct reads_env core_reads_env(struct core *core)
 static bool proposer_can_submit(void *context)
 {
     struct core *core = context;
-    return core_leads(core) && replica_can_submit(core->replica) && core_knows_time(core);
+    return core_leads(core) && !core->is_fenced && replica_can_submit(core->replica) &&
+           core_knows_time(core);
 }
 
 static void proposer_stamp(void *context, struct ledger_entry_header *header)

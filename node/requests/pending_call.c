@@ -279,6 +279,18 @@ static void step_of_read(const struct pending_read *pending, const char *name)
     }
 }
 
+/* A fenced node hears from no leader again, so it reports the time since its last applied entry. */
+static bool find_stale_age(const struct core *core, uint64_t *age_ms)
+{
+    if (!core->is_fenced) {
+        return core_state_age(core, age_ms);
+    }
+    int64_t applied_ms = core->applier.facts.time_ms;
+    int64_t now_ms = core->env.wall_ms(core->env.context);
+    *age_ms = now_ms > applied_ms ? (uint64_t)(now_ms - applied_ms) : 0;
+    return applied_ms != 0;
+}
+
 static bool read_answer(struct state_read *read, struct error *error)
 {
     struct pending_read *pending = (struct pending_read *)read;
@@ -286,7 +298,7 @@ static bool read_answer(struct state_read *read, struct error *error)
     bool stale = read->consistency == READ_STALE;
     step_of_read(pending, "read");
     uint64_t age_ms = 0;
-    if (stale && !core_state_age(requests->core, &age_ms)) {
+    if (stale && !find_stale_age(requests->core, &age_ms)) {
         rpc_call_fail(pending->call, RPC_UNAVAILABLE,
                       "this node has had no contact with a leader since it started, so the age of "
                       "its state is unknown; try again later or use another node");
@@ -418,6 +430,10 @@ bool pending_call_refused_for_disk(struct requests *requests, struct rpc_call *c
 bool pending_call_refused_unread(struct requests *requests, struct rpc_call *call,
                                  size_t message_bytes, uint32_t turn, bool may_revoke)
 {
+    if (requests->core->is_fenced) {
+        peers_refuse_call(requests->peers, call, "");
+        return true;
+    }
     if (!may_revoke && pending_call_refused_for_disk(requests, call)) {
         return true;
     }

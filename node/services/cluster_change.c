@@ -60,7 +60,7 @@ static void end_failed(struct cluster_change *change, enum rpc_status status, co
 static void end_not_leading(struct cluster_change *change)
 {
     forwarder_add_hint(change->peers->forwarder, change->call);
-    if (core_leads(change->peers->core)) {
+    if (core_leads(change->peers->core) && !change->peers->core->is_fenced) {
         rpc_call_fail(
             change->call, RPC_UNAVAILABLE,
             "this node has just become leader or is stepping down; nothing was changed, try again");
@@ -321,7 +321,8 @@ static bool may_judge(const struct peers *peers)
 {
     struct replica_status status;
     replica_status_get(peers->core->replica, &status);
-    return core_leads(peers->core) && status.barrier_applied && status.transferring_to == 0;
+    return core_leads(peers->core) && !peers->core->is_fenced && status.barrier_applied &&
+           status.transferring_to == 0;
 }
 
 static void propose(struct cluster_change *change)

@@ -8,7 +8,7 @@
  * Possible failures, each answered: a position that can't be gone on from (OUT_OF_RANGE); a request
  * that is none (INVALID_ARGUMENT); a ledger of version 1, which has no order of changes
  * (FAILED_PRECONDITION); too many streams (RESOURCE_EXHAUSTED); no leader, a node that stops, was
- * removed, is cut off or has a damaged state (UNAVAILABLE).
+ * removed, is fenced or cut off, or has a damaged state (UNAVAILABLE).
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -251,7 +251,7 @@ void watch_service_begin(void *context, struct rpc_call *call, struct bytes mess
         .request = request,
         .ahead_ms = ahead_ms,
     };
-    if (core_read(requests->core, &watch->read)) {
+    if (!requests->core->is_fenced && core_read(requests->core, &watch->read)) {
         requests_note_cancel(call, &watch->read.cancelled);
     } else {
         begin_failed(&watch->read, READ_UNANSWERED);
@@ -360,6 +360,8 @@ void watch_service_upkeep(struct watches *watches)
     }
     if (requests->core->removed_index != 0) {
         why = "this node is no longer a member of the cluster";
+    } else if (requests->core->is_fenced) {
+        why = "this node is fenced, because another cluster has replaced its cluster";
     } else if (!core_has_usable_state(requests->core)) {
         why = "the state of this node is being repaired";
     } else if (!core_state_age(requests->core, &age_ms) ||

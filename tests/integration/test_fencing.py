@@ -2,13 +2,16 @@
 """Two clusters with one history: both report it, and a declared replacement fences its predecessor."""
 
 import json
+import time
 import urllib.request
 
 import harness  # first: it finds grpcio and the stubs
 
 # isort: split
 
+import grpc
 from harness import WORK, seconds, wait_until
+from holdfast.v1 import cluster_pb2, ledger_pb2
 from recovery import RecoveryCase, run
 from test_node_identity import IdentityCase, host_of
 
@@ -42,14 +45,14 @@ class FencingCase(RecoveryCase):
 
 
 class Fencing(FencingCase):
-    def lose_cluster(self, size: int = 3) -> tuple[Cluster, str]:
+    def lose_cluster(self, size: int = 3, stop=Node.kill) -> tuple[Cluster, str]:
         """Returns a stopped cluster with one mug, and its id."""
         old = self.open_cluster(size)
         self.holdfast(old, "stock", "set", "MUG", 1)
         old.wait_settled()
         cluster_id = status(old.leader()).cluster_id
         for node in old.nodes:
-            node.kill()
+            stop(node)
         return old, cluster_id
 
     def test_a_replacement_fences_its_predecessor_until_the_fence_is_lifted(self) -> None:
@@ -138,6 +141,60 @@ class Fencing(FencingCase):
         self.assertIn("fenced", self.holdfast(old, "stock", "get", "MUG", "--timeout", "2s", status=3).stderr)
         wait_until(lambda: not old.nodes[0].serving(), "a fenced leader reports SERVING", 30)
         self.assertIn("MUG", self.holdfast(old, "stock", "get", "MUG", "--stale").stdout)
+
+    def assert_fence_refuses(self, call) -> None:
+        with self.assertRaises(grpc.RpcError) as refused:
+            call()
+        self.assertEqual(refused.exception.code(), grpc.StatusCode.UNAVAILABLE, refused.exception)
+        self.assertIn("fenced", refused.exception.details())
+
+    def test_a_fenced_lone_voter_proposes_nothing(self) -> None:
+        old = self.open_cluster(1)
+        (node,) = old.nodes
+        self.holdfast(old, "stock", "set", "MUG", 1)
+        backup = WORK.new("backups") / "copy"
+        self.holdfast(old, "backup", backup)
+        new, _ = self.restored(backup, *REPLACE)
+        limit = {"timeout": seconds(30)}
+        stream = node.stubs.ledger.Watch(ledger_pb2.WatchRequest(from_oldest=True), **limit)
+        next(stream)
+        self.holdfast(old, "order", "reserve", "order-1", "MUG=1", "--ttl", "5s")
+        overdue = time.monotonic() + 7
+        self.holdfast(old, "cluster", "add", 2, new.nodes[0].peer_address)
+        self.wait_fenced(old.nodes)
+        last_index = status(node).last_index
+
+        self.assert_fence_refuses(lambda: list(stream))
+        self.assert_fence_refuses(lambda: next(node.stubs.ledger.Watch(ledger_pb2.WatchRequest(), **limit)))
+        admin = node.stubs.cluster
+        self.assert_fence_refuses(lambda: admin.RemoveServer(cluster_pb2.RemoveServerRequest(node_id=2), **limit))
+        self.assert_fence_refuses(lambda: admin.ConfirmTime(cluster_pb2.ConfirmTimeRequest(), **limit))
+        wait_until(lambda: time.monotonic() > overdue, "the hold is not overdue", 60)
+        self.assertEqual(status(node).last_index, last_index)
+
+        new.nodes[0].kill()
+        self.holdfast(old, "cluster", "unfence")
+        wait_until(lambda: "EXPIRED" in self.holdfast(old, "order", "get", "order-1").stdout, "no expiry", 60)
+
+    def test_a_fenced_node_stays_up_if_the_replacement_has_most_addresses(self) -> None:
+        old, cluster_id = self.lose_cluster(stop=Node.terminate)  # which flushes the state
+        new = self.new_cluster(1)
+        self.force(old.nodes.pop(), new, cluster_id, *REPLACE)
+        joiner = new.new_node(4)
+        address = old.nodes.pop().peer_address
+        joiner.told = [address if word == joiner.peer_address else word for word in joiner.told]
+        joiner.peer_address = address
+        joiner.start()
+        self.holdfast(new, "cluster", "add", 4, joiner.peer_address)
+        wait_until((joiner.data / "replacement").exists, "the new node does not store the declaration", 60)
+        (node,) = old.nodes
+        node.start()
+        wait_until(
+            lambda: len({event["peer"] for event in node.log_events("refused-by-peer")}) == 2, "no two refusals", 60
+        )
+        self.assertTrue(status(node).fenced)
+        self.assertIn("MUG", self.holdfast(old, "stock", "get", "MUG", "--stale").stdout)
+        self.assertIn("MUG", self.holdfast(old, "stock", "list", "--stale").stdout)
 
     def test_a_backup_restored_on_every_node_fails_verification(self) -> None:
         old = self.open_cluster(1)
