@@ -116,6 +116,21 @@ static struct fence_sighting sighting_of(const struct peers *peers,
     return sighting;
 }
 
+static bool on_is_ancestor(void *context, uint64_t cluster_id)
+{
+    const struct core *core = ((const struct peers *)context)->core;
+    const struct ledger_timeline *timeline = &core->applier.timeline;
+    if (timeline->id != core->cluster_id || timeline->purpose != TIMELINE_SERVICE) {
+        return false;
+    }
+    for (uint32_t i = 0; i < timeline->ancestor_count; i++) {
+        if (timeline->ancestors[i].id == cluster_id) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void on_met_predecessor(void *context, const struct transport_relative *node)
 {
     struct peers *peers = context;
@@ -181,6 +196,7 @@ bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
         .told_wiped = on_told_wiped,
         .refused = on_refused,
         .turned_away = on_turned_away,
+        .is_ancestor = on_is_ancestor,
         .met_predecessor = on_met_predecessor,
         .met_successor = on_met_successor,
     };

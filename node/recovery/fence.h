@@ -6,8 +6,9 @@
  * each other in the handshake, and both report a split brain.
  *
  * If the operator declared the recovery a replacement, the old node also fences itself: it ignores
- * its peers, and refuses commands and linearizable reads. The fence lasts across restarts until an
- * operator lifts it. The same successor cannot fence the node again after that.
+ * its peers, proposes nothing, and refuses commands, linearizable reads, Watch and membership
+ * changes. The fence lasts across restarts until an operator lifts it. The same successor cannot
+ * fence the node again after that. Earlier ancestors report the split brain, but are not fenced.
  *
  * Threads: the loop's. A note that cannot be written ends the process.
  */

@@ -126,6 +126,14 @@ static bool lacks_tls(const struct connection *connection)
     return connection->tls == NULL && connection->transport->tls.is_required;
 }
 
+static bool is_of_ancestor(const struct transport *transport, const struct hello *theirs)
+{
+    const struct transport_events *events = &transport->events;
+    return hello_succeeds(&transport->self, theirs) ||
+           (theirs->cluster_id != transport->self.cluster_id && events->is_ancestor != NULL &&
+            events->is_ancestor(events->context, theirs->cluster_id));
+}
+
 /* Who shows no certificate where one is required does not learn who we are. */
 static struct frame *answer(const struct connection *connection, const struct hello *theirs,
                             const char *refusal, uint64_t removed_index)
@@ -134,6 +142,7 @@ static struct frame *answer(const struct connection *connection, const struct he
     if (!lacks_tls(connection)) {
         ours = connection->transport->self;
         ours.to_node_id = theirs->node_id;
+        ours.succeeds_caller = is_of_ancestor(connection->transport, theirs);
     }
     return frame_of_removal(&ours, refusal, removed_index);
 }
@@ -242,7 +251,10 @@ static bool was_removed(const struct transport *transport, const struct hello *t
            events->removed_at(events->context, theirs->node_id) != 0;
 }
 
-/* Its host is not a member's, but it must learn which cluster runs at this address. */
+/* It must learn which cluster runs at this address. Its certificate is not checked against the node
+ * hosts, because a recovered cluster does not know its ancestors' hosts. So any certificate that
+ * passes the TLS handshake can raise the alarm here, but it fences nothing and is never admitted.
+ */
 static void refuse_predecessor(struct connection *connection, const struct hello *theirs)
 {
     struct transport *transport = connection->transport;
@@ -276,7 +288,7 @@ static bool stranger_on_frame(struct connection *connection, struct frame_conten
     if (connection->refused) {
         return error_set(error, "the peer kept sending after it was refused");
     }
-    if (!lacks_tls(connection) && hello_succeeds(&connection->transport->self, &content->hello)) {
+    if (!lacks_tls(connection) && is_of_ancestor(connection->transport, &content->hello)) {
         refuse_predecessor(connection, &content->hello);
         return true;
     }

@@ -220,13 +220,14 @@ static void note_wiped(struct peer *peer, const struct frame_content *answer)
 static void note_successor(struct peer *peer, const struct hello *theirs)
 {
     const struct transport_events *events = &peer->transport->events;
+    bool is_direct = hello_succeeds(theirs, &peer->transport->self);
     if (events->met_successor != NULL && peer->is_member &&
-        hello_succeeds(theirs, &peer->transport->self)) {
+        (is_direct || theirs->succeeds_caller)) {
         const struct transport_relative node = {
             .cluster_id = theirs->cluster_id,
             .node_id = theirs->node_id,
             .address = peer->dialled_text,
-            .replaces_predecessor = theirs->replaces_predecessor,
+            .replaces_predecessor = is_direct && theirs->replaces_predecessor,
         };
         events->met_successor(events->context, &node);
     }

@@ -85,6 +85,7 @@ static bool decode_hello(const Hello *proto, struct hello *hello, struct error *
         .checks_hosts = proto->checks_hosts,
         .replaces_predecessor = proto->replaces_predecessor,
         .is_fenced = proto->is_fenced,
+        .succeeds_caller = proto->succeeds_caller,
     };
     copy_text(hello->client_address, sizeof hello->client_address, proto->client_address);
     copy_text(hello->peer_address, sizeof hello->peer_address, proto->peer_address);

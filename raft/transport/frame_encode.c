@@ -67,6 +67,7 @@ static Hello hello_to_proto(const struct hello *hello)
     proto.checks_hosts = hello->checks_hosts;
     proto.replaces_predecessor = hello->replaces_predecessor;
     proto.is_fenced = hello->is_fenced;
+    proto.succeeds_caller = hello->succeeds_caller;
     return proto;
 }
 

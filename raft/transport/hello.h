@@ -33,6 +33,7 @@ struct hello {
     bool checks_hosts;         /* the sender understands member_hosts and temporary refusals */
     bool replaces_predecessor; /* the predecessor's nodes must fence themselves */
     bool is_fenced;
+    bool succeeds_caller; /* in an answer: the caller's cluster is an ancestor of the sender's */
 };
 
 #define MEMBER_HOSTS_BYTES ((size_t)LIMIT_NODES * (LIMIT_HOST_BYTES + 1))

@@ -76,14 +76,13 @@ struct transport_config {
     size_t send_bytes; /* that may wait for one peer; 0: LIMIT_PEER_SEND_BYTES */
 };
 
-/* A running node of this cluster's predecessor, or of a cluster that was recovered from this one.
- */
+/* A running node of an ancestor of this cluster, or of a cluster that descends from it. */
 struct transport_relative {
     uint64_t cluster_id;
     uint64_t node_id;
     const char *address;
     bool is_fenced;
-    bool replaces_predecessor;
+    bool replaces_predecessor; /* it is the direct successor, and declared a replacement */
 };
 
 struct transport_events {
@@ -112,7 +111,10 @@ struct transport_events {
      * talked rubbish, or a member that talked rubbish. For the log; repetitions are left out. May
      * be NULL. */
     void (*turned_away)(void *context, const char *who, const char *reason);
-    /* A node of the predecessor has connected, and is refused. May be NULL. */
+    /* Does this cluster descend from that one, through any number of recoveries? May be NULL: only
+     * the predecessor is known. */
+    bool (*is_ancestor)(void *context, uint64_t cluster_id);
+    /* A node of an ancestor has connected, and is refused. May be NULL. */
     void (*met_predecessor)(void *context, const struct transport_relative *node);
     /* A node of a successor has answered at a member's address. Only a connection that this node
      * made counts, so with TLS the other end has proved that it is the member's host. `refused` is
