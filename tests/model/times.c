@@ -364,6 +364,19 @@ int64_t times_confirmed_row(const struct model *model, int64_t confirmed_ms)
 
 /* ---- an entry ---- */
 
+static void extend_tokens(struct model *model, int64_t size_ms)
+{
+    for (uint32_t i = 0; i < model->users.count; i++) {
+        struct user_record *user = &model->users.items[i];
+        for (uint32_t k = 0; k < user->token_count; k++) {
+            if (user->tokens[k].expires_ms + size_ms > model->time_ms) {
+                user->tokens[k].expires_ms += size_ms;
+                model->users_changed = model->last_index;
+            }
+        }
+    }
+}
+
 static void add_jump(struct model *model, int64_t size_ms, bool counts)
 {
     if (model->jumps.count == 32) {
@@ -376,7 +389,10 @@ static void add_jump(struct model *model, int64_t size_ms, bool counts)
         refuse_before(model, end_ms + hour_ms);
     }
     *array_add(&model->jumps) = (struct leap){model->time_ms - size_ms, model->time_ms, counts};
-    model->retention_ms -= counts ? 0 : size_ms;
+    if (!counts) {
+        model->retention_ms -= size_ms;
+        extend_tokens(model, size_ms);
+    }
     if (counts && size_ms > model->settings.order_retention - model->settings.request_retention) {
         refuse_before(model, model->time_ms);
     }

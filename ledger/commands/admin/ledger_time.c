@@ -290,6 +290,7 @@ static void note_jump(struct ledger *ledger, int64_t size_ms, bool is_confirmed)
     times->jumps[times->jump_count++] = (struct time_jump){now_ms - size_ms, now_ms, is_confirmed};
     if (!is_confirmed) {
         times->uncounted_ms += size_ms;
+        ledger_extend_tokens(ledger, size_ms);
     } else if (size_ms + ledger->settings.request_retention > ledger->settings.order_retention) {
         /* Orders that were closed during the wait are purged before their requests are old. */
         refuse_requests_before(ledger, now_ms);

@@ -3,7 +3,7 @@
  * docs/internals/replication.md explains the design.
  *
  * - A credit of more than LIMIT_CLOCK_STEP_MS is a jump. Unless an operator confirmed it, it is not
- *   elapsed time, and so counts toward no retention.
+ *   elapsed time, and so counts toward no retention and expires no token.
  * - A request is new only if no record of an earlier attempt can have been purged.
  * - While the voters' clocks differ from ledger time, either may be right, and clients of both
  *   kinds are served.

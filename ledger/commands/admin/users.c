@@ -245,13 +245,47 @@ void ledger_execute_remove_token(struct ledger *ledger, const struct ledger_comm
     }
 }
 
-/* ---- a restored state ---- */
+/* ---- the tokens of all users ---- */
 
 static bool note_name(void *context, struct bytes key, struct bytes value)
 {
     (void)value;
     write_bytes16(context, key);
     return true;
+}
+
+/* Returns whether the user had a token that was valid at valid_ms and expires. */
+static bool extend_tokens(struct user_record *user, int64_t valid_ms, int64_t by_ms)
+{
+    bool extended = false;
+    for (uint32_t i = 0; i < user->token_count; i++) {
+        int64_t *expires_ms = &user->tokens[i].expires_ms;
+        if (*expires_ms > valid_ms) {
+            *expires_ms = *expires_ms < LIMIT_TIME_MS - by_ms ? *expires_ms + by_ms : LIMIT_TIME_MS;
+            extended = true;
+        }
+    }
+    return extended;
+}
+
+void ledger_extend_tokens(struct ledger *ledger, int64_t jump_ms)
+{
+    struct buffer names = {0};
+    bool changed = false;
+    ledger_scan(ledger, LEDGER_KIND_USER, bytes_of(NULL, 0), bytes_of(NULL, 0), note_name, &names);
+    for (struct reader in = reader_of(buffer_bytes(&names)); !reader_finished(&in);) {
+        struct user_slot *user = ledger_load_user(ledger, read_bytes16(&in));
+        if (user->found && extend_tokens(&user->record, ledger_now_ms(ledger) - jump_ms, jump_ms)) {
+            struct buffer *encoded = ledger_value(ledger);
+            stored_user_encode(&ledger->times, encoded, &user->record);
+            ledger_put(ledger, &user->key, &user->hash, buffer_bytes(encoded), NULL);
+            changed = true;
+        }
+    }
+    buffer_free(&names);
+    if (changed) {
+        note_change(ledger, 0);
+    }
 }
 
 bool ledger_drop_tokens(struct ledger *ledger, struct error *error)

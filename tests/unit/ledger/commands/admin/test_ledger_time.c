@@ -156,6 +156,13 @@ static const struct fixture_case cases[] = {
                            "sell p A=2 => OK DEDUCTED\n"
                            "rewind 2d\n"
                            "set A 20 as-of=-5m => OK 18/0 v5\n"},
+    {"only a confirmed jump expires a token, and a rewind restores its expiry",
+     "user ann => OK\ntoken ann 1 ttl=1m => OK\ntoken ann 2 ttl=1h => OK\ntoken ann 3 => OK\n"
+     "wait 2m\ntick\n" JUMP(
+         "2d") "who ann => ann 10000000<60000 20000000<176400000 30000000\n"
+               "rewind 2d\ntick\n"
+               "who ann => ann 10000000<60000 20000000<3600000 30000000\n" CONFIRM(
+                   "2d") "who ann => ann 10000000<60000 20000000<3600000 30000000\n"},
     {"below version 5, a jump counts and the clock fields mean nothing",
      "version 1\nset A 10 => OK 10/0 v1\n"
      "adjust A -1 id=r at=0s => OK 9/0 v2\n" JUMP(
