@@ -3,7 +3,7 @@
  *
  *   time  uncounted, delayed, delayed at, delayed from, born, oldest request, accepted lead i64;
  *         jump count u8, and of each from i64, to i64, confirmed u8;
- *         rewind count u8, and of each pivot, by, to i64
+ *         rewind count u8, and of each pivot, gap end, by, to i64
  */
 #include "records/time_record.h"
 
@@ -28,6 +28,7 @@ void time_record_encode(struct buffer *out, const struct time_record *record)
     write_u8(out, (uint8_t)record->rewind_count);
     for (uint32_t i = 0; i < record->rewind_count; i++) {
         write_i64(out, record->rewinds[i].pivot_ms);
+        write_i64(out, record->rewinds[i].gap_end_ms);
         write_i64(out, record->rewinds[i].by_ms);
         write_i64(out, record->rewinds[i].to_ms);
     }
@@ -53,11 +54,13 @@ static void read_rewinds(struct reader *in, struct time_record *record)
     for (uint32_t i = 0; i < record->rewind_count; i++) {
         struct time_rewind *rewind = &record->rewinds[i];
         rewind->pivot_ms = read_within(in, LIMIT_TIME_MS);
+        rewind->gap_end_ms = read_within(in, LIMIT_TIME_MS);
         rewind->by_ms = read_within(in, LIMIT_TIME_MS - record->rewound_ms);
         rewind->to_ms = read_within(in, LIMIT_TIME_MS);
         record->rewound_ms += rewind->by_ms;
         in->failed = in->failed || rewind->pivot_ms <= NEVER_OBSERVED_MS ||
-                     rewind->pivot_ms > rewind->to_ms || rewind->by_ms == 0;
+                     rewind->pivot_ms > rewind->gap_end_ms || rewind->gap_end_ms > rewind->to_ms ||
+                     rewind->by_ms == 0;
     }
 }
 
@@ -82,7 +85,7 @@ bool time_record_decode(struct bytes value, struct time_record *record, struct e
 
 int64_t time_after_rewind(const struct time_rewind *rewind, int64_t time_ms)
 {
-    if (time_ms < rewind->pivot_ms) {
+    if (time_ms < rewind->gap_end_ms) {
         return time_ms;
     }
     return time_ms - rewind->by_ms > rewind->pivot_ms ? time_ms - rewind->by_ms : rewind->pivot_ms;
@@ -100,7 +103,10 @@ int64_t time_to_stored(const struct time_record *record, int64_t time_ms)
 {
     int64_t most_ms = time_ms > LIMIT_TIME_MS ? time_ms : LIMIT_TIME_MS;
     for (uint32_t i = record->rewind_count; i-- > 0;) {
-        time_ms += time_ms >= record->rewinds[i].pivot_ms ? record->rewinds[i].by_ms : 0;
+        const struct time_rewind *rewind = &record->rewinds[i];
+        if (time_ms >= rewind->pivot_ms && time_ms + rewind->by_ms >= rewind->gap_end_ms) {
+            time_ms += rewind->by_ms;
+        }
     }
     return time_ms < most_ms ? time_ms : most_ms;
 }

@@ -4,7 +4,7 @@
  *
  * Stored time. Setting ledger time back rewrites no record. Instead, records hold "stored time",
  * which never decreases, and the rewinds define its mapping to ledger time. Until the first rewind
- * both are equal. The mapping is monotonic, so the history stays sorted by time.
+ * both are equal. The mapping keeps the order of the entries' times, so the history stays sorted.
  *
  * Retention time is stored time without the jumps that no operator confirmed, and without delays.
  * Every purge_ms is in retention time, so a delay postpones the purge of all existing records and
@@ -27,9 +27,13 @@ struct time_jump {
 };
 
 /* Ledger time was set back by by_ms, to to_ms. Times from pivot_ms on were wrong: they moved back
- * by as much, but not before pivot_ms. */
+ * by as much, but not before pivot_ms.
+ *
+ * The exception is the gap [pivot_ms, gap_end_ms), which ledger time skipped. A time in it can only
+ * have been stated by a client whose clock was right, so it stays. */
 struct time_rewind {
     int64_t pivot_ms;
+    int64_t gap_end_ms;
     int64_t by_ms;
     int64_t to_ms;
 };

@@ -239,7 +239,8 @@ struct request_era {
 struct leap {
     int64_t from_ms;
     int64_t to_ms;
-    bool counts; /* toward retention */
+    bool counts;            /* toward retention */
+    int64_t kept_before_ms; /* of a rewind: earlier times were stated by clients, and stay */
 };
 
 /* A warehouse was enabled or disabled. */
@@ -297,6 +298,7 @@ struct model {
     int64_t born_ms;
     int64_t delayed_at_ms;   /* when retention_ms was last set back */
     int64_t delayed_from_ms; /* the highest value from which it was set back */
+    int64_t delayed_ms;      /* by how much in total */
     bool is_born_empty;
     int64_t rewound_ms;
     int64_t wall_offset_ms;

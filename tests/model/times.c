@@ -47,6 +47,19 @@ static int64_t wrong_since(const struct model *model, int64_t lead_ms)
     return since_ms;
 }
 
+/* The first time that an entry had after ledger time went wrong; 0 if that is not known. */
+static int64_t first_wrong_stamp(const struct model *model, int64_t lead_ms)
+{
+    int64_t since_ms = wrong_since(model, lead_ms);
+    for (uint32_t i = model->jumps.count; i > 0; i--) {
+        const struct leap *jump = &model->jumps.items[i - 1];
+        if (jump->from_ms + 1 == since_ms && jump->to_ms - jump->from_ms + minute_ms >= lead_ms) {
+            return i == 1 && model->jumps.count == 32 ? 0 : jump->to_ms;
+        }
+    }
+    return since_ms != 0 ? model->born_ms + model->delayed_ms - model->rewound_ms : 0;
+}
+
 /* ---- requests ---- */
 
 static bool is_still_kept(const struct model *model, int64_t requested_at_ms, int64_t life_ms)
@@ -121,6 +134,7 @@ static void delay(struct model *model, int64_t by_ms)
     model->delayed_from_ms = clamp(model->retention_ms, model->delayed_from_ms, INT64_MAX);
     model->retention_ms -= by_ms;
     model->born_ms -= by_ms;
+    model->delayed_ms += by_ms;
 }
 
 static void refuse_before(struct model *model, int64_t time_ms)
@@ -159,10 +173,15 @@ static int64_t converted(const struct model *model, const struct ledger_command 
         return time_ms;
     }
     if (time_ms > model->time_ms + 10000) {
+        if (command->requested_at_ms != 0 &&
+            command->requested_at_ms < model->time_ms + (offset_ms / 2)) {
+            return time_ms;
+        }
         return is_movement ? model->time_ms : clamp(time_ms - offset_ms, 2, INT64_MAX);
     }
-    bool has_clocks_time =
-        command->requested_at_ms != 0 && distance_ms < hour_ms && distance_ms < -offset_ms / 2;
+    bool has_clocks_time = command->requested_at_ms != 0
+                               ? distance_ms < hour_ms && distance_ms < -offset_ms / 2
+                               : offset_ms < 0 && wrong_since(model, -offset_ms) != 0;
     return has_clocks_time && time_ms >= wrong_since(model, -offset_ms) ? time_ms - offset_ms
                                                                         : time_ms;
 }
@@ -181,7 +200,7 @@ struct ledger_command times_converted(const struct model *model,
 
 static void fix(const struct leap *rewind, int64_t *time_ms)
 {
-    if (*time_ms > rewind->from_ms) {
+    if (*time_ms >= rewind->kept_before_ms) {
         *time_ms = clamp(*time_ms - (rewind->to_ms - rewind->from_ms), rewind->from_ms, INT64_MAX);
     }
 }
@@ -325,7 +344,10 @@ static void set_back(struct model *model, int64_t by_ms)
     int64_t to_ms = model->time_ms - by_ms;
     int64_t since_ms = wrong_since(model, by_ms);
     int64_t pivot_ms = since_ms != 0 && since_ms < to_ms ? since_ms : to_ms;
-    const struct leap rewind = {.from_ms = pivot_ms, .to_ms = pivot_ms + by_ms};
+    const struct leap rewind = {.from_ms = pivot_ms,
+                                .to_ms = pivot_ms + by_ms,
+                                .kept_before_ms =
+                                    clamp(first_wrong_stamp(model, by_ms), pivot_ms, to_ms)};
     int64_t life_ms = settings_request_retention(model, to_ms);
     take_offset(model, -by_ms);
     int64_t by_clocks_ms = goes_by_clocks(model) ? to_ms - life_ms + hour_ms : INT64_MAX;
@@ -357,7 +379,10 @@ int64_t times_confirmed_row(const struct model *model, int64_t confirmed_ms)
 {
     for (uint32_t i = model->rewinds.count; i > 0; i--) {
         const struct leap *rewind = &model->rewinds.items[i - 1];
-        confirmed_ms += confirmed_ms >= rewind->from_ms ? rewind->to_ms - rewind->from_ms : 0;
+        int64_t moved_ms = confirmed_ms + rewind->to_ms - rewind->from_ms;
+        if (confirmed_ms >= rewind->from_ms && moved_ms >= rewind->kept_before_ms) {
+            confirmed_ms = moved_ms;
+        }
     }
     return ORDER_CONFIRMED_ROWS_MS + confirmed_ms;
 }
@@ -385,10 +410,11 @@ static void add_jump(struct model *model, int64_t size_ms, bool counts)
         int64_t skipped_ms = end_ms - jumps[0].from_ms - times_elapsed(model, jumps[0].from_ms) +
                              times_elapsed(model, end_ms);
         memmove(jumps, jumps + 1, --model->jumps.count * sizeof *jumps);
-        jumps[0] = (struct leap){end_ms - skipped_ms, end_ms, false};
+        jumps[0] = (struct leap){.from_ms = end_ms - skipped_ms, .to_ms = end_ms};
         refuse_before(model, end_ms + hour_ms);
     }
-    *array_add(&model->jumps) = (struct leap){model->time_ms - size_ms, model->time_ms, counts};
+    *array_add(&model->jumps) = (struct leap){
+        .from_ms = model->time_ms - size_ms, .to_ms = model->time_ms, .counts = counts};
     if (!counts) {
         model->retention_ms -= size_ms;
         extend_tokens(model, size_ms);

@@ -105,19 +105,29 @@ static bool is_younger_than(const struct ledger *ledger, int64_t age_ms)
     return ledger->times.born_ms != 0 && counted_ms(ledger) - ledger->times.born_ms <= age_ms;
 }
 
-/* If ledger time is lead_ms ahead, from which time on it has been wrong: since the last jump that
- * is large enough, or else since the creation of a new ledger. 0 if there is no such explanation.
- */
-static int64_t wrong_since_ms(const struct ledger *ledger, int64_t lead_ms)
+/* The times that ledger time skipped when it went wrong: [from_ms, end_ms). */
+struct time_gap {
+    int64_t from_ms; /* 0 if there is none */
+    int64_t end_ms;
+};
+
+/* Explains why ledger time is lead_ms ahead: by the last jump that is large enough, or else by the
+ * creation of a new ledger. */
+static struct time_gap explain_lead(const struct ledger *ledger, int64_t lead_ms)
 {
     for (uint32_t i = ledger->times.jump_count; i-- > 0;) {
         const struct time_jump *jump = &ledger->times.jumps[i];
         if (jump->to_ms - jump->from_ms >= lead_ms - LIMIT_CLOCK_STEP_MS &&
             ledger_elapsed_ms(ledger, jump->to_ms) <= SUSPECT_JUMP_MS) {
-            return jump->from_ms + 1;
+            /* A merged jump covers times that were not skipped. */
+            bool is_merged = i == 0 && ledger->times.jump_count == LIMIT_TIME_JUMPS;
+            return (struct time_gap){jump->from_ms + 1, is_merged ? 0 : jump->to_ms};
         }
     }
-    return is_younger_than(ledger, SUSPECT_JUMP_MS) ? EARLIEST_MS : 0;
+    if (is_younger_than(ledger, SUSPECT_JUMP_MS)) {
+        return (struct time_gap){EARLIEST_MS, ledger->times.born_ms - ledger->times.rewound_ms};
+    }
+    return (struct time_gap){0};
 }
 
 /* ---- requests ---- */
@@ -216,7 +226,7 @@ static void set_wall_offset(struct ledger *ledger, int64_t offset_ms, bool is_kn
     int64_t life_ms = ledger_request_life_ms(ledger, wall_ms);
     if (!is_younger_than(ledger, life_ms)) {
         int64_t oldest_ms = oldest_kept_request_ms(ledger, life_ms);
-        if (wall_ms < oldest_ms || wrong_since_ms(ledger, -offset_ms) == 0) {
+        if (wall_ms < oldest_ms || explain_lead(ledger, -offset_ms).from_ms == 0) {
             return;
         }
         refuse_requests_before(ledger, oldest_ms);
@@ -228,8 +238,8 @@ static void set_wall_offset(struct ledger *ledger, int64_t offset_ms, bool is_kn
 
 /* ---- times in commands ---- */
 
-/* An observation that is placed too early only makes on_hand too low, so it is converted whenever
- * it is ahead. For a movement the safe side is the later one, so it counts as occurring now. */
+/* Converts a time that lies in the future of ledger time, but not of the clocks. A movement counts
+ * as occurring now, so that no observation offsets it. */
 static void convert_from_ahead(const struct ledger *ledger, int64_t *time_ms, bool is_movement)
 {
     int64_t ahead_ms = *time_ms - ledger_now_ms(ledger) - LIMIT_TIME_AHEAD_MS;
@@ -242,25 +252,39 @@ static void convert_from_ahead(const struct ledger *ledger, int64_t *time_ms, bo
 static void convert_from_behind(const struct ledger *ledger, int64_t *time_ms)
 {
     int64_t lead_ms = -ledger->wall_offset_ms;
-    if (*time_ms != 0 && *time_ms >= wrong_since_ms(ledger, lead_ms) &&
+    if (*time_ms != 0 && *time_ms >= explain_lead(ledger, lead_ms).from_ms &&
         *time_ms + lead_ms <= ledger_now_ms(ledger) + LIMIT_TIME_AHEAD_MS) {
         *time_ms += lead_ms;
     }
 }
 
+/* requested_at shows whether the sender has the time of the voters' clocks or ledger time. Without
+ * it, the clocks are assumed, unless they are behind and nothing explains why. */
+static bool sender_has_clocks_time(const struct ledger *ledger,
+                                   const struct ledger_command *command)
+{
+    int64_t offset_ms = ledger->wall_offset_ms;
+    int64_t sender_offset_ms = command->requested_at_ms - ledger_now_ms(ledger);
+    if (command->requested_at_ms == 0) {
+        return offset_ms > 0 || explain_lead(ledger, -offset_ms).from_ms != 0;
+    }
+    if (offset_ms > 0) {
+        return sender_offset_ms >= offset_ms / 2;
+    }
+    return llabs(sender_offset_ms - offset_ms) < smaller(-offset_ms / 2, LEDGER_REQUEST_MARGIN_MS);
+}
+
 void ledger_convert_command_times(const struct ledger *ledger, struct ledger_command *command)
 {
     int64_t offset_ms = ledger->wall_offset_ms;
+    if (offset_ms == 0 || !sender_has_clocks_time(ledger, command)) {
+        return;
+    }
     if (offset_ms > 0) {
         convert_from_ahead(ledger, &command->as_of_ms, false);
         convert_from_ahead(ledger, &command->counted_at_ms, false);
         convert_from_ahead(ledger, &command->occurred_at_ms, true);
-        return;
-    }
-    /* A past time fits both clocks. requested_at shows which of them the sender has. */
-    int64_t distance_ms = llabs(command->requested_at_ms - ledger_now_ms(ledger) - offset_ms);
-    if (command->requested_at_ms != 0 &&
-        distance_ms < smaller(-offset_ms / 2, LEDGER_REQUEST_MARGIN_MS)) {
+    } else {
         convert_from_behind(ledger, &command->as_of_ms);
         convert_from_behind(ledger, &command->counted_at_ms);
         convert_from_behind(ledger, &command->occurred_at_ms);
@@ -325,9 +349,12 @@ static void set_back(struct ledger *ledger, int64_t by_ms)
     if (!ledger_can_rewind(ledger) || to_ms < EARLIEST_MS) {
         return;
     }
-    int64_t since_ms = wrong_since_ms(ledger, by_ms);
-    const struct time_rewind rewind = {since_ms != 0 ? smaller(since_ms, to_ms) : to_ms, by_ms,
-                                       to_ms};
+    const struct time_gap gap = explain_lead(ledger, by_ms);
+    int64_t pivot_ms = gap.from_ms != 0 ? smaller(gap.from_ms, to_ms) : to_ms;
+    const struct time_rewind rewind = {.pivot_ms = pivot_ms,
+                                       .gap_end_ms = larger(smaller(gap.end_ms, to_ms), pivot_ms),
+                                       .by_ms = by_ms,
+                                       .to_ms = to_ms};
     /* Requests that were too old stay so, but those from now on must be accepted. */
     set_wall_offset(ledger, -by_ms, true);
     int64_t life_ms = ledger_request_life_ms(ledger, to_ms);

@@ -156,13 +156,36 @@ static const struct fixture_case cases[] = {
                            "sell p A=2 => OK DEDUCTED\n"
                            "rewind 2d\n"
                            "set A 20 as-of=-5m => OK 18/0 v5\n"},
-    {"only a confirmed jump expires a token, and a rewind restores its expiry",
+    {"an unconfirmed jump expires no token, and a rewind restores its expiry",
      "user ann => OK\ntoken ann 1 ttl=1m => OK\ntoken ann 2 ttl=1h => OK\ntoken ann 3 => OK\n"
-     "wait 2m\ntick\n" JUMP(
-         "2d") "who ann => ann 10000000<60000 20000000<176400000 30000000\n"
-               "rewind 2d\ntick\n"
-               "who ann => ann 10000000<60000 20000000<3600000 30000000\n" CONFIRM(
-                   "2d") "who ann => ann 10000000<60000 20000000<3600000 30000000\n"},
+     "wait 2m\ntick\nwait 2d\ncredit 2d\ntick\n"
+     "who ann => ann 10000000<-172860000 20000000<3480000 30000000\n"
+     "rewind 2d\ntick\n"
+     "who ann => ann 10000000<-60000 20000000<3480000 30000000\n"},
+    {"a confirmed jump expires tokens",
+     "user ann => OK\ntoken ann 2 ttl=1h => OK\nwait 2h\ncredit 2h\nconfirmed\ntick\n"
+     "who ann => ann 20000000<-3600000\n"},
+    {"a rewind keeps the times that clients with right clocks stated",
+     OLD_LEDGER JUMP("2d") "wait 30m\n"
+                           "sell o A=1 occurred=-2d => OK DEDUCTED\nwait 10m\n"
+                           "rewind 2d\n"
+                           "set A 20 as-of=-25m => OK 19/0 v3\n"
+                           "set A 30 as-of=-5m => OK 30/0 v4\n"},
+    {"the same in a new ledger that began ahead",
+     "set A 10 as-of=-2d => OK 10/0 v1\nwait 30m\n"
+     "sell o A=1 occurred=-2d => OK DEDUCTED\nwait 10m\n"
+     "rewind 2d\n"
+     "set A 20 as-of=-25m => OK 19/0 v3\n"},
+    {"while ledger time is ahead, a sale without requested_at is placed by the clocks",
+     OLD_LEDGER JUMP(
+         "2d") "clocks -2d\n"
+               "set A 1 => OK 1/0 v2\nwait 10m\n"
+               "sell o A=1 occurred=-2d => OK DEDUCTED\n"
+               "sell p A=1 occurred=-2d => INSUFFICIENT_STOCK | A 1>0 INSUFFICIENT_STOCK\n"},
+    {"a sender that has ledger time cannot date a feed by clocks that stepped ahead",
+     OLD_LEDGER "clocks 2h\n"
+                "set A 20 at=0s as-of=11s => TIME_OUT_OF_RANGE\n"
+                "set A 20 at=2h as-of=2h => OK 20/0 v2\n"},
     {"below version 5, a jump counts and the clock fields mean nothing",
      "version 1\nset A 10 => OK 10/0 v1\n"
      "adjust A -1 id=r at=0s => OK 9/0 v2\n" JUMP(
