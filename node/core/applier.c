@@ -74,6 +74,8 @@ static void learn_facts(struct applier *applier)
         .time_ms = ledger_time_ms(ledger),
         .rewound_ms = ledger_rewound_ms(ledger),
         .can_rewind = ledger_can_rewind(ledger),
+        .accepted_lead_ms = ledger_accepted_lead_ms(ledger),
+        .order_spare_ms = ledger_order_spare_ms(ledger),
         .next_due_ms = ledger_next_due_ms(ledger),
         .has_holds = ledger_has_holds(ledger),
         .oldest_confirmed_ms = ledger_oldest_confirmed_ms(ledger),

@@ -37,6 +37,8 @@ struct ledger_facts {
     int64_t time_ms;
     int64_t rewound_ms;
     bool can_rewind;
+    int64_t accepted_lead_ms;
+    int64_t order_spare_ms;
     int64_t next_due_ms;
     bool has_holds;
     int64_t oldest_confirmed_ms; /* 0: no confirmed order is open */

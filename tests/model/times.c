@@ -147,6 +147,9 @@ static void take_offset(struct model *model, int64_t offset_ms)
     int64_t wall_ms = model->time_ms + offset_ms;
     int64_t life_ms = settings_request_retention(model, wall_ms);
     model->wall_offset_ms = offset_ms;
+    if (offset_ms < 0 && model->accepted_lead_ms + offset_ms > 1000) {
+        model->accepted_lead_ms = -offset_ms;
+    }
     if (offset_ms >= 0 || goes_by_clocks(model)) {
         return;
     }

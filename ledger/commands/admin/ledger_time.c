@@ -69,6 +69,16 @@ bool ledger_can_rewind(const struct ledger *ledger)
            ledger->times.rewind_count < LIMIT_TIME_REWINDS;
 }
 
+int64_t ledger_accepted_lead_ms(const struct ledger *ledger)
+{
+    return ledger->times.accepted_lead_ms;
+}
+
+int64_t ledger_order_spare_ms(const struct ledger *ledger)
+{
+    return larger(ledger->settings.order_retention - ledger->settings.request_retention, 0);
+}
+
 /* ---- elapsed time ---- */
 
 static int64_t uncounted_size(const struct time_jump *jump)
@@ -183,8 +193,7 @@ int64_t ledger_request_purge_ms(const struct ledger *ledger, const struct ledger
 bool ledger_request_outlasts_order(const struct ledger *ledger,
                                    const struct ledger_command *command)
 {
-    int64_t spare_ms = ledger->settings.order_retention - ledger->settings.request_retention;
-    return request_lead_ms(ledger, command) > larger(spare_ms, 0);
+    return request_lead_ms(ledger, command) > ledger_order_spare_ms(ledger);
 }
 
 int64_t ledger_order_purge_ms(const struct ledger *ledger, int64_t created_ms)
@@ -217,6 +226,10 @@ static void set_wall_offset(struct ledger *ledger, int64_t offset_ms, bool is_kn
     ledger->wall_offset_ms = offset_ms;
     if (offset_ms >= 0 && is_known && ledger->times.accepted_lead_ms != 0) {
         ledger->times.accepted_lead_ms = 0;
+        save_times(ledger);
+    }
+    if (offset_ms < 0 && -offset_ms < ledger->times.accepted_lead_ms - LIMIT_CLOCK_SKEW_MS) {
+        ledger->times.accepted_lead_ms = -offset_ms; /* the lead has shrunk */
         save_times(ledger);
     }
     if (offset_ms >= 0 || accepted_lead_ms(ledger) != 0) {

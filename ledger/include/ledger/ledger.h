@@ -104,6 +104,10 @@ int64_t ledger_time_ms(const struct ledger *ledger);
 /* By how much ledger time was set back in total, and whether it can be set back once more. */
 int64_t ledger_rewound_ms(const struct ledger *ledger);
 bool ledger_can_rewind(const struct ledger *ledger);
+/* How far ledger time is ahead of the clocks whose requests it accepts as well; 0 if it is not. */
+int64_t ledger_accepted_lead_ms(const struct ledger *ledger);
+/* How much longer an order is kept than a request id. */
+int64_t ledger_order_spare_ms(const struct ledger *ledger);
 /* Sum of all outage credits, less ledger_rewound_ms. A hold kept as expiry e (hold time) ends at
  * ledger time e + credits. */
 int64_t ledger_credits_ms(const struct ledger *ledger);

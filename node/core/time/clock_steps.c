@@ -16,11 +16,6 @@ int64_t clock_steps_time(const struct clock_steps *steps, uint64_t monotonic_ms)
 void clock_steps_set_time(struct clock_steps *steps, uint64_t monotonic_ms, int64_t ledger_ms)
 {
     assert(ledger_ms > 0);
-    int64_t before_ms = clock_steps_time(steps, monotonic_ms);
-    if (steps->knows_time && ledger_ms - before_ms > LIMIT_CLOCK_STEP_MS) {
-        steps->followed_from_ms = before_ms;
-        steps->followed_to_ms = ledger_ms;
-    }
     steps->knows_time = true;
     steps->ledger_offset_ms = ledger_ms - (int64_t)monotonic_ms;
 }
@@ -50,15 +45,15 @@ uint64_t clock_steps_wait_ms(const struct clock_steps *steps, uint64_t monotonic
 }
 
 struct wall_time clock_steps_filter(const struct clock_steps *steps, uint64_t monotonic_ms,
-                                    struct wall_time wall)
+                                    struct wall_time wall, bool can_rewind)
 {
     if (!wall.is_known || !steps->is_pending || PLANTED(STEP_FOLLOWED_AT_ONCE)) {
         return wall;
     }
     int64_t ledger_ms = clock_steps_time(steps, monotonic_ms);
     /* If the clocks disagree, a single slow one determines the majority's time. */
-    bool is_disputed = !wall.is_agreed && wall.ms < ledger_ms;
-    if (is_disputed || clock_steps_wait_ms(steps, monotonic_ms) > 0) {
+    bool is_ignored = wall.ms < ledger_ms && (can_rewind || !wall.is_agreed);
+    if (is_ignored || clock_steps_wait_ms(steps, monotonic_ms) > 0) {
         wall.ms = ledger_ms;
     }
     return wall;

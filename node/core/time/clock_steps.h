@@ -24,9 +24,6 @@ struct clock_steps {
     bool is_confirmed;
     uint64_t since_ms;      /* monotonic: when the pending step was first seen */
     int64_t wall_offset_ms; /* the majority's time minus the monotonic clock, while it is pending */
-    /* The last step that ledger time followed. */
-    int64_t followed_from_ms;
-    int64_t followed_to_ms;
 };
 
 /* Records the current ledger time, which is not 0. */
@@ -39,8 +36,10 @@ void clock_steps_observe(struct clock_steps *steps, uint64_t monotonic_ms,
                          const struct wall_time *wall);
 /* How much longer the pending step is held back; 0 if there is none or it may be followed. */
 uint64_t clock_steps_wait_ms(const struct clock_steps *steps, uint64_t monotonic_ms);
-/* The time that a leader follows: `wall`, or ledger time itself while a step is held back. */
+/* The time that a leader follows: `wall`, or ledger time itself while a step is held back. If
+ * ledger time can be set back, a step back is held back until that is done. Slowing down for wrong
+ * clocks would make the times of clients with right ones lie in the future. */
 struct wall_time clock_steps_filter(const struct clock_steps *steps, uint64_t monotonic_ms,
-                                    struct wall_time wall);
+                                    struct wall_time wall, bool can_rewind);
 
 #endif

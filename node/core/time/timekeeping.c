@@ -130,23 +130,36 @@ void core_stamp_lead(struct core *core, struct ledger_entry_header *header)
     core->leader_rewound_ms = core->applier.facts.rewound_ms;
     struct wall_time wall = observe_clocks(core);
     core->leads_from_start = !core->clock_steps.knows_time;
-    wall = clock_steps_filter(&core->clock_steps, now_ms, wall);
+    wall = clock_steps_filter(&core->clock_steps, now_ms, wall, core->applier.facts.can_rewind);
     set_stamp(core, ledger_clock_lead(&core->clock, now_ms, &wall, applied_time_ms(core)), header);
+}
+
+/* Only clocks that agree can end a lead that the ledger has accepted. */
+static int64_t entry_offset_ms(const struct core *core, const struct wall_time *wall,
+                               int64_t stamp_ms)
+{
+    int64_t lead_ms = core->applier.facts.accepted_lead_ms;
+    if (!wall->is_known || (!wall->is_agreed && lead_ms != 0)) {
+        return rewound_ms(core) == core->applier.facts.rewound_ms ? -lead_ms : 0;
+    }
+    int64_t offset_ms = candidate_ms(wall) - stamp_ms;
+    return llabs(offset_ms) > LIMIT_CLOCK_STEP_MS ? offset_ms : 0;
 }
 
 void core_stamp(struct core *core, struct ledger_entry_header *header)
 {
     struct wall_time wall = observe_clocks(core);
     uint64_t now_ms = core_now_ms(core);
-    struct wall_time followed = clock_steps_filter(&core->clock_steps, now_ms, wall);
+    struct wall_time followed =
+        clock_steps_filter(&core->clock_steps, now_ms, wall, core->applier.facts.can_rewind);
     struct ledger_stamp stamp =
         ledger_clock_stamp(&core->clock, now_ms, &followed, applied_time_ms(core));
     note_ledger_time(core);
     set_stamp(core, stamp, header);
-    if (core->applier.facts.version >= LEDGER_VERSION_CLOCKS && wall.is_known) {
-        int64_t offset_ms = candidate_ms(&wall) - stamp.time_ms;
-        header->clocks.wall_offset_ms = llabs(offset_ms) > LIMIT_CLOCK_STEP_MS ? offset_ms : 0;
-        header->clocks.is_confirmed = core->clock_steps.is_confirmed && stamp.credit_ms != 0;
+    if (core->applier.facts.version >= LEDGER_VERSION_CLOCKS) {
+        header->clocks.wall_offset_ms = entry_offset_ms(core, &wall, stamp.time_ms);
+        header->clocks.is_confirmed =
+            wall.is_known && core->clock_steps.is_confirmed && stamp.credit_ms != 0;
     }
 }
 
@@ -215,21 +228,16 @@ int64_t core_wall_offset_ms(const struct core *core)
 
 struct request_times core_request_times(const struct core *core)
 {
-    const struct clock_steps *steps = &core->clock_steps;
-    if (core->applier.facts.version >= LEDGER_VERSION_CLOCKS) {
+    const struct ledger_facts *facts = &core->applier.facts;
+    int64_t offset_ms = facts->version < LEDGER_VERSION_CLOCKS ? core_wall_offset_ms(core) : 0;
+    if (offset_ms <= LIMIT_CLOCK_STEP_MS ||
+        offset_ms + LEDGER_REQUEST_MARGIN_MS > facts->order_spare_ms) {
         return (struct request_times){0};
     }
-    int64_t offset_ms = core_wall_offset_ms(core);
-    if (offset_ms > LIMIT_CLOCK_STEP_MS) {
-        int64_t now_ms = clock_steps_time(steps, core_now_ms(core));
-        return (struct request_times){.after_ms = now_ms + LEDGER_REQUEST_MARGIN_MS,
-                                      .until_ms = now_ms + offset_ms + LEDGER_REQUEST_MARGIN_MS,
-                                      .mean_ms = now_ms};
-    }
-    /* The step has aged the records of those requests, so their retries must age with them. */
-    return (struct request_times){.after_ms = steps->followed_from_ms + LEDGER_REQUEST_MARGIN_MS,
-                                  .until_ms = steps->followed_to_ms,
-                                  .mean_ms = steps->followed_from_ms};
+    int64_t now_ms = clock_steps_time(&core->clock_steps, core_now_ms(core));
+    return (struct request_times){.after_ms = now_ms + LEDGER_REQUEST_MARGIN_MS,
+                                  .until_ms = now_ms + offset_ms + LEDGER_REQUEST_MARGIN_MS,
+                                  .mean_ms = now_ms};
 }
 
 static bool may_rewind(const struct core *core, int64_t to_ms, struct error *why)

@@ -26,7 +26,10 @@ int64_t core_wall_offset_ms(const struct core *core);
 
 /* Below version 5, the ledger refuses a requested_at that is far ahead of ledger time, although the
  * sender's clock may be the right one. So the leader replaces a requested_at in (after_ms,
- * until_ms] by mean_ms. That field is not part of a request's hash. */
+ * until_ms] by mean_ms. That field is not part of a request's hash.
+ *
+ * Following the step purges request ids early. So this applies only to commands whose retries are
+ * recognized by their order, and only if the order outlasts the step. */
 struct request_times {
     int64_t after_ms;
     int64_t until_ms;

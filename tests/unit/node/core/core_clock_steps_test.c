@@ -169,6 +169,20 @@ static void a_lasting_step_back_only_slows_ledger_time(void **state)
     world_free(world);
 }
 
+static void from_version_5_on_a_step_back_waits_for_a_confirmation(void **state)
+{
+    (void)state;
+    struct world *world = running_world(1);
+    raise_version(world);
+    set_clocks(world, 1, -HOUR_MS);
+    for (int i = 0; i < 3; i++) {
+        skip_time(world, 20 * MINUTE_MS);
+        assert_offset(world, 0);
+    }
+    assert_warning(leader_of(world), "holdfast cluster confirm-time");
+    world_free(world);
+}
+
 static void a_confirmation_ends_the_wait_for_that_step_only(void **state)
 {
     (void)state;
@@ -279,6 +293,25 @@ static void a_confirmation_sets_ledger_time_back_for_good(void **state)
     }
 }
 
+static void only_clocks_that_agree_end_an_accepted_lead(void **state)
+{
+    (void)state;
+    struct world *world = running_world(3);
+    raise_version(world);
+    restart_all(world, HOUR_MS, 48 * HOUR_MS);
+    set_clocks(world, 2, 0);
+    world_write(world, 1);
+    assert_true(leader_of(world)->applier.facts.accepted_lead_ms > 47 * HOUR_MS);
+    world_crash(world, 2, SIM_LOSE_ALL); /* one right clock and one wrong clock remain */
+    skip_time(world, MINUTE_MS);
+    world_write(world, 1);
+    assert_true(leader_of(world)->applier.facts.accepted_lead_ms > 47 * HOUR_MS);
+    set_clocks(world, 1, 48 * HOUR_MS);
+    world_write(world, 1);
+    assert_int_equal(leader_of(world)->applier.facts.accepted_lead_ms, 0);
+    world_free(world);
+}
+
 static void below_version_5_ledger_time_is_not_set_back(void **state)
 {
     (void)state;
@@ -296,15 +329,12 @@ static void below_version_5_the_leader_replaces_request_times(void **state)
 {
     (void)state;
     struct world *world = running_world(1);
-    set_clocks(world, 1, YEAR_MS);
-    int64_t requested_ms = true_time_ms(world) + YEAR_MS;
-    for (int i = 0; i < 2; i++) { /* during the wait, and for a retry after the step */
-        struct request_times times = core_request_times(leader_of(world));
-        assert_in_range(requested_ms, times.after_ms + 1, times.until_ms);
-        assert_in_range(llabs(times.mean_ms - true_time_ms(world)), 0, 16 * MINUTE_MS);
-        skip_time(world, 15 * MINUTE_MS);
-    }
-    assert_true(core_request_times(leader_of(world)).until_ms < true_time_ms(world) + YEAR_MS);
+    set_clocks(world, 1, YEAR_MS); /* following that would purge the orders */
+    assert_int_equal(core_request_times(leader_of(world)).until_ms, 0);
+    set_clocks(world, 1, 48 * HOUR_MS);
+    struct request_times times = core_request_times(leader_of(world));
+    assert_in_range(true_time_ms(world) + (48 * HOUR_MS), times.after_ms + 1, times.until_ms);
+    assert_in_range(llabs(times.mean_ms - true_time_ms(world)), 0, MINUTE_MS);
     raise_version(world);
     assert_int_equal(core_request_times(leader_of(world)).until_ms, 0);
     world_free(world);
@@ -339,6 +369,8 @@ int main(void)
         cmocka_unit_test(one_slow_clock_of_two_is_neither_blamed_on_the_other_nor_followed),
         cmocka_unit_test(a_restarted_node_learns_of_the_step_from_its_peers),
         cmocka_unit_test(a_confirmation_sets_ledger_time_back_for_good),
+        cmocka_unit_test(from_version_5_on_a_step_back_waits_for_a_confirmation),
+        cmocka_unit_test(only_clocks_that_agree_end_an_accepted_lead),
         cmocka_unit_test(below_version_5_ledger_time_is_not_set_back),
         cmocka_unit_test(below_version_5_the_leader_replaces_request_times),
         cmocka_unit_test(an_earlier_release_gets_no_new_field),

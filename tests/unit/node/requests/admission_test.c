@@ -348,6 +348,43 @@ static void test_an_atomic_execute_judges_forms_first(void **state)
 }
 
 /* Each command for itself, or all of them. */
+/* Returns the requested_at with which a Reserve from second 5000 goes into the log. */
+static int64_t admitted_request_time(Holdfast__V1__ReserveRequest request)
+{
+    Google__Protobuf__Timestamp at = GOOGLE__PROTOBUF__TIMESTAMP__INIT;
+    at.seconds = 5000;
+    request.requested_at = &at;
+    request.request_id = (char *)(uintptr_t)"r-1";
+    struct buffer message = pack(&request.base);
+    struct admission *admission = admission_new();
+    struct admitted admitted = {.ledger_version = 4, .times = {4000000, 6000000, 400000}};
+    struct error error;
+    assert_true(
+        admission_command(admission, LEDGER_RESERVE, buffer_bytes(&message), &admitted, &error));
+    const struct ledger_commands commands = {.count = 1,
+                                             .encoded = buffer_bytes(&admitted.encoded)};
+    struct ledger_entry_reader reader = ledger_batch_open(&commands);
+    struct ledger_command_lines lines = {0};
+    struct ledger_command command;
+    assert_true(ledger_entry_next(&reader, &command, &lines, &error));
+    ledger_command_lines_free(&lines);
+    buffer_free(&admitted.encoded);
+    buffer_free(&message);
+    admission_free(admission);
+    return command.requested_at_ms;
+}
+
+static void test_a_request_time_is_replaced_only_if_the_order_recognizes_retries(void **state)
+{
+    (void)state;
+    Holdfast__V1__Line line = line_of("sku", 1);
+    Holdfast__V1__Line *lines[] = {&line};
+    Holdfast__V1__ReserveRequest request = reserve_of(lines, 1);
+    assert_int_equal(admitted_request_time(request), 400000);
+    request.mode = HOLDFAST__V1__RESERVE_REQUEST__MODE__SET_LINES;
+    assert_int_equal(admitted_request_time(request), 5000000);
+}
+
 static void test_an_execute_is_resent_in_part_or_as_a_whole(void **state)
 {
     (void)state;
@@ -445,6 +482,7 @@ int main(void)
         cmocka_unit_test(test_a_message_of_nothing_but_parts_is_bounded),
         cmocka_unit_test(test_execute_names_the_command),
         cmocka_unit_test(test_an_atomic_execute_judges_forms_first),
+        cmocka_unit_test(test_a_request_time_is_replaced_only_if_the_order_recognizes_retries),
         cmocka_unit_test(test_an_execute_is_resent_in_part_or_as_a_whole),
         cmocka_unit_test(test_what_orders_ask_for_is_counted),
     };

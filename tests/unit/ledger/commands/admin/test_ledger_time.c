@@ -186,6 +186,11 @@ static const struct fixture_case cases[] = {
      OLD_LEDGER "clocks 2h\n"
                 "set A 20 at=0s as-of=11s => TIME_OUT_OF_RANGE\n"
                 "set A 20 at=2h as-of=2h => OK 20/0 v2\n"},
+    {"a lead that has shrunk does not grow again without a check",
+     OLD_LEDGER JUMP("365d") "clocks -365d\ntick\nclocks -100d\ntick\nwait 5d\n"
+                             "adjust A -1 at=-100d => OK 9/0 v2\n"
+                             "clocks -365d\n"
+                             "adjust A -1 at=-365d => REQUEST_EXPIRED\n"},
     {"below version 5, a jump counts and the clock fields mean nothing",
      "version 1\nset A 10 => OK 10/0 v1\n"
      "adjust A -1 id=r at=0s => OK 9/0 v2\n" JUMP(
