@@ -153,7 +153,8 @@ void pending_call_propose(struct requests *requests, struct rpc_call *call,
                      .data = admitted->encoded,
                      .command_count = admitted->command_count,
                      .line_count = admitted->line_count,
-                     .caller = admitted->turn},
+                     .caller = admitted->turn,
+                     .is_revocation = !admitted->needs_disk_reserve},
         .requests = requests,
         .call = call,
         .shape = shape,
@@ -278,6 +279,18 @@ static void step_of_read(const struct pending_read *pending, const char *name)
     }
 }
 
+/* A fenced node hears from no leader again, so it reports the time since its last applied entry. */
+static bool find_stale_age(const struct core *core, uint64_t *age_ms)
+{
+    if (!core->is_fenced) {
+        return core_state_age(core, age_ms);
+    }
+    int64_t applied_ms = core->applier.facts.time_ms;
+    int64_t now_ms = core->env.wall_ms(core->env.context);
+    *age_ms = now_ms > applied_ms ? (uint64_t)(now_ms - applied_ms) : 0;
+    return applied_ms != 0;
+}
+
 static bool read_answer(struct state_read *read, struct error *error)
 {
     struct pending_read *pending = (struct pending_read *)read;
@@ -285,7 +298,7 @@ static bool read_answer(struct state_read *read, struct error *error)
     bool stale = read->consistency == READ_STALE;
     step_of_read(pending, "read");
     uint64_t age_ms = 0;
-    if (stale && !core_state_age(requests->core, &age_ms)) {
+    if (stale && !find_stale_age(requests->core, &age_ms)) {
         rpc_call_fail(pending->call, RPC_UNAVAILABLE,
                       "this node has had no contact with a leader since it started, so the age of "
                       "its state is unknown; try again later or use another node");
@@ -404,12 +417,24 @@ static bool refused_if(struct rpc_call *call, bool is_full)
     return is_full;
 }
 
-bool pending_call_refused_unread(struct requests *requests, struct rpc_call *call,
-                                 size_t message_bytes, uint32_t turn)
+bool pending_call_refused_for_disk(struct requests *requests, struct rpc_call *call)
 {
     struct error why;
-    if (disk_watch_refuses(requests->core->disk_watch, &why)) {
-        rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "%s; nothing was executed", why.text);
+    if (!disk_watch_refuses(requests->core->disk_watch, &why)) {
+        return false;
+    }
+    rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "%s; nothing was executed", why.text);
+    return true;
+}
+
+bool pending_call_refused_unread(struct requests *requests, struct rpc_call *call,
+                                 size_t message_bytes, uint32_t turn, bool may_revoke)
+{
+    if (requests->core->is_fenced) {
+        peers_refuse_call(requests->peers, call, "");
+        return true;
+    }
+    if (!may_revoke && pending_call_refused_for_disk(requests, call)) {
         return true;
     }
     return refused_if(call, proposer_is_full(requests->core->proposer, turn, message_bytes));
