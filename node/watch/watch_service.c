@@ -5,12 +5,10 @@
  * any node has reported, so a position beyond the end of the state must be invalid. The caller is
  * authorized against the same state.
  *
- * The call can fail with these statuses:
- * - OUT_OF_RANGE: the feed cannot be resumed from the position.
- * - INVALID_ARGUMENT: the request is malformed.
- * - FAILED_PRECONDITION: the ledger is at version 1, which has no change feed.
- * - RESOURCE_EXHAUSTED: there are too many streams.
- * - UNAVAILABLE: there is no leader, or this node is stopping, removed, cut off or damaged.
+ * Possible failures, each answered: a position that can't be gone on from (OUT_OF_RANGE); a request
+ * that is none (INVALID_ARGUMENT); a ledger of version 1, which has no order of changes
+ * (FAILED_PRECONDITION); too many streams (RESOURCE_EXHAUSTED); no leader, a node that stops, was
+ * removed, is fenced or cut off, or has a damaged state (UNAVAILABLE).
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -258,7 +256,7 @@ void watch_service_begin(void *context, struct rpc_call *call, struct bytes mess
         .request = request,
         .ahead_ms = ahead_ms,
     };
-    if (core_read(requests->core, &watch->read)) {
+    if (!requests->core->is_fenced && core_read(requests->core, &watch->read)) {
         requests_note_cancel(call, &watch->read.cancelled);
     } else {
         begin_failed(&watch->read, READ_UNANSWERED);
@@ -367,6 +365,8 @@ void watch_service_upkeep(struct watches *watches)
     }
     if (requests->core->removed_index != 0) {
         why = "this node is no longer a member of the cluster";
+    } else if (requests->core->is_fenced) {
+        why = "this node is fenced, because another cluster has replaced its cluster";
     } else if (!core_has_usable_state(requests->core)) {
         why = "the state of this node is being repaired";
     } else if (!core_state_age(requests->core, &age_ms) ||

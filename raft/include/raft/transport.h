@@ -86,14 +86,13 @@ struct transport_config {
     size_t send_bytes; /* send queue limit per connection; 0 for LIMIT_PEER_SEND_BYTES */
 };
 
-/* A running node of a related cluster: either the predecessor that this cluster was recovered from,
- * or a successor that was recovered from this cluster. */
+/* A running node of an ancestor of this cluster, or of a cluster that descends from it. */
 struct transport_relative {
     uint64_t cluster_id;
     uint64_t node_id;
     const char *address;
     bool is_fenced;
-    bool replaces_predecessor;
+    bool replaces_predecessor; /* it is the direct successor, and declared a replacement */
 };
 
 struct transport_events {
@@ -127,8 +126,11 @@ struct transport_events {
      * refused or timed out, or the other end violated the protocol. Reports are deduplicated and
      * rate-limited. May be NULL. */
     void (*turned_away)(void *context, const char *who, const char *reason);
-    /* Called when a node of the predecessor cluster connects, before it is refused. May be NULL.
-     * Must not close the transport. */
+    /* Returns true if this cluster descends from the given one, through any number of recoveries.
+     * May be NULL if only the predecessor is known. */
+    bool (*is_ancestor)(void *context, uint64_t cluster_id);
+    /* Called when a node of an ancestor cluster connects, before it is refused. May be NULL. Must
+     * not close the transport. */
     void (*met_predecessor)(void *context, const struct transport_relative *node);
     /* Called, in addition to `refused`, when a node of a successor cluster answers at a member's
      * address. Only outgoing connections trigger it, so with TLS the other end has proved that it
