@@ -1,7 +1,9 @@
 /*
- * admission.c - a request becomes a command (command_reader.c). Then the ledger is asked whether
- * the command's form is good, and whether its own version has such a command; the callers of this
- * whether it may be sent; and it is encoded, while the message that it views still stands.
+ * admission.c - see admission.h.
+ *
+ * Each command is decoded (command_reader.c), validated by the ledger, checked against the
+ * cluster's ledger version, and passed to the caller's hooks. It is encoded immediately afterwards,
+ * because the decoded command points into the request message.
  */
 #include "admission.h"
 
@@ -14,8 +16,8 @@
 #include "holdfast/v1/ledger.pb-c.h"
 #include "read_only.h"
 
-/* The log has fixed widths where a message has few bytes or none: with this and twice the message
- * nearly all commands are encoded without growing. */
+/* The log uses fixed-width fields where protobuf uses few bytes or none. A buffer of twice the
+ * message's size plus this margin holds nearly every command without growing. */
 #define ROOM_BYTES 64
 
 struct admission {
@@ -48,7 +50,7 @@ struct hot_skus *admission_hot_skus(const struct admission *admission)
 /* The command that is being read. */
 struct filling {
     struct admission *admission;
-    const char *request; /* what its message is called; NULL: nothing was read yet */
+    const char *request; /* name of the request message; NULL until one is read */
     struct ledger_command command;
 };
 
@@ -79,7 +81,7 @@ static void count_skus(const struct filling *filling)
     }
 }
 
-/* Who does it can't be chosen, where that is known. */
+/* Replaces the command's actor with the authenticated user, if there is one. */
 static void sign(struct ledger_command *command, const struct admitted *admitted)
 {
     if (admitted->actor.len > 0) {
@@ -87,7 +89,7 @@ static void sign(struct ledger_command *command, const struct admitted *admitted
     }
 }
 
-/* Once its form is good. */
+/* Checks a valid command against the caller's permissions, its rate limits and read-only mode. */
 static bool may_be_sent(const struct ledger_command *command, const struct admitted *admitted,
                         struct error *error)
 {
@@ -99,7 +101,7 @@ static bool may_be_sent(const struct ledger_command *command, const struct admit
         return false;
     }
     return admitted->read_only == NULL || read_only_allows(command) ||
-           command->kind == LEDGER_BATCH || /* each of its commands was asked for */
+           command->kind == LEDGER_BATCH || /* a batch's commands were checked one by one */
            error_refuse(error, ERROR_PRECONDITION, "%s", admitted->read_only);
 }
 
@@ -124,7 +126,7 @@ static bool admit(struct filling *filling, struct admitted *admitted, struct err
                              admitted->ledger_version >= LEDGER_VERSION_REQUEST_OWNERS;
     sign(command, admitted);
     if (!ledger_command_check(command, &form, error) && form.verdict != LEDGER_OVERFLOW) {
-        return false; /* a sum that overflows is the ledger's to answer, with a verdict */
+        return false; /* an overflow is admitted, because the ledger reports it as a verdict */
     }
     if (form.since > admitted->ledger_version) {
         return refuse_early(filling, form.since, admitted->ledger_version, error);
@@ -152,18 +154,19 @@ bool admission_command(struct admission *admission, enum ledger_command_kind kin
     return fill(&filling, &reading, kind, message) && admit(&filling, admitted, error);
 }
 
-/* ---- many in one call ---- */
+/* ---- Execute ---- */
 
 struct batch {
     struct filling filling;
     struct admitted *admitted;
     size_t count;
     bool atomic;
-    struct ledger_command whole; /* what it says of all its commands together */
+    struct ledger_command whole; /* the fields that apply to the whole batch */
 };
 
-/* The fields of the request itself; they may stand after the commands, where one was added to a
- * request that is sent again. */
+/* The visitor for the first pass over an ExecuteRequest. Counts the commands and reads the other
+ * fields. This needs its own pass, because those fields may follow the commands, as when a client
+ * appends `resent` to a retry. */
 static bool look_over_batch(void *context, struct message_reading *reading,
                             const ProtobufCFieldDescriptor *field, uint64_t value,
                             struct bytes part)
@@ -185,7 +188,8 @@ static bool look_over_batch(void *context, struct message_reading *reading,
     return true;
 }
 
-/* The one member of Command's oneof that stands there; of several the last, as protobuf has it. */
+/* Decodes the member of Command's oneof. If there are several, the last one wins, as in
+ * protobuf. */
 static bool take_member(void *context, struct message_reading *reading,
                         const ProtobufCFieldDescriptor *field, uint64_t value, struct bytes part)
 {
@@ -210,7 +214,9 @@ static bool take_command(void *context, struct message_reading *reading,
     if (batch->filling.request == NULL) {
         return error_set(error, "commands[%u] is empty", at);
     }
-    if (batch->atomic) { /* all of them together are judged later; what is encoded must have form */
+    /* For an atomic batch, admit_whole does the full validation later. Here each command is checked
+     * and encoded as a member of the batch. */
+    if (batch->atomic) {
         sign(&batch->filling.command, batch->admitted);
         if (!ledger_member_check(&batch->filling.command, error) ||
             !may_be_sent(&batch->filling.command, batch->admitted, error)) {
@@ -228,7 +234,7 @@ static bool take_command(void *context, struct message_reading *reading,
            error_set(error, "commands[0..%u] have more than %d lines in total", at, LIMIT_LINES);
 }
 
-/* All of them as one command of the log. */
+/* Admits an atomic batch as a single LEDGER_BATCH command. */
 static bool admit_whole(struct batch *batch, struct bytes message, struct admitted *admitted,
                         struct error *error)
 {
@@ -243,7 +249,7 @@ static bool admit_whole(struct batch *batch, struct bytes message, struct admitt
                                .follower = admitted->follower};
     const ProtobufCMessageDescriptor *descriptor = &holdfast__v1__execute_request__descriptor;
     batch->admitted = &members;
-    admitted->follower = NULL; /* its members are followed, and not the whole once more */
+    admitted->follower = NULL; /* trace the batch's commands, but not the batch itself */
     bool good = message_read(&reading, descriptor, message, take_command, batch);
     if (good) {
         admitted->needs_disk_reserve = members.needs_disk_reserve;

@@ -1,13 +1,13 @@
 /*
- * admission.h - from a client's protobuf to the ledger's command: decode, check every rule of form,
- * encode for the log.
+ * admission.h - turns a client's protobuf request into ledger commands: decodes it, validates it,
+ * and encodes it for the log.
  *
- * What passes here is a command that the ledger may judge; what does not has changed nothing, and
- * is refused with INVALID_ARGUMENT, or, where the error is an ERROR_PRECONDITION,
- * FAILED_PRECONDITION.
+ * An admitted command is well-formed and ready for the ledger to evaluate. A rejected request has
+ * changed nothing. The caller fails it with FAILED_PRECONDITION if the error's kind is
+ * ERROR_PRECONDITION, and otherwise with INVALID_ARGUMENT.
  *
- * Ownership: the admission object holds scratch memory that is reused from call to call. Threads:
- * one at a time.
+ * Ownership: the admission object holds scratch memory that is reused from call to call.
+ * Threads: one thread at a time.
  */
 #ifndef NODE_ADMISSION_H
 #define NODE_ADMISSION_H
@@ -19,31 +19,36 @@
 
 struct admission;
 
-/* Sees each command when its form is good, and may say which trace it belongs to; `place` is the
- * command's among those of the call. */
+/* A hook that is called for each valid command, and may set the command's trace id. `place` is the
+ * command's index within the call. */
 struct command_follower {
     void (*take)(const struct command_follower *follower, uint32_t place,
                  struct ledger_command *command);
 };
 
-/* Commands in the form of the log, one after the other. */
+/* The parameters and the result of admitting one call. The result is `encoded`, which holds the
+ * commands back to back in the log's format. */
 struct admitted {
-    /* Set by the caller: */
-    bool resent;             /* the call was sent before, whatever its message says */
-    uint32_t turn;           /* whose turn they take: call_turn_of */
-    unsigned ledger_version; /* of the leader's state: what is of a later one is refused */
-    /* Who sends them, whatever they say themselves; empty: as they say. */
+    /* The caller sets the members from here to `times`. */
+    bool resent;             /* the call is a retry, regardless of the message's flag */
+    uint32_t turn;           /* the caller's fair-queuing key, from call_turn_of */
+    unsigned ledger_version; /* the leader's version; commands that need a later one fail */
+    /* The authenticated user, which overrides the actor in each command. If it is empty, the
+     * commands keep their own actors. */
     struct bytes actor;
-    /* May they? Asked of each command; false: an error. NULL: nobody asks. */
+    /* Authorizes one command. Returns false, with an error, to reject it. NULL skips
+     * authorization. */
     bool (*judge)(void *judgement, const struct ledger_command *command, struct error *error);
     void *judgement;
-    /* Is there room for a command of an Execute? false: an error. NULL: nobody counts them. */
+    /* Counts one command of an Execute against the caller's rate limits. Returns false, with an
+     * error, to reject it. NULL skips the count. */
     bool (*count)(void *counting, enum ledger_command_kind kind, struct error *error);
     void *counting;
-    /* Why commands are refused unless read_only_allows them; NULL: they are not. */
+    /* The error message for commands that read_only_allows does not exempt. NULL unless the ledger
+     * is read-only. */
     const char *read_only;
-    const struct command_follower *follower; /* NULL: nobody follows them */
-    /* A requested_at in (after_ms, until_ms] is replaced by mean_ms: core_request_times. */
+    const struct command_follower *follower; /* NULL if tracing is off */
+    /* A requested_at in (after_ms, until_ms] is replaced by mean_ms. See core_request_times. */
     struct {
         int64_t after_ms;
         int64_t until_ms;
@@ -58,13 +63,15 @@ struct admitted {
 
 struct admission *admission_new(void);
 void admission_free(struct admission *admission);
-/* What the orders that have passed ask for. The admission's. */
+/* Returns the per-SKU counts of admitted orders. The admission object owns them. */
 struct hot_skus *admission_hot_skus(const struct admission *admission);
 
-/* One request of the given kind: message is the kind's own request message. Appends to admitted. */
+/* Admits one command and appends it to `admitted`. `message` is the request message for `kind`,
+ * such as a ReserveRequest. Returns false if the command is rejected. */
 bool admission_command(struct admission *admission, enum ledger_command_kind kind,
                        struct bytes message, struct admitted *admitted, struct error *error);
-/* An ExecuteRequest. The error names the command by its place, from 0. */
+/* Admits the commands of an ExecuteRequest. Returns false if any is rejected; the error then names
+ * the command by its zero-based index. */
 bool admission_execute(struct admission *admission, struct bytes message, struct admitted *admitted,
                        struct error *error);
 

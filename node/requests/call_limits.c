@@ -1,9 +1,12 @@
 /*
- * call_limits.c - accounts, found by a hash of whose they are, each with a bucket for each of its
- * limits. One that nobody uses any more gives its place to another.
+ * call_limits.c - see call_limits.h.
  *
- * The happy path: call_limits_count_in -> account_of, remembered -> has_room -> take. A state that
- * can't be read ends the process.
+ * Each caller has an account, which holds a token bucket and an in-flight count for each of its
+ * limits. The accounts are kept in a set-associative table, keyed by a hash of the user name or
+ * address. A new caller evicts the least recently used account of its set that has no calls in
+ * flight.
+ *
+ * Errors from reading a user's limits are handled by node_has_read.
  */
 #include "call_limits.h"
 
@@ -18,11 +21,13 @@
 #include "services/service.h"
 #include "token_bucket.h"
 
-/* As many callers as there are connections; each takes some 400 bytes once it is used. */
+/* The table has one slot for each possible connection. A slot takes about 400 bytes once it is
+ * used. */
 #define SETS 512
 #define WAYS 8
 
-/* The bucket counts bytes, 1,024 a second at least: so many are a call. */
+/* The cost of one call in tokens. A token bucket counts bytes, and its minimum rate is 1,024 per
+ * second. */
 #define CALL_BYTES 1024u
 _Static_assert((uint64_t)LIMIT_CALL_RATE *CALL_BYTES <= 1u << 30,
                "a bucket holds the largest burst");
@@ -30,20 +35,20 @@ _Static_assert((uint64_t)LIMIT_CALL_RATE *CALL_BYTES <= 1u << 30,
 #define ALL_METHODS SIZE_MAX
 
 struct limit {
-    size_t method; /* its place in the service */
+    size_t method; /* index in the service's method table, or ALL_METHODS */
     uint32_t per_second;
     struct token_bucket bucket;
-    uint32_t at_once; /* 0: any */
+    uint32_t at_once; /* maximum calls in flight; 0 means unlimited */
     uint32_t under_way;
 };
 
 struct account {
     struct hash128 key;
     bool is_used;
-    bool is_known;    /* its limits are those of the ledger, as of: */
-    uint64_t changes; /* of users */
+    bool is_known;    /* true once a user's limits have been loaded from the ledger */
+    uint64_t changes; /* facts.users_changed at the time of that load */
     uint64_t last_ms;
-    uint32_t calls; /* under way */
+    uint32_t calls; /* number of calls in flight */
     uint32_t count;
     struct limit limits[LIMIT_CALL_LIMITS];
 };
@@ -52,14 +57,14 @@ struct call_limits {
     const struct peers *peers;
     const struct service *service;
     uv_loop_t *loop;
-    struct ledger_limit of_address;      /* nothing but 0: there is none */
-    size_t methods[LEDGER_CLIENT_KINDS]; /* by kind of command */
+    struct ledger_limit of_address;      /* the limit per address; all zero if there is none */
+    size_t methods[LEDGER_CLIENT_KINDS]; /* method index for each command kind */
     struct account accounts[SETS][WAYS];
 };
 
-/* ---- whose call it is ---- */
+/* ---- identifying the caller ---- */
 
-/* NULL: who calls has not said who it is, or nobody asks here. */
+/* Returns the authenticated user, or NULL if the caller is anonymous or access control is off. */
 static const struct caller *user_of(const struct rpc_call *call)
 {
     const struct caller *caller = rpc_call_caller(call);
@@ -68,9 +73,13 @@ static const struct caller *user_of(const struct rpc_call *call)
     return is_user ? caller : NULL;
 }
 
-/* Whose call another node has handed on; NULL: nobody has. Whoever else says so makes it up, to be
- * counted as somebody else. A node shows its certificate; where some have none yet, it calls from
- * where one of them has connected to the nodes' port. */
+/*
+ * Returns the original client's address if another node forwarded the call, and otherwise NULL.
+ *
+ * The metadata is trusted only if it comes from a node, because a client could forge it to be
+ * counted as another caller. A node is recognized by its certificate. While TLS is not required, it
+ * is also recognized by calling from a host that has a connection to the peer port.
+ */
 static const char *handed_on_for(const struct peers *peers, const struct rpc_call *call)
 {
     const char *client = rpc_call_metadata(call, METADATA_FORWARDED);
@@ -93,7 +102,8 @@ uint32_t call_turn_of(const struct peers *peers, const struct rpc_call *call)
 
 /* ---- accounts ---- */
 
-/* NULL: all places are taken by callers with calls under way. */
+/* Finds or creates an account. `kind` is 'u' if `who` is a user name, and 'a' if it is an address.
+ * Returns NULL if every slot of the set belongs to a caller with calls in flight. */
 static struct account *find(struct call_limits *limits, char kind, const char *who, uint64_t now_ms)
 {
     struct hash128 key = hash128_of(bytes_of_string(who));
@@ -128,7 +138,8 @@ static size_t method_by_name(const struct call_limits *limits, struct bytes name
     return ALL_METHODS;
 }
 
-/* What was counted stays so where the same method had a limit before. */
+/* Builds a limit from its definition. If `before` had a limit for the same method, its usage
+ * carries over. */
 static struct limit make_limit(const struct call_limits *limits, const struct account *before,
                                const struct ledger_limit *from)
 {
@@ -159,7 +170,8 @@ static void set_limits(const struct call_limits *limits, struct account *account
     }
 }
 
-/* As the ledger has them now. While it can't be asked those from before hold. */
+/* Reloads a user's limits from the ledger if any user has changed. The previous limits stay in
+ * effect while the ledger cannot be read. */
 static void learn_limits(const struct call_limits *limits, struct account *account,
                          const char *name)
 {
@@ -184,7 +196,7 @@ static void learn_limits(const struct call_limits *limits, struct account *accou
     set_limits(limits, account, own, found ? user.limits.count : 0);
 }
 
-/* NULL: this call is on nobody's account. */
+/* Returns the account that the call is charged to, or NULL if there is none. */
 static struct account *account_of(struct call_limits *limits, const struct rpc_call *call)
 {
     const struct caller *user = user_of(call);
@@ -239,14 +251,15 @@ static uint64_t now_ns(void)
     return uv_hrtime();
 }
 
-/* Until the next call may come; 0: it may now. */
+/* Returns the milliseconds until the rate limit allows another call, or 0 if it does now. */
 static uint64_t wait_of(const struct limit *limit)
 {
     uint64_t wait_ns = limit->per_second != 0 ? token_bucket_wait_ns(&limit->bucket, now_ns()) : 0;
     return (wait_ns + 999999) / 1000000;
 }
 
-/* False: and after how long there may be; 0: nobody can tell. */
+/* Returns true if the account's limits allow another call of `method`. Otherwise *wait_ms is the
+ * delay before a retry, or 0 if the delay is unknown. */
 static bool has_room(const struct call_limits *limits, const struct account *account, size_t method,
                      uint64_t *wait_ms, struct error *error)
 {
@@ -276,7 +289,8 @@ bool call_limits_count_in(struct call_limits *limits, struct rpc_call *call, siz
         return true;
     }
     uint64_t wait_ms;
-    rpc_call_set_metadata(call, RPC_LIMITED_MARK, "1"); /* so its reads come one by one */
+    /* This mark tells the client not to combine its reads into batches. */
+    rpc_call_set_metadata(call, RPC_LIMITED_MARK, "1");
     if (!has_room(limits, account, method, &wait_ms, &denial->why)) {
         denial->status = RPC_RESOURCE_EXHAUSTED;
         rpc_call_set_pause(call, wait_ms);
@@ -294,7 +308,8 @@ bool call_limits_count_in(struct call_limits *limits, struct rpc_call *call, siz
     return true;
 }
 
-/* A limit that is newer than the call has not counted it. */
+/* A limit that was added after the call began has not counted the call, so `under_way` may already
+ * be 0. */
 void call_limits_count_out(void *context, size_t method)
 {
     struct account *account = context;
@@ -307,7 +322,7 @@ void call_limits_count_out(void *context, size_t method)
     }
 }
 
-/* ---- an Execute ---- */
+/* ---- Execute ---- */
 
 struct call_batch call_batch_of(const struct call_limits *limits, const struct rpc_call *call)
 {
@@ -323,7 +338,8 @@ bool call_batch_count(void *context, enum ledger_command_kind kind, struct error
         if (!is_about(limit, batch->limits->methods[kind]) || limit->per_second == 0) {
             continue;
         }
-        /* In all there was room for the call itself. */
+        /* Check each per-method limit once, at the first command that it covers. The limit on all
+         * methods was already checked for the Execute call itself. */
         bool is_first = batch->counts[i]++ == 0;
         batch->wait_ms = is_first && limit->method != ALL_METHODS ? wait_of(limit) : 0;
         if (batch->wait_ms > 0) {
@@ -340,13 +356,13 @@ void call_batch_take(const struct call_batch *batch)
         struct limit *limit = &account->limits[i];
         size_t calls = batch->counts[i];
         if (limit->method == ALL_METHODS && calls > 0) {
-            calls--; /* the call itself was one */
+            calls--; /* the Execute call itself has already been charged */
         }
         token_bucket_take(&limit->bucket, now_ns(), calls * CALL_BYTES);
     }
 }
 
-/* ---- start ---- */
+/* ---- creation ---- */
 
 struct call_limits *call_limits_new(const struct peers *peers, const struct service *service,
                                     uv_loop_t *loop)

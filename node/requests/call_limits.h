@@ -1,17 +1,21 @@
 /*
- * call_limits.h - how much each caller may ask of this node: calls a second, and calls under way;
- * in all, and of a method. A user's own limits stand in the ledger (ledger/user.h); others have
- * those of this node's options, by the address that they call from.
+ * call_limits.h - per-caller limits on calls per second and on calls in flight. A limit applies
+ * either to one method or to all methods together.
  *
- *   headers that are good ─► call_limits_count_in    is there room for one more?
- *   an Execute's commands ─► call_limits_count       each is a call, too
- *   the call is gone      ─► call_limits_count_out
+ * A user's limits are stored in the ledger (ledger/user.h). Other callers are limited by their
+ * address, according to this node's options.
  *
- * Only methods of the Ledger count: whoever looks after the cluster must get through. What a node
- * hands on counts at the leader again for a user, whose limits so hold for commands in all; but not
- * for an address.
+ *   call_limits_count_in    checks and counts a call once its headers are accepted
+ *   call_batch_count        counts each command of an Execute as a call
+ *   call_limits_count_out   records that a call has ended
  *
- * Threads: the loop's. A refusal is RESOURCE_EXHAUSTED: nothing was executed.
+ * Only methods of the Ledger service are limited, so that cluster administration always gets
+ * through. The leader counts a user's forwarded calls again, so a user's limits on commands apply
+ * across the cluster. Limits by address are not applied to forwarded calls.
+ *
+ * A call that exceeds a limit fails with RESOURCE_EXHAUSTED and is not executed.
+ *
+ * Threads: event loop only.
  */
 #ifndef NODE_CALL_LIMITS_H
 #define NODE_CALL_LIMITS_H
@@ -23,29 +27,32 @@ struct call_limits;
 struct peers;
 struct service;
 
-/* NULL: nobody has limits here, nor can have any. */
+/* Returns NULL if no caller can have limits, because access control is off and the options set no
+ * limit. */
 struct call_limits *call_limits_new(const struct peers *peers, const struct service *service,
                                     uv_loop_t *loop);
-void call_limits_free(struct call_limits *limits); /* NULL is fine */
+void call_limits_free(struct call_limits *limits); /* accepts NULL */
 
-/* rpc_server_config.count_in and .count_out. */
+/* The hooks rpc_server_config.count_in and rpc_server_config.count_out. */
 bool call_limits_count_in(struct call_limits *limits, struct rpc_call *call, size_t method,
                           struct rpc_denial *denial);
 void call_limits_count_out(void *account, size_t method);
 
-/* The commands of an Execute. They are taken off when all of them are found good. */
+/* Counts the commands of one Execute. call_batch_take charges them to the caller once all of them
+ * have been admitted. */
 struct call_batch {
     const struct call_limits *limits;
     void *account;
     uint32_t counts[LIMIT_CALL_LIMITS];
-    uint64_t wait_ms; /* not 0: it is refused, and may be taken after so long */
+    uint64_t wait_ms; /* if the batch was rejected, the delay before a retry; otherwise 0 */
 };
 struct call_batch call_batch_of(const struct call_limits *limits, const struct rpc_call *call);
-/* Is there room for it? It may be more than there is, and the next one waits for longer then. */
+/* Counts one command. Returns false if the caller has already used up its rate for that method. A
+ * batch may exceed the remaining allowance, in which case the caller's next call waits longer. */
 bool call_batch_count(void *batch, enum ledger_command_kind kind, struct error *error);
 void call_batch_take(const struct call_batch *batch);
 
-/* Whose turn a command takes (core/proposal.h). */
+/* Returns the key that identifies the caller for fair queuing (core/proposal.h). */
 uint32_t call_turn_of(const struct peers *peers, const struct rpc_call *call);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * cluster_guard.c - see cluster_guard.h. An unauthenticated caller learns no id here: it can only
- * have one confirmed that it already knows.
+ * cluster_guard.c - see cluster_guard.h. An unauthenticated caller cannot discover a cluster id
+ * here. It can only confirm an id that it already knows.
  */
 #include "cluster_guard.h"
 

@@ -1,10 +1,12 @@
 /*
- * cluster_guard.h - the node's part in keeping a client in its cluster.
+ * cluster_guard.h - the server side of the check that keeps a client from reaching the wrong
+ * cluster.
  *
- * Replies name the node's cluster and, after a restore or a forced new cluster, its predecessor. A
- * request may name the cluster or node that it is meant for, and clusters that it must not reach;
- * the wrong node refuses it with UNAVAILABLE before authentication. The check applies to every
- * request, so it also holds when an address leads somewhere else after a reconnect.
+ * Replies carry the id of the node's cluster. After a restore or a forced new cluster, they also
+ * carry the id of its predecessor. A request may name the cluster or node that it is meant for, and
+ * clusters that it must not reach. A node that does not match refuses the request with UNAVAILABLE,
+ * before authentication. Every request is checked, so the client is also protected if an address
+ * leads to another node after a reconnect.
  *
  * A node's identity is "CLUSTER.INCARNATION". The incarnation is random, so identities differ even
  * between two clusters that were bootstrapped with the same member list and share an id.
@@ -22,7 +24,7 @@ struct transport;
 
 struct cluster_guard {
     char cluster[GUARD_ID_BYTES];
-    char predecessor[GUARD_ID_BYTES]; /* empty: none is known */
+    char predecessor[GUARD_ID_BYTES]; /* empty if no predecessor is known */
     char identity[GUARD_IDENTITY_BYTES];
 };
 
@@ -30,11 +32,14 @@ void cluster_guard_format_identity(char text[GUARD_IDENTITY_BYTES], uint64_t clu
                                    uint64_t incarnation);
 
 void cluster_guard_open(struct cluster_guard *guard, const struct core *core);
-/* Stores a predecessor that a peer has reported. False: the manifest cannot be written. */
+/* Stores the predecessor's id if this node lacks it and a peer has reported it. Returns false if
+ * the manifest cannot be written. */
 bool cluster_guard_learn(struct cluster_guard *guard, struct core *core,
                          struct transport *transport, struct error *error);
 
-/* The hooks of rpc_server_config. A caller that is not authenticated yet learns no id. */
+/* Hooks for rpc_server_config. cluster_guard_check returns false if the call is meant for another
+ * node or cluster. cluster_guard_label adds the cluster ids to the response, but does not reveal
+ * them to an unauthenticated caller. */
 bool cluster_guard_check(const struct cluster_guard *guard, const struct rpc_call *call,
                          struct rpc_denial *denial);
 void cluster_guard_label(const struct cluster_guard *guard, struct rpc_call *call,

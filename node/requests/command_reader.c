@@ -1,8 +1,9 @@
 /*
- * command_reader.c - a request's fields go straight from its bytes into one struct ledger_command,
- * by name: field x of a request in ledger.proto is field x of ledger/command_table.h. Which is
- * which is looked up once, and that each has its counterpart asserted: a name that differs can't
- * start.
+ * command_reader.c - decodes the fields of a request directly into a struct ledger_command.
+ *
+ * Fields are matched by name: each field of a request in ledger.proto has a field of the same name
+ * in ledger/command_table.h. The mapping is built once at startup, where a field without a
+ * counterpart fails an assertion.
  */
 #include "command_reader.h"
 
@@ -14,20 +15,20 @@
 #include "holdfast/v1/ledger.pb-c.h"
 #include "proto_time.h"
 
-/* A request's fields, in the order of its descriptor, as numbers of ledger_fields. */
+/* Maps each field of a request, in descriptor order, to its index in ledger_fields. */
 struct form {
-    const ProtobufCMessageDescriptor *descriptor; /* NULL: no command for clients */
+    const ProtobufCMessageDescriptor *descriptor; /* NULL if clients cannot send this kind */
     uint8_t numbers[LEDGER_FIELD_COUNT];
 };
 
 struct command_reader {
     struct form forms[LEDGER_CLIENT_KINDS];
     struct ledger_command_lines room;
-    struct buffer grants; /* of the command that is being read, and its */
+    struct buffer grants; /* encoded grants of the current command */
     struct buffer limits;
 };
 
-/* ---- names ---- */
+/* ---- mapping fields by name ---- */
 
 static unsigned find_field(ledger_field_set among, const char *name)
 {
@@ -121,7 +122,7 @@ static bool take_line(struct filling *filling, struct message_reading *reading,
     return message_read(reading, field->descriptor, part, take_line_field, &room->items[count]);
 }
 
-/* Of a Timestamp or a Duration, which have the same fields. */
+/* The fields that Timestamp and Duration have in common. */
 struct moment {
     int64_t seconds;
     int32_t nanos;
@@ -223,7 +224,8 @@ static bool take_limit_field(void *context, struct message_reading *reading,
     }
 }
 
-/* As the ledger's methods are called? Empty: all of them are meant. */
+/* Returns true if `name` is a method of the Ledger service, or is empty, which means all
+ * methods. */
 static bool check_method(struct bytes name, struct error *error)
 {
     char text[METHOD_NAME_LETTERS + 1] = "";
@@ -309,7 +311,7 @@ static bool take_field(void *context, struct message_reading *reading,
     case FIELD_LIMITS:
         return take_limit(filling, reading, field, part);
     case FIELD_COMMANDS:
-        break; /* no request has such a field: admission_execute */
+        break; /* only batches have this field, and admission_execute builds them */
     }
     return false;
 }

@@ -1,9 +1,12 @@
 /*
- * command_reader.h - from a client's protobuf to the ledger's command. What replicas could read
- * differently is refused (message_check.h); whether the command's form is good is not asked here.
+ * command_reader.h - decodes a protobuf request into a struct ledger_command.
  *
- * Ownership: a command views its message, and the reader until the next one is read. Threads: one
- * at a time.
+ * The reader rejects messages that replicas could interpret differently (message_check.h). It does
+ * not validate the command itself.
+ *
+ * Ownership: a decoded command points into its message and into the reader's buffers, so it is
+ * valid only until the next command is read.
+ * Threads: one thread at a time.
  */
 #ifndef NODE_COMMAND_READER_H
 #define NODE_COMMAND_READER_H
@@ -16,13 +19,14 @@ struct command_reader;
 struct command_reader *command_reader_new(void);
 void command_reader_free(struct command_reader *reader);
 
-/* `message` is the kind's own request. */
+/* Decodes `message`, which is the request message for the command kind `kind`. Returns false, and
+ * sets reading->error, if the message is malformed. */
 bool command_read(struct command_reader *reader, struct message_reading *reading, unsigned kind,
                   struct bytes message, struct ledger_command *command);
-/* "ReserveRequest" */
+/* Returns the name of the request message for `kind`, such as "ReserveRequest". */
 const char *command_request_name(const struct command_reader *reader, unsigned kind);
 
-/* A Timestamp or a Duration, as the command's field has it. */
+/* Decodes a Timestamp or a Duration, depending on the type of the field `to`, into milliseconds. */
 bool command_read_moment(const struct ledger_field *to, struct message_reading *reading,
                          const ProtobufCFieldDescriptor *field, struct bytes part, int64_t *ms);
 

@@ -1,6 +1,6 @@
 /*
- * decode_arena.c - a list of chunks, newest first; the oldest, of fixed size, stays for the next
- * request.
+ * decode_arena.c - see decode_arena.h. An arena is a list of chunks, newest first. The oldest chunk
+ * has a fixed size, and is kept for the next request.
  */
 #include "decode_arena.h"
 

@@ -1,9 +1,11 @@
 /*
- * decode_arena.h - memory for decoding one request: handed out in a row, given back all at once.
- * What protobuf-c decodes with many small allocations costs a pointer increment each, and a request
- * can't take more than the arena's limit.
+ * decode_arena.h - an arena allocator for decoding one request.
  *
- * Ownership: what the allocator hands out is valid until arena_reset. Threads: one user at a time.
+ * protobuf-c makes many small allocations. Here each one costs only a pointer increment, and all
+ * are freed together. The arena's limit caps the memory that one request can use.
+ *
+ * Ownership: allocations are valid until arena_reset.
+ * Threads: one thread at a time.
  */
 #ifndef NODE_DECODE_ARENA_H
 #define NODE_DECODE_ARENA_H
@@ -14,16 +16,16 @@
 struct arena_chunk;
 
 struct arena {
-    ProtobufCAllocator allocator; /* to be given to protobuf-c; frees do nothing */
+    ProtobufCAllocator allocator; /* for protobuf-c; its free function does nothing */
     struct arena_chunk *chunks;
     size_t used;
     size_t limit;
 };
 
 void arena_init(struct arena *arena, size_t limit_bytes);
-/* NULL when the limit is reached. Aligned for any type. */
+/* Returns memory that is aligned for any type, or NULL if the limit is reached. */
 void *arena_alloc(struct arena *arena, size_t size);
-/* Gives everything back but the first chunk. */
+/* Frees all allocations, and keeps the first chunk for reuse. */
 void arena_reset(struct arena *arena);
 void arena_free(struct arena *arena);
 

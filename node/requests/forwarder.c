@@ -1,7 +1,8 @@
 /*
- * forwarder.c - one HTTP/2 connection to the present leader. When the leader changes, the old
- * connection is closed once its calls are done, or at once if it has none; what is in flight there
- * is answered by it or by its end.
+ * forwarder.c - see forwarder.h.
+ *
+ * The forwarder keeps one HTTP/2 connection to the current leader. When the leader changes, the old
+ * connection stays open until each of its calls has been answered or has failed.
  */
 #include "forwarder.h"
 
@@ -16,7 +17,7 @@
 
 struct target {
     struct forwarder *forwarder;
-    struct target *next; /* former leaders that still have calls */
+    struct target *next; /* link in the list of former leaders */
     struct rpc_client *client;
     char *address;
     char identity[GUARD_IDENTITY_BYTES];
@@ -26,7 +27,7 @@ struct target {
 struct forwarder {
     uv_loop_t *loop;
     struct tls_context *tls;
-    struct target *leader; /* NULL: none known */
+    struct target *leader; /* NULL if no leader is known */
     struct target *former;
     size_t open_targets;
     bool closing;
@@ -82,7 +83,7 @@ static void target_close(struct target *target)
     }
 }
 
-/* A former leader whose last call is done is not needed any more. */
+/* Closes the connections to former leaders that have no calls in flight. */
 static void former_sweep(struct forwarder *forwarder)
 {
     struct target **link = &forwarder->former;
@@ -120,7 +121,7 @@ void forwarder_set_leader(struct forwarder *forwarder, const char *client_addres
     struct error error;
     target->client = rpc_client_open(forwarder->loop, &config, &error);
     if (target->client == NULL) {
-        free(target); /* an address that its own node advertised wrongly: as good as no leader */
+        free(target); /* the advertised address is invalid, so treat the leader as unknown */
         return;
     }
     target->forwarder = forwarder;
@@ -147,7 +148,7 @@ static void on_outcome(void *context, const struct rpc_outcome *outcome)
 {
     struct forwarded *forwarded = context;
     struct rpc_call *call = forwarded->call;
-    if (outcome->status != RPC_UNAUTHENTICATED) { /* a stranger has no use for it */
+    if (outcome->status != RPC_UNAUTHENTICATED) { /* unauthenticated clients get no hint */
         add_hint(forwarded->target, call);
     }
     if (outcome->status == RPC_OK) {
@@ -180,7 +181,8 @@ static void on_cancelled(void *context, struct rpc_call *call)
     rpc_client_cancel(forwarded->request);
 }
 
-/* The leader goes on with the trace, ours or the one that the caller has. NULL: there is none. */
+/* Returns the traceparent to send to the leader. It is this node's span if the call is traced here,
+ * and otherwise the caller's traceparent. Returns NULL if there is neither. */
 static const char *say_parent(const struct rpc_call *call, char text[TRACE_PARENT_BYTES + 1])
 {
     struct call_trace *trace = rpc_call_trace(call);
@@ -192,7 +194,8 @@ static const char *say_parent(const struct rpc_call *call, char text[TRACE_PAREN
     return text;
 }
 
-/* What goes with the caller's traceparent, if that is one: a trace that begins here has none. */
+/* Returns the caller's tracestate. Returns NULL unless the caller also sent a valid traceparent,
+ * because a trace that starts on this node has no tracestate. */
 static const char *find_state(const struct rpc_call *call)
 {
     const char *parent = rpc_call_metadata(call, TRACE_PARENT);
@@ -241,7 +244,7 @@ void forwarder_close(struct forwarder *forwarder, void (*closed)(void *context),
     forwarder->closing = true;
     forwarder->closed = closed;
     forwarder->closed_context = context;
-    forwarder->open_targets++; /* ours, until all have been told */
+    forwarder->open_targets++; /* keep the forwarder alive until this function is done */
     if (forwarder->leader != NULL) {
         struct target *leader = forwarder->leader;
         forwarder->leader = NULL;

@@ -1,15 +1,18 @@
 /*
- * forwarder.h - a follower hands what it can't answer to the leader, and hands the leader's answer
- * back as it came.
+ * forwarder.h - forwards calls that a follower cannot answer to the leader, and relays the leader's
+ * reply unchanged.
  *
- * The client learns the leader's client address from the answer's metadata `holdfast-leader` and
- * goes there directly next time. A call is forwarded once at most: it carries `holdfast-forwarded`,
- * and a node that is not the leader refuses such a call.
+ * The reply's `holdfast-leader` metadata gives the client the leader's address, so that its next
+ * call goes there directly. A call is forwarded at most once. A forwarded call carries
+ * `holdfast-forwarded`, and a node that is not the leader refuses such a call.
  *
- * Outcomes: never sent -> UNAVAILABLE, or RESOURCE_EXHAUSTED; the connection to the leader was lost
- * after a command had left, or a proxy says so -> UNKNOWN. A node never sends a command a second
- * time. Ownership: takes calls over. Threads: the
- * loop's. Bounds: those of rpc/client.h.
+ * A call that could not be sent fails with UNAVAILABLE or RESOURCE_EXHAUSTED. A command fails with
+ * UNKNOWN if it was sent and the connection was then lost, or if a proxy reported such a loss. The
+ * forwarder never retries a command.
+ *
+ * Ownership: the forwarder answers every call that is passed to forwarder_forward.
+ * Threads: event loop only.
+ * Limits: see rpc/client.h.
  */
 #ifndef NODE_FORWARDER_H
 #define NODE_FORWARDER_H
@@ -24,19 +27,21 @@
 struct forwarder;
 struct tls_context;
 
-/* `tls` outlives it; NULL: it speaks plain to other nodes. */
+/* Creates a forwarder. `tls` must outlive it. If `tls` is NULL, calls are forwarded in
+ * plaintext. */
 struct forwarder *forwarder_new(uv_loop_t *loop, struct tls_context *tls);
-/* Where the leader is, and its identity (cluster_guard.h); a NULL address: nobody is known.
- * Connections to others end when their calls have. */
+/* Sets the leader's address and identity (cluster_guard.h). The address is NULL if no leader is
+ * known. Connections to former leaders are closed once their calls have ended. */
 void forwarder_set_leader(struct forwarder *forwarder, const char *client_address,
                           const char *identity);
-/* Adds the leader hint to the call's answer, if a leader is known. */
+/* Adds the leader's address and identity to the response metadata, if a leader is known. */
 void forwarder_add_hint(const struct forwarder *forwarder, struct rpc_call *call);
 const char *forwarder_leader(const struct forwarder *forwarder);
-/* `is_read`: a lost connection is UNAVAILABLE, for nothing can have changed. */
+/* Forwards a call to the leader, which must be known. If `is_read` is true, a lost connection is
+ * reported as UNAVAILABLE instead of UNKNOWN, because a read changes nothing. */
 void forwarder_forward(struct forwarder *forwarder, struct rpc_call *call, struct bytes message,
                        bool is_read);
-/* Answers everything; `closed` when no handle is left. */
+/* Fails all calls in flight. Calls `closed` once every connection is closed. */
 void forwarder_close(struct forwarder *forwarder, void (*closed)(void *context), void *context);
 
 #endif

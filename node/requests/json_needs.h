@@ -1,6 +1,6 @@
 /*
- * json_needs.h - the numbers that JSON must include and the lists that it must not leave empty:
- * `explicit` and `not_empty` in proto/methods.toml.
+ * json_needs.h - the required fields of JSON requests: numbers that must be present, and lists that
+ * must not be empty. They come from `explicit` and `not_empty` in proto/methods.toml.
  */
 #ifndef NODE_JSON_NEEDS_H
 #define NODE_JSON_NEEDS_H

@@ -1,7 +1,10 @@
 /*
- * message_check.c - the protobuf wire format, read only as far as needed to judge it (protobuf.dev,
- * "Encoding"). Our requests have no recursive messages and no groups: nesting is bounded by the
- * descriptors. Of packed fields, which a parser must take in either form, there are varints only.
+ * message_check.c - parses the protobuf wire format (protobuf.dev, "Encoding") as far as validation
+ * requires.
+ *
+ * Holdfast's requests have no recursive messages and no groups, so the descriptors bound the
+ * nesting depth. Repeated varint fields are accepted both packed and unpacked, as protobuf
+ * requires. No request has packed fields of another type.
  */
 #include "message_check.h"
 
@@ -33,11 +36,11 @@ static bool check_number(const char *message, const ProtobufCFieldDescriptor *fi
     return fits || error_set(error, "%s.%s is out of range", message, field->name);
 }
 
-/* What a message is read with. */
+/* The context for reading one message. */
 struct walk {
     struct message_reading *reading;
     const ProtobufCMessageDescriptor *descriptor;
-    message_visit visit; /* NULL: nested messages are only checked */
+    message_visit visit; /* if NULL, the message and its nested messages are only checked */
     void *context;
 };
 

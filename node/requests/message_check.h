@@ -1,13 +1,21 @@
 /*
- * message_check.h - is this request one that every replica would read alike?
+ * message_check.h - strict validation of protobuf requests, so that every replica interprets a
+ * request in the same way.
  *
- * Walks the bytes of a protobuf message along its descriptor, and refuses what protobuf would let
- * pass: fields that this version does not know (an older replica must not skip what a newer one
- * obeys: docs/internals/decisions.md, 1), enum values without a name, numbers beyond their type,
- * text that is not UTF-8 or hides a NUL, and more nested messages than any request needs.
- * message_read also hands out what it has checked, so that commands need no second reading.
+ * The check walks the encoded message with its descriptor, and rejects some input that a protobuf
+ * parser would accept:
+ * - unknown fields, because an older replica must not ignore a field that a newer one acts on
+ *   (decision 1 in docs/internals/decisions.md)
+ * - unknown enum values
+ * - numbers that are out of range for their type
+ * - text that is not UTF-8 or that contains a NUL
+ * - more nested messages than any request needs
  *
- * Threads: none. Errors: false, and words that name the field.
+ * message_read also passes each checked field to a visitor, so a command is checked and decoded in
+ * one pass.
+ *
+ * On failure, the functions return false and set an error that names the field. The module has no
+ * global state.
  */
 #ifndef NODE_MESSAGE_CHECK_H
 #define NODE_MESSAGE_CHECK_H
@@ -20,15 +28,15 @@
 bool message_check(const ProtobufCMessageDescriptor *descriptor, struct bytes message,
                    struct error *error);
 
-/* One request, with all messages nested in it. */
+/* The state that is shared while one request and its nested messages are read. */
 struct message_reading {
-    unsigned parts; /* messages so far */
+    unsigned parts; /* number of messages read so far */
     struct error *error;
 };
 
-/* Gets each field in turn, as often as it stands there: a number's bits in `value`, of all others
- * the bytes in `part`. A nested message has not been looked at: the visitor has it read, or skips
- * it unchecked. False refuses the request; the error has the words. */
+/* Called for each occurrence of a field. A varint is passed in `value`, and any other field in
+ * `part`. A nested message has not been checked yet, and stays unchecked unless the visitor calls
+ * message_read on it. To reject the request, the visitor sets reading->error and returns false. */
 typedef bool (*message_visit)(void *context, struct message_reading *reading,
                               const ProtobufCFieldDescriptor *field, uint64_t value,
                               struct bytes part);

@@ -1,11 +1,16 @@
 /*
- * pending_call.c - from the core's words to the client's: each result is packed as it comes, for
- * what it views is the ledger's.
+ * pending_call.c - turns the core's results and failures into RPC replies. Each result is encoded
+ * as soon as it arrives, because it points into the ledger's memory.
  *
- * Possible failures, each answered: RESOURCE_EXHAUSTED (queue full, disk low), UNAVAILABLE (surely
- * not executed), UNKNOWN (outcome unknown), DEADLINE_EXCEEDED (an index that a read waits for has
- * not come), CANCELLED, INVALID_ARGUMENT (a page token that only the ledger can judge). A state
- * that can't be read halts the core or ends the process (core/repair/damage.h).
+ * A call can fail with:
+ * - RESOURCE_EXHAUSTED if the queue is full or disk space is low
+ * - UNAVAILABLE if it was definitely not executed
+ * - UNKNOWN if its outcome is unknown
+ * - DEADLINE_EXCEEDED if a read's log index was not applied in time
+ * - CANCELLED if the client cancelled it
+ * - INVALID_ARGUMENT if the ledger rejects a page token
+ *
+ * If the state cannot be read, the core halts or the process terminates (core/repair/damage.h).
  */
 #include "pending_call.h"
 
@@ -22,7 +27,7 @@ static void refuse_full(struct rpc_call *call)
                   "too many pending requests; nothing was executed, try again later");
 }
 
-/* The core has not taken the command or read. */
+/* Fails a call whose command or read the core did not accept. */
 static void refuse_untaken(const struct requests *requests, struct rpc_call *call)
 {
     if (core_has_usable_state(requests->core)) {
@@ -40,7 +45,7 @@ static void fail_cancelled(struct rpc_call *call)
 /* ---- commands ---- */
 
 struct pending_command {
-    struct proposal proposal; /* first: what the proposer gives back is this */
+    struct proposal proposal; /* must be first: the callbacks cast it to this struct */
     struct requests *requests;
     struct rpc_call *call;
     enum pending_shape shape;
@@ -53,7 +58,9 @@ static void pending_command_free(struct pending_command *pending)
     free(pending);
 }
 
-/* Of the lines that it may name one, or a place if it is the only one: a part would mislead. */
+/* Returns a smaller copy of a result, for use in an oversized Execute reply. It keeps only the
+ * first failed line. It keeps placed or backordered lines only if there is exactly one, because a
+ * partial list would be misleading. */
 static struct ledger_result shorten(const struct ledger_result *result)
 {
     struct ledger_result shortened = *result;
@@ -111,7 +118,7 @@ static void command_failed(struct proposal *proposal, enum proposal_failure fail
     pending_command_free(pending);
 }
 
-/* ---- commands that are traced ---- */
+/* ---- traced commands ---- */
 
 static struct call_trace *trace_of(struct proposal *proposal)
 {
@@ -160,7 +167,7 @@ void pending_call_propose(struct requests *requests, struct rpc_call *call,
         .shape = shape,
     };
     admitted->encoded = (struct buffer){0};
-    /* The caller has seen that this node leads; nothing has happened since. */
+    /* The caller has just checked that this node is the leader. */
     if (core_propose(requests->core, &pending->proposal)) {
         requests_note_cancel(call, &pending->proposal.cancelled);
         return;
@@ -170,10 +177,10 @@ void pending_call_propose(struct requests *requests, struct rpc_call *call,
     pending_command_free(pending);
 }
 
-/* ---- commands that come too early ---- */
+/* ---- commands that wait for a new leader to catch up ---- */
 
 struct early_command {
-    struct state_read read; /* first: what the reads give back is this */
+    struct state_read read; /* must be first: the callbacks cast it to this struct */
     struct requests *requests;
     struct rpc_call *call;
     rpc_handler go_on;
@@ -193,7 +200,8 @@ static bool early_answer(struct state_read *read, struct error *error)
     const struct core *core = early->requests->core;
     (void)error;
     rpc_call_set_cancelled(early->call, NULL, NULL);
-    if (core_leads(core) && !core_leads_by_latest(core)) { /* it has lost and won meanwhile */
+    /* Reject the command if the node lost and regained the leadership while it waited. */
+    if (core_leads(core) && !core_leads_by_latest(core)) {
         peers_refuse_call(early->requests->peers, early->call, "");
     } else {
         early->go_on(early->context, early->call, buffer_bytes(&early->message));
@@ -234,11 +242,11 @@ void pending_call_wait_for_latest(struct requests *requests, struct rpc_call *ca
 
 /* ---- reads ---- */
 
-/* How long one waits for an index where its client waits for ever. */
+/* How long a read waits for a log index if the call has no deadline. */
 #define INDEX_WAIT_MS 10000
 
 struct pending_read {
-    struct state_read read; /* first: what the reads give back is this */
+    struct state_read read; /* must be first: the callbacks cast it to this struct */
     struct requests *requests;
     struct rpc_call *call;
     const struct query *query;
@@ -253,8 +261,8 @@ static void pending_read_free(struct pending_read *pending)
     free(pending);
 }
 
-/* May who has made the call see this, by the state that answers it? Roles may have changed while it
- * waited. False: the call is answered. */
+/* Authorizes the read against the state that will answer it, because the caller's roles may have
+ * changed while it waited. If access is denied, fails the call and returns false. */
 static bool may_see(struct pending_read *pending)
 {
     struct requests *requests = pending->requests;
@@ -279,7 +287,8 @@ static void step_of_read(const struct pending_read *pending, const char *name)
     }
 }
 
-/* A fenced node hears from no leader again, so it reports the time since its last applied entry. */
+/* Computes the age of the state for a stale read. Returns false if it is unknown. A fenced node has
+ * no contact with a leader, so it reports the time since its last applied entry. */
 static bool find_stale_age(const struct core *core, uint64_t *age_ms)
 {
     if (!core->is_fenced) {
@@ -364,8 +373,14 @@ static void read_failed(struct state_read *read, enum read_failure failure)
     pending_read_free(pending);
 }
 
-/* An index that the client has named may never come: it hears so just before it gives up. Another
- * one is on its way here. */
+/*
+ * Returns the time at which a read stops waiting for its log index, or 0 for no limit beyond the
+ * call's deadline.
+ *
+ * An index that the client specified may never be reached, so the wait ends shortly before the
+ * deadline, while the client can still receive the reason. Any other index is already committed,
+ * and will reach this node.
+ */
 static uint64_t index_wait_end_ms(const struct requests *requests, const struct rpc_call *call,
                                   uint64_t min_index)
 {
@@ -378,7 +393,8 @@ static uint64_t index_wait_end_ms(const struct requests *requests, const struct 
         return 0;
     }
     uint64_t left_ms = deadline_ms > now_ms ? deadline_ms - now_ms : 0;
-    uint64_t early_ms = left_ms / 8 + CORE_UPKEEP_MS; /* which looks so often */
+    /* Timeouts are checked only every CORE_UPKEEP_MS. */
+    uint64_t early_ms = left_ms / 8 + CORE_UPKEEP_MS;
     return now_ms + (left_ms > 2 * early_ms ? left_ms - early_ms : left_ms);
 }
 
@@ -407,7 +423,7 @@ void pending_call_read(struct requests *requests, struct rpc_call *call, const s
     pending_read_free(pending);
 }
 
-/* ---- before anything is decoded ---- */
+/* ---- load shedding before decoding ---- */
 
 static bool refused_if(struct rpc_call *call, bool is_full)
 {

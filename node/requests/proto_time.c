@@ -1,12 +1,13 @@
 /*
- * proto_time.c - with the ranges that the well-known types themselves define.
+ * proto_time.c - see proto_time.h. The upper bounds are those that protobuf defines for Timestamp
+ * and Duration.
  */
 #include "proto_time.h"
 
 #include <stddef.h>
 
 #define LAST_SECOND      INT64_C(253402300799) /* 9999-12-31T23:59:59Z */
-#define LONGEST_SECONDS  INT64_C(315576000000) /* Duration's own bound: 10,000 years */
+#define LONGEST_SECONDS  INT64_C(315576000000) /* 10,000 years */
 #define NANOS_PER_MS     1000000
 #define NANOS_PER_SECOND 1000000000
 

@@ -1,6 +1,4 @@
-/*
- * proto_time.h - milliseconds inside, google.protobuf.Timestamp and Duration outside.
- */
+/* proto_time.h - converts between milliseconds and protobuf's Timestamp and Duration. */
 #ifndef NODE_PROTO_TIME_H
 #define NODE_PROTO_TIME_H
 
@@ -10,15 +8,17 @@
 
 #include <stdint.h>
 
-/* From the two fields that both messages have. Refuse times before 1970 and after 9999, durations
- * below 0, and nanoseconds out of range; `field` is for the words. */
+/* Convert the seconds and nanos of a Timestamp or Duration to milliseconds. Both functions return
+ * false for a value that is out of range, such as a time before 1970 or after 9999, or a negative
+ * duration. `field` is the name to use in the error message. */
 bool proto_time_from(int64_t seconds, int32_t nanos, const char *field, int64_t *ms,
                      struct error *error);
 bool proto_duration_from(int64_t seconds, int32_t nanos, const char *field, int64_t *ms,
                          struct error *error);
-/* Fills `time` and returns it; NULL for 0, so that the field is left out. */
+/* Fills `time` and returns it. Returns NULL if `ms` is not positive, so that the field is
+ * omitted. */
 Google__Protobuf__Timestamp *proto_time_to(Google__Protobuf__Timestamp *time, int64_t ms);
-/* Fills `duration`; 0 is a duration too. */
+/* Fills `duration` and returns it, even if `ms` is 0. */
 Google__Protobuf__Duration *proto_duration_to(Google__Protobuf__Duration *duration, uint64_t ms);
 
 #endif

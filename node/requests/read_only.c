@@ -1,6 +1,8 @@
 /*
- * read_only.c - who wants it stands in the state, which is read when somebody asks: while it is on
- * there is little else to do. What can fail is that read, see node_has_read.
+ * read_only.c - see read_only.h.
+ *
+ * The actor and the reason are read from the state for each rejected call. They are not cached,
+ * because a read-only node has little other work. node_has_read handles a failure of that read.
  */
 #include "read_only.h"
 
@@ -40,7 +42,7 @@ bool read_only_is_on(struct core *core, struct error *why)
                        "writes, restore it again without that option");
         return true;
     }
-    if (applier_is_busy(applier) || /* and the state can't be read */
+    if (applier_is_busy(applier) || /* the state cannot be read while an entry is applied */
         !node_has_read(core, ledger_get_settings(applier->ledger, &record, &error), &error)) {
         error_set(why, "the ledger is read-only. To allow writes, run: " HOW_IT_ENDS);
         return true;

@@ -1,12 +1,14 @@
 /*
- * reply.c - stocks, orders and all that happens to them; users are in reply_users.c.
+ * reply.c - builds the messages for stock levels, orders, transfers, counts and history. The
+ * messages for users are built in reply_users.c.
  */
 #include "reply.h"
 
 #include "reply_parts.h"
 #include "rpc/protobuf_wire.h"
 
-/* Of a size that is known: protobuf-c goes over the message for that, too. */
+/* Serializes a message. The caller passes in the packed size, because computing it takes a pass
+ * over the message. */
 static void pack(struct buffer *out, const ProtobufCMessage *message, size_t size)
 {
     uint8_t *at = buffer_reserve(out, size);
@@ -313,7 +315,8 @@ Holdfast__V1__Order *reply_order(struct arena *arena, struct bytes order_id,
     return message;
 }
 
-/* The stock level as the row left it, as far as `available` of an alert and `overcommitted` go. */
+/* Returns the stock level after the row's change. Only the members needed to compute `available`
+ * and `overcommitted` are set. */
 static struct stock_record stock_after(const struct history_record *row)
 {
     return (struct stock_record){.on_hand = row->on_hand_after,
@@ -415,7 +418,8 @@ Holdfast__V1__WatchEvent *reply_event(struct arena *arena, struct bytes sku, uin
 Holdfast__V1__WatchEvent *reply_crossing(struct arena *arena, struct bytes sku, uint32_t warehouse,
                                          const struct history_record *row)
 {
-    /* Like an alert it changes nothing, so that consumers that add up changes stay right. */
+    /* The event reports every quantity as unchanged, so that consumers that add up changes do not
+     * count this row twice. */
     const struct history_record alert = {
         .index = row->index,
         .sub = row->sub,

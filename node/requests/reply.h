@@ -1,8 +1,8 @@
 /*
- * reply.h - from the ledger's structs to the protobuf bytes that clients get.
+ * reply.h - converts the ledger's structs to protobuf messages for clients.
  *
- * Ownership: scratch memory is the replier's own, reused from reply to reply. Threads: one at a
- * time.
+ * Ownership: the messages are allocated in the caller's arena, which is reused from reply to reply.
+ * Threads: one thread at a time for each arena.
  */
 #ifndef NODE_REPLY_H
 #define NODE_REPLY_H
@@ -12,13 +12,13 @@
 #include "holdfast/v1/ledger.pb-c.h"
 #include "ledger/ledger.h"
 
-/* Appends a packed message; its size is known first, so that it is packed in place. */
+/* Serializes `message` directly onto the end of `out`. */
 void reply_pack(struct buffer *out, const ProtobufCMessage *message);
-/* A packed message as a length-delimited field of another one: how lists are built row by row. */
+/* Appends `message` as a length-delimited field of an enclosing message. List replies are built row
+ * by row in this way. */
 void reply_pack_field(struct buffer *out, unsigned field_number, const ProtobufCMessage *message);
 
-/* Fill protobuf structs whose parts live in the arena. `ledger` gives the credits that turn hold
- * time into ledger time. */
+/* Each of the following functions builds a protobuf message in `arena`. */
 Holdfast__V1__TransferOnItsWay *reply_transfer(struct arena *arena, struct bytes id,
                                                const struct transfer_record *transfer,
                                                bool with_lines);
@@ -32,17 +32,20 @@ Holdfast__V1__Warehouse *reply_warehouse(struct arena *arena, uint32_t number,
 Holdfast__V1__User *reply_user(struct arena *arena, const struct user_record *user);
 Holdfast__V1__Stock *reply_stock(struct arena *arena, struct bytes sku, uint32_t warehouse,
                                  const struct stock_record *stock);
-/* With a place for each warehouse; a SKU that has none is not found. */
+/* Builds a SKU's totals, with one StockPlace for each warehouse. The verdict is SKU_NOT_FOUND if
+ * there is no such warehouse. */
 Holdfast__V1__StockSum *reply_stock_sum(struct arena *arena, struct bytes sku,
                                         const struct ledger_stock_sum *sum);
 Holdfast__V1__Order *reply_order(struct arena *arena, struct bytes order_id,
                                  const struct order_record *order);
 Holdfast__V1__HistoryRow *reply_history(struct arena *arena, const struct history_record *row);
-/* The same, and whose it is. */
+/* Like reply_history, but also sets the SKU and the warehouse. */
 Holdfast__V1__HistoryRow *reply_change(struct arena *arena, struct bytes sku, uint32_t warehouse,
                                        const struct history_record *row);
-/* Is it of an immediate Transfer? Then its record does not tell the warehouse at the other end,
- * which the second one adds. Not while the ledger visits records. */
+/* The history record of an immediate Transfer does not name the other warehouse.
+ * reply_lacks_other_end returns true for such a row, and reply_add_other_end looks up that
+ * warehouse and adds it. The lookup must not be made from a callback while the ledger is iterating
+ * over records. */
 bool reply_lacks_other_end(const Holdfast__V1__HistoryRow *row);
 bool reply_add_other_end(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
                          Holdfast__V1__HistoryRow *row, struct error *error);
@@ -50,10 +53,10 @@ Holdfast__V1__StockMovements *reply_sums(struct arena *arena, struct bytes sku, 
                                          const struct ledger_kind_sum kinds[HISTORY_KINDS]);
 Holdfast__V1__PastStock *reply_past_stock(struct arena *arena, struct bytes sku, uint32_t warehouse,
                                           const struct ledger_past_stock *stock);
-/* The events of a Watch, without their positions. */
+/* The next three functions build Watch events. The caller sets each event's position. */
 Holdfast__V1__WatchEvent *reply_event(struct arena *arena, struct bytes sku, uint32_t warehouse,
                                       const struct history_record *row);
-/* SOLD_OUT or BACK_IN_STOCK, for a row that has crossed_zero. */
+/* Builds the SOLD_OUT or BACK_IN_STOCK event for a row whose crossed_zero flag is set. */
 Holdfast__V1__WatchEvent *reply_crossing(struct arena *arena, struct bytes sku, uint32_t warehouse,
                                          const struct history_record *row);
 Holdfast__V1__WatchEvent *reply_expiring(struct arena *arena, struct bytes order_id,

@@ -1,9 +1,9 @@
 /*
- * reply_parts.h - of what replies are made. protobuf-c wants NUL-terminated strings and arrays of
- * pointers: both are laid out in an arena that is reset between replies.
+ * reply_parts.h - allocation helpers for building replies. protobuf-c needs NUL-terminated strings
+ * and arrays of pointers. Both are allocated in an arena that is reset between replies.
  *
- * The arena's limit can't be reached: what a reply holds is bounded by the ledger's limits on lines
- * and pages.
+ * The arena's limit cannot be reached, because the ledger's limits on lines and pages bound the
+ * size of a reply.
  */
 #ifndef NODE_REPLY_PARTS_H
 #define NODE_REPLY_PARTS_H
@@ -21,7 +21,7 @@ static inline void *must_alloc(struct arena *arena, size_t size)
     return memory;
 }
 
-/* An empty message, by its name in C: NEW_MESSAGE(arena, order_line). */
+/* Allocates an empty message, given its lowercase C name: NEW_MESSAGE(arena, order_line). */
 #define NEW_MESSAGE(arena, name) new_message((arena), &holdfast__v1__##name##__descriptor)
 
 static inline void *new_message(struct arena *arena, const ProtobufCMessageDescriptor *descriptor)
@@ -31,7 +31,7 @@ static inline void *new_message(struct arena *arena, const ProtobufCMessageDescr
     return message;
 }
 
-/* NUL-terminated copy in the arena. */
+/* Returns a NUL-terminated copy of `text` in the arena. */
 static inline char *copy_text(struct arena *arena, struct bytes text)
 {
     char *copy = must_alloc(arena, text.len + 1);

@@ -1,6 +1,4 @@
-/*
- * reply_users.c - who may do what. Hashes of tokens never leave whole.
- */
+/* reply_users.c - builds the User message, with the user's grants, limits and tokens. */
 #include "reply.h"
 #include "reply_parts.h"
 
@@ -39,7 +37,8 @@ static void add_limits(struct arena *arena, const struct user_record *user,
     }
 }
 
-/* Of a token's hash the first digits only, as which it is known to people. */
+/* A reply never contains a token's full hash, but only its first digits, which are the token's
+ * id. */
 Holdfast__V1__User *reply_user(struct arena *arena, const struct user_record *user)
 {
     Holdfast__V1__User *message = NEW_MESSAGE(arena, user);

@@ -1,7 +1,8 @@
 /*
- * requests.h - what every request handler needs, and the first and last step of a unary call.
+ * requests.h - the state that all request handlers share, and helpers that decode the request and
+ * send the reply of a unary call.
  *
- * Threads: the loop's.
+ * Threads: event loop only.
  */
 #ifndef NODE_REQUESTS_H
 #define NODE_REQUESTS_H
@@ -14,16 +15,17 @@ struct requests {
     struct core *core;
     const struct peers *peers;
     struct access *access;
-    struct arena arena;   /* the request that is being handled */
-    struct arena replies; /* its reply */
+    struct arena arena;   /* memory for decoding the current request */
+    struct arena replies; /* memory for building the current reply */
     bool is_stopping;     /* the node has received a stop signal */
 };
 
-/* Returns the request, which is valid until the next one, or NULL after failing the call. */
+/* Validates and decodes a request. The result is valid until the next request is decoded. If the
+ * message is invalid, fails the call and returns NULL. */
 void *requests_decode(struct requests *requests, struct rpc_call *call,
                       const ProtobufCMessageDescriptor *descriptor, struct bytes message);
 void requests_reply(struct rpc_call *call, const ProtobufCMessage *response);
-/* Sets *cancelled if the client cancels the call. */
+/* Arranges for *cancelled to be set if the client cancels the call. */
 void requests_note_cancel(struct rpc_call *call, bool *cancelled);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * result_reply.c - the numbers are those of the fields in ledger.proto, in their order; what is 0
- * or empty is left out, as proto3 has it. Nothing here can fail.
+ * result_reply.c - see result_reply.h. The field numbers are those in ledger.proto, and fields are
+ * written in that order. Zero and empty values are omitted, as in proto3.
  */
 #include "result_reply.h"
 
@@ -25,7 +25,7 @@ static void put_text(struct buffer *out, uint32_t field, struct bytes text)
     }
 }
 
-/* A message within: returns where it begins, for wire_end_part. */
+/* Begins a nested message. Returns its offset, which the caller passes to wire_end_part. */
 static size_t begin_message(struct buffer *out, uint32_t field)
 {
     wire_put_tag(out, field, WIRE_BYTES);

@@ -1,6 +1,8 @@
 /*
- * result_reply.h - what a command did, as a CommandResult of ledger.proto. Each order has one or
- * two: it is written as it is, without a struct of protobuf-c's in between.
+ * result_reply.h - encodes a command's result as a CommandResult (ledger.proto).
+ *
+ * Every order produces one or two results, so for speed the wire format is written directly,
+ * without building a protobuf-c struct.
  */
 #ifndef NODE_RESULT_REPLY_H
 #define NODE_RESULT_REPLY_H
@@ -8,9 +10,9 @@
 #include "decode_arena.h"
 #include "ledger/ledger.h"
 
-/* Appends the message. `arena` is for parts of it, and not needed afterwards. */
+/* Appends the encoded result to `out`. `arena` is scratch memory, and may be reset afterwards. */
 void result_reply_pack(struct buffer *out, struct arena *arena, const struct ledger_result *result);
-/* Appends it as one of the results of an ExecuteResponse. */
+/* Appends the result as an element of ExecuteResponse.results. */
 void result_reply_pack_item(struct buffer *out, struct arena *arena,
                             const struct ledger_result *result);
 

@@ -1,13 +1,14 @@
 /*
- * revocation.h - the commands that only take access away. Neither read-only mode nor a low disk
- * refuses them.
+ * revocation.h - identifies the commands that only revoke access. They are accepted even in
+ * read-only mode and when disk space is low.
  */
 #ifndef NODE_REVOCATION_H
 #define NODE_REVOCATION_H
 
 #include "ledger/command.h"
 
-/* For a command that has not been decoded yet. */
+/* Returns true if a command of this kind can be a revocation. Use it before the command is
+ * decoded. */
 static inline bool command_may_be_revocation(enum ledger_command_kind kind)
 {
     return kind == LEDGER_REMOVE_USER || kind == LEDGER_REMOVE_TOKEN || kind == LEDGER_SET_USER;
