@@ -1,14 +1,17 @@
 /*
- * backup_service.c - BeginBackup, ReadBackup and FinishBackup: a client copies this node's state.
+ * backup_service.c - BeginBackup, ReadBackup and FinishBackup, with which a client copies this
+ * node's state.
  *
- * A backup begins as a linearizable read: once that may be answered, the state holds all that was
- * acknowledged before the call, whichever node this is, and the checkpoint is taken. Parts leave at
- * the rate of snapshots for other nodes, and out of the same bucket (bulk_sender.h): a backup takes
- * no more of the network and the disk than an operator has allowed for both.
+ * A backup begins with a linearizable read, and the checkpoint is taken when that read is ready. On
+ * any node, the backup therefore contains every write that was acknowledged before the call.
+ * Backups share a token bucket with snapshot transfers (bulk_sender.h), so together they stay
+ * within --snapshot-rate.
  *
- * Possible failures, each answered: no leader is known, or the node stops (UNAVAILABLE); another
- * backup is under way, the disk is low, the backup is gone (FAILED_PRECONDITION); a second question
- * before the first is answered (RESOURCE_EXHAUSTED).
+ * A call can fail with:
+ * - UNAVAILABLE if no leader is known or the node is stopping
+ * - FAILED_PRECONDITION if another backup is in progress, disk space is low, or the backup no
+ *   longer exists
+ * - RESOURCE_EXHAUSTED if a part is requested before the previous one was sent
  */
 #include "backup_service.h"
 
@@ -24,7 +27,7 @@
 
 #define NAME_TEXT_BYTES 33
 
-/* Any text: what is no name names nothing. */
+/* Parses a backup id. Returns zero, which matches no backup, if the text is malformed. */
 static struct hash128 name_of(const char *text)
 {
     char high[17];
@@ -46,8 +49,8 @@ static void refuse(struct rpc_call *call, const struct error *why)
 /* ---- BeginBackup ---- */
 
 struct backup_call {
-    struct state_read read;  /* first: what the reads give back is this */
-    struct backup_wait wait; /* after it */
+    struct state_read read;  /* must be first: the callbacks cast it to this struct */
+    struct backup_wait wait; /* waits for the checkpoint once the read is ready */
     struct backup_service *service;
     struct rpc_call *call;
 };
@@ -151,7 +154,7 @@ void backup_service_begin(void *context, struct rpc_call *call, struct bytes mes
 /* ---- ReadBackup ---- */
 
 struct backup_part {
-    struct backup_wait wait; /* first: what ends is this */
+    struct backup_wait wait; /* must be first: the callback casts it to this struct */
     struct backup_service *service;
     struct rpc_call *call;
 };
@@ -173,7 +176,7 @@ static void send_part(struct backup_part *part)
 
 static void on_timer(uv_timer_t *timer);
 
-/* Now, or when the bucket allows. */
+/* Sends the part as soon as the rate limit allows. */
 static void let_leave(struct backup_part *part)
 {
     struct backup_service *service = part->service;
@@ -279,7 +282,7 @@ void backup_service_finish(void *context, struct rpc_call *call, struct bytes me
     requests_reply(call, &response.base);
 }
 
-/* ---- life ---- */
+/* ---- shutdown ---- */
 
 void backup_service_abandon(struct backup_service *service)
 {

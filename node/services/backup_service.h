@@ -1,6 +1,6 @@
 /*
- * backup_service.h - what a node keeps of the backup that a client copies from it, besides the
- * files (core/backups.h): the part that waits until it may leave.
+ * backup_service.h - the RPC handlers through which a client copies a backup from this node. The
+ * backup's files are managed by core/backups.h.
  */
 #ifndef NODE_BACKUP_SERVICE_H
 #define NODE_BACKUP_SERVICE_H
@@ -10,16 +10,17 @@
 
 struct backup_service {
     struct requests *requests;
-    struct token_bucket *bucket; /* shared with the snapshots for other nodes */
+    struct token_bucket *bucket; /* rate limit, shared with snapshot transfers to peers */
     uv_timer_t timer;
-    struct backup_part *waiting; /* NULL: none */
-    int64_t finished_ms;         /* Unix time of the last complete backup; 0: none */
+    struct backup_part *waiting; /* the part that is delayed by the rate limit, or NULL */
+    int64_t finished_ms;         /* Unix time of the last complete backup; 0 if none */
 };
 
 void backup_service_begin(void *context, struct rpc_call *call, struct bytes message);
 void backup_service_read(void *context, struct rpc_call *call, struct bytes message);
 void backup_service_finish(void *context, struct rpc_call *call, struct bytes message);
-/* Fails the part that waits. The owner initializes and closes the timer. */
+/* Fails the ReadBackup call that is delayed by the rate limit, if any. The service's owner
+ * initializes and closes the timer. */
 void backup_service_abandon(struct backup_service *service);
 
 #endif

@@ -1,16 +1,17 @@
 /*
- * cluster_change.c - the leader's part of a change of members, and of a hand-over, between the call
- * and its answer.
+ * cluster_change.c - see cluster_change.h.
  *
- * The happy path: the core accepts the change, which is the last entry of the log then; the answer
- * is laid out at once, since the members after this change are known now; when the entry is
- * applied here and the term is still the same, it is sent. A hand-over is over when this node
- * follows somebody else.
+ * When the core accepts a membership change, the change is the last entry of the log. The reply is
+ * encoded right away, while the membership is exactly the one that results from the change. It is
+ * sent once the entry has been applied here in the same term. A leadership transfer is complete
+ * when this node follows another leader.
  *
- * What can fail, each answered: this node does not lead, or not for long enough (UNAVAILABLE, with
- * the leader's address); the core or the contacts refuse (FAILED_PRECONDITION); the leadership is
- * lost after the proposal, or the node stops (UNKNOWN); the other node does not take over in time
- * (FAILED_PRECONDITION).
+ * A call can fail with:
+ * - UNAVAILABLE, with the leader's address, if this node is not the leader or has only just been
+ *   elected
+ * - FAILED_PRECONDITION if the core or contacts_allow_change refuses the change, or if the target
+ *   of a transfer does not take over in time
+ * - UNKNOWN if leadership is lost after the proposal, or if the node stops
  */
 #include "cluster_change.h"
 
@@ -25,21 +26,21 @@
 #include "requests/requests.h"
 
 enum change_state {
-    CHANGE_CONFIRMING, /* a read of ours is under way */
-    CHANGE_PROPOSED,   /* among those that wait */
+    CHANGE_CONFIRMING, /* waiting for the linearizable read that confirms "unchanged" */
+    CHANGE_PROPOSED,   /* waiting for the entry to be applied */
     CHANGE_HANDING_OVER,
 };
 
 struct cluster_change {
-    struct state_read confirmation; /* first: what the reads give back is this */
+    struct state_read confirmation; /* must be first: the callbacks cast it to this struct */
     struct cluster_change *next;
     struct cluster_changes *changes;
     const struct peers *peers;
     struct rpc_call *call;
     enum change_state state;
-    struct replica_change asked; /* kind 0: a hand-over to asked.id */
-    char *address;               /* asked.address */
-    uint64_t term;               /* in which it was proposed, or begun */
+    struct replica_change asked; /* kind 0 means a leadership transfer to asked.id */
+    char *address;               /* the copy that asked.address points to */
+    uint64_t term;               /* the term in which the change or transfer began */
     uint64_t index;
     struct buffer reply;
 };
@@ -70,11 +71,10 @@ static void end_not_leading(struct cluster_change *change)
     change_free(change);
 }
 
-/* ---- answers ---- */
+/* ---- replies ---- */
 
-/* With the members as they are now. */
-/* A joining node does not know the members yet. It needs their hosts, unless their certificates
- * were made by `holdfast cert node`. */
+/* Appends the --node-hosts option for a joining node. That node does not know the members yet, so
+ * it needs their hosts, unless their certificates were made by `holdfast cert node`. */
 static void print_node_hosts(const struct peers *peers, struct buffer *out)
 {
     const struct tls_context *own = peers->certificates->peers.accept;
@@ -124,7 +124,7 @@ static void end_done(struct cluster_change *change)
     change_free(change);
 }
 
-/* ---- what is so already ---- */
+/* ---- requests that are already in effect ---- */
 
 static bool change_is_pending(const struct cluster_changes *changes, const struct core *core)
 {
@@ -204,7 +204,7 @@ static void confirm(struct cluster_change *change)
     requests_note_cancel(change->call, &change->confirmation.cancelled);
 }
 
-/* ---- what waits ---- */
+/* ---- waiting for the outcome ---- */
 
 static void unlink_change(struct cluster_change *change)
 {
@@ -215,7 +215,7 @@ static void unlink_change(struct cluster_change *change)
     *link = change->next;
 }
 
-/* It goes on, and nobody waits for it. */
+/* Ends a cancelled call. The change itself continues. */
 static void on_waiting_cancelled(void *context, struct rpc_call *call)
 {
     struct cluster_change *change = context;
@@ -234,7 +234,8 @@ static void wait_for_outcome(struct cluster_change *change, enum change_state st
     rpc_call_set_cancelled(change->call, on_waiting_cancelled, change);
 }
 
-/* Proposed in this term, and nobody else was leader since: what stands at its index is it. */
+/* Answers the call if the outcome of its proposal is known. As long as this node leads in the same
+ * term, the entry at change->index is still the proposed change. */
 static void look_at_proposed(struct cluster_change *change)
 {
     const struct core *core = change->peers->core;
@@ -305,7 +306,7 @@ void cluster_changes_abandon(struct cluster_changes *changes)
     }
 }
 
-/* ---- the beginning ---- */
+/* ---- starting a change ---- */
 
 static struct cluster_change *change_new(struct cluster_changes *changes, struct rpc_call *call)
 {
@@ -316,7 +317,8 @@ static struct cluster_change *change_new(struct cluster_changes *changes, struct
     return change;
 }
 
-/* Leads, for long enough to judge, and is not about to stop leading. */
+/* Returns true if this node can accept a change. It must be an unfenced leader that has applied the
+ * first entry of its term and is not transferring leadership. */
 static bool may_judge(const struct peers *peers)
 {
     struct replica_status status;
@@ -337,7 +339,7 @@ static void propose(struct cluster_change *change)
         end_failed(change, RPC_FAILED_PRECONDITION, why.text);
         return;
     }
-    /* Nothing can have been submitted after it yet. */
+    /* The change is the last entry, because nothing else has been submitted since. */
     struct replica_status status;
     replica_status_get(peers->core->replica, &status);
     change->index = status.last_index;

@@ -1,18 +1,19 @@
 /*
- * cluster_change.h - AddServer, PromoteServer, RemoveServer and TransferLeadership while they wait
- * for their outcome.
+ * cluster_change.h - runs AddServer, PromoteServer, RemoveServer and TransferLeadership on the
+ * leader, and answers each call once its outcome is known.
  *
- *     judged --> unchanged --> confirmed by a round of reads --> answered
- *       |---> refused ----------------------------------------> answered
- *       '---> proposed, or begun --> committed, handed over,
- *                                    or lost --> answered
+ * A request takes one of three paths:
+ * - If it is already in effect, it is answered as "unchanged". A linearizable read confirms this
+ *   first, because a deposed leader may not know yet that it was deposed.
+ * - If it is not allowed, it is refused. A membership change is reported as refused only if nothing
+ *   was proposed.
+ * - Otherwise the change is proposed, or the transfer is started. A membership change is reported
+ *   as successful only if it was committed and applied here in the term in which it was proposed.
  *
- * Invariants. OK is said of what a majority has: a change is committed and applied here in the very
- * term in which it was proposed; "unchanged" is vouched for by a round of reads, for a leader that
- * was deposed does not know it yet. "Refused" is said only where nothing was proposed.
+ * At most one membership change and one leadership transfer are in progress at a time. Requests
+ * that wait for confirmation count toward the limit on pending reads.
  *
- * Threads: the loop's. Bounds: one change is under way at a time, one hand-over too; what waits for
- * a round counts among the reads.
+ * Threads: event loop only.
  */
 #ifndef NODE_CLUSTER_CHANGE_H
 #define NODE_CLUSTER_CHANGE_H
@@ -22,7 +23,8 @@
 
 struct cluster_change;
 
-/* What waits, and the last change of members that this node proposed. */
+/* The calls that are waiting for an outcome, and the last membership change that this node
+ * proposed. */
 struct cluster_changes {
     struct requests *requests;
     struct cluster_change *first;
@@ -30,15 +32,17 @@ struct cluster_changes {
     uint64_t proposed_term;
 };
 
-/* Judges and begins; takes the call over. The address is copied. */
+/* Validates and starts a membership change, and eventually answers the call. The address in
+ * `change` is copied. */
 void cluster_change_members(struct cluster_changes *changes, struct rpc_call *call,
                             const struct replica_change *change);
-/* `to` 0: the voter that has most of the log. */
+/* Starts a leadership transfer to node `to`, and eventually answers the call. If `to` is 0, the
+ * most up-to-date voter is chosen. */
 void cluster_change_leader(struct cluster_changes *changes, struct rpc_call *call, uint64_t to);
 
-/* At the end of each turn: answers what has its outcome. */
+/* Answers the calls whose outcome is known. Call it at the end of each event-loop iteration. */
 void cluster_changes_look(struct cluster_changes *changes);
-/* The node stops: answers what waits. */
+/* Fails all waiting calls with UNKNOWN. Call it when the node stops. */
 void cluster_changes_abandon(struct cluster_changes *changes);
 
 #endif

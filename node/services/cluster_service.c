@@ -1,6 +1,7 @@
 /*
- * cluster_service.c - what this node knows of itself and the others (Status), and the way in for
- * changes of the members and the leader: the form is checked here, the rest is cluster_change.c's.
+ * cluster_service.c - the handlers for Status, LiftFence, membership changes and leadership
+ * transfers. For changes and transfers, this file only validates the request, and cluster_change.c
+ * does the rest.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -17,7 +18,7 @@
 #include "requests/read_only.h"
 #include "snapshot_service.h"
 
-/* What a StatusResponse points to. */
+/* Storage for the Damage messages that a StatusResponse points to. */
 struct damage_description {
     Holdfast__V1__Damage messages[DAMAGE_KINDS];
     Holdfast__V1__Damage *pointers[DAMAGE_KINDS];
@@ -103,7 +104,7 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
 
     struct error refuses = {0};
     disk_watch_free_bytes(peers->core->disk_watch,
-                          &response.disk_free_bytes); /* 0: not yet known */
+                          &response.disk_free_bytes); /* stays 0 until it is measured */
     (void)(peers_exclude_us(peers, &refuses) ||
            disk_watch_refuses(peers->core->disk_watch, &refuses));
     response.disk_reserve_bytes = peers->options->disk_reserve_bytes;
@@ -136,7 +137,7 @@ void cluster_service_lift_fence(void *context, struct rpc_call *call, struct byt
 
 /* ---- changes ---- */
 
-/* The range of holdfastd's --id. */
+/* Checks that `id` is at least `lowest`, and does not exceed the maximum of holdfastd's --id. */
 static bool check_node_id(uint64_t id, uint64_t lowest, struct error *error)
 {
     return (id >= lowest && id <= UINT32_MAX) ||

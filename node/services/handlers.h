@@ -12,7 +12,7 @@ struct ledger_service {
     struct requests *requests;
     const struct service *methods;
     struct admission *admission;
-    struct call_limits *limits; /* NULL: there are none */
+    struct call_limits *limits; /* NULL if no caller can have limits */
     struct call_traces *traces;
 };
 void ledger_service_command(void *context, struct rpc_call *call, struct bytes message);
@@ -35,15 +35,16 @@ void cluster_service_transfer_leadership(void *context, struct rpc_call *call,
 
 struct verify_service {
     struct requests *requests;
-    struct verify *latest; /* running, or finished without a call; NULL: none */
-    int64_t audited_ms;    /* the end of the last audit; Unix time, 0: never */
-    uint64_t violations;   /* that it found */
+    /* The verification that is running or has an undelivered result, or NULL. */
+    struct verify *latest;
+    int64_t audited_ms;  /* Unix time at which the last audit ended; 0 if none has */
+    uint64_t violations; /* number of violations in the last audit */
 };
 void cluster_service_verify(void *context, struct rpc_call *call, struct bytes message);
-/* Frees a finished verification. None may be running. */
+/* Frees the finished verification, if any. No verification may be running. */
 void verify_service_clear(struct verify_service *service);
 
-/* The context is the struct requests. */
+/* The context of these handlers is a struct requests. */
 void upgrade_service_raise(void *context, struct rpc_call *call, struct bytes message);
 void time_service_confirm(void *context, struct rpc_call *call, struct bytes message);
 void snapshot_service_take(void *context, struct rpc_call *call, struct bytes message);
@@ -51,7 +52,7 @@ void enrollment_service_get(void *context, struct rpc_call *call, struct bytes m
 void enrollment_service_prepare(void *context, struct rpc_call *call, struct bytes message);
 void enrollment_service_commit(void *context, struct rpc_call *call, struct bytes message);
 
-/* The context is the struct reflection. */
+/* The context of this handler is a struct reflection. */
 void reflection_service_begin(void *context, struct rpc_call *call, struct bytes message);
 
 #endif

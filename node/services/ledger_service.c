@@ -1,12 +1,16 @@
 /*
- * ledger_service.c - the way in. A command: leader -> admission -> proposer; follower -> the
- * leader. A read: query -> the reads, on any node; but a follower that is far behind takes a
- * linearizable one to the leader. The way is the same for every command, and for every read.
+ * ledger_service.c - the handlers for all commands and reads of the Ledger service.
  *
- * Possible failures, each answered at once: INVALID_ARGUMENT (form), FAILED_PRECONDITION (a command
- * of a later ledger version, or a ledger that is read-only), RESOURCE_EXHAUSTED (queue full),
- * UNAVAILABLE (no leader known, one that has just begun, or a forwarded call reached a node that
- * can't answer it).
+ * The leader validates a command (admission.h) and proposes it. A follower forwards commands to the
+ * leader. Any node can answer a read, but a follower that is far behind forwards linearizable
+ * reads.
+ *
+ * A call fails immediately with:
+ * - INVALID_ARGUMENT if the request is malformed
+ * - FAILED_PRECONDITION if the command needs a later ledger version, or the ledger is read-only
+ * - RESOURCE_EXHAUSTED if the queue is full
+ * - UNAVAILABLE if no leader is known, the leader has only just been elected, or a forwarded call
+ *   reached a node that cannot answer it
  */
 #include <stdio.h>
 
@@ -31,7 +35,8 @@ static void refuse_leaderless(const struct requests *requests, struct rpc_call *
     rpc_call_fail(call, RPC_UNAVAILABLE, "%s", words);
 }
 
-/* To the leader, which is another node; once at most. */
+/* Forwards a call to the leader. Fails the call instead if that is impossible, or if it has already
+ * been forwarded once. */
 static void pass_on(struct requests *requests, struct rpc_call *call, struct bytes message,
                     bool is_read)
 {
@@ -57,7 +62,7 @@ static void pass_on(struct requests *requests, struct rpc_call *call, struct byt
     }
 }
 
-/* True: another node leads, and the command is taken care of. */
+/* If this node is not the leader, forwards or fails the command and returns true. */
 static bool passed_on(struct requests *requests, struct rpc_call *call, struct bytes message)
 {
     if (core_leads(requests->core)) {
@@ -67,8 +72,9 @@ static bool passed_on(struct requests *requests, struct rpc_call *call, struct b
     return true;
 }
 
-/* A command of a later ledger version may be one of this version in a moment: a leader that has
- * just begun has not applied its log yet, nor raised the ledger of a new cluster. */
+/* Fails a call that admission rejected. A failed precondition is reported as UNAVAILABLE while the
+ * leader is not serving yet, because the ledger version may be about to rise. A new leader may
+ * still have to apply its log, or to raise the version of a new cluster. */
 static void refuse_form(const struct requests *requests, struct rpc_call *call,
                         const struct error *why)
 {
@@ -207,7 +213,8 @@ void ledger_service_read(void *context, struct rpc_call *call, struct bytes mess
     }
 }
 
-/* Nothing is read for it: who calls was found out at the door. */
+/* Returns the caller's name. The ledger is not read, because the caller was authenticated when the
+ * call was admitted. */
 void ledger_service_identify(void *context, struct rpc_call *call, struct bytes message)
 {
     struct requests *requests = ((struct ledger_service *)context)->requests;

@@ -1,10 +1,12 @@
 /*
- * log_service.c - only entries that this node has applied are returned, so they are committed and
- * durable. The node's position is noted before the log is read, so the digest, the ledger time and
- * the age in a reply all describe its applied index.
+ * log_service.c - see log_service.h.
  *
- * The entries are read from the log's files in the thread pool. An archiver asks about once a
- * second, so the event loop does nothing for it per entry but encode the reply.
+ * ReadLog returns only entries that this node has applied, so they are committed and durable. The
+ * node's position is recorded before the log is read, so the digest, the ledger time and the age in
+ * a reply all describe the same applied index.
+ *
+ * The entries are read from the log files in the thread pool. An archiver calls about once a
+ * second, and the event loop's only work per entry is to encode the reply.
  */
 #include "log_service.h"
 
@@ -17,7 +19,7 @@
 #define RECORDS_PER_READ 512
 
 struct log_read {
-    struct pool_work work; /* first */
+    struct pool_work work; /* must be the first member */
     struct log_service *service;
     struct rpc_call *call;
     uint64_t from_index;
@@ -25,17 +27,17 @@ struct log_read {
     bool has_age;
     uint64_t age_ms;
 
-    /* Written in the pool. */
+    /* The remaining members are written in the thread pool. */
     uint64_t previous_term;
     uint32_t previous_checksum;
-    struct buffer entries; /* of Holdfast__V1__LogEntry, whose data is not set yet */
+    struct buffer entries; /* array of Holdfast__V1__LogEntry, without data pointers */
     size_t count;
-    struct buffer data; /* of all entries */
+    struct buffer data; /* the data of all entries, back to back */
     bool ok;
     struct error error;
 };
 
-/* ---- in the pool ---- */
+/* ---- in the thread pool ---- */
 
 static int64_t time_of(const struct log_record *record)
 {
@@ -83,7 +85,9 @@ static void read_entries(struct pool_work *work)
         size_t count =
             log_store_read(log, next, wanted, LIMIT_READ_LOG_BYTES, records, &memory, &read->error);
         if (count == 0) {
-            read->ok = log_store_is_trimmed(log, next); /* the reply's first_index shows that */
+            /* A trimmed log is not an error. The client detects it from first_index in the
+             * reply. */
+            read->ok = log_store_is_trimmed(log, next);
             break;
         }
         for (size_t i = 0; i < count && !is_full(read); i++, next++) {
@@ -181,7 +185,8 @@ static void read_done(struct pool_work *work)
         reply(read);
     } else {
         if (read->error.kind == ERROR_DAMAGED && core_is_working(core)) {
-            /* A copy for an archive is no reason to stop, even if trimming cannot repair this. */
+            /* Report the damage, but keep running even if trimming the log cannot repair it. A
+             * failed read for an archive is no reason to stop the node. */
             (void)damage_report_log_read(core, &read->error);
         }
         rpc_call_fail(read->call, RPC_FAILED_PRECONDITION, "cannot read the log: %s",

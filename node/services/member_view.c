@@ -1,6 +1,6 @@
 /*
- * member_view.c - the members as this node sees them: who is connected is its own view; what a
- * member has of the log, and when it was last heard from, only a leader knows.
+ * member_view.c - see member_view.h. `connected` describes this node's own connections. Only the
+ * leader knows each member's match index and time of last contact.
  */
 #include "member_view.h"
 
@@ -69,7 +69,7 @@ void cluster_members_fill(const struct peers *peers, struct cluster_members *out
         member->node_id = from->id;
         member->role = from->role == REPLICA_VOTER ? HOLDFAST__V1__MEMBER__ROLE__VOTER
                                                    : HOLDFAST__V1__MEMBER__ROLE__STANDBY;
-        /* protobuf-c's strings are not const; packing does not change them */
+        /* protobuf-c's strings are not const, but serializing does not modify them. */
         member->peer_address = (char *)(uintptr_t)from->address;
         member->client_address = (char *)(uintptr_t)cluster_client_address(peers, from->id);
         member->connected = from->id == peers->core->config.id ||

@@ -1,6 +1,6 @@
 /*
- * member_view.h - the members of the cluster as this node sees them, as protobuf messages: what
- * Status and the changes of members answer with.
+ * member_view.h - builds protobuf messages that describe the cluster's members as this node sees
+ * them. They are used in the replies to Status and to membership changes.
  */
 #ifndef NODE_MEMBER_VIEW_H
 #define NODE_MEMBER_VIEW_H
@@ -10,19 +10,21 @@
 
 struct cluster_members {
     size_t count;
-    Holdfast__V1__Member *pointers[LIMIT_NODES]; /* as responses want them */
+    Holdfast__V1__Member *pointers[LIMIT_NODES]; /* the pointer array that protobuf-c needs */
     Holdfast__V1__Member messages[LIMIT_NODES];
     struct replica_member members[LIMIT_NODES];
 };
 
-/* The latest members, committed or not. What it points to is valid until the loop runs again, or
- * the replica is asked for its members again. */
+/* Fills `out` with the latest membership, even if it is not committed. Its strings are valid until
+ * control returns to the event loop or replica_members is called again. */
 void cluster_members_fill(const struct peers *peers, struct cluster_members *out);
 
-/* Where this node's clients connect; "": not heard of yet. Valid until the loop runs again. */
+/* Returns the client address of node `id`, or "" if it is not known yet. The string is valid until
+ * control returns to the event loop. */
 const char *cluster_client_address(const struct peers *peers, uint64_t id);
 
-/* False, and why: contacts_allow_change, of the members as they are now. */
+/* Checks a change against the current members with contacts_allow_change. Returns false, and sets
+ * `why`, if the change is not allowed. */
 bool cluster_allows_change(const struct peers *peers, const struct replica_change *change,
                            struct error *why);
 
@@ -30,10 +32,11 @@ bool cluster_allows_change(const struct peers *peers, const struct replica_chang
 char *digest_text(char text[DIGEST_TEXT_BYTES], struct hash128 digest);
 
 #define CLUSTER_ID_TEXT_BYTES 17
-/* 16 hexadecimal digits. */
+/* Formats `id` as 16 hexadecimal digits. Returns `text`. */
 char *cluster_id_text(char text[CLUSTER_ID_TEXT_BYTES], uint64_t id);
 
-/* This node runs with --remote and is not a voter. After a failover, the option has no effect. */
+/* Returns true if this node is a remote standby, which means that it runs with --remote and is not
+ * a voter. The option therefore has no effect after a failover. */
 bool cluster_is_remote(const struct peers *peers);
 
 #endif

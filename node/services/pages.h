@@ -1,6 +1,9 @@
 /*
- * pages.h - the files that a node carries in itself, as its server has them for browsers: each
- * where it stands in the sources, but for those that people type the address of. And /metrics.
+ * pages.h - the table of web pages that a node serves: the embedded files of the console and the
+ * API explorer, and /metrics.
+ *
+ * A file's URL path is its path in the source tree, except for a few entry points that have short
+ * URLs.
  */
 #ifndef NODE_PAGES_H
 #define NODE_PAGES_H

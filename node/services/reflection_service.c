@@ -1,9 +1,10 @@
 /*
- * reflection_service.c - gRPC's server reflection: a stream of questions, and an answer to each, in
- * order (api/reflection.h). The next question is taken when the last one's answer has found room,
- * so a tool that does not read costs one answer.
+ * reflection_service.c - the handler for gRPC server reflection (api/reflection.h). The client
+ * streams requests, and receives one response to each, in order.
  *
- * What can fail is a message that is no question: it ends the stream.
+ * The next request is read only after the previous response has been accepted for sending. A client
+ * that does not read its responses therefore ties up only one extra response. A malformed request
+ * ends the stream.
  */
 #include "api/reflection.h"
 
@@ -13,8 +14,8 @@
 
 struct asker {
     const struct reflection *reflection;
-    struct buffer answer; /* that found no room */
-    bool has_end;         /* there are no more questions */
+    struct buffer answer; /* the response that is waiting for buffer space */
+    bool has_end;         /* the client has sent its last request */
 };
 
 static void leave(struct asker *asker, struct rpc_call *call)
@@ -24,7 +25,8 @@ static void leave(struct asker *asker, struct rpc_call *call)
     rpc_call_end(call);
 }
 
-/* Sends the answer, and goes on; or waits for on_ready. */
+/* Sends the pending response, and then asks for the next request or ends the stream. If the send
+ * buffer is full, on_ready tries again later. */
 static void send_answer(struct asker *asker, struct rpc_call *call)
 {
     if (!rpc_call_send(call, buffer_bytes(&asker->answer))) {
@@ -75,7 +77,7 @@ static void on_cancelled(void *context, struct rpc_call *call)
 
 void reflection_service_begin(void *context, struct rpc_call *call, struct bytes message)
 {
-    (void)message; /* none has come yet */
+    (void)message; /* the requests arrive through on_question */
     struct asker *asker = memory_zalloc(sizeof *asker);
     if (!rpc_call_stream(call, on_ready, asker)) {
         free(asker);

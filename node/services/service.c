@@ -1,7 +1,6 @@
 /*
- * service.c - each method of the .proto files gets its path and its handler. With a method that has
- * no handler no node starts: that is asserted; nor with one of which nobody has said who may call
- * it.
+ * service.c - assigns a path and a handler to each method of the .proto files. A method without a
+ * handler or without a required permission fails an assertion at startup.
  */
 #include "service.h"
 
@@ -54,7 +53,8 @@ static void describe_cluster(const char *name, const struct service_contexts *co
     }
 }
 
-/* The number of Command's member with this request; 0: there is none. */
+/* Returns the command kind for a request type, which is its field number in Command. Returns 0 if
+ * the request is not a command. */
 static enum ledger_command_kind command_of(const ProtobufCMessageDescriptor *request)
 {
     const ProtobufCMessageDescriptor *command = &holdfast__v1__command__descriptor;
@@ -93,7 +93,7 @@ static void describe_ledger(const ProtobufCMessageDescriptor *request, struct se
 
 #define VERDICT_FIELD 1
 
-/* Does its reply begin with a verdict? */
+/* Returns true if field 1 of the reply type is a single verdict. */
 static bool has_verdict(const ProtobufCMessageDescriptor *reply)
 {
     const ProtobufCFieldDescriptor *field =
@@ -102,7 +102,8 @@ static bool has_verdict(const ProtobufCMessageDescriptor *reply)
            field->label != PROTOBUF_C_LABEL_REPEATED;
 }
 
-/* Lists put their rows first, for these are written one by one. */
+/* Returns the verdict in an encoded reply. It need not be the first field on the wire, because list
+ * replies write their rows first. */
 static enum ledger_verdict find_verdict(struct bytes reply)
 {
     struct wire_record record;
@@ -125,7 +126,7 @@ enum ledger_verdict service_verdict(const struct rpc_method *method, struct byte
                                                       : LEDGER_VERDICT_UNSPECIFIED;
 }
 
-/* ---- all of them ---- */
+/* ---- building the table ---- */
 
 static void add_methods(struct service *service, const ProtobufCServiceDescriptor *descriptor,
                         const struct service_contexts *contexts)
@@ -151,7 +152,8 @@ static void add_methods(struct service *service, const ProtobufCServiceDescripto
     }
 }
 
-/* Tools ask for it under two names, and say the same. */
+/* Adds the reflection method for one version of the protocol. v1 and v1alpha use the same
+ * messages. */
 static void add_reflection(struct service *service, const char *version,
                            struct reflection *reflection)
 {

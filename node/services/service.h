@@ -1,10 +1,10 @@
 /*
- * service.h - the methods of holdfast.v1.Ledger and holdfast.v1.Cluster, as a table for the rpc
- * server, made from the services of the .proto files, and gRPC's server reflection. Each handler
- * gets the context of its own service.
+ * service.h - builds the RPC server's method table for holdfast.v1.Ledger, holdfast.v1.Cluster and
+ * gRPC server reflection. The table is derived from the service descriptors of the .proto files.
+ * Each handler receives its own service as its context.
  *
- * Of the Ledger a new command or read needs no line here: a method whose request is a member of
- * Command is that command, one whose request is a read's (query.h) is that read.
+ * A new Ledger command or read needs no change here. A method is a command if its request type is a
+ * member of Command, and a read if query.h has a query for its request type.
  */
 #ifndef NODE_SERVICE_H
 #define NODE_SERVICE_H
@@ -17,20 +17,21 @@
 
 struct service_method {
     char path[64];
-    enum ledger_command_kind command; /* 0: it is none */
-    const struct query *query;        /* NULL: it is no read of the Ledger */
-    enum access_need need;            /* of who calls it */
-    /* Who calls may be judged by the leader, or once this node's state is the latest. */
+    enum ledger_command_kind command; /* 0 if the method is not a command */
+    const struct query *query;        /* NULL if the method is not a Ledger read */
+    enum access_need need;            /* the permission that the caller needs */
+    /* True if authorization may be deferred, either to the leader or until this node's state is up
+     * to date. */
     bool is_judged_late;
 };
 
 struct service {
     struct rpc_method *methods;
     size_t method_count;
-    struct service_method *about; /* in the same order */
+    struct service_method *about; /* parallel to `methods` */
 };
 
-/* The handlers' contexts, which outlive the table. */
+/* The handlers' contexts, which must outlive the table. */
 struct service_contexts {
     struct requests *requests;
     struct ledger_service *ledger;
@@ -45,14 +46,15 @@ struct service_contexts {
 struct service service_new(const struct service_contexts *contexts);
 void service_free(struct service *service);
 
-/* The method of a call to this service. */
+/* Returns the description of the method that `call` invokes. */
 static inline const struct service_method *service_method_of(const struct service *service,
                                                              const struct rpc_call *call)
 {
     return &service->about[rpc_call_method(call)];
 }
 
-/* Of a reply of the method; UNSPECIFIED: its replies have none. */
+/* Returns the verdict in an encoded reply, or LEDGER_VERDICT_UNSPECIFIED if the method's replies
+ * have none. */
 enum ledger_verdict service_verdict(const struct rpc_method *method, struct bytes reply);
 
 #endif

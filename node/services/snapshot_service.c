@@ -1,6 +1,8 @@
 /*
- * snapshot_service.c - TakeSnapshot: a snapshot of this node now, answered when it is stored and
- * the log begins after it (core/snapshots.h); and what Status and the node's log say of snapshots.
+ * snapshot_service.c - the TakeSnapshot handler, and the reporting functions of snapshot_service.h.
+ *
+ * TakeSnapshot takes a snapshot of this node. It is answered once the snapshot is stored and the
+ * log has been trimmed up to it (core/snapshots.h).
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -11,9 +13,9 @@
 #include "requests/proto_time.h"
 #include "snapshot_service.h"
 
-/* A call while its snapshot is taken. */
+/* A TakeSnapshot call that is waiting for its snapshot. */
 struct take_snapshot {
-    struct snapshot_call snapshot; /* first: what ends is this */
+    struct snapshot_call snapshot; /* must be first: the callback casts it to this struct */
     struct requests *requests;
     struct rpc_call *call;
 };

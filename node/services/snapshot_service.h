@@ -1,6 +1,4 @@
-/*
- * snapshot_service.h - what Status and the node's log say of snapshots.
- */
+/* snapshot_service.h - reports on snapshots in the Status reply and in the node's log messages. */
 #ifndef NODE_SNAPSHOT_SERVICE_H
 #define NODE_SNAPSHOT_SERVICE_H
 
@@ -10,21 +8,22 @@
 
 struct core;
 
-/* What a response points to: valid until it is packed. */
+/* Storage for the messages that a StatusResponse points to. It must stay valid until the response
+ * is serialized. */
 struct snapshot_description {
     Google__Protobuf__Timestamp taken;
     Holdfast__V1__Fetching fetching;
 };
 
-/* What the log has said. Zero-initialise. */
+/* The snapshot status that was last logged. Zero-initialize. */
 struct snapshot_seen {
     uint64_t index;
-    uint64_t fetched_index; /* 0: nothing is fetched */
+    uint64_t fetched_index; /* 0 if no snapshot is being received */
     uint64_t fetched_from;
     uint64_t installed_count;
 };
 
-/* Says what has changed since: called now and then. */
+/* Logs the snapshot activity since the previous call. Call it periodically. */
 void snapshot_service_log(struct snapshot_seen *seen, const struct core *core);
 
 void snapshot_service_describe(const struct core *core, struct snapshot_description *description,

@@ -1,8 +1,10 @@
 /*
- * time_service.c - ConfirmTime: an operator tells the leader that the voters' clocks are right.
+ * time_service.c - the ConfirmTime handler, with which an operator tells the leader that the
+ * voters' clocks are right.
  *
- * The new time is in the header of the leader's next entry. To learn when that entry is applied,
- * the call proposes a command without an effect: raising the ledger to its current version.
+ * The new time goes into the header of the leader's next entry. To learn when that entry is
+ * applied, the handler proposes a no-op command, which raises the ledger to the version that it
+ * already has.
  */
 #include <assert.h>
 #include <stdlib.h>
@@ -15,7 +17,7 @@
 #include "requests/proto_time.h"
 
 struct confirm_call {
-    struct proposal proposal; /* first, so that the callbacks can cast it */
+    struct proposal proposal; /* must be first: the callbacks cast it to this struct */
     struct requests *requests;
     struct rpc_call *call;
     struct time_change change;
@@ -44,12 +46,15 @@ static void on_applied(struct proposal *proposal)
 static void on_failed(struct proposal *proposal, enum proposal_failure failure)
 {
     struct confirm_call *confirm = (struct confirm_call *)proposal;
-    (void)failure; /* another entry may have had the new time, even if this one was not submitted */
+    /* The outcome is unknown after any failure. Even if this proposal was never submitted, another
+     * entry may have carried the new time. */
+    (void)failure;
     rpc_call_fail(confirm->call, RPC_UNKNOWN, "leadership was lost after the confirmation");
     free(confirm);
 }
 
-/* Returns false if the call has been failed instead. */
+/* Confirms the time and proposes the no-op command. If that is refused, fails the call and returns
+ * false. */
 static bool propose(struct confirm_call *confirm, int64_t expected_ms)
 {
     struct core *core = confirm->requests->core;

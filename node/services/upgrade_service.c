@@ -1,11 +1,16 @@
 /*
- * upgrade_service.c - RaiseLedgerVersion: the leader's. Judged by what the members have told
- * (core/upgrade.h), proposed as a command like any other, answered when that is applied here.
+ * upgrade_service.c - the RaiseLedgerVersion handler.
  *
- * What can fail, each answered: this node does not lead (UNAVAILABLE, with the leader's address);
- * not every member knows the version, or it would be lowered (FAILED_PRECONDITION, with all who are
- * not ready); the queue is full or the disk is low (RESOURCE_EXHAUSTED); the leadership is lost
- * (UNAVAILABLE, or UNKNOWN after the proposal: asking again is safe).
+ * The leader checks the request against the versions that the members have reported
+ * (core/upgrade.h). It proposes the raise as an ordinary command, and answers once it has applied
+ * that command.
+ *
+ * A call can fail with:
+ * - UNAVAILABLE, with the leader's address, if this node is not the leader
+ * - FAILED_PRECONDITION if the version is lower than the current one, or if some members do not
+ *   support it, in which case the error lists them
+ * - RESOURCE_EXHAUSTED if the queue is full or disk space is low
+ * - UNAVAILABLE or UNKNOWN if leadership is lost, after which a retry is safe
  */
 #include <assert.h>
 #include <stdlib.h>
@@ -16,7 +21,7 @@
 #include "requests/pending_call.h"
 
 struct raise_call {
-    struct proposal proposal; /* first: what the proposer gives back is this */
+    struct proposal proposal; /* must be first: the callbacks cast it to this struct */
     struct requests *requests;
     struct rpc_call *call;
     enum ledger_verdict verdict;
@@ -43,7 +48,7 @@ static void on_applied(struct proposal *proposal)
         response.unchanged = raise->unchanged;
         response.log_index = raise->log_index;
         requests_reply(raise->call, &response.base);
-    } else { /* somebody else was faster, and went further */
+    } else { /* a concurrent call has already raised the version higher */
         rpc_call_fail(raise->call, RPC_FAILED_PRECONDITION,
                       "the ledger version is %u and cannot be lowered", version);
     }
@@ -83,12 +88,13 @@ static void propose(struct requests *requests, struct rpc_call *call, unsigned v
         return;
     }
     bool taken = core_propose(requests->core, &raise->proposal);
-    assert(taken); /* it leads, and what else may stand against it was asked right now */
+    assert(taken); /* this node leads, and the other reasons for a refusal were just checked */
     requests_note_cancel(call, &raise->proposal.cancelled);
 }
 
-/* What is meant where no version is named: the newest that all know; where that can't be told, what
- * this node knows, so that the refusal says who is missing. */
+/* Returns the default target version, which is the highest that all members support. If that is
+ * unknown, returns the highest that this node supports, so that the refusal lists the members that
+ * are not ready. */
 static unsigned newest(const struct core *core)
 {
     unsigned known = core_version_known_to_all(core);

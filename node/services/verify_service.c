@@ -1,13 +1,16 @@
 /*
- * verify_service.c - the Verify call: an audit of the records at one log index (core/state_audit.h)
- * and, at the same time, a scan of all files on the disk (scrub/disk_scan.h). The audit alone could
- * be served from caches. The call is answered when both have ended.
+ * verify_service.c - the Verify handler.
  *
- * Damaged files are reported as violations, so that every client treats the node as unsound.
- * If everything is sound, an earlier finding in the state is cleared.
+ * Verify audits the records at one log index (core/state_audit.h), and at the same time scans all
+ * files on the disk (scrub/disk_scan.h). The scan is needed because the audit might read only from
+ * caches. The call is answered when both have ended.
  *
- * A large state takes longer than a call may last. A verification that has begun to read therefore
- * outlives its call, and the next call for the same index waits for it or receives its result.
+ * Damaged files are reported as violations, so that every client treats the node as damaged. If no
+ * problem is found, any earlier report of damage to the state is cleared.
+ *
+ * Verifying a large state can take longer than the call's deadline. A verification that has started
+ * therefore continues after its call has ended. The next call for the same index waits for that
+ * verification, or receives its result.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -21,19 +24,19 @@
 #include "scrub/disk_scan.h"
 
 #define MAX_VIOLATIONS 100
-/* How long a result that no call has received stays valid. */
+/* How long an undelivered result is kept for a later call. */
 #define RESULT_KEPT_MS 60000
 
 struct verify {
-    struct audit audit; /* first */
+    struct audit audit; /* must be the first member */
     struct disk_scan scan;
     struct verify_service *service;
-    struct rpc_call *call; /* NULL: it has ended, and the verification continues without it */
+    struct rpc_call *call; /* NULL if the call has ended before the verification */
     uint64_t ended_ms;     /* monotonic */
     bool is_auditing;
     bool is_scanning;
     bool is_cancelled;
-    bool was_state_damaged; /* when the call began */
+    bool was_state_damaged; /* damage was already on record when the call began */
     struct error unchecked; /* why the scan is incomplete; empty if it is complete */
 
     uint64_t damage_count;
@@ -117,8 +120,9 @@ static void answer(const struct verify *verify)
     }
 }
 
-/* The fault was temporary, or the file was put back. Without a sound member to copy from, nothing
- * else would end the finding, and the node would refuse backups and snapshots for good. */
+/* Clears a recorded damage to the state if this verification found none. The fault was then
+ * temporary, or the file was restored. If no healthy member can supply a new state, nothing else
+ * would clear the record, and the node would refuse backups and snapshots forever. */
 static void clear_refuted_damage(const struct verify *verify)
 {
     struct core *core = verify->service->requests->core;
@@ -171,7 +175,7 @@ static void end_if_done(struct verify *verify)
     }
 }
 
-/* ---- the two parts ---- */
+/* ---- the audit and the disk scan ---- */
 
 static void audit_ended(struct audit *audit)
 {
@@ -221,7 +225,8 @@ static void cancelled(void *context, struct rpc_call *call)
     rpc_call_fail(call, RPC_UNAVAILABLE, "the call ended before the verification");
 }
 
-/* True if the verification has lost its call, and is the one that a call for `at_index` wants. */
+/* Returns true if a new call for `at_index` can take over this verification. Its own call must have
+ * ended, its index must match, and its result must not have expired. */
 static bool can_resume(const struct verify *verify, uint64_t at_index)
 {
     const struct core *core = verify->service->requests->core;
@@ -252,7 +257,7 @@ static void begin(struct verify_service *service, struct rpc_call *call, uint64_
     verify->call = call;
     verify->was_state_damaged = damage_find(service->requests->core, DAMAGE_STATE) != NULL;
     verify->is_auditing = audit_start(&verify->audit, service->requests->core, &why, &error);
-    /* A node with a damaged state answers with what it knows, even if it cannot be audited. */
+    /* A node with a damaged state reports the known damage, even if the audit cannot start. */
     if (!verify->is_auditing &&
         (why == AUDIT_BEHIND || damage_find(service->requests->core, DAMAGE_STATE) == NULL)) {
         rpc_call_fail(call, status_of(why), "%s", error.text);
