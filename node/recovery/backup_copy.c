@@ -1,6 +1,6 @@
 /*
- * backup_copy.c - see backup_copy.h. The files are opened read-only where they lie, by a state
- * database that writes nothing.
+ * backup_copy.c - see backup_copy.h. The files are checked in place, by opening the state database
+ * read-only.
  */
 #include "backup_copy.h"
 
@@ -35,7 +35,7 @@ static bool read_whole(const char *path, struct buffer *out, struct error *error
     uint64_t size = 0;
     size_t got = 0;
     bool read = file != NULL && files->size(file, &size, error);
-    if (read && size > LIMIT_PEER_FRAME_BYTES) { /* which bounds the list, too */
+    if (read && size > LIMIT_PEER_FRAME_BYTES) { /* the same limit bounds the list of files */
         read = error_set(error, "%s is too large", path);
     }
     read =
@@ -187,16 +187,16 @@ static bool judge_in_place(const struct backup_copy *copy, struct backup_finding
     }
     struct state_store state = state_db_interface(db);
     bool good = backup_judge(copy, &state, copy->description.index, findings, error);
-    state_db_close(db, &ignored); /* nothing was written */
+    state_db_close(db, &ignored); /* nothing was written, so an error does not matter */
     return good;
 }
 
 bool backup_check(const char *path)
 {
-    static struct backup_findings findings; /* large */
+    static struct backup_findings findings; /* too large for the stack */
     struct backup_copy copy;
     struct error error;
-    /* It takes a core for as long as it lasts, perhaps one that nodes need. */
+    /* Lower the priority, because the check keeps a CPU busy that a running node may need. */
     setpriority(PRIO_PROCESS, 0, CHECK_NICE);
     bool good = backup_open(path, &copy, &error) && backup_read_all(&copy, NULL, NULL, &error) &&
                 file_check_state(copy.state, &error) == CHECK_SOUND &&

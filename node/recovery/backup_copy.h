@@ -1,11 +1,12 @@
 /*
- * backup_copy.h - a backup as it lies in a directory (storage/backup.h): read, and judged whole.
+ * backup_copy.h - reads and verifies a backup directory (storage/backup.h).
  *
- *   backup_open -> backup_read_all, which holds each file against its sum -> backup_judge, which
- *   reads every record of the state and checks the ledger's invariants
+ * After backup_open, backup_read_all verifies the checksum of each file. backup_judge then reads
+ * every record of the state, and checks the ledger's invariants. `holdfast backup` runs these
+ * checks on each copy before it gives the copy its final name.
  *
- * `holdfast backup` has each copy checked so before it gives it its name. Nothing here changes what
- * it reads. Errors: one line that says what is damaged, missing, or of a later release.
+ * The backup is never modified. An error is one line that says what is damaged, missing, or from a
+ * later release.
  */
 #ifndef NODE_BACKUP_COPY_H
 #define NODE_BACKUP_COPY_H
@@ -16,34 +17,36 @@
 
 struct backup_copy {
     struct backup_description description;
-    char *state; /* the path of its files */
+    char *state; /* path of the directory with the state's files */
 };
 
-/* The caller closes it, also after a failure. */
+/* Reads the backup's description. The caller must call backup_close, even after a failure. */
 bool backup_open(const char *path, struct backup_copy *copy, struct error *error);
 void backup_close(struct backup_copy *copy);
 
-/* Gets the bytes of all files, in the order of the list. */
+/* Receives the contents of all files, chunk by chunk, in the order in which the description lists
+ * them. */
 typedef bool (*backup_take)(void *context, struct bytes data, struct error *error);
-/* `take` may be NULL. */
+/* Reads all files and verifies their checksums. Passes the data to `take`, unless it is NULL. */
 bool backup_read_all(const struct backup_copy *copy, backup_take take, void *context,
                      struct error *error);
 
-/* What the state says, once all of it is read and found right. */
+/* The result of a successful verification. */
 struct backup_findings {
     uint64_t index;
     unsigned ledger_version;
     int64_t ledger_time_ms;
     struct ledger_audit audit;
 };
-/* The copy's state, opened here or elsewhere, which must be at this log index. */
+/* Audits `state`, which the caller has opened from the backup or from a copy of it. Returns false
+ * if the state is inconsistent or is not at log index `index`. */
 bool backup_judge(const struct backup_copy *copy, struct state_store *state, uint64_t index,
                   struct backup_findings *findings, struct error *error);
 
-/* `--check-backup`: says on stdout what the backup is, a line for each fact, "name value"; the last
- * one is "sound yes", or "sound no" and why. False: no. */
+/* Implements --check-backup. Prints a summary to stdout as "name value" lines. The last line is
+ * "sound yes", or "sound no" with the reason. Returns true if the backup passed. */
 bool backup_check(const char *path);
-/* The facts. */
+/* Prints the summary of a verified backup to stdout. */
 void backup_tell(const struct backup_copy *copy, const struct backup_findings *findings);
 
 #endif

@@ -1,8 +1,9 @@
 /*
  * fence.c - see fence.h.
  *
- * The note "replacement" is empty. The note "fence" is, little-endian: format u32 (1), the
- * successor's cluster id u64, lifted u8. If that note is lost, the next handshake fences again.
+ * The note "replacement" is an empty file. The note "fence" has these little-endian fields: format
+ * u32 (1), the successor's cluster id u64, lifted u8. If that note is lost, the next handshake
+ * fences the node again.
  */
 #include "fence.h"
 
@@ -13,7 +14,8 @@
 
 #define FENCE_NOTE   "fence"
 #define FENCE_FORMAT 1
-/* A running node dials each member at least once per PEER_BACKOFF_LAST_MS. */
+/* How long a sighting counts as a split brain. A running node tries to connect to each member at
+ * least once per PEER_BACKOFF_LAST_MS. */
 #define SIGHTING_MS (UINT64_C(15) * PEER_BACKOFF_LAST_MS)
 
 /* ---- notes ---- */

@@ -1,16 +1,21 @@
 /*
- * fence.h - detects a second running cluster with the same history, and fences a replaced one.
+ * fence.h - detects a second running cluster with the same history, and fences a cluster that was
+ * replaced.
  *
- * After a recovery, the old cluster (the predecessor) may come back. Its nodes dial their members'
- * addresses. If a node of the new cluster (the successor) runs at one of them, both sides learn of
- * each other in the handshake, and both report a split brain.
+ * After a recovery, the old cluster (the predecessor) may come back, and its nodes then connect to
+ * their members' addresses. If a node of the new cluster (the successor) runs at one of those
+ * addresses, the two nodes learn of each other in the handshake. Both report a split brain.
  *
- * If the operator declared the recovery a replacement, the old node also fences itself: it ignores
- * its peers, proposes nothing, and refuses commands, linearizable reads, Watch and membership
- * changes. The fence lasts across restarts until an operator lifts it. The same successor cannot
- * fence the node again after that. Earlier ancestors report the split brain, but are not fenced.
+ * If the operator declared the recovery a replacement, the old node also fences itself. A fenced
+ * node ignores its peers, proposes nothing, and refuses commands, linearizable reads, Watch and
+ * membership changes. The fence lasts across restarts until an operator lifts it. After that, the
+ * same successor cannot fence the node again. Earlier ancestors report the split brain, but are not
+ * fenced.
  *
- * Threads: the loop's. A note that cannot be written ends the process.
+ * The fence is stored in small files in the data directory, called notes. A failure to write one
+ * terminates the process.
+ *
+ * Threads: event loop only.
  */
 #ifndef NODE_FENCE_H
 #define NODE_FENCE_H
@@ -20,7 +25,7 @@
 
 /* The most recent contact with a running node of the predecessor or of a successor. */
 struct fence_sighting {
-    uint64_t cluster_id; /* 0: none */
+    uint64_t cluster_id; /* 0 if there has been no contact */
     uint64_t node_id;
     uint64_t seen_ms; /* monotonic */
     bool is_successor;
@@ -30,7 +35,7 @@ struct fence_sighting {
 struct fence {
     const struct data_directory *directory;
     bool is_replacement;   /* this cluster fences its predecessor */
-    uint64_t successor_id; /* the cluster that fenced this node; 0: none */
+    uint64_t successor_id; /* the cluster that fenced this node; 0 if none has */
     bool is_lifted;
     struct fence_sighting sighting;
 };
@@ -40,17 +45,20 @@ bool fence_declare_replacement(const struct data_directory *directory, struct er
 /* The name of the file that fence_declare_replacement writes. */
 #define FENCE_REPLACEMENT_NOTE "replacement"
 
-/* Fails only if the disk does. */
+/* Loads the fence's state from the data directory. Fails only on a disk error. */
 bool fence_open(struct fence *fence, const struct data_directory *directory, struct error *error);
-/* Stores the declaration on a node that joined the replacement later. */
+/* Records that this cluster replaces its predecessor. Used by nodes that joined after the recovery,
+ * and learn this from a peer. */
 void fence_learn_replacement(struct fence *fence);
 
-/* A node of the predecessor has connected to this one. */
+/* Records that a node of the predecessor has connected to this node. A fenced node does not count
+ * as a split brain. */
 void fence_saw_predecessor(struct fence *fence, const struct fence_sighting *node, bool is_fenced);
-/* A node of a successor has answered at a member's address. */
+/* Records that a node of a successor has answered at a member's address. Fences this node if the
+ * successor is a replacement. */
 void fence_saw_successor(struct fence *fence, const struct fence_sighting *node,
                          bool is_replacement);
-/* Returns false if the node was not fenced. */
+/* Lifts the fence. Returns false if the node was not fenced. */
 bool fence_lift(struct fence *fence);
 
 static inline bool fence_is_set(const struct fence *fence)
@@ -58,7 +66,9 @@ static inline bool fence_is_set(const struct fence *fence)
     return fence->successor_id != 0 && !fence->is_lifted;
 }
 
-/* Each returns true, with a message for the operator, if its condition holds. */
+/* fence_refuses returns true if this node is fenced. fence_split_brain returns true if a related
+ * cluster was recently seen running. In those cases, they set `why` to a message for the
+ * operator. */
 bool fence_refuses(const struct fence *fence, struct error *why);
 bool fence_split_brain(const struct fence *fence, uint64_t now_ms, struct error *why);
 

@@ -1,7 +1,4 @@
-/*
- * new_cluster.c - see new_cluster.h. What can fail: a system without random bytes, an address that
- * no list of members can hold.
- */
+/* new_cluster.c - see new_cluster.h. */
 #include "new_cluster.h"
 
 #include <inttypes.h>
@@ -53,7 +50,7 @@ bool new_cluster_start_timeline(const struct state_store *state, uint64_t highes
 {
     timeline->branch_index = state->ops->applied_index(state->state);
     highest_index = highest_index > timeline->branch_index ? highest_index : timeline->branch_index;
-    /* Indexes must stay exact in JSON numbers, and fit the setting history_exported. */
+    /* Log indexes must stay exact as JSON numbers, and must fit in the setting history_exported. */
     if (highest_index > (uint64_t)LIMIT_QUANTITY - 2 * RESTORED_LOG_GAP) {
         return error_set(error, "log index %" PRIu64 " is too high to start a timeline above it",
                          highest_index);

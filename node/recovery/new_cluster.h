@@ -1,8 +1,10 @@
 /*
- * new_cluster.h - what every directory has that is made, by a program and not by its cluster, for
- * the only member of a new cluster: an id that no other cluster has, and a snapshot whose members
- * are that node alone. Who joins later gets the snapshot: there is no entry 1 that could name
- * founders.
+ * new_cluster.h - helpers that --restore and --force-new-cluster share to create the data directory
+ * of a new one-node cluster.
+ *
+ * Such a directory has a random cluster id, and a snapshot that lists the node as the only member.
+ * Nodes that join later receive the snapshot, because the log has no entry 1 with an initial
+ * membership.
  */
 #ifndef NODE_NEW_CLUSTER_H
 #define NODE_NEW_CLUSTER_H
@@ -13,10 +15,10 @@
 #include "storage/snapshot.h"
 #include "storage/state_store.h"
 
-/* Never 0. */
+/* Generates a random nonzero number. */
 bool new_cluster_random(uint64_t *number, struct error *error);
-/* Fills the members of a snapshot whose index and term are set. `address` is where other nodes
- * connect. */
+/* Sets the membership of `snapshot` to a single voter with the peer address `address`. The
+ * snapshot's index and term must already be set. */
 bool new_cluster_snapshot(uint64_t node_id, const char *address, struct snapshot *snapshot,
                           struct error *error);
 
@@ -24,9 +26,13 @@ bool new_cluster_snapshot(uint64_t node_id, const char *address, struct snapshot
 bool new_cluster_apply(struct ledger *ledger, const struct state_store *state, uint64_t index,
                        unsigned type, struct bytes data, struct error *error);
 
-/* Starts the timeline whose id and predecessor are set: records it in the state, and commits that
- * and any other pending change at its start index. That index is RESTORED_LOG_GAP above both the
- * state's and `highest_index`, so no index that a client has kept can mean two things. */
+/*
+ * Starts a new timeline, whose id and predecessor must already be set. Stores it in the state, and
+ * commits it at its start index, together with any other pending changes.
+ *
+ * The start index is RESTORED_LOG_GAP above the larger of the applied index and `highest_index`. A
+ * log index that a client saved from the old cluster therefore cannot refer to a new entry.
+ */
 bool new_cluster_start_timeline(const struct state_store *state, uint64_t highest_index,
                                 struct ledger_timeline *timeline, struct error *error);
 

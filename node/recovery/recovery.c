@@ -1,19 +1,22 @@
 /*
- * recovery.c - what is left of a cluster that has lost its majority, in the directory of one of its
- * nodes, becomes a cluster of one (recovery.h).
+ * recovery.c - creates a one-node cluster from the data directory of a surviving node (recovery.h).
  *
- * The happy path: the old directory is opened as for a start, which takes its lock and judges
- * manifest, log and state; the state is verified (survivor_check.h); the whole log counts as
- * committed; the state is copied by a checkpoint into the new directory, the rest of the log is
- * applied to the copy, and the new manifest says: another cluster, the same node and incarnation
- * (the state has it registered), a snapshot at the start of the new timeline whose only member is
- * this node. The log is empty: no entry 1 can tell whom it was founded by, and who joins later gets
- * the snapshot.
+ * The steps are:
+ * - Open the old directory as a normal start would. This takes its lock and validates the manifest,
+ *   the log and the state.
+ * - Verify the state (survivor_check.h).
+ * - Copy the state into the new directory with a checkpoint.
+ * - Apply the rest of the old log to the copy, treating every entry as committed.
+ * - Write the new manifest. It has a new cluster id, and a snapshot at the start of the new
+ *   timeline with this node as the only member. The node keeps its id and incarnation, because they
+ *   are registered in the state.
  *
- * Possible failures: the old directory is in use, or damaged, or belongs to a node that joins and
- * has no log; the new one is there already; a disk. The old directory stays as it was, but for what
- * any start does to it. A new one that was not finished is refused by a start: its state has
- * applied more than its log holds.
+ * The new log is empty, so nodes that join later receive the snapshot.
+ *
+ * The recovery fails if the old directory is in use, is damaged or has no log, if the new directory
+ * already exists, or on a disk error. It changes the old directory no more than a normal start
+ * does. A node refuses to start from an unfinished new directory, because the state there is ahead
+ * of the log.
  */
 #include "recovery.h"
 
@@ -41,7 +44,7 @@ struct recovery {
     struct core old;
     uint64_t last_index;
     uint64_t last_term;
-    uint64_t term; /* the node's */
+    uint64_t term; /* the node's current Raft term */
     struct contact_record contact;
     struct survivor_check check;
 
@@ -79,7 +82,7 @@ static bool open_old(struct recovery *recovery, struct error *error)
         .address = recovery->options->advertise_peer,
         .data = recovery->options->data,
         .files = &file_system_posix,
-        .new_incarnation = 1, /* the directory is not new */
+        .new_incarnation = 1, /* unused, because the directory already exists */
     };
     if (!survivor_check_files(&recovery->check, config.data, config.id, error) ||
         !core_open(&recovery->old, &config, &env, error)) {
@@ -102,7 +105,8 @@ static bool open_old(struct recovery *recovery, struct error *error)
            standby_contact_load(recovery->old.directory, &recovery->contact, error);
 }
 
-/* Only a remote standby has the record. It does not hold if the log has lost entries since. */
+/* Prints the last contact with the leader, which only a remote standby records. The record is
+ * ignored if the log has since lost entries that it covers. */
 static void describe_contact(const struct recovery *recovery)
 {
     const struct contact_record *contact = &recovery->contact;
@@ -138,10 +142,11 @@ static void describe(const struct recovery *recovery)
            "highest term,\n"
            "then the highest index. Make sure that no other node is running or restarts with its "
            "old data.\n\n");
-    fflush(stdout); /* before whatever stderr says */
+    fflush(stdout); /* keep this report ahead of any error on stderr */
 }
 
-/* A word for another cluster is a mistake about the directory, or about the cluster. */
+/* Checks that the operator confirmed the id of this directory's cluster. A different id means that
+ * the operator has mistaken the directory or the cluster. */
 static bool check_confirmed(const struct recovery *recovery, struct error *error)
 {
     uint64_t cluster_id = recovery->old.cluster_id;
@@ -181,7 +186,7 @@ static void tell_how(const struct recovery *recovery)
            recovery->options->force_new_cluster, recovery->old.cluster_id);
 }
 
-/* ---- the new one ---- */
+/* ---- the new directory ---- */
 
 static bool is_vacant(const char *path, struct error *error)
 {
@@ -239,7 +244,8 @@ static bool apply_log(struct recovery *recovery, struct error *error)
     return ok;
 }
 
-/* The state is durable before the manifest names what it has reached. */
+/* Closes the state, which makes it durable. This must happen before the manifest refers to its
+ * index. */
 static bool close_state(struct recovery *recovery, struct error *error)
 {
     bool closed = true;
@@ -258,7 +264,8 @@ static bool name_only_member(struct recovery *recovery, struct error *error)
                                 .term = recovery->last_term};
     const char *moved_to = recovery->options->advertise_peer;
     const char *address = moved_to != NULL ? moved_to : recovery->old.address;
-    /* The state's directory, by name, before the manifest says what it has reached. */
+    /* Sync the directory first, so that the state's directory entry is durable before the manifest
+     * refers to it. */
     return new_cluster_snapshot(recovery->old.config.id, address, &snapshot, error) &&
            file_system_posix.sync_directory(file_system_posix.context,
                                             recovery->options->force_new_cluster, error) &&
@@ -287,7 +294,8 @@ static int64_t wall_ms(void *context)
     return build_wall_ms();
 }
 
-/* Accepted damage is recorded, so that the new cluster reports it from its first start. */
+/* Records the damage that the operator accepted, so that the new cluster reports it from its first
+ * start. */
 static bool record_damage(struct recovery *recovery, struct error *error)
 {
     const struct core_env env = {.open_state = open_state, .warn = warn, .wall_ms = wall_ms};
@@ -346,7 +354,8 @@ enum recovery_end recovery_run(const struct node_options *options, struct error 
         data_directory_close(recovery.directory);
     }
     if (opened || recovery.old.directory != NULL) {
-        core_close(&recovery.old, &ignored); /* what could not be flushed, the old log has */
+        /* A failed flush loses nothing, because the old log has every entry. */
+        core_close(&recovery.old, &ignored);
     }
     return end;
 }

@@ -1,11 +1,14 @@
 /*
- * recovery.h - disaster recovery, for when a majority of the voters is lost for good: out of the
- * directory of one stopped node is made another one, from which a node starts as the only member of
- * a new cluster with the same ledger.
+ * recovery.h - implements --force-new-cluster, for use when a majority of the voters is permanently
+ * lost.
  *
- * Offline, and only with the operator's word: without it, it says what is there, what may be lost
- * and how to say so, and does nothing. The new cluster has another id: nodes of the old one are
- * refused. Errors: the reason; the old directory is as usable as it was.
+ * It reads the data directory of one stopped node, and creates a new directory with the same
+ * ledger. A node that starts from the new directory is the only member of a new cluster. That
+ * cluster has a different id, so it refuses nodes of the old one.
+ *
+ * The operator must confirm the data loss. Without the confirmation, the command only prints what
+ * the directory contains, what may be lost, and how to confirm. After a failure, the old directory
+ * is as usable as before.
  */
 #ifndef NODE_RECOVERY_H
 #define NODE_RECOVERY_H
@@ -14,11 +17,12 @@
 
 enum recovery_end {
     RECOVERY_DONE,
-    RECOVERY_TOLD,  /* what it would do; it was not told to do it */
+    RECOVERY_TOLD,  /* nothing was created, because the operator has not confirmed */
     RECOVERY_FAILED /* the error says why */
 };
 
-/* options->force_new_cluster is the directory to make. Prints to stdout. */
+/* Runs the recovery, and prints a report to stdout. options->force_new_cluster is the directory to
+ * create. */
 enum recovery_end recovery_run(const struct node_options *options, struct error *error);
 
 #endif

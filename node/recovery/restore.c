@@ -1,12 +1,17 @@
 /*
  * restore.c - see restore.h.
  *
- * The steps are those of a node that receives a snapshot (core/fetching.h), with a backup as the
- * sender: create the directory; copy and verify the files into the next state generation; replay
- * the archived log, if any; verify the state; start a timeline; name it all in the manifest.
+ * A restore works like receiving a snapshot (core/snapshot/fetching.h), with a backup in place of
+ * the sending node:
+ * - Create the data directory.
+ * - Copy the files into the next state generation, and verify their checksums.
+ * - Replay the archived log, if there is one.
+ * - Verify the state.
+ * - Start a new timeline.
+ * - Write the manifest that refers to the new state.
  *
- * After a failure or a signal, whatever was created is removed. After a crash, the directory is
- * marked as unfinished (restore_directory.h).
+ * After a failure or a signal, everything that was created is removed. After a crash, the directory
+ * stays marked as unfinished (restore_directory.h).
  */
 #include "restore.h"
 
@@ -31,15 +36,15 @@
 struct restore {
     const struct node_options *options;
     struct restore_source source;
-    int64_t begun_ms; /* Unix time, before the source was opened */
+    int64_t begun_ms; /* Unix time just before the source was opened */
     struct restore_directory claim;
     struct data_directory *directory;
-    struct state_store state; /* ops NULL: not open */
+    struct state_store state; /* state.ops is NULL while the state is closed */
     struct ledger_timeline timeline;
     struct restored_users users;
 };
 
-/* ---- where to ---- */
+/* ---- the target directory ---- */
 
 static bool has_room(const struct restore *restore, struct error *error)
 {
@@ -127,14 +132,16 @@ static bool close_state(struct restore *restore, struct error *error)
     return closed;
 }
 
-/* An earlier release may have archived files that were already damaged on the node. */
+/* Verifies the state files that came from an archive. An earlier release may have archived files
+ * that were already damaged on the node. */
 static bool check_files(const struct restore *restore, struct error *error)
 {
     return restore->source.store == NULL ||
            file_check_state(data_directory_staging_path(restore->directory), error) == CHECK_SOUND;
 }
 
-/* After a failure, *may_be_base says whether the base backup can be the cause. */
+/* Copies, replays and verifies the state. After a failure, *may_be_base is true if the base backup
+ * could be the cause. */
 static bool build_state(struct restore *restore, struct backup_findings *findings,
                         bool *may_be_base, struct error *error)
 {
@@ -154,7 +161,8 @@ static bool build_state(struct restore *restore, struct backup_findings *finding
     return backup_judge(&restore->source.copy, &restore->state, index, findings, error);
 }
 
-/* An earlier base backup and more of the log give the same state. */
+/* Builds the state, and falls back to earlier base backups if one is unusable. An earlier base
+ * backup and a longer replay produce the same state. */
 static bool build_sound_state(struct restore *restore, struct backup_findings *findings,
                               struct error *error)
 {
@@ -162,7 +170,7 @@ static bool build_sound_state(struct restore *restore, struct backup_findings *f
     const char *staging = data_directory_staging_path(restore->directory);
     bool may_be_base;
     while (!build_state(restore, findings, &may_be_base, error)) {
-        struct error ignored; /* the state is discarded, or the first error stands */
+        struct error ignored; /* these errors do not matter, or would hide the first one */
         if (!may_be_base || error->kind == ERROR_NEWER || !restore_may_continue(&ignored) ||
             !restore_source_fall_back(&restore->source, error)) {
             return false;
@@ -176,7 +184,8 @@ static bool build_sound_state(struct restore *restore, struct backup_findings *f
     return true;
 }
 
-/* A rehearsal has no ancestors, so no archiver takes it for the successor of a timeline. */
+/* Sets the new timeline's predecessor, purpose and ancestors. A rehearsal gets no ancestors, so
+ * that no archiver mistakes it for the successor of the original timeline. */
 static bool record_descent(struct restore *restore, struct error *error)
 {
     const struct node_options *options = restore->options;
@@ -197,7 +206,8 @@ static bool record_descent(struct restore *restore, struct error *error)
                                    &restore->timeline, error);
 }
 
-/* The old registrations go, because the new cluster's nodes may have the old ids. */
+/* Starts the new timeline. The old nodes' registrations are deleted, because nodes of the new
+ * cluster may reuse their ids. */
 static bool start_timeline(struct restore *restore, struct error *error)
 {
     const struct node_options *options = restore->options;
@@ -233,11 +243,11 @@ static bool install(struct restore *restore, struct error *error)
            data_directory_install(restore->directory, &snapshot, &nobody, error);
 }
 
-/* ---- telling ---- */
+/* ---- the report ---- */
 
 static void print_duration(int64_t ms, char *out, size_t size)
 {
-    int64_t minutes = ms > 0 ? ms / 60000 : 0; /* another clock may be ahead of this one */
+    int64_t minutes = ms > 0 ? ms / 60000 : 0; /* negative if the source's clock was ahead */
     if (minutes >= INT64_C(2880)) {            /* two days */
         snprintf(out, size, "%" PRId64 " days and %" PRId64 " hours", minutes / 1440,
                  minutes / 60 % 24);
@@ -293,7 +303,7 @@ static void tell_done(const struct restore *restore, const struct backup_finding
            options->id, restore->timeline.id, options->data, passed, point, options->data);
 }
 
-/* ---- all of it ---- */
+/* ---- the main sequence ---- */
 
 static bool make(struct restore *restore, struct backup_findings *findings, struct error *error)
 {
@@ -304,7 +314,7 @@ static bool make(struct restore *restore, struct backup_findings *findings, stru
 
 bool restore_run(const struct node_options *options, struct error *error)
 {
-    static struct backup_findings findings; /* large */
+    static struct backup_findings findings; /* too large for the stack */
     struct restore restore = {.options = options, .begun_ms = build_wall_ms()};
     struct error ignored;
     *error = (struct error){0};

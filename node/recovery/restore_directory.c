@@ -24,7 +24,8 @@ static const char *join(const char *directory, const char *name, char path[PATH_
     return path;
 }
 
-/* What an open that failed may leave is nobody's data. */
+/* Stores the first name that makes the directory non-empty, and ends the listing. Ignores
+ * lost+found and the files that a failed start may leave behind, because they hold no data. */
 static bool note_first(void *context, const char *name)
 {
     char *first = context;
@@ -66,7 +67,7 @@ static bool remove_contents(const char *directory, struct error *error)
     return true;
 }
 
-/* Returns the descriptor of the existing marker or of a new one, or -1. */
+/* Opens the marker, or creates it if it is missing. Returns its descriptor, or -1 on failure. */
 static int open_marker(const char *directory, bool *is_new, struct error *error)
 {
     char path[PATH_MAX];
@@ -95,7 +96,7 @@ bool restore_directory_claim(struct restore_directory *directory, const char *pa
     if (marker < 0) {
         return false;
     }
-    /* A marker without a name is that of a restore which has just finished. */
+    /* If the marker has been unlinked, another restore has just finished in this directory. */
     if (flock(marker, LOCK_EX | LOCK_NB) != 0 || fstat(marker, &status) != 0 ||
         status.st_nlink == 0) {
         close(marker);
@@ -123,7 +124,7 @@ bool restore_directory_finish(struct restore_directory *directory, struct error 
 void restore_directory_abandon(struct restore_directory *directory)
 {
     char path[PATH_MAX];
-    struct error ignored; /* the marker stays, and says what the rest is */
+    struct error ignored; /* if the removal fails, the marker stays and flags the leftovers */
     if (directory->path == NULL) {
         return;
     }

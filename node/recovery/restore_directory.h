@@ -1,7 +1,9 @@
 /*
- * restore_directory.h - the directory that a restore fills. It holds a locked marker file from the
- * first write until the restore has ended. A node refuses a directory with that marker, and the
- * next restore clears it.
+ * restore_directory.h - manages the target directory of a restore.
+ *
+ * The directory contains a locked marker file from the first write until the restore has finished.
+ * A node refuses to start from a directory with that marker. The next restore clears such a
+ * directory.
  */
 #ifndef NODE_RESTORE_DIRECTORY_H
 #define NODE_RESTORE_DIRECTORY_H
@@ -9,12 +11,13 @@
 #include "base/error.h"
 
 struct restore_directory {
-    const char *path; /* NULL: not claimed */
+    const char *path; /* NULL if the directory is not claimed */
     bool has_existed;
     int marker;
 };
 
-/* The directory must be new, empty, or left by a restore that was killed. */
+/* Creates and locks the marker. The directory must be new, empty, or left over from a restore that
+ * was killed. */
 bool restore_directory_claim(struct restore_directory *directory, const char *path,
                              struct error *error);
 /* Durably removes the marker. */
@@ -22,7 +25,8 @@ bool restore_directory_finish(struct restore_directory *directory, struct error 
 /* Removes what the restore has created. Has no effect unless the directory is claimed. */
 void restore_directory_abandon(struct restore_directory *directory);
 
-/* For a node's start: fails if a restore into `path` has not finished. */
+/* Returns false, with an error, if a restore into `path` has not finished. A node checks this at
+ * startup. */
 bool restore_directory_is_finished(const char *path, struct error *error);
 
 #endif

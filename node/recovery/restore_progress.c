@@ -25,7 +25,7 @@ const atomic_bool *restore_watch_signals(void)
                                      .sa_flags = (int)(SA_RESETHAND | SA_RESTART)};
     sigaction(SIGINT, &action, NULL);
     sigaction(SIGTERM, &action, NULL);
-    signal(SIGPIPE, SIG_IGN); /* a closed terminal or connection must not leave half a directory */
+    signal(SIGPIPE, SIG_IGN); /* a closed pipe must not kill the restore halfway */
     return &is_interrupted;
 }
 

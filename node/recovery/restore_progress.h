@@ -1,6 +1,8 @@
 /*
- * restore_progress.h - a restore prints a "progress" line when a step begins and every few seconds
- * during it, and can be interrupted by SIGINT or SIGTERM. A second signal ends the process.
+ * restore_progress.h - progress reporting and interruption for a restore.
+ *
+ * A "progress" line is printed when a step begins, and every few seconds during the step. SIGINT or
+ * SIGTERM interrupts the restore, and a second signal terminates the process.
  */
 #ifndef NODE_RESTORE_PROGRESS_H
 #define NODE_RESTORE_PROGRESS_H
@@ -21,12 +23,13 @@ struct restore_progress {
 
 /* Installs the signal handlers. Returns the flag that they set. */
 const atomic_bool *restore_watch_signals(void);
-/* False, with an error, once a signal has arrived. */
+/* Returns false, with an error, once a signal has arrived. */
 bool restore_may_continue(struct error *error);
 
-/* `total` may be an upper bound. */
+/* Starts a step, and prints its first line. `total` may be an upper bound. */
 struct restore_progress restore_progress_begin(const char *step, uint64_t total, const char *unit);
-/* Fails as restore_may_continue. */
+/* Adds `amount` to the completed work, and prints a line if one is due. Returns false if the
+ * restore was interrupted. */
 bool restore_progress_add(struct restore_progress *progress, uint64_t amount, struct error *error);
 double restore_progress_seconds(const struct restore_progress *progress);
 

@@ -29,7 +29,8 @@ static bool contains(const char *directory, const char *name)
     return exists;
 }
 
-/* Either name is enough, so that a damaged archive is reported as an archive. */
+/* Returns true if `path` is a bucket or an archive directory. Either of the two entries is enough,
+ * so that a damaged archive is still recognized as an archive. */
 static bool is_archive(const char *path)
 {
     return strncmp(path, BUCKET_SCHEME, strlen(BUCKET_SCHEME)) == 0 ||
@@ -158,9 +159,11 @@ struct replay {
     const struct state_store *state;
     struct ledger *ledger;
     struct restore_progress progress;
-    uint64_t index;         /* the last entry applied */
-    uint64_t matched_index; /* the last one whose digest was compared, or the base backup's */
-    bool is_applying;       /* a failure is the state's, not the log's */
+    uint64_t index;         /* index of the last applied entry */
+    uint64_t matched_index; /* last index whose digest matched; initially the base backup's */
+    /* True while an entry is being applied. A failure during that time is attributed to the state,
+     * and not to the log. */
+    bool is_applying;
 };
 
 static bool replay_entry(void *context, const struct archive_entry *entry, struct error *error)

@@ -1,6 +1,6 @@
 /*
- * restore_source.h - what --restore reads: a plain backup, or a base backup of an archive and the
- * log after it. The source is never modified.
+ * restore_source.h - reads the source of a restore. The source is either a plain backup or an
+ * archive, which supplies a base backup and the log after it. The source is never modified.
  */
 #ifndef NODE_RESTORE_SOURCE_H
 #define NODE_RESTORE_SOURCE_H
@@ -10,33 +10,36 @@
 #include "config/options.h"
 
 struct restore_source {
-    struct backup_copy copy; /* of a base backup, only the description is set */
-    uint64_t highest_index;  /* of any timeline that the source knows */
+    struct backup_copy copy; /* for an archive, only the description is set */
+    uint64_t highest_index;  /* highest log index of any timeline in the source */
 
-    struct archive_store *store; /* NULL: a plain backup */
+    struct archive_store *store; /* NULL for a plain backup */
     struct archive_catalog catalog;
     struct archive_point point;
     struct archive_manifest manifest;
 };
 
-/* Opens options->restore and chooses the restore point. The caller closes the source, also after a
- * failure. Requests to a bucket fail once *cancelled is set. */
+/* Opens options->restore and chooses the restore point. The caller must close the source, even
+ * after a failure. Requests to a bucket fail once *cancelled is set. */
 bool restore_source_open(struct restore_source *source, const struct node_options *options,
                          const atomic_bool *cancelled, struct error *error);
 void restore_source_close(struct restore_source *source);
 
-/* Loads copy.description of the chosen base backup. */
+/* Loads the description of the chosen base backup into source->copy. Does nothing for a plain
+ * backup. */
 bool restore_source_describe(struct restore_source *source, struct error *error);
-/* Reads and verifies the files of the description, in order. */
+/* Reads and verifies the backup's files in order, and passes their contents to `take`. */
 bool restore_source_read(const struct restore_source *source, backup_take take, void *context,
                          struct error *error);
-/* After a base backup has failed: names it in the error, chooses an earlier one that reaches the
- * same point, and logs a warning. False if there is no such backup. */
+/* Handles a base backup that could not be restored. Adds its index to `error`, switches to an
+ * earlier base backup that leads to the same restore point, and logs a warning. Returns false if
+ * there is no such backup. */
 bool restore_source_fall_back(struct restore_source *source, struct error *error);
 
 /* Applies the archived log to the state of the base backup, and compares the result with the
- * digests that were archived with it. Does nothing for a plain backup. Sets *index to the last
- * entry that the state should then contain. *may_be_base is false if the log could not be read. */
+ * archived digests. A plain backup has no log to apply. Sets *index to the last entry that the
+ * state should then contain. After a failure, *may_be_base is true if the base backup could be the
+ * cause, and false if the log could not be read. */
 bool restore_source_replay(const struct restore_source *source, const struct state_store *state,
                            uint64_t *index, bool *may_be_base, struct error *error);
 

@@ -8,7 +8,7 @@
 
 #include "holdfast/v1/ledger.pb-c.h"
 
-/* As `holdfast user` names it. */
+/* Appends the role's name, as `holdfast user` spells it. */
 static void append_role(struct buffer *line, enum ledger_role role)
 {
     const ProtobufCEnumValue *value =

@@ -1,6 +1,6 @@
 /*
- * restored_users.h - lists who can use a restored ledger. A user who was removed after the restore
- * point is back, and a token that was revoked after it is valid again.
+ * restored_users.h - lists the users of a restored ledger for the operator to review. A restore
+ * brings back users that were removed, and tokens that were revoked, after the restore point.
  */
 #ifndef NODE_RESTORED_USERS_H
 #define NODE_RESTORED_USERS_H
@@ -8,12 +8,13 @@
 #include "ledger/ledger.h"
 
 struct restored_users {
-    struct buffer lines; /* one for each user: its roles and the ids of its tokens */
+    struct buffer lines; /* one line of text per user, with its roles and token ids */
     uint64_t user_count;
     uint64_t token_count;
 };
 
-/* Fills a zero-initialized struct. The caller frees `lines`, also after a failure. */
+/* Fills `users`, which must be zero-initialized. The caller must free `lines`, even after a
+ * failure. */
 bool restored_users_list(struct ledger *ledger, struct restored_users *users, struct error *error);
 
 #endif

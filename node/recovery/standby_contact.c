@@ -1,8 +1,9 @@
 /*
  * standby_contact.c - see standby_contact.h.
  *
- * The record is the note "contact", little-endian: format u32 (1), time i64, index u64. An old
- * record stays true, so failing to write a new one is only a warning.
+ * The record is stored in the data directory as the note "contact", with these little-endian
+ * fields: format u32 (1), time i64, index u64. An older record remains true, so a failure to write
+ * a new one is only logged as a warning.
  */
 #include "standby_contact.h"
 
@@ -12,7 +13,8 @@
 #define NOTE_NAME     "contact"
 #define RECORD_FORMAT 1u
 #define SAMPLE_MS     1000u
-/* The state's age is computed from several clock readings, each truncated to milliseconds. */
+/* A safety margin for rounding errors. The state's age is computed from several clock readings,
+ * each truncated to milliseconds. */
 #define ROUNDING_MS 5
 
 static void run_save(struct pool_work *work)
@@ -58,7 +60,8 @@ static void save(struct standby_contact *contact)
 static void sample(struct standby_contact *contact)
 {
     struct core *core = contact->core;
-    /* The wall clock first: a pause between the two readings then makes the result earlier. */
+    /* Read the wall clock first. A pause between the two readings then makes the recorded time
+     * earlier, which is the safe direction. */
     int64_t wall_ms = core->env.wall_ms(core->env.context);
     uint64_t now_ms = core_now_ms(core);
     uint64_t age_ms;
@@ -80,7 +83,8 @@ void standby_contact_upkeep(struct standby_contact *contact, struct core *core)
     if (!contact->is_waiting && core_now_ms(core) - contact->sampled_ms >= SAMPLE_MS) {
         sample(contact);
     }
-    /* A follower may apply an entry before its own disk has it. */
+    /* A follower may apply an entry before it has synced it, so save the record only once its index
+     * is durable. */
     struct replica_status status;
     replica_status_get(core->replica, &status);
     if (contact->is_waiting && status.durable_index >= contact->record.index) {

@@ -1,11 +1,14 @@
 /*
- * standby_contact.h - a remote standby records, once a second, up to which time its log has every
- * acknowledged write. --force-new-cluster reports that time after the other site is lost.
+ * standby_contact.h - records how up to date a remote standby is.
  *
- * The time is the node's wall clock minus the age of its state (raft/freshness.c), so it depends
- * on no other node's clock, and a delayed message or a deposed leader cannot make it too late.
+ * Once a second, the standby saves the time up to which its log contains every acknowledged write.
+ * --force-new-cluster reports that time after the primary site is lost.
  *
- * Threads: the loop's; the record is written in the pool.
+ * The time is this node's wall clock minus the age of its state (raft/freshness.c). It depends on
+ * no other node's clock, and a delayed message or a deposed leader cannot make it later than the
+ * truth.
+ *
+ * Threads: event loop only, except that the record is written in the thread pool.
  */
 #ifndef NODE_STANDBY_CONTACT_H
 #define NODE_STANDBY_CONTACT_H
@@ -14,17 +17,17 @@
 
 /* Every write that was acknowledged before time_ms is in the log up to `index`. */
 struct contact_record {
-    int64_t time_ms; /* Unix time; 0: unknown */
+    int64_t time_ms; /* Unix time; 0 if unknown */
     uint64_t index;
 };
 
 /* Zero-initialize. It owns no memory. */
 struct standby_contact {
-    struct pool_work save; /* first */
+    struct pool_work save; /* must be the first member */
     struct core *core;
-    struct contact_record record; /* being saved, or waiting for its entries to be durable */
-    uint64_t state_ms;            /* monotonic: the same moment as record.time_ms */
-    uint64_t sampled_ms;          /* monotonic */
+    struct contact_record record; /* the sample that is being saved, or waits for a log sync */
+    uint64_t state_ms;            /* record.time_ms on the monotonic clock */
+    uint64_t sampled_ms;          /* monotonic time of the last sample */
     bool is_waiting;
     bool is_saving;
     bool is_saved;
@@ -35,7 +38,8 @@ struct standby_contact {
 /* Takes a new sample, or saves the last one, if that is due. */
 void standby_contact_upkeep(struct standby_contact *contact, struct core *core);
 
-/* The record is all zero if the directory has none. Fails only if the disk does. */
+/* Loads the saved record, which is all zero if the directory has none. Fails only on a disk
+ * error. */
 bool standby_contact_load(const struct data_directory *directory, struct contact_record *record,
                           struct error *error);
 

@@ -1,6 +1,4 @@
-/*
- * survivor_check.c - the file check and the audit of survivor_check.h.
- */
+/* survivor_check.c - see survivor_check.h. */
 #include "survivor_check.h"
 
 #include <inttypes.h>
@@ -22,7 +20,7 @@ bool survivor_check_files(struct survivor_check *check, const char *data, uint64
     if (directory == NULL) {
         return false;
     }
-    /* A missing state is rebuilt from the log, or refused when the directory is opened. */
+    /* A missing state is not handled here. core_open either rebuilds it from the log or fails. */
     enum check_result result = data_directory_has_state(directory)
                                    ? file_check_state(data_directory_state_path(directory), error)
                                    : CHECK_SOUND;

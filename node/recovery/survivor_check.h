@@ -1,8 +1,10 @@
 /*
- * survivor_check.h - verifies the state and the log from which --force-new-cluster makes a cluster.
+ * survivor_check.h - verifies the state and the log from which --force-new-cluster creates a
+ * cluster.
  *
- * The new cluster's only member has no peer to repair it, and every other member must begin with a
- * copy of its state. Damage that a standby has survived so far would keep the cluster from growing.
+ * The new cluster's only member has no peer to repair it from, and every later member starts with a
+ * copy of its state. Damage that has been harmless on a standby would therefore prevent the new
+ * cluster from adding members.
  */
 #ifndef NODE_SURVIVOR_CHECK_H
 #define NODE_SURVIVOR_CHECK_H
@@ -10,23 +12,25 @@
 #include "core/core.h"
 
 struct survivor_check {
-    struct error problem;  /* the first one; empty if the state is sound */
+    struct error problem;  /* the first problem found in the state; empty if there is none */
     struct error log_loss; /* empty unless the log has lost acknowledged entries */
     struct ledger_audit audit;
 };
 
-/* Both steps return false only if they cannot tell. */
+/* The check has two steps. Each records damage in `check`, and returns false only if it could not
+ * be carried out. */
 
-/* Verifies the checksums of the state's files. Call it before the state is opened, because an open
- * database replaces its files. */
+/* Step 1: verifies the checksums of the state's files. Call it before the state is opened, because
+ * an open database replaces its files. */
 bool survivor_check_files(struct survivor_check *check, const char *data, uint64_t node_id,
                           struct error *error);
-/* Then compares the log with its mark, and audits the records of the opened state. */
+/* Step 2: compares the log with its mark (storage/log_mark.h) to detect lost entries, and audits
+ * the records of the opened state. */
 bool survivor_check_records(struct survivor_check *check, const struct core *core,
                             struct error *error);
 
 bool survivor_is_sound(const struct survivor_check *check);
-/* Prints the result, and the damage that the node had recorded. */
+/* Prints the result, and any damage that the node had recorded earlier. */
 void survivor_check_print(const struct survivor_check *check, const struct core *core);
 
 #endif
