@@ -1,5 +1,6 @@
 /*
- * answer_first.c - one write at a time is waited for; those that follow it meanwhile are not.
+ * answer_first.c - see answer_first.h. Only one write is tracked at a time. Writes that are queued
+ * while it is in flight defer nothing.
  */
 #include "answer_first.h"
 

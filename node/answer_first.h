@@ -1,13 +1,16 @@
 /*
- * answer_first.h - a follower writes and answers before it applies. Pure: the clock is handed in.
+ * answer_first.h - lets a follower write and acknowledge a new entry before it applies the previous
+ * one.
  *
- * Purpose: the message that brings an entry also tells that the one before is committed. Callers
- * wait for the new one to be written, and nobody for the old one to be applied here. Where the
- * processors are few, applying first keeps the log's thread from them.
+ * The message that carries a new entry also reports that the previous entry is committed. Clients
+ * are waiting for the follower to write the new entry, but not for it to apply the previous one. On
+ * a machine with few processors, applying first would take CPU time from the log writer thread.
  *
- * Bounds: only the entry right before a write waits, so a node that has to catch up does not. It
- * waits for this one write, and no longer than the first turn after ANSWER_FIRST_MS. Threads: the
- * loop's.
+ * Only the entry immediately before the write is deferred, so a node that is catching up is not
+ * slowed down. The entry is deferred until that write completes, but at most until the first
+ * event-loop iteration after ANSWER_FIRST_MS.
+ *
+ * The module does no I/O, and the caller passes in the time. Threads: event loop only.
  */
 #ifndef NODE_ANSWER_FIRST_H
 #define NODE_ANSWER_FIRST_H
@@ -15,23 +18,24 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* A disk that takes longer leaves time for applying meanwhile. */
+/* Maximum deferral. If the disk is slower than this, the entry is applied during the write. */
 #define ANSWER_FIRST_MS 2
 
-/* All zero: nothing waits. */
+/* Zero-initialize. */
 struct answer_first {
-    uint64_t first_index; /* of the write; 0: none */
+    uint64_t first_index; /* first log index of the awaited write; 0 if there is none */
     uint64_t since_ms;
     bool is_written;
 };
 
-/* A follower has given entries from this one on to the log's thread. */
+/* Records that a follower has queued a write of the entries that start at `first_index`. */
 void answer_first_writing(struct answer_first *answer, uint64_t first_index, uint64_t now_ms);
-/* The log's thread has written something. */
+/* Records that the log writer has completed a write. */
 void answer_first_written(struct answer_first *answer);
-/* Is this entry to be applied later? */
+/* Returns true if applying the entry at `index` should be deferred. */
 bool answer_first_holds(const struct answer_first *answer, uint64_t index, uint64_t now_ms);
-/* Before a turn ends. True: send the answer now; nothing waits any more. */
+/* Returns true, and ends the deferral, if the awaited write has completed. The caller should then
+ * send the acknowledgment at once. Call it before the end of each event-loop iteration. */
 bool answer_first_take(struct answer_first *answer);
 
 #endif

@@ -1,6 +1,4 @@
-/*
- * build.c - the release's own.
- */
+/* build.c - the production implementation of build.h. */
 #include "build.h"
 
 #include <time.h>

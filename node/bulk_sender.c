@@ -1,16 +1,16 @@
 /*
- * bulk_sender.c - the happy path of a part: nothing waits and the bucket is not empty, so it leaves
- * at once; else it waits in line until the timer says that the next may leave.
+ * bulk_sender.c - see bulk_sender.h.
  *
- * Invariant: the timer runs exactly while something waits.
+ * A part is sent immediately if the queue is empty and the token bucket has tokens. Otherwise it is
+ * queued, and the timer sends it later. The timer is active if and only if the queue is not empty.
  */
 #include "bulk_sender.h"
 
 #include <assert.h>
 #include <string.h>
 
-/* What may leave at once: enough that timers of a millisecond, on a loop that has other work, keep
- * up with the rate; little beside what a network carries in one. */
+/* The burst is large enough to reach the configured rate with millisecond timers on a busy loop. It
+ * is still small compared to what a network carries in a millisecond. */
 #define BURST_BYTES (UINT64_C(4) * LIMIT_CHECKPOINT_PART_BYTES)
 
 static void send_now(struct bulk_sender *sender, uint64_t peer_id,

@@ -1,10 +1,14 @@
 /*
- * bulk_sender.h - questions for parts of a checkpoint, and the parts, on their way out: questions
- * at once, parts as fast as --snapshot-rate allows, one node's after the other's.
+ * bulk_sender.h - sends the messages of a snapshot transfer, with a rate limit.
  *
- * Bounds: one part waits for each node; a newer one takes its place (who asked has asked again).
- * Threads: the loop's. Nothing here can fail: what is dropped is asked for again
- * (node/core/snapshot/fetching.c).
+ * Requests for parts of a checkpoint are sent immediately. The parts themselves are sent in FIFO
+ * order, as fast as --snapshot-rate allows.
+ *
+ * At most one part is queued for each peer. A newer part replaces the queued one, because the peer
+ * has sent a new request. No function here can fail: if a message is dropped, the receiving node
+ * repeats its request (node/core/snapshot/fetching.c).
+ *
+ * Threads: event loop only.
  */
 #ifndef NODE_BULK_SENDER_H
 #define NODE_BULK_SENDER_H
@@ -21,27 +25,27 @@ struct bulk_part {
 };
 
 struct bulk_sender {
-    uv_timer_t timer; /* the next part may leave */
+    uv_timer_t timer; /* fires when the next part may be sent */
     struct token_bucket bucket;
-    struct bulk_part waiting[LIMIT_NODES]; /* in the order in which they came */
+    struct bulk_part waiting[LIMIT_NODES]; /* queued parts, oldest first */
     size_t waiting_count;
     void (*send)(void *context, uint64_t peer_id, const struct peer_message *message);
     void *context;
     void (*closed)(void *context);
 };
 
-/* `rate` in bytes per second, 0: no limit. `send` is called from within bulk_sender_send and from
- * the loop, until bulk_sender_close. */
+/* Initializes the sender. `rate` is in bytes per second, and 0 means unlimited. `send` is called
+ * from bulk_sender_send or from the event loop, until bulk_sender_close is called. */
 void bulk_sender_open(struct bulk_sender *sender, uv_loop_t *loop, uint64_t rate,
                       void (*send)(void *context, uint64_t peer_id,
                                    const struct peer_message *message),
                       void *context);
-/* Another rate from now on. */
+/* Changes the rate limit. */
 void bulk_sender_set_rate(struct bulk_sender *sender, uint64_t rate);
-/* The message stays the caller's. */
+/* Sends or queues a message. The caller keeps ownership of `message`. */
 void bulk_sender_send(struct bulk_sender *sender, uint64_t peer_id,
                       const struct peer_message *message);
-/* Drops what waits; `closed` when the loop has nothing of it any more. */
+/* Drops the queued parts. Calls `closed` once the timer has been closed. */
 void bulk_sender_close(struct bulk_sender *sender, void (*closed)(void *context));
 
 #endif

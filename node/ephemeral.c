@@ -26,7 +26,8 @@
 
 /* ---- the node's process ---- */
 
-/* A developer's shell may have options for a real node, such as its TLS files or its --config. */
+/* Removes all HOLDFAST_ variables from the environment. A developer's shell may have options for a
+ * real node, such as its TLS files or its --config. */
 static void clear_options(void)
 {
     for (size_t i = 0; environ[i] != NULL;) {
@@ -61,7 +62,7 @@ static void set_options(const char *directory, uint16_t client_port, uint16_t pe
         {"HOLDFAST_LOG_LEVEL", "error"},
     };
     clear_options();
-    unsetenv("NOTIFY_SOCKET"); /* the service manager's contract is with the test process */
+    unsetenv("NOTIFY_SOCKET"); /* only the test process may notify the service manager */
     for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
         if (setenv(options[i][0], options[i][1], 1) != 0) {
             log_fatal("start", "cannot set the options of the ephemeral node: out of memory");
@@ -69,7 +70,9 @@ static void set_options(const char *directory, uint16_t client_port, uint16_t pe
     }
 }
 
-/* A new node serves after FOUNDING_WAIT_MS even if it has not raised the ledger's version yet. */
+/* Returns true if the node is serving and no automatic raise of the ledger version is pending.
+ * Serving alone is not enough, because a new node starts to serve after FOUNDING_WAIT_MS even if it
+ * has not raised the version yet. */
 static bool is_ready(const struct node *node)
 {
     const struct core *core = &node->core;
@@ -100,7 +103,8 @@ void ephemeral_announce(struct node *node)
 
 /* ---- the supervisor ---- */
 
-/* Returns a descriptor that reports the signals that end the supervisor, and the node's exit. */
+/* Returns a signalfd for the supervisor's stop signals and for the node's exit, or -1 on
+ * failure. */
 static int watch_signals(void)
 {
     sigset_t set;
@@ -109,7 +113,7 @@ static int watch_signals(void)
     sigaddset(&set, SIGINT);
     sigaddset(&set, SIGHUP);
     sigaddset(&set, SIGCHLD);
-    /* A node that is paused or resumed has not ended. */
+    /* Raise SIGCHLD only when the node exits, and not when it is paused or resumed. */
     const struct sigaction exits_only = {.sa_handler = SIG_DFL, .sa_flags = SA_NOCLDSTOP};
     bool done = sigaction(SIGCHLD, &exits_only, NULL) == 0 && signal(SIGPIPE, SIG_IGN) != SIG_ERR &&
                 sigprocmask(SIG_BLOCK, &set, NULL) == 0;
@@ -134,7 +138,8 @@ static void wait_for_end(int signals)
     }
 }
 
-/* Nothing of the node is kept, so it need not drain. Returns the supervisor's exit status. */
+/* Kills the node if it is still running, and returns the supervisor's exit status. The node's data
+ * is discarded, so a graceful stop is unnecessary. */
 static int end_node(pid_t node)
 {
     int status;

@@ -1,6 +1,6 @@
 /*
- * fatal.h - errors that a node cannot survive. Each ends the process with one log line, and nothing
- * is acknowledged after it.
+ * fatal.h - handles errors that a node cannot survive. Such an error is logged in one line and
+ * terminates the process, so nothing is acknowledged afterwards.
  */
 #ifndef NODE_FATAL_H
 #define NODE_FATAL_H
@@ -8,7 +8,7 @@
 #include "core/core.h"
 #include "daemon/log.h"
 
-/* Ends the process unless `ok`. `event` names the log line. */
+/* Terminates the process unless `ok` is true. `event` is the event name for the log line. */
 static inline void node_must(const char *event, bool ok, const struct error *error)
 {
     if (!ok) {
@@ -16,8 +16,9 @@ static inline void node_must(const char *event, bool ok, const struct error *err
     }
 }
 
-/* Returns `ok`, the result of a read of the state. If it failed on damage the core halts, and the
- * caller must do without; any other failure ends the process. */
+/* Checks `ok`, the result of a read from the state database, and returns it. If the read failed
+ * because the state is damaged, the core halts, and the caller must continue without the data. Any
+ * other failure terminates the process. */
 static inline bool node_has_read(struct core *core, bool ok, const struct error *error)
 {
     if (!ok) {

@@ -1,9 +1,12 @@
 /*
- * log_writer.c - the log's queue (core/log_queue.h) under a mutex; the thread takes a run, appends
- * it as one batch (one write, one fdatasync), and wakes the loop with what is durable now.
+ * log_writer.c - see log_writer.h.
  *
- * Possible failures: the append fails (disk full, I/O error): the thread stops for good and tells
- * the loop.
+ * A mutex protects the write queue (core/log_queue.h). The thread takes a run of queued writes, and
+ * appends them as one batch with one write and one fdatasync. It then wakes the event loop to
+ * report which entries are durable.
+ *
+ * If an append fails because of a full disk or an I/O error, the thread reports the error to the
+ * event loop and writes nothing more.
  */
 #include "log_writer.h"
 
@@ -55,7 +58,7 @@ static void thread_main(void *argument)
             writer->failed = true;
             writer->failure = error;
         }
-        /* Woken only when the mutex is free: else whoever wakes goes to sleep again at once. */
+        /* Unlock before waking the event loop, which would otherwise block on the mutex. */
         uv_mutex_unlock(&writer->mutex);
         log_run_clear(&run);
         uv_async_send(&writer->wake_loop);
@@ -97,11 +100,12 @@ struct log_writer *log_writer_open(uv_loop_t *loop, struct log_store *store,
         return NULL;
     }
     if (uv_mutex_init(&writer->mutex) != 0 || uv_cond_init(&writer->work) != 0) {
-        abort(); /* out of memory for a lock: nothing can be done */
+        abort(); /* out of memory; there is no way to recover */
     }
     status = uv_thread_create(&writer->thread, thread_main, writer);
     if (status != 0) {
-        /* The handle stays with the loop; a node that can't start its thread ends anyway. */
+        /* The writer is not freed, because the loop still holds its handle. The process exits after
+         * this error anyway. */
         error_set(error, "cannot start the log writer thread: %s", uv_strerror(status));
         return NULL;
     }
@@ -134,7 +138,7 @@ static void on_closed(uv_handle_t *handle)
     struct log_writer *writer = handle->data;
     void (*closed)(void *) = writer->closed;
     void *context = writer->closed_context;
-    log_queue_clear(&writer->queue); /* something is left only after a failure */
+    log_queue_clear(&writer->queue); /* the queue is non-empty only after a failure */
     uv_cond_destroy(&writer->work);
     uv_mutex_destroy(&writer->mutex);
     free(writer);

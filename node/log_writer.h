@@ -1,12 +1,14 @@
 /*
- * log_writer.h - the thread that writes the Raft log. It alone appends, in the order in which
- * writes are queued (Raft rule 4); what has queued up while one sync ran leaves in the next one
- * together.
+ * log_writer.h - the thread that writes the Raft log.
  *
- * Threads: open, queue and close from the loop's thread; `written` and `failed` are called on it.
- * Ownership: takes references to the entries it is given.
- * Errors: after a failed write `failed` is called once, nothing is written any more, and the node
- * must stop.
+ * Only this thread appends to the log, and it does so in the order in which the writes were queued
+ * (Raft rule 4). Writes that are queued during a sync share the next sync.
+ *
+ * Threads: open, queue and close must be called on the event loop's thread. The `written` and
+ * `failed` callbacks run on that thread too.
+ * Ownership: the writer takes its own references to the queued entries.
+ * Errors: after a failed write, `failed` is called once, nothing more is written, and the node must
+ * stop.
  */
 #ifndef NODE_LOG_WRITER_H
 #define NODE_LOG_WRITER_H
@@ -28,13 +30,14 @@ struct log_writer_events {
 
 struct log_writer *log_writer_open(uv_loop_t *loop, struct log_store *store,
                                    const struct log_writer_events *events, struct error *error);
-/* False: the queue is full. The replica's own bounds make that impossible while it keeps them. */
+/* Queues a write. Returns false if the queue is full, which cannot happen while the replica
+ * respects its in-flight limits. */
 bool log_writer_queue(struct log_writer *writer, uint64_t generation, uint64_t first_index,
                       struct entry *const *entries, size_t count);
-/* How long each write has taken, its sync included. */
+/* Returns the histogram of write durations, which include the sync. */
 struct durations log_writer_times(struct log_writer *writer);
-/* Writes what is queued, joins the thread; frees when the loop has closed the handle, and then
- * calls `closed`. */
+/* Finishes the queued writes and joins the thread. Once the event loop has closed the writer's
+ * handle, the writer is freed and `closed` is called. */
 void log_writer_close(struct log_writer *writer, void (*closed)(void *context), void *context);
 
 #endif

@@ -1,9 +1,12 @@
 /*
- * main.c - holdfastd: read the options, start the node, run the loop until SIGTERM or SIGINT. Exit
- * 0 after a clean stop, 1 when the node can't go on or can't start, 2 for options that are wrong.
- * --check-config: 0 where it would start, else as the start.
- * --force-new-cluster and --restore: 0 when the directory is made, 1 when it is not;
- * --check-backup: 0 when the backup is whole and sound, 1 when it is not.
+ * main.c - the entry point of holdfastd. Reads the options, starts the node, and runs the event
+ * loop until SIGTERM or SIGINT.
+ *
+ * The exit status is 0 after a clean stop, 1 if the node cannot start or continue, and 2 for
+ * invalid options. The one-shot modes exit as follows:
+ * - --check-config: 0 if the node would start, and otherwise the status of the failed start.
+ * - --force-new-cluster and --restore: 0 if the data directory was created, 1 if not.
+ * - --check-backup: 0 if the backup is complete and undamaged, 1 if not.
  */
 #include <signal.h>
 #include <stdio.h>
@@ -97,7 +100,8 @@ static int check(struct node_options *options)
     return is_good ? 0 : 1;
 }
 
-/* False: the node was stopped while it waited. */
+/* Waits until the node is enrolled in a cluster, and loads its identity. Returns false if the node
+ * was stopped while it waited. */
 static bool await_identity(struct node_options *options)
 {
     struct error error = {0};
@@ -118,7 +122,7 @@ int main(int argc, char **argv)
     bool is_ephemeral = argc > 1 && strcmp(argv[1], EPHEMERAL_FLAG) == 0;
     if (is_ephemeral) {
         ephemeral_begin();
-        argc--; /* the flag takes the place of the program's name */
+        argc--; /* skip the flag by treating it as argv[0] */
         argv++;
     }
     switch (options_read(&options, argc, argv, &error)) {
@@ -188,8 +192,9 @@ int main(int argc, char **argv)
     daemon->options = &options;
     daemon->argc = argc;
     daemon->argv = argv;
-    /* Before the start: whoever sees the line "started" may stop the node, and sees it end with 0.
-     * Signals are looked at when the loop runs, so the node is complete by then. */
+    /* Install the handlers before the start, so that a signal sent right after the log line
+     * "started" leads to a clean stop. The handlers run only in the event loop, by which time the
+     * node is fully initialized. */
     if (!signals_watch(&daemon->signals, &loop, on_ending, on_reload, daemon)) {
         log_fatal("start", "cannot install signal handlers");
     }

@@ -1,6 +1,6 @@
 subdir('core')
 subdir('jwt')
-# holdfastd: wires the other folders together. Everything but main.c is a library, so that its parts can be tested.
+# holdfastd. Everything except main.c is built as a library, so that tests can link its parts.
 node_sources = files(
   'answer_first.c',
   'build.c',

@@ -1,12 +1,15 @@
 /*
- * node.c - wiring and life cycle. The happy path of a command through here: a handler gives it
- * to the core (pending_call.c); at the end of the turn on_turn submits one entry; replica ->
- * write_log (log thread) and send (transport); a majority -> apply: ledger, state database,
- * answers.
+ * node.c - connects the parts of a node, and starts and stops them.
  *
- * Possible failures: at start-up each is one clear line and nothing runs; later a failed disk or a
- * broken contract of libraft ends the process (log_fatal), and so does a state database that can't
- * be written.
+ * A command passes through this file as follows:
+ * - A handler gives the command to the core (pending_call.c).
+ * - At the end of the event-loop iteration, on_turn submits the queued commands as one entry.
+ * - The replica calls env_write_log to write the entry, and env_send to replicate it.
+ * - Once a majority has the entry, the core applies it to the ledger and answers the calls.
+ *
+ * A failure during startup is reported in one line, and the node does not start. Later, a disk
+ * failure, a failed write to the state database or a contract violation by libraft terminates the
+ * process (log_fatal).
  */
 #include "node.h"
 
@@ -31,13 +34,22 @@
 #include "storage/state_db.h"
 
 #define DRAIN_MS 10000
-/* No turn of the loop should compute for longer: heartbeats, log and clients wait behind it. */
+/* Maximum CPU time that one event-loop iteration should use. A longer iteration delays heartbeats,
+ * log writes and clients. */
 #define TURN_MOST_MS 50
-/* Threads of the pool: one for each work that may be there at once, for an entry must not wait
- * behind an audit. The core has an entry, an audit, a snapshot, a backup, a fetch, a look at the
- * disk, the log's mark, LIMIT_CHECKPOINT_READERS and LIMIT_VIEW_READS; rpc has LIMIT_POOL_WORKS;
- * the scrubber and Verify have a disk scan each; ReadLog has one read; an entry has
- * LIMIT_PREFETCH_PARTS. Names are looked up by those that are free. */
+/*
+ * Size of the thread pool. There is one thread for each job that can run concurrently, so that an
+ * entry never has to queue behind an audit. The jobs are:
+ * - the core: one each for applying an entry, an audit, a snapshot, a backup, receiving a snapshot,
+ *   the disk space check and updating the log mark, plus LIMIT_CHECKPOINT_READERS and
+ *   LIMIT_VIEW_READS
+ * - the RPC server: LIMIT_POOL_WORKS
+ * - the scrubber and Verify: one disk scan each
+ * - ReadLog: one read
+ * - prefetching: LIMIT_PREFETCH_PARTS
+ *
+ * DNS lookups use whichever threads are idle.
+ */
 #define POOL_THREADS "22"
 
 static uint64_t monotonic_ms(void)
@@ -45,7 +57,7 @@ static uint64_t monotonic_ms(void)
     return uv_hrtime() / 1000000;
 }
 
-/* ---- what the core asks of the world (core/core.h) ---- */
+/* ---- the callbacks of struct core_env (core/core.h) ---- */
 
 static uint64_t env_monotonic_ms(void *context)
 {
@@ -62,7 +74,8 @@ static int64_t env_wall_ms(void *context)
 static uint64_t env_turn_us(void *context)
 {
     const struct node *node = context;
-    return uv_hrtime() / 1000 - uv_now(node->loop) * 1000; /* since its events were fetched */
+    /* Time since this iteration polled for events. */
+    return uv_hrtime() / 1000 - uv_now(node->loop) * 1000;
 }
 
 static void env_send(void *context, uint64_t peer_id, const struct peer_message *message)
@@ -158,7 +171,7 @@ static void env_run_in_pool_run(uv_work_t *request)
 static void env_run_in_pool_done(uv_work_t *request, int status)
 {
     struct pool_request *pool_request = request->data;
-    (void)status; /* nothing is ever cancelled */
+    (void)status; /* work is never cancelled */
     pool_request->work->done(pool_request->work);
     free(pool_request);
 }
@@ -212,20 +225,20 @@ static void env_role_changed(void *context)
     }
 }
 
-/* ---- events of the loop ---- */
+/* ---- event loop callbacks ---- */
 
-/* Wakes the loop when the replica wants to be called; the call itself is on_turn's, after the
- * turn's messages. A leader or follower that was kept busy must read what the others said meanwhile
- * before it concludes that they said nothing. */
+/* Wakes the event loop when a Raft timeout is due. The timeout is not handled here but in on_turn,
+ * after the iteration has read its messages. Otherwise a node that was busy could conclude that its
+ * peers are silent while their messages are still unread. */
 static void on_replica_timer(uv_timer_t *timer)
 {
-    /* Due still, and the loop does not sleep over it. Not 0: libuv before 1.45 would run it again
-     * at once, for ever. */
+    /* The timeout is still due, so rearm the timer to keep the loop from blocking in poll. With a
+     * delay of 0, libuv before 1.45 would rerun this callback in an endless loop. */
     uv_timer_start(timer, on_replica_timer, 1, 0);
 }
 
-/* When the replica wants to be called, never early (Raft rule 14); or at once, for reads and events
- * that wait. */
+/* Sets the timer to the replica's next timeout, never earlier (Raft rule 14). If reads or Watch
+ * events are pending, the timer fires immediately. */
 static void arm_replica_timer(struct node *node)
 {
     uint64_t now = monotonic_ms();
@@ -233,14 +246,15 @@ static void arm_replica_timer(struct node *node)
     if (watch_service_has_work(&node->watches)) {
         next = now;
     } else if (node->prefetch.running > 0 && next <= now) {
-        next = now + 1; /* an entry is due, but waits for the pool, which wakes the loop */
+        /* The entry that is due is waiting for its prefetch. The thread pool will wake the loop. */
+        next = now + 1;
     }
     uv_update_time(node->loop);
     uv_timer_start(&node->replica_timer, on_replica_timer, next > now ? next - now : 0, 0);
 }
 
-/* What this thread has computed so far: less than has passed where it waited, for a processor or
- * for the disk. */
+/* Returns the CPU time of this thread. It excludes time spent waiting for a processor or for the
+ * disk. */
 static uint64_t thread_cpu_ns(void)
 {
     struct timespec time;
@@ -249,9 +263,10 @@ static uint64_t thread_cpu_ns(void)
     return (uint64_t)time.tv_sec * 1000000000 + (uint64_t)time.tv_nsec;
 }
 
-/* A turn that takes a third of the election timeout endangers the leadership, and one that computes
- * for longer than TURN_MOST_MS is a mistake of ours: an operator should see both, and what of the
- * time was the node's own work. */
+/* Records the duration of an event-loop iteration, and logs a warning if it was slow. An iteration
+ * that takes a third of the election timeout puts the leadership at risk. One that uses
+ * TURN_MOST_MS of CPU time indicates a bug. The warning shows both elapsed and CPU time, so that an
+ * operator can tell the cases apart. */
 static void note_turn(struct node *node, uint64_t since, uint64_t now)
 {
     durations_add(&node->metrics.turns, 1000 * (now - since));
@@ -274,7 +289,7 @@ static void on_turn(uv_check_t *turn)
     if (node->closing > 0) {
         return;
     }
-    uint64_t since = uv_now(node->loop); /* when this turn's events were fetched */
+    uint64_t since = uv_now(node->loop); /* when this iteration polled for events */
     if (answer_first_take(&node->answer_first)) {
         transport_flush(node->peers.transport);
     }
@@ -308,7 +323,7 @@ static void on_log_failed(void *context, const struct error *error)
     log_fatal("log", error->text);
 }
 
-/* ---- events of the client port ---- */
+/* ---- RPC server callbacks ---- */
 
 static void on_notice(void *context, const char *text)
 {
@@ -331,7 +346,8 @@ static void on_doubted(void *context, const struct rpc_call *call, const struct 
     access_note_doubted(&((struct node *)context)->access, call, doubt);
 }
 
-/* The client port applies the same rule as the peer port. */
+/* Returns true if a TLS client is a node of this cluster. The client port applies the same rule as
+ * the peer port. */
 static bool is_node(void *context, struct tls_session *session)
 {
     return transport_is_node(((struct node *)context)->peers.transport, session);
@@ -372,10 +388,11 @@ static void on_outcome(void *context, const struct rpc_call_outcome *outcome)
     access_note_outcome(&node->access, outcome, verdict);
 }
 
-/* ---- upkeep: what nobody asks for ---- */
+/* ---- periodic upkeep ---- */
 
-/* A disruption budget lets one pod go while all are ready. A standby must not count as ready if
- * that could take a voter which the cluster cannot spare. */
+/* Returns true if this node may report SERVING for the health service "quorum". A Kubernetes
+ * disruption budget allows one pod to be evicted while all pods are ready. A standby therefore must
+ * not report ready if the cluster cannot afford to lose a voter. */
 static bool counts_for_quorum(const struct node *node)
 {
     struct replica_member members[LIMIT_NODES];
@@ -389,8 +406,8 @@ static bool counts_for_quorum(const struct node *node)
     return is_voter || voters >= 3;
 }
 
-/* "commands" is for balancers that would rather not send a command where the ledger is read-only.
- */
+/* Publishes the node's status to the gRPC health service. The service "commands" lets load
+ * balancers avoid sending commands to a read-only ledger. */
 static void tell_health(struct node *node, bool serving)
 {
     node->reported.takes_commands = serving && !node->core.applier.facts.is_read_only;
@@ -401,12 +418,13 @@ static void tell_health(struct node *node, bool serving)
     rpc_server_set_serving(node->server, "quorum", node->reported.counts_for_quorum);
 }
 
-/* The health service says SERVING of a node whose answers come in the time that they take, and
- * nothing else: who waits for it, a balancer or a rolling restart, must not count on a node that is
- * still applying what its last life had not flushed. */
+/* Updates the health status, and logs any change. A node is SERVING only if it can answer with
+ * normal latency. In particular, load balancers and rolling restarts must not rely on a node that
+ * is still replaying its log after a restart. */
 static void follow_health(struct node *node)
 {
-    bool has_ledger = core_applied_index(&node->core) > 0; /* not so while it awaits its snapshot */
+    /* A joining node has no ledger until it has received a snapshot. */
+    bool has_ledger = core_applied_index(&node->core) > 0;
     bool serving = has_ledger && core_can_serve(&node->core) && !fence_is_set(&node->peers.fence) &&
                    (core_leads(&node->core) || forwarder_leader(node->peers.forwarder) != NULL);
     if (node->stopping.state != STOPPING_NOT) {
@@ -477,7 +495,7 @@ void node_apply_options(struct node *node)
     bulk_sender_set_rate(&node->bulk_sender, options->snapshot_rate_bytes);
 }
 
-/* Gives each part the others that it uses. Opens no file or socket. */
+/* Gives each part pointers to the other parts that it uses. Opens no file or socket. */
 static void connect_parts(struct node *node)
 {
     struct requests *requests = &node->requests;
@@ -632,7 +650,7 @@ static bool start_core(struct node *node, struct error *error)
     return node->log_writer != NULL && core_start(&node->core, error);
 }
 
-/* Nothing is there yet that the open could refuse. */
+/* Returns true if the data directory has no manifest yet. */
 static bool is_first_start(const struct node_options *options)
 {
     struct buffer manifest = {0};
@@ -645,7 +663,7 @@ static bool is_first_start(const struct node_options *options)
 
 void node_size_pool(void)
 {
-    setenv("UV_THREADPOOL_SIZE", POOL_THREADS, 0); /* libuv looks at the pool's first use */
+    setenv("UV_THREADPOOL_SIZE", POOL_THREADS, 0); /* libuv reads this on the pool's first use */
 }
 
 bool node_start(struct node *node, uv_loop_t *loop, const struct node_options *options,
@@ -659,7 +677,7 @@ bool node_start(struct node *node, uv_loop_t *loop, const struct node_options *o
         !access_open(&node->access, options, &node->pages, error) || !open_core(node, error) ||
         !rejection_check(&node->core, error) || !open_network(node, error) ||
         !start_core(node, error)) {
-        return false; /* the process ends: its descriptors and its lock go with it */
+        return false; /* the process exits, which releases its descriptors and its lock */
     }
     node->metrics.log_writer = node->log_writer;
     node->metrics.server = node->server;
@@ -696,7 +714,8 @@ static void part_closed(void *context)
     }
     struct error error;
     uint64_t term = node->core.term;
-    /* If not, nothing is lost, the log has it; but somebody should look at the disk. */
+    /* A failed close loses no data, because the log has every entry. It is still fatal, so that the
+     * operator checks the disk. */
     node_must("state", core_close(&node->core, &error), &error);
     scrubber_close(&node->scrubber);
     verify_service_clear(&node->verify);
@@ -721,7 +740,8 @@ static void handle_closed(uv_handle_t *handle)
     part_closed(handle->data);
 }
 
-/* Everybody has been answered, or the time for it is over. */
+/* Closes all parts. Called when every call has been answered, when the drain times out, or on a
+ * second stop signal. */
 static void close_parts(void *context)
 {
     struct node *node = context;
@@ -729,15 +749,16 @@ static void close_parts(void *context)
         return;
     }
     enum { PARTS = 10 };
-    /* One that waits for its index is no part that closes; one that runs must not be waited for:
-     * without a drain nobody has stopped it yet. */
+    /* Stop the audits, in case the drain was skipped. Nothing else would end an audit that is
+     * waiting for its log index, and a running audit would delay the shutdown. */
     audits_stop(&node->core);
     node->closing = PARTS + (node->core.works > 0 ? 1 : 0);
     core_abandon(&node->core);
     cluster_changes_abandon(&node->cluster.changes);
     rpc_server_close(node->server, part_closed, node);
     forwarder_close(node->peers.forwarder, part_closed, node);
-    tracer_close(node->traces.tracer, part_closed, node); /* those calls have ended now */
+    /* The tracer is closed after the server and the forwarder have ended their calls. */
+    tracer_close(node->traces.tracer, part_closed, node);
     bulk_sender_close(&node->bulk_sender, part_closed);
     backup_service_abandon(&node->backup);
     uv_close((uv_handle_t *)&node->backup.timer, handle_closed);
@@ -759,10 +780,11 @@ static void begin_drain(struct node *node)
 {
     node->stopping = (struct stopping){.state = STOPPING_DRAINING};
     audits_stop(&node->core);
-    snapshots_abandon(node->core.snapshots); /* the upkeep, which answers them, ends here */
+    /* TakeSnapshot calls are answered by the periodic upkeep, which stops here. */
+    snapshots_abandon(node->core.snapshots);
     log_info("draining",
              LOG_TEXT("message", "draining: rejecting new calls and finishing those in flight"));
-    /* The upkeep's timer has nothing left to do: it bounds the drain. */
+    /* Reuse the upkeep timer for the drain's timeout. */
     uv_timer_start(&node->upkeep_timer, on_drain_over, DRAIN_MS, 0);
     rpc_server_drain(node->server, close_parts, node);
 }

@@ -1,11 +1,13 @@
 /*
- * node.h - one running node: what a node does (core/core.h), its transport and its services on one
+ * node.h - a running node: the core (core/core.h), the peer transport and the RPC services on one
  * libuv loop.
  *
- * Life: node_start -> (the loop runs) -> node_stop -> drained -> closed. What can't be survived (a
- * failed disk, libraft breaking a contract) ends the process at once with one line (log_fatal);
- * nothing is acknowledged after it. Threads: all on the loop's, but for the log's own thread
- * (log_writer.h) and what core_env.run_in_pool takes: audits, snapshots and their files.
+ * The caller calls node_start, runs the loop, and eventually calls node_stop, which drains and
+ * closes the node. A fatal error, such as a disk failure or a contract violation by libraft,
+ * terminates the process with one log line (log_fatal). Nothing is acknowledged afterwards.
+ *
+ * Threads: everything runs on the event loop, except for the log writer (log_writer.h) and the work
+ * passed to core_env.run_in_pool, such as audits, snapshots and their file I/O.
  */
 #ifndef NODE_NODE_H
 #define NODE_NODE_H
@@ -30,7 +32,7 @@
 #include "telemetry/metrics.h"
 #include "watch/watch.h"
 
-/* Each part holds pointers to the few others that it needs. */
+/* Owns all parts of a node. Each part holds pointers to the few others that it needs. */
 struct node {
     const struct node_options *options;
     uv_loop_t *loop;
@@ -62,31 +64,32 @@ struct node {
     struct call_traces traces;
 
     struct {
-        bool takes_commands;       /* as grpc.health.v1 was last told */
-        bool counts_for_quorum;    /* likewise */
-        uint64_t serving_since_ms; /* or not serving: since the start, or the last change */
+        bool takes_commands;       /* last status published for the health service "commands" */
+        bool counts_for_quorum;    /* last status published for the health service "quorum" */
+        uint64_t serving_since_ms; /* time of the last change of serving status, or of the start */
         uint64_t notice_ms;
         uint64_t slow_turn_ms;
         struct snapshot_seen snapshots;
     } reported;
 
-    uv_timer_t replica_timer; /* Raft's timeouts */
-    uv_timer_t upkeep_timer;  /* ticks, registrations, health */
-    uv_check_t turn;          /* the end of each turn: submit what waits */
+    uv_timer_t replica_timer; /* wakes the loop for Raft's timeouts */
+    uv_timer_t upkeep_timer;  /* periodic work: ticks, registrations, health checks */
+    uv_check_t turn;          /* runs at the end of each iteration, and submits queued commands */
     struct stopping stopping;
-    unsigned closing; /* parts that have still to close */
+    unsigned closing; /* number of parts that are still closing */
     void (*stopped)(void *context);
     void *stopped_context;
 };
 
-/* Must be called before anything uses libuv's thread pool. */
+/* Sets the size of libuv's thread pool. Must be called before the pool is first used. */
 void node_size_pool(void);
-/* Opens everything and begins to serve. False and one clear reason if it can't; then nothing runs
- * and the process should end. */
+/* Opens all parts and starts serving. Returns false on failure, in which case the node is not
+ * running and the process should exit. */
 bool node_start(struct node *node, uv_loop_t *loop, const struct node_options *options,
                 struct error *error);
-/* Hands the leadership over, refuses new calls, lets those that run end (all of it bounded), writes
- * what is in memory, closes; then calls `stopped`. Called again: cuts off whoever still waits. */
+/* Stops the node gracefully: transfers leadership, rejects new calls, and waits a limited time for
+ * calls in flight. Then flushes the state to disk, closes all parts and calls `stopped`. A second
+ * call cancels the remaining calls without waiting. */
 void node_stop(struct node *node, void (*stopped)(void *context), void *context);
 
 /* Applies the options that a reload may change. */

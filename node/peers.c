@@ -1,13 +1,14 @@
 /*
- * peers.c - what a node makes of the other nodes: whom it connects to, who may join, who is
- * connected under which incarnation, who refuses us.
+ * peers.c - decides which nodes to connect to and which to admit, and handles the transport's
+ * events.
  *
- * The members are the replica's latest ones: the transport follows them (peers_follow, at each
- * upkeep), and is told again when a change commits, for only then is who was removed refused.
+ * At each upkeep, peers_follow gives the transport the replica's latest membership, even if it is
+ * not committed. It notifies the transport again when the change commits, because a removed node
+ * may be refused only from then on.
  *
- * Possible failures: a state that can't be read ends the process, and so does being refused by so
- * many that no majority is left. A node that was removed goes on, says so, and connects to nobody:
- * whoever asks it shall hear why it does not serve.
+ * The process terminates if the state cannot be read, or if so many voters refuse this node that it
+ * cannot be part of a majority. A node that was removed from the cluster logs that fact and stops
+ * connecting to peers. It keeps running, so that it can tell clients why it does not serve them.
  */
 #include "peers.h"
 
@@ -18,8 +19,8 @@
 #include "join/rejection.h"
 #include "requests/cluster_guard.h"
 
-/* How long a node that nobody connects to waits before it says so: others look for it each second.
- */
+/* How long a node waits for an incoming peer connection before it logs an error. Peers retry once a
+ * second. */
 #define UNREACHED_MS 5000
 
 /* ---- the transport's events ---- */
@@ -68,15 +69,15 @@ static uint64_t on_removed_at(void *context, uint64_t peer_id)
 static void on_told_removed(void *context, uint64_t peer_id, uint64_t removed_index)
 {
     struct peers *peers = context;
-    (void)peer_id; /* its words follow (on_refused) */
+    (void)peer_id; /* on_refused follows, and logs the peer and its reason */
     if (!peers->core->is_abandoned) {
         core_told_removed(peers->core, removed_index);
     }
 }
 
-/* A node that so many voters refuse that the rest can't make a majority with it will never take
- * part: it says so and ends. One refusal may be the other's mistake. A fenced node stays up,
- * because it serves stale reads. */
+/* Records that a peer has refused this node. One refusal may be the peer's mistake. But if the
+ * remaining voters cannot form a majority, this node can never take part, so the process
+ * terminates. A fenced node keeps running, because it serves stale reads. */
 static void on_refused(void *context, uint64_t peer_id, const char *reason)
 {
     struct peers *peers = context;
@@ -91,8 +92,8 @@ static void on_refused(void *context, uint64_t peer_id, const char *reason)
     }
 }
 
-/* Somebody who is not of this cluster, or not the one it says: already limited in rate by the
- * transport. */
+/* Logs a rejected connection from a node of another cluster, or from one with a false identity. The
+ * transport already limits the rate of these events. */
 static void on_turned_away(void *context, const char *who, const char *reason)
 {
     (void)context;
@@ -183,7 +184,7 @@ bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
         .tls = peers->certificates->peers,
         .node_hosts = peers->options->node_hosts,
         .join_hosts = (const char *)peers->options->join_hosts.data,
-        /* Members: when the replica has started (peers_follow). */
+        /* peers_follow sets the members once the replica has started. */
     };
     const struct transport_events events = {
         .context = peers,
@@ -230,14 +231,15 @@ void peers_note_leader(struct peers *peers)
     struct led *led = &peers->led;
     uint64_t now_ms = core_now_ms(core);
     if (core->leader_id == 0) {
-        uint64_t silent_ms = 0; /* of this node itself */
+        uint64_t silent_ms = 0; /* stays 0 if this node was the leader */
         if (led->leader_id != 0 && led->lost_ms == 0) {
             (void)contacts_age_ms(&core->contacts, led->leader_id, now_ms, &silent_ms);
             led->lost_ms = now_ms - silent_ms;
         }
         return;
     }
-    /* The same one in the same term: a hand-over that nobody took, or a moment's silence. */
+    /* The same leader in the same term is not a failover. That happens after a failed leadership
+     * transfer or a brief loss of contact. */
     bool is_another = led->leader_id != core->leader_id || led->term != core->term;
     if (led->leader_id != 0 && is_another) {
         log_info("failover", LOG_NUMBER("from", led->leader_id), LOG_NUMBER("to", core->leader_id),
@@ -247,7 +249,7 @@ void peers_note_leader(struct peers *peers)
     *led = (struct led){.leader_id = core->leader_id, .term = core->term};
 }
 
-/* ---- whom we connect to ---- */
+/* ---- membership ---- */
 
 static void note_removal(struct peers *peers)
 {
@@ -263,8 +265,9 @@ static void note_removal(struct peers *peers)
     }
 }
 
-/* It reaches others, and none reaches it: it has moved, or is told a wrong address. Else it would
- * stand for election for ever, and nobody would know why. */
+/* Logs an error if this node can connect to its peers, but none of them connects to it. The node
+ * has then moved, or is configured with a wrong address. Without the message, it would keep
+ * starting elections for no visible reason. */
 static void note_unreached(struct peers *peers, const struct replica_member *members, size_t count)
 {
     bool reaches_one = false;

@@ -2,7 +2,7 @@
  * peers.h - this node's links to the other nodes: the Raft transport, which connects to the current
  * members, and the forwarder, which connects to the leader.
  *
- * Threads: the loop's.
+ * Threads: event loop only.
  */
 #ifndef NODE_PEERS_H
 #define NODE_PEERS_H
@@ -23,43 +23,47 @@ struct peers {
     struct forwarder *forwarder;
     struct fence fence;
 
-    /* The rest is private. */
+    /* The remaining members are private. */
     struct refusals refusals;
-    struct followed { /* the members that the transport was last given */
+    struct followed { /* the membership that was last passed to the transport */
         uint64_t version;
         uint64_t committed_index;
         bool nobody;
     } followed;
     bool is_following;
     struct led {            /* the last known leader */
-        uint64_t leader_id; /* 0: none yet */
+        uint64_t leader_id; /* 0 if no leader has been known yet */
         uint64_t term;
-        uint64_t lost_ms; /* its last message; 0: it still leads */
+        uint64_t lost_ms; /* time of that leader's last message; 0 while it is the leader */
     } led;
-    uint64_t unreached_ms;  /* since when no other node connects to this one; 0: one does */
-    bool is_unreached;      /* for so long that it was logged */
-    uint64_t removed_index; /* as last logged; 0: this node was not removed */
+    uint64_t unreached_ms;  /* time since which no peer has connected to this node; 0 if one has */
+    bool is_unreached;      /* true once that has lasted long enough to be logged */
+    uint64_t removed_index; /* log index of this node's removal, as last logged; 0 if not removed */
 };
 
-/* Opens the transport and the forwarder, which the caller closes. The first three members must be
- * set, and the core open. */
+/* Opens the transport and the forwarder, which the caller must close. `core`, `options` and
+ * `certificates` must be set, and the core must be open. */
 bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error);
-/* Connects the transport to the current members. Call it after each upkeep of the core. */
+/* Connects the transport to the current members. Call it after each core_upkeep. */
 void peers_follow(struct peers *peers);
-/* Points the forwarder at the leader, whose client address may become known only later. */
+/* Points the forwarder at the current leader. Call it repeatedly, because the leader's client
+ * address may become known only after the election. */
 void peers_follow_leader(struct peers *peers);
-/* Logs a change of the leader: who led, who leads, and how long there was none. */
+/* Logs a change of leader, with the old leader, the new one, and the time without a leader. */
 void peers_note_leader(struct peers *peers);
 
-/* Returns false if this node was not fenced. */
+/* Lifts the fence. Returns false if this node was not fenced. */
 bool peers_lift_fence(struct peers *peers);
 
-/* True, with the reason, if this node is fenced, or if it has reached others for some seconds and
- * none reaches it. */
+/* Returns true, and sets `why`, if this node is cut off from its cluster. That is the case if it is
+ * fenced, or if for several seconds it has been connected to peers while no peer has connected to
+ * it. */
 bool peers_exclude_us(const struct peers *peers, struct error *why);
-/* True, with a message for clients, if this node is not a working member of its cluster. */
+/* Returns true if this node is not a working member of its cluster, and writes an explanation for
+ * clients to `text`. */
 bool peers_describe_outsider(const struct peers *peers, char *text, size_t size);
-/* Fails a call that was not executed with UNAVAILABLE: `prefix`, the reason, and who leads. */
+/* Fails a call that was not executed with UNAVAILABLE. The message consists of `prefix` and the
+ * reason, and names the new leader if leadership has moved. */
 void peers_refuse_call(const struct peers *peers, struct rpc_call *call, const char *prefix);
 
 #endif

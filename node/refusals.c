@@ -1,4 +1,4 @@
-/* refusals.c - a table without order; see the header. Nothing here can fail. */
+/* refusals.c - see refusals.h. The set is an unsorted array. */
 #include "refusals.h"
 
 #include <assert.h>
@@ -50,7 +50,7 @@ void refusals_note(struct refusals *refusals, uint64_t id, const struct replica_
     size_t place = 0;
     while (is_member(refusals->ids[place], members, member_count)) {
         place++;
-        assert(place < refusals->count); /* more places than members */
+        assert(place < refusals->count); /* the table has more slots than there are members */
     }
     refusals->ids[place] = id;
 }

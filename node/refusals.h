@@ -1,9 +1,10 @@
 /*
- * refusals.h - which nodes refuse this one, as far as it matters: of the members no refusal is ever
- * forgotten for want of room.
+ * refusals.h - the set of peers that have refused this node's connection.
  *
- * Bounds: LIMIT_PEERS_KNOWN, which is more than there are members; in a full table a refusal of a
- * node that is no member any more makes room. Threads: the loop's. Pure.
+ * The set holds LIMIT_PEERS_KNOWN ids, which is more than the maximum number of members. When it is
+ * full, a node that is no longer a member is evicted, so a refusal by a member is never lost.
+ *
+ * The module does no I/O. Threads: event loop only.
  */
 #ifndef NODE_REFUSALS_H
 #define NODE_REFUSALS_H
@@ -11,7 +12,7 @@
 #include "base/limits.h"
 #include "raft/replica.h"
 
-/* Zero-initialise. */
+/* Zero-initialize. */
 struct refusals {
     uint64_t ids[LIMIT_PEERS_KNOWN];
     size_t count;
@@ -20,8 +21,8 @@ struct refusals {
 void refusals_note(struct refusals *refusals, uint64_t id, const struct replica_member *members,
                    size_t member_count);
 void refusals_forget(struct refusals *refusals, uint64_t id);
-/* Is a majority of the voters left that does not refuse us? A node without members has none to
- * count. */
+/* Returns true if the voters that have not refused this node still form a majority. Also returns
+ * true if this node does not know any voters. */
 bool refusals_leave_majority(const struct refusals *refusals, const struct replica_member *members,
                              size_t member_count);
 

@@ -9,8 +9,9 @@ static void run_part(struct pool_work *work)
     state_db_prefetch_run(part->owner->db, (size_t)(part - part->owner->parts));
 }
 
-/* The end of this iteration of the loop offers the entry again. The state may have been replaced
- * and closed by now, so it is not touched here. */
+/* Runs on the event loop when a part has finished. The core offers the entry again at the end of
+ * this iteration. The state database may have been replaced and closed by now, so this function
+ * must not use it. */
 static void part_done(struct pool_work *work)
 {
     struct stock_prefetch *prefetch = ((struct prefetch_part *)work)->owner;
@@ -26,7 +27,7 @@ static void add_key(void *db, struct bytes key)
 bool stock_prefetch_delays(struct stock_prefetch *prefetch, struct core *core,
                            const struct entry *entry)
 {
-    struct state_db *db = core->applier.state.state; /* node.c has opened it as one */
+    struct state_db *db = core->applier.state.state; /* node.c always opens a state_db */
     struct error error;
     if (prefetch->running > 0) {
         return true;

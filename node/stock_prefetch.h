@@ -1,10 +1,12 @@
 /*
- * stock_prefetch.h - before an entry is applied, the thread pool reads the stock levels that it
- * names and that are not in memory. The event loop meanwhile serves calls, reads and peers, instead
- * of waiting for the disk once for each record.
+ * stock_prefetch.h - loads the stock levels that an entry needs before the entry is applied.
  *
- * Nothing but speed depends on it. It rests while the stock cache has what entries need.
- * Threads: the loop's.
+ * The thread pool reads the stock levels that are not in memory. Meanwhile the event loop serves
+ * clients and peers, instead of blocking on the disk once for each record.
+ *
+ * Prefetching affects only performance. It is inactive while the stock cache has no misses.
+ *
+ * Threads: event loop only.
  */
 #ifndef NODE_STOCK_PREFETCH_H
 #define NODE_STOCK_PREFETCH_H
@@ -15,15 +17,15 @@
 struct stock_prefetch {
     struct core *core;
     struct state_db *db;
-    uint64_t index; /* of the last entry that was looked into */
-    size_t running; /* parts */
+    uint64_t index; /* log index of the last entry that was examined */
+    size_t running; /* number of parts running in the thread pool */
     struct prefetch_part {
-        struct pool_work work; /* first */
+        struct pool_work work; /* must be the first member */
         struct stock_prefetch *owner;
     } parts[LIMIT_PREFETCH_PARTS];
 };
 
-/* core_env.prefetches: true while the entry has to wait. */
+/* Implements core_env.prefetches. Returns true while `entry` has to wait for its prefetch. */
 bool stock_prefetch_delays(struct stock_prefetch *prefetch, struct core *core,
                            const struct entry *entry);
 

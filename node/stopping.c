@@ -1,14 +1,14 @@
 /*
- * stopping.c - the hand-over before the end.
+ * stopping.c - transfers leadership before a node stops.
  *
- * The happy path: the core takes the request, commands wait, the other node has everything and is
- * elected; this one follows it and knows where its clients connect, so that it can forward what
- * still comes while it drains. The others don't know that it drains, and may elect it all the same:
- * then it hands over again.
+ * Normally the core accepts the transfer and holds back new commands until the target has the whole
+ * log and is elected. This node then follows the new leader, and forwards to it any commands that
+ * arrive during the drain. The other nodes do not know that this node is draining, and may elect it
+ * again. In that case it makes another transfer.
  *
- * What can fail: the core refuses (this node was elected a moment ago, or the best voter lacks too
- * much: it is asked again at the next turn), or the other one does not take over in time. Then the
- * others elect as they would without us.
+ * The core refuses a transfer if this node has only just been elected, or if the best voter is too
+ * far behind. The request is then repeated in the next event-loop iteration. If the target does not
+ * take over in time, this node stops anyway, and the others hold a normal election.
  */
 #include "stopping.h"
 

@@ -1,19 +1,19 @@
 /*
- * stopping.h - how a node ends when it is told to: it hands the leadership over, if it has it, and
- * goes on serving meanwhile; then it drains.
+ * stopping.h - the stages of a graceful shutdown. A leader first transfers its leadership, and
+ * keeps serving during the transfer. Then the node drains its calls.
  *
- *     node_stop -> HANDING_OVER -> DRAINING -> closed
- *                      |   (a second node_stop, or time)
- *                      '--------------------------^
+ *     node_stop -> STOPPING_HANDING_OVER -> STOPPING_DRAINING -> closed
  *
- * Why hand over: without it the others notice after an election timeout that nobody leads. With it
- * they wait for one round trip and two writes to a disk.
+ * A second node_stop closes the node immediately.
  *
- * Invariants. A hand-over never keeps a node from ending: it is given STOPPING_HAND_OVER_TIMEOUTS
- * election timeouts, and whatever became of it, the drain begins. Nothing is taken from a client
- * meanwhile that the node would not have taken before.
+ * Without the transfer, the other nodes would need an election timeout to notice that the leader is
+ * gone. With it, they wait for only one round trip and two disk writes.
  *
- * Threads: the loop's.
+ * The transfer never prevents the node from stopping. After STOPPING_HAND_OVER_TIMEOUTS election
+ * timeouts, the drain begins regardless of the outcome. During the transfer, the node accepts no
+ * request that it would have rejected before.
+ *
+ * Threads: event loop only.
  */
 #ifndef NODE_STOPPING_H
 #define NODE_STOPPING_H
@@ -21,7 +21,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* One for those who are behind to catch up, one for the election. */
+/* Time allowed for the transfer, in election timeouts: one for followers to catch up, and one for
+ * the election. */
 #define STOPPING_HAND_OVER_TIMEOUTS 2
 
 struct core;
@@ -30,17 +31,20 @@ enum stopping_state { STOPPING_NOT, STOPPING_HANDING_OVER, STOPPING_DRAINING };
 
 struct stopping {
     enum stopping_state state;
-    uint64_t until_ms; /* HANDING_OVER */
-    uint64_t to;       /* in this state; 0: to nobody yet */
+    uint64_t until_ms; /* deadline for the leadership transfer */
+    uint64_t to;       /* target of the transfer in the current state; 0 if none yet */
 };
 
-/* The node is to end. True: it leads, and there is somebody to hand over to; stopping_look tells
- * when that is over. False: nothing to wait for. */
+/* Starts a leadership transfer and returns true, if this node is the leader and there is another
+ * voter. stopping_look reports when the transfer has ended. Returns false if there is nothing to
+ * wait for. */
 bool stopping_begin(struct stopping *stopping, struct core *core);
-/* At the end of each turn while it hands over. True: it is over, one way or the other. */
+/* Returns true once the transfer has succeeded or timed out. Call it at the end of each event-loop
+ * iteration during the transfer. */
 bool stopping_look(struct stopping *stopping, struct core *core);
-/* At the end of each turn while it drains: it takes no new calls, so if it leads it hands over.
- * Once: others that drain as well would give it back. */
+/* Transfers leadership if this node is the leader, because a draining node accepts no new calls.
+ * Only one transfer is made, so that draining nodes do not pass the leadership back and forth. Call
+ * it at the end of each event-loop iteration during the drain. */
 void stopping_pass_on(struct stopping *stopping, struct core *core);
 
 #endif

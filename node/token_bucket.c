@@ -1,6 +1,8 @@
 /*
- * token_bucket.c - the arithmetic; within the bounds of the header nothing overflows: 2^30 bytes at
- * 2^10 bytes a second are 2^20 seconds, 2^50 nanoseconds.
+ * token_bucket.c - see token_bucket.h.
+ *
+ * The arithmetic cannot overflow within the documented limits. The worst case is 2^30 bytes at 2^10
+ * bytes per second, which takes 2^20 seconds, or about 2^50 nanoseconds.
  */
 #include "token_bucket.h"
 
@@ -31,7 +33,7 @@ uint64_t token_bucket_wait_ns(const struct token_bucket *bucket, uint64_t now_ns
     if (filling_ns == 0 || filling_ns < bucket->burst_ns) {
         return 0;
     }
-    return filling_ns - bucket->burst_ns + 1; /* not empty any more */
+    return filling_ns - bucket->burst_ns + 1; /* + 1: the bucket must be more than empty */
 }
 
 void token_bucket_take(struct token_bucket *bucket, uint64_t now_ns, size_t bytes)

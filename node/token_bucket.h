@@ -1,14 +1,16 @@
 /*
- * token_bucket.h - how fast something may leave: a bucket that fills at the rate, up to what may
- * leave at once. Pure: the clock is handed in.
+ * token_bucket.h - a token bucket rate limiter.
  *
- * It is kept as one number, the time at which the bucket will be full again: what was taken moves
- * it on by the time that refilling takes, so nothing is counted in ticks and no fraction is lost.
- * As long as the bucket is not empty anything may be taken, also more than there is; the debt is
- * waited for afterwards. So over any while T no more leaves than rate * T + burst + the largest
- * piece.
+ * The only state is the time at which the bucket will be full again. Taking tokens advances that
+ * time by the time needed to refill them. The bucket therefore needs no periodic tick, and loses no
+ * fractions of tokens.
  *
- * Units: nanoseconds of a clock that never goes back, bytes. Threads: none of its own.
+ * While the bucket is not empty, a caller may take any amount, even more than the bucket holds.
+ * Later callers wait until the deficit is refilled. The total taken in any interval T is thus at
+ * most rate * T + burst + the largest single amount.
+ *
+ * Amounts are in bytes. Times are in nanoseconds of a monotonic clock, and the caller passes them
+ * in. The module does no locking.
  */
 #ifndef NODE_TOKEN_BUCKET_H
 #define NODE_TOKEN_BUCKET_H
@@ -17,16 +19,17 @@
 #include <stdint.h>
 
 struct token_bucket {
-    uint64_t rate;     /* bytes per second; 0: no limit */
-    uint64_t burst_ns; /* an empty bucket is full after so long */
-    uint64_t full_ns;  /* when it will be */
+    uint64_t rate;     /* bytes per second; 0 means unlimited */
+    uint64_t burst_ns; /* time to refill an empty bucket */
+    uint64_t full_ns;  /* time at which the bucket will be full */
 };
 
-/* Full. `rate` is 0, or at least 1 KiB per second; the burst at most 1 GiB. */
+/* Returns a full bucket. `rate` must be 0 or at least 1 KiB per second, and `burst_bytes` must be
+ * at most 1 GiB. */
 struct token_bucket token_bucket_of(uint64_t rate, uint64_t burst_bytes);
-/* How long from now until something may be taken; 0: now. */
+/* Returns how long the caller must wait before taking tokens, or 0 if it need not wait. */
 uint64_t token_bucket_wait_ns(const struct token_bucket *bucket, uint64_t now_ns);
-/* At most 1 GiB. */
+/* Takes `bytes` tokens, which must be at most 1 GiB. */
 void token_bucket_take(struct token_bucket *bucket, uint64_t now_ns, size_t bytes);
 
 #endif
