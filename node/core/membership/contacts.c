@@ -1,5 +1,6 @@
 /*
- * contacts.c - a small table, and a count over the voters after a change.
+ * contacts.c - the table of peer contacts, and the quorum check for membership changes. See
+ * contacts.h.
  */
 #include "contacts.h"
 
@@ -100,7 +101,8 @@ bool contacts_allow_change(const struct contacts *contacts, const struct contact
             why, "node %" PRIu64 " is unreachable: start it, and promote it when it has caught up",
             change->id);
     }
-    /* With an empty log it knows no members, and after a restart it could contact nobody. */
+    /* A node with an empty log has no member list, so it could not contact any peer after a
+     * restart. */
     if (change->kind == REPLICA_PROMOTE && match_index == 0) {
         return error_set(why,
                          "node %" PRIu64 " has not stored any log entry yet: try again when it has "

@@ -1,12 +1,12 @@
 /*
- * contacts.h - when this node last heard from each peer, and what follows from it: would a change
- * of members leave a majority of voters that are heard from?
+ * contacts.h - tracks when each peer last sent a message, to estimate which members are reachable.
  *
- * Raft needs no answer to that: a change without a majority behind it just never commits, and
- * nothing does any more. An operator needs it before the change is made.
+ * The main use is to refuse a membership change that would leave no majority of reachable voters.
+ * Raft's safety does not need this check. Without it, however, such a change would never commit,
+ * and would block all later entries.
  *
- * Threads: the loop's. Units: milliseconds of the core's monotonic clock. Bounds:
- * LIMIT_PEERS_KNOWN; the one that has been silent longest makes room.
+ * All functions run on the event loop. Times are in milliseconds on the core's monotonic clock. The
+ * table holds LIMIT_PEERS_KNOWN peers, and evicts the one that has been silent longest.
  */
 #ifndef NODE_CORE_CONTACTS_H
 #define NODE_CORE_CONTACTS_H
@@ -22,7 +22,7 @@ enum peer_disk {
     PEER_DISK_ENOUGH = 2,
 };
 
-/* Zero-initialise. */
+/* A zero-initialized table is empty. */
 struct contacts {
     struct {
         uint64_t peer_id;
@@ -33,42 +33,46 @@ struct contacts {
 };
 
 void contacts_note(struct contacts *contacts, uint64_t peer_id, uint64_t now_ms);
-/* Records a report from a peer that has just been noted. */
+/* Records a peer's disk status. Call contacts_note for the peer first. */
 void contacts_note_disk(struct contacts *contacts, uint64_t peer_id, uint32_t reported);
-/* The peer's latest report. Only a leader receives them. */
+/* Returns the peer's last reported disk status. Only a leader receives these reports. */
 enum peer_disk contacts_disk(const struct contacts *contacts, uint64_t peer_id);
-/* Since the peer was last heard from. False: never. */
+/* Gets the time since the peer's last message. Returns false if none is recorded. */
 bool contacts_age_ms(const struct contacts *contacts, uint64_t peer_id, uint64_t now_ms,
                      uint64_t *age_ms);
 
-/* A peer that was silent for so many election timeouts does not count: it answers heartbeats, four
- * in each. */
+/* A peer counts as unreachable after this many election timeouts of silence. A live peer answers at
+ * least four heartbeats per timeout. */
 #define CONTACTS_SILENCE_TIMEOUTS 2
 
-/* What members and changes are judged by, on the leader. */
+/* The inputs from which the leader decides whether members are reachable. */
 struct contacts_view {
     uint64_t self_id;
     uint64_t now_ms;
-    uint64_t silence_ms; /* who was not heard from for longer does not count */
+    uint64_t silence_ms; /* a peer that has been silent for longer is unreachable */
     const struct replica_member *members;
     size_t member_count;
 };
 
-/* Lately; this node itself always is. */
+/* Returns true if the node has sent a message recently, or is this node. */
 bool contacts_is_heard(const struct contacts *contacts, const struct contacts_view *view,
                        uint64_t id);
 
-/* False, and why: after this change the voters that are heard from would be no majority, or the
- * standby that is to be promoted is not heard from or has an empty log. A change that leaves the
- * voters as they are passes, and so does one that the replica will refuse (of who is no member, or
- * leads). match_index: the last entry that the node in the change is known to have stored. */
+/*
+ * Checks a membership change. Returns false and sets `why` if the reachable voters would not be a
+ * majority afterwards, or if the standby to promote is unreachable or has an empty log.
+ *
+ * Allows any change that leaves the voters as they are. Also allows changes that the replica itself
+ * refuses, such as removing a non-member or the leader. `match_index` is the last entry that the
+ * affected node is known to have stored.
+ */
 bool contacts_allow_change(const struct contacts *contacts, const struct contacts_view *view,
                            const struct replica_change *change, uint64_t match_index,
                            struct error *why);
 
-/* The best to lead next: of the other voters that are heard from the one that has most of the
- * log, preferring those whose disk is not low. matches[i]: how much members[i] has. 0: none is
- * heard from. */
+/* Returns the best next leader among the other reachable voters, or 0 if there is none. Prefers
+ * voters whose disk is not low, and then the longest log. matches[i] is the match index of
+ * members[i]. */
 uint64_t contacts_successor(const struct contacts *contacts, const struct contacts_view *view,
                             const uint64_t *matches);
 

@@ -1,6 +1,6 @@
 /*
- * found.c - the directory first (whose is it?), then the whole log is read and judged, then the
- * state is opened and held against it.
+ * found.c - opens the data directory and checks its identity, reads and validates the whole log,
+ * and then opens the state and checks it against the log.
  */
 #include "found.h"
 
@@ -9,7 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Forgets the entries from this index on: others took their place, or they are not the log's. */
+/* Discards the loaded entries from `index` on, because they were overwritten or are no longer in
+ * the log. */
 static void cut(struct core_found *found, uint64_t index)
 {
     while (found->count > 0 && found->entries[found->count - 1]->index >= index) {
@@ -23,11 +24,11 @@ static bool load_record(void *context, const struct log_record *record, struct e
     struct core_found *found = context;
     cut(found, record->index);
     if (found->count > 0 && record->index != found->entries[found->count - 1]->index + 1) {
-        /* against log_store.h's word */
+        /* log_store.h guarantees consecutive entries, so this should not happen. */
         return error_set(error, "entry %" PRIu64 " follows entry %" PRIu64, record->index,
                          found->entries[found->count - 1]->index);
     }
-    /* What a snapshot covers is in the state. */
+    /* Registrations up to the snapshot are already in the state. */
     if (record->type == ENTRY_COMMAND && record->index > found->snapshot.index) {
         registrations_note(found->logged, record->index, record->data);
     }
@@ -36,7 +37,7 @@ static bool load_record(void *context, const struct log_record *record, struct e
         found->entries =
             memory_realloc((void *)found->entries, found->capacity * sizeof(struct entry *));
     }
-    /* Only configurations are looked into at the start; other bytes stay on disk. */
+    /* Startup needs only the data of configuration entries. Other data stays on disk. */
     struct bytes data = record->type == ENTRY_CHANGE ? record->data : (struct bytes){0};
     found->entries[found->count++] =
         entry_new_copy(record->index, record->term, (enum entry_type)record->type, data);
@@ -55,14 +56,14 @@ void core_found_free(struct core_found *found)
     free(found);
 }
 
-/* The log holds its first entry. */
+/* Records in the data directory that the log has received its first entry. */
 static bool begin_log(void *context, struct error *error)
 {
     return data_directory_begin_log(context, error);
 }
 
-/* `error` says where the log is damaged. Returns true if the snapshot covered that place, which has
- * been removed. */
+/* Removes the damaged part of the log that `error` describes, if the snapshot covers it. Returns
+ * true if it was removed. */
 static bool trim_damage(struct core *core, const struct log_store_options *log, struct error *error)
 {
     struct error finding = *error;
@@ -72,7 +73,8 @@ static bool trim_damage(struct core *core, const struct log_store_options *log, 
     }
     *error = finding;
     if (trimmed) {
-        finding.text[strcspn(finding.text, ";")] = '\0'; /* the advice for a lost log */
+        finding.text[strcspn(finding.text, ";")] =
+            '\0'; /* cut off the advice, which is for a lost log */
         error_wrap(&finding, "trimmed a damaged part of the log that the snapshot covers");
         core->env.warn(core->env.context, "repair", finding.text);
         core->damages.found[DAMAGE_LOG_SEGMENT]++;
@@ -106,7 +108,8 @@ static bool open_log(struct core *core, struct core_found *found, struct error *
     if (core->log == NULL) {
         return false;
     }
-    /* A log that a snapshot replaces was shown, and is gone. */
+    /* log_store_open may have reported entries that it then discarded because a snapshot replaces
+     * them. */
     cut(found, log_store_last_index(core->log) + 1);
     if (found->count > 0 && found->entries[0]->index < log_store_first_index(core->log)) {
         cut(found, 0);
@@ -172,7 +175,8 @@ static bool open_ledger(struct core *core, struct core_found *found, struct erro
     return true;
 }
 
-/* The latest members' list says where peers connect: they do whatever this node is told. */
+/* Sets this node's peer address. The latest stored member list takes precedence over the configured
+ * address, because peers connect to the address in that list. */
 static bool find_address(struct core *core, const struct core_found *found, struct error *error)
 {
     const char *told = core->config.address;
@@ -211,7 +215,8 @@ bool core_found_open(struct core *core, struct core_found *found, struct error *
     core->cluster_id = data_directory_cluster_id(core->directory);
     data_directory_snapshot(core->directory, &found->snapshot);
     found->logged = &core->logged;
-    /* The log before the state: a node that refuses a damaged log has changed nothing. */
+    /* Open the log before the state, so that a damaged log stops the node before anything has
+     * changed. */
     return damage_load(core, error) && open_log(core, found, error) &&
            open_ledger(core, found, error) && find_address(core, found, error);
 }

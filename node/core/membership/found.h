@@ -1,10 +1,10 @@
 /*
- * found.h - opening what a node has on disk: directory, log, state, ledger, in an order in which a
- * node that refuses has changed nothing; and the log as it was found, for the replica's start.
+ * found.h - opens a node's data directory, log, state and ledger at startup, and loads the log
+ * entries that the replica needs.
  *
- * Ownership: what is opened belongs to the core; the entries that were found belong to struct
- * core_found until core_found_free. Errors: false, with what is damaged or missing and what can be
- * done.
+ * The steps are ordered so that a node that refuses to start has changed nothing. The opened
+ * objects belong to the core. The loaded entries belong to struct core_found until core_found_free.
+ * Error messages say what is damaged or missing, and how to fix it.
  */
 #ifndef NODE_CORE_FOUND_H
 #define NODE_CORE_FOUND_H
@@ -12,15 +12,16 @@
 #include "core/core.h"
 
 struct core_found {
-    struct snapshot snapshot; /* the manifest's */
-    struct entry **entries;   /* consecutive: the first may be any up to the snapshot's next */
+    struct snapshot snapshot; /* snapshot recorded in the manifest */
+    struct entry **entries;   /* consecutive entries, starting at or before snapshot.index + 1 */
     size_t count;
     size_t capacity;
-    struct registrations *logged; /* the first of each node */
+    struct registrations *logged; /* receives the registrations found in the log */
     struct error state_error;     /* why the core is halted, if it is */
 };
 
-/* Opens into `core`; on failure some of it is open: core_close. */
+/* Opens the data on disk into `core`. After a failure, call core_close to close the parts that were
+ * opened. */
 bool core_found_open(struct core *core, struct core_found *found, struct error *error);
 void core_found_free(struct core_found *found); /* NULL is allowed */
 

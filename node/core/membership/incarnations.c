@@ -1,6 +1,8 @@
 /*
- * incarnations.c - the note holds the applied index u64, then a node id u64 and an incarnation u64
- * for each registration.
+ * incarnations.c - reads and writes the file `incarnations`. See incarnations.h.
+ *
+ * The file holds the applied index (u64), followed by a node id (u64) and an incarnation (u64) for
+ * each registration.
  */
 #include "incarnations.h"
 
@@ -34,7 +36,8 @@ bool incarnations_store_current(const struct core *core, struct error *error)
     return stored;
 }
 
-/* Returns the index up to which the copy is complete. Even an outdated copy is better than none. */
+/* Returns the index up to which the file is complete. If the core is halted, also loads the
+ * registrations, because even outdated ones are better than none. */
 static uint64_t decode(struct core *core, struct bytes note)
 {
     struct reader in = reader_of(note);

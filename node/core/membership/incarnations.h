@@ -1,27 +1,29 @@
 /*
- * incarnations.h - a copy of the registered incarnations outside the state, in the note
+ * incarnations.h - keeps a copy of the registered incarnations outside the state, in the file
  * DIR/incarnations.
  *
- * An unregistered id is admitted, so a node that could not read the registrations might accept the
- * vote of a node that has lost its disk (Raft rule 0). The log holds the registrations after the
- * snapshot (registrations.h), and this copy those up to it: it is written before each snapshot.
- * It names the index up to which it is complete, because an earlier release takes snapshots without
- * updating it.
+ * A peer with an unregistered id is admitted. A node that cannot read the registrations could
+ * therefore accept the vote of a node that has lost its disk (Raft rule 0).
+ *
+ * The log holds the registrations after the snapshot (registrations.h). This file holds the earlier
+ * ones, and is written before each snapshot. It records the index up to which it is complete,
+ * because earlier releases take snapshots without updating it.
  */
 #ifndef NODE_CORE_INCARNATIONS_H
 #define NODE_CORE_INCARNATIONS_H
 
 #include "core/core.h"
 
-/* The registrations that are applied now, for incarnations_store. */
+/* Encodes the currently applied registrations for incarnations_store. */
 void incarnations_encode(const struct core *core, struct buffer *out);
-/* From any thread, one at a time. */
+/* Writes the file. May be called from any thread, but not concurrently. */
 bool incarnations_store(const struct core *core, struct bytes encoded, struct error *error);
-/* Both steps at once. */
+/* Calls incarnations_encode and incarnations_store. */
 bool incarnations_store_current(const struct core *core, struct error *error);
 
-/* At the start. With a state, rewrites the copy if it is missing, damaged or outdated. Without one,
- * takes the registrations from the copy; *is_complete is false if some may be missing. */
+/* Checks the file at startup. If the state is open, rewrites the file if it is missing, damaged or
+ * outdated. Otherwise loads the registrations from the file, and sets *is_complete to false if some
+ * may be missing. */
 bool incarnations_start(struct core *core, uint64_t snapshot_index, bool *is_complete,
                         struct error *error);
 

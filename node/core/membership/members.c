@@ -1,26 +1,29 @@
 /*
- * members.c - who the members are, which of them may take part, and who may become one.
+ * members.c - decides which peers may take part in the cluster, and which nodes may be added or
+ * promoted.
  *
- * The members are those of the latest configuration that the replica has, in its log or its
- * snapshot, committed or not (dissertation, section 4.1). Who founded the cluster matters no more
- * once there is one.
+ * The members are those of the replica's latest configuration, whether or not it is committed
+ * (dissertation, section 4.1). The initial member list matters only until a configuration is
+ * stored.
  *
- * Incarnations (Raft rule 0): a node that comes back under a known id with another incarnation has
- * forgotten what it once acknowledged. The leader registers them through the log, of founders and
- * of those who come later alike, as their hellos tell. From that follows, for ids:
- * - an id whose incarnation is registered is never given to another directory: it is not added
- *   again once it was removed;
- * - a standby gets no vote before its incarnation is registered: whoever knows of the vote, for it
- *   stands after the registration in the log, can tell a directory that was wiped;
- * - who joins knows no registrations before it has the log: it may have taken in a node that was
- *   wiped. So they are asked for again with each message, until the sender's is in the state. Those
- *   in the log count from the moment they are there, as configurations do: it may be elected, with
- *   the wiped node's vote, before anybody tells it what is committed;
- * - one that never connected was never registered: it can be removed, and its id is free again.
+ * An incarnation identifies a node's data directory (Raft rule 0). A node that returns with a known
+ * id but a different incarnation has lost the entries that it acknowledged. Each member announces
+ * its incarnation in its hello message, and the leader registers it through the log. These rules
+ * follow:
+ * - A registered id is never given to another directory. Once removed, it cannot be added again.
+ * - A standby is promoted only after its incarnation is registered. The promotion thus follows the
+ *   registration in the log, so any node that knows of the promotion can detect a wiped directory.
+ * - A joining node knows no registrations until it receives the log, so it may have admitted a
+ *   wiped node. The sender of each message is therefore checked again until its registration is in
+ *   the state.
+ * - Like a configuration, a registration takes effect as soon as it is in the log. Otherwise a node
+ *   could be elected with a wiped node's vote before it learns the commit index.
+ * - A node that never connected was never registered. After it is removed, its id can be reused.
  *
- * Removed is who is registered, hence was added, and is not in the latest committed configuration:
- * that is behind the registration, and such an id never comes back. A removed node gets no log any
- * more, so it mostly learns of it when the others refuse its hello.
+ * A node counts as removed if it is registered but is not in the latest committed configuration.
+ * This is reliable because a node is added before it is registered, and a registered id is never
+ * added again. A removed node receives no more entries, so it usually learns of its removal when
+ * its peers refuse its hello.
  */
 #include "members.h"
 
@@ -43,7 +46,7 @@ static bool is_member(const struct core *core, uint64_t id)
     return false;
 }
 
-/* NULL: it has never connected. */
+/* Returns the incarnation that a peer announced, or NULL if it has never connected. */
 static struct known_incarnation *find_known(struct core *core, uint64_t id)
 {
     for (size_t i = 0; i < LIMIT_PEERS_KNOWN; i++) {
@@ -54,7 +57,7 @@ static struct known_incarnation *find_known(struct core *core, uint64_t id)
     return NULL;
 }
 
-/* ---- who may take part ---- */
+/* ---- admitting peers ---- */
 
 void core_note_registrations(struct core *core, uint64_t first_index, struct entry *const *entries,
                              size_t count)
@@ -67,7 +70,8 @@ void core_note_registrations(struct core *core, uint64_t first_index, struct ent
     }
 }
 
-/* As which the node is registered in the state, or in the log after it; 0: in neither. */
+/* Returns the node's registered incarnation, from the state or else from the unapplied part of the
+ * log. Returns 0 if there is none. */
 static uint64_t find_registration(const struct core *core, uint64_t id, bool *is_applied)
 {
     uint64_t incarnation = applier_incarnation(&core->applier, id);
@@ -89,7 +93,7 @@ bool core_admits(const struct core *core, uint64_t peer_id, uint64_t incarnation
                      peer_id, registered, incarnation, peer_id);
 }
 
-/* Tells once for each connection. */
+/* Logs that a peer's messages are ignored, once per connection. */
 static void tell_unheard(struct core *core, struct known_incarnation *known, uint64_t registered)
 {
     struct error words;
@@ -142,8 +146,8 @@ void core_told_removed(struct core *core, uint64_t removed_index)
     }
 }
 
-/* What the others say counts until the log has got beyond it: an id that was free may be added
- * again. */
+/* A removal that peers reported counts only until this node has a configuration at that index or
+ * later, because an unregistered id can be added again. */
 void core_note_removal(struct core *core)
 {
     core->removed_index = core_removed_at(core, core->config.id);
@@ -155,7 +159,8 @@ void core_note_removal(struct core *core)
 
 /* ---- incarnations ---- */
 
-/* Its own, or a free one. Members are fewer than places: if need be somebody else makes room. */
+/* Returns the peer's slot, a free slot, or else the slot of a non-member. One always exists,
+ * because there are more slots than members. */
 static struct known_incarnation *known_place(struct core *core, uint64_t id)
 {
     struct known_incarnation *vacant = NULL;
@@ -204,17 +209,17 @@ static void note_registered(struct core *core, uint64_t id)
 {
     if (core->registered_count == LIMIT_PEERS_KNOWN) {
         core->registered_count =
-            0; /* the ledger is asked again; what comes twice changes nothing */
+            0; /* the list is only a cache, and a duplicate registration is harmless */
     }
     core->registered[core->registered_count++] = id;
 }
 
-/* ---- a registration is a proposal of the node's own: nobody waits for its answer ---- */
+/* ---- registration proposals, for which no client waits ---- */
 
 static void registration_result(struct proposal *proposal, const struct ledger_result *result)
 {
     (void)proposal;
-    (void)result; /* refused if another one was faster: the first one stays */
+    (void)result; /* refused if the node is already registered; the first registration stays */
 }
 
 static void registration_applied(struct proposal *proposal)
@@ -224,7 +229,7 @@ static void registration_applied(struct proposal *proposal)
 
 static void registration_failed(struct proposal *proposal, enum proposal_failure failure)
 {
-    (void)failure; /* the next leader registers */
+    (void)failure; /* the next leader proposes it again */
     free(proposal);
 }
 
@@ -262,22 +267,22 @@ void core_register_members(struct core *core)
         }
         if (!is_registered(core, id) && !propose_registration(core, id, incarnation)) {
             core->registrations_put_off++;
-            return; /* full: again at the next upkeep */
+            return; /* the proposer is full; retry at the next upkeep */
         }
         note_registered(core, id);
     }
 }
 
-/* ---- who may become a member ---- */
+/* ---- checking membership changes ---- */
 
-/* Of a leader whose barrier is applied: all that earlier terms have registered is in the state, and
- * what this one has proposed it knows. */
+/* Checks whether a node may be added. Relies on the leader's barrier being applied: registrations
+ * of earlier terms are then in the state, and those of this term are in core->registered. */
 static bool may_be_added(const struct core *core, const struct replica_change *change,
                          struct error *why)
 {
     struct address address;
     if (is_member(core, change->id)) {
-        return true; /* the replica says so better */
+        return true; /* the replica refuses this with a better message */
     }
     if (change->id == 0 || change->id > UINT32_MAX) {
         return error_set(why, "a node id must be from 1 to %u", UINT32_MAX);
@@ -310,7 +315,7 @@ bool core_allows_change(const struct core *core, const struct replica_change *ch
                         struct error *why)
 {
     if (!core_leads(core)) {
-        return true; /* the replica says so */
+        return true; /* the replica refuses the change */
     }
     switch (change->kind) {
     case REPLICA_ADD_STANDBY:

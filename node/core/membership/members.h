@@ -1,20 +1,22 @@
 /*
- * members.h - of core.h, what members.c does for core.c.
+ * members.h - the membership functions that are internal to the core. members.c also implements
+ * some functions of core.h.
  */
 #ifndef NODE_CORE_MEMBERS_H
 #define NODE_CORE_MEMBERS_H
 
 #include "core/core.h"
 
-/* These are about to be the log's, from first_index on: which incarnations do they register? */
+/* Records the registrations in entries that are about to be written to the log at `first_index`. */
 void core_note_registrations(struct core *core, uint64_t first_index, struct entry *const *entries,
                              size_t count);
-/* The leader's, now and then: proposes the incarnations that are known and not registered, each
- * once per term at most. */
+/* Proposes a registration for each member whose incarnation is known but not registered, at most
+ * once per term. The leader calls this periodically. */
 void core_register_members(struct core *core);
-/* Now and then: has this node been removed? Sets core->removed_index. */
+/* Checks whether this node has been removed, and sets core->removed_index. Called periodically. */
 void core_note_removal(struct core *core);
-/* Before the replica is asked: what it can't know. False: and why. */
+/* Runs the checks of a membership change that the replica cannot do itself. Returns false and sets
+ * `why` if the change is refused. */
 bool core_allows_change(const struct core *core, const struct replica_change *change,
                         struct error *why);
 

@@ -1,7 +1,10 @@
 /*
- * registrations.c - the first one that is not applied counts, as the ledger takes them
- * (ledger/commands/admin/register_node.c). Those after it are noted, too: an entry that has no room
- * for it leaves it over, and it comes again in a later one (ledger_apply).
+ * registrations.c - the list of registrations in the log. See registrations.h.
+ *
+ * A node's first unapplied registration is the one that counts, as in the ledger
+ * (ledger/commands/admin/register_node.c). Later ones are recorded too, because an entry that
+ * reaches its work limit skips its remaining commands (ledger_apply). The leader then repeats them
+ * in a later entry.
  */
 #include "registrations.h"
 
@@ -42,7 +45,7 @@ void registrations_note(struct registrations *registrations, uint64_t index, str
 
 void registrations_cut(struct registrations *registrations, uint64_t index)
 {
-    /* They were noted in the order of the log. */
+    /* The items are in log order. */
     while (registrations->count > 0 &&
            registrations->items[registrations->count - 1].index >= index) {
         registrations->count--;

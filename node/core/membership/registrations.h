@@ -1,18 +1,20 @@
 /*
- * registrations.h - the incarnations that the log registers, for those that the state does not know
- * yet.
+ * registrations.h - tracks the incarnations that are registered in the log but not yet applied to
+ * the state.
  *
- * The state lies behind the log, after a crash and whenever no leader has said how far the log is
- * committed. But who may vote must be known before: a member whose directory was lost would else be
- * heard by a node that has its registration in the log, and elect with it a leader that lacks what
- * was acknowledged (Raft rule 0). A registration that never commits may be believed too: it refuses
- * somebody until it is replaced, no more.
+ * The state lags behind the log after a crash, and until a leader announces the commit index. A
+ * node must know who may vote even then. Otherwise it could accept messages from a member that has
+ * lost its directory, and the two could elect a leader that lacks acknowledged entries (Raft rule
+ * 0).
  *
- * Invariant: noted is what each entry of the log registers, from the time that its write is queued
- * until another takes its place or the state has applied it.
+ * It is safe to trust a registration that never commits. At worst, a peer is refused until that
+ * entry is overwritten.
  *
- * Threads: the loop's. Bounds: the log's; a leader registers an id once, and again if that was left
- * over.
+ * A registration is tracked from the time its entry is queued for writing, at least until the entry
+ * is overwritten or applied.
+ *
+ * All functions run on the event loop. The size of the log bounds the list. A leader registers each
+ * id once, and again only if the entry did not execute the command.
  */
 #ifndef NODE_REGISTRATIONS_H
 #define NODE_REGISTRATIONS_H
@@ -23,25 +25,26 @@
 struct registration {
     uint64_t node_id;
     uint64_t incarnation;
-    uint64_t index; /* of the entry that holds it */
+    uint64_t index; /* index of the log entry with the registration */
 };
 
-/* Zero-initialise. */
+/* A zero-initialized list is empty. */
 struct registrations {
     struct registration *items;
     size_t count;
     size_t capacity;
-    struct ledger_command_lines lines; /* room for decoding */
+    struct ledger_command_lines lines; /* buffer for decoding */
 };
-/* It is empty then. */
+/* Frees the memory, and leaves an empty list. */
 void registrations_free(struct registrations *registrations);
 
-/* An entry of commands, in the order of the log. One that can't be read is left out: apply stops
- * the node if it ever commits. */
+/* Records the registrations in a command entry. Call it in log order. An entry that cannot be
+ * decoded is skipped; if it is ever committed, applying it stops the node. */
 void registrations_note(struct registrations *registrations, uint64_t index, struct bytes entry);
-/* Forgets what entries from this index on hold: others have taken their place. */
+/* Discards the registrations at `index` and later, because their entries were overwritten. */
 void registrations_cut(struct registrations *registrations, uint64_t index);
-/* The incarnation that an entry after applied_index registers for the node; 0: none does. */
+/* Returns the incarnation from the node's first registration after `applied_index`, or 0 if there
+ * is none. */
 uint64_t registrations_find(const struct registrations *registrations, uint64_t node_id,
                             uint64_t applied_index);
 

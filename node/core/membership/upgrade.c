@@ -1,20 +1,24 @@
 /*
- * upgrade.c - may the ledger's version be raised? Each node tells each other one, each second,
- * which version it knows (PEER_PONG); the leader proposes to raise it only when every member of the
- * latest configuration has told that it knows it, standbys too: they get the log as well.
+ * upgrade.c - decides when the ledger version may be raised.
  *
- * An operator asks for it, for there is no way back. A new cluster has nothing to go back to: its
- * leader raises the ledger by itself. New is a cluster all of whose directories were made by
- * programs that knew the version. A directory's incarnation tells that: it is random, but for a
- * mark and a version in its last 24 bits. The incarnation of each node that ever took part is in
- * the state, so a restart, another leader, or a founder that comes an hour late changes nothing;
- * and the first release, whose incarnations have no mark, can go by marked ones.
+ * Every second, each node reports its newest supported version to its peers (PEER_PONG). The leader
+ * proposes a raise only if every member of the latest configuration supports the version. This
+ * includes standbys, because they apply the log too.
  *
- * What can fail: a member that has told is replaced by an older program before the command is
- * applied there. It stops at the command, and says so; nothing is lost
- * (ledger/commands/admin/version.c). One in 16 million incarnations of the first release has the
- * mark by chance: that node, if it is alone, would take its first newer program for the cluster's
- * founder.
+ * A raise rules out a rollback, so an operator must normally request it. A new cluster has no
+ * release to roll back to, so its leader raises the version automatically. A cluster counts as new
+ * if all its data directories were created by programs that supported the version.
+ *
+ * A directory's incarnation shows this: its low 24 bits hold a marker and the version, and the rest
+ * is random. The state stores the incarnation of every node that has ever taken part. A restart, a
+ * new leader or an initial member that starts late therefore does not change the decision. The
+ * first release wrote no marker, but accepts incarnations that have one.
+ *
+ * Two things can go wrong:
+ * - A member is downgraded after reporting its version, but before applying the raise. It stops at
+ *   that command with an error, and no data is lost (ledger/commands/admin/version.c).
+ * - One in 16 million incarnations of the first release has the marker by chance. If that node is
+ *   its cluster's only member, a newer program would treat the cluster as new.
  */
 #include "upgrade.h"
 
@@ -36,13 +40,14 @@ static unsigned known_to(const struct core *core, uint64_t id)
     return told_lately ? peer->ledger_version_known : 0;
 }
 
-/* What a member has told, lately, over the present connection. */
+/* The version that a member has recently reported on its current connection. */
 struct member_version {
     uint64_t node_id;
-    unsigned known; /* the newest ledger version that it can go by; 0: it has not told */
+    unsigned known; /* newest supported ledger version, or 0 if not reported */
 };
 
-/* Of all members, standbys too; room for LIMIT_NODES. */
+/* Lists the versions of all members, including standbys. `versions` must hold LIMIT_NODES
+ * elements. */
 static size_t member_versions(const struct core *core, struct member_version *versions)
 {
     struct replica_member members[LIMIT_NODES];
@@ -100,7 +105,7 @@ void core_fill_raise_version(struct proposal *proposal, unsigned version)
     ledger_command_encode(&proposal->data, &command);
 }
 
-/* ---- by itself ---- */
+/* ---- automatic raise ---- */
 
 #define MARK_SHIFT   8
 #define MARK_MASK    UINT64_C(0xffff)
@@ -115,14 +120,14 @@ uint64_t core_new_incarnation(uint64_t random, unsigned version_known)
     return random << RANDOM_SHIFT | MARK << MARK_SHIFT | (version_known & VERSION_MASK);
 }
 
-/* The ledger version that the program knew which made the directory. */
+/* Returns the newest ledger version supported by the program that created this incarnation. */
 static unsigned maker_knew(uint64_t incarnation)
 {
     bool is_marked = (incarnation >> MARK_SHIFT & MARK_MASK) == MARK;
     return is_marked ? (unsigned)(incarnation & VERSION_MASK) : LEDGER_VERSION_FIRST;
 }
 
-/* The least of what the programs knew that made the directories of all nodes there ever were. */
+/* Returns the minimum of maker_knew over all nodes that were ever registered. */
 static unsigned makers_knew(const struct core *core)
 {
     const struct applier *applier = &core->applier;
@@ -147,14 +152,14 @@ static bool all_are_registered(const struct core *core)
 }
 
 struct raise {
-    struct proposal proposal; /* first: what the proposer gives back is this */
+    struct proposal proposal; /* must be the first member */
     struct core *core;
 };
 
 static void raise_result(struct proposal *proposal, const struct ledger_result *result)
 {
     (void)proposal;
-    (void)result; /* an operator may have been faster */
+    (void)result; /* an operator may have raised the version first */
 }
 
 static void raise_applied(struct proposal *proposal)
@@ -166,11 +171,11 @@ static void raise_applied(struct proposal *proposal)
 
 static void raise_failed(struct proposal *proposal, enum proposal_failure failure)
 {
-    (void)failure; /* the next leader sees to it */
+    (void)failure; /* the next leader tries again */
     raise_applied(proposal);
 }
 
-/* Where the proposer is full it is proposed at the next upkeep. */
+/* Proposes the raise. If the proposer is full, the next upkeep retries. */
 static void propose_raise(struct core *core, unsigned version)
 {
     static const struct proposal_ops ops = {
@@ -209,7 +214,7 @@ void core_raise_new_ledger(struct core *core)
         return;
     }
     unsigned knew = makers_knew(core);
-    raise->is_for_operators = knew <= now; /* it never grows */
+    raise->is_for_operators = knew <= now; /* permanent, because `knew` can only decrease */
     to = knew < to ? knew : to;
     if (all_are_registered(core) && to > now) {
         propose_raise(core, to);
