@@ -1,8 +1,8 @@
 /*
- * damage.c - keeps the damage records in memory and in their note.
+ * damage.c - keeps the damage records in memory and in the file `damage`.
  *
- * The note holds, for each record: kind u8, source u8, number u64, found_ms i64, then the file and
- * the message, each with a u16 length.
+ * For each record, the file holds kind (u8), source (u8), number (u64) and found_ms (i64), followed
+ * by the file name and the message, each with a u16 length.
  */
 #include "damage.h"
 
@@ -33,7 +33,7 @@ const char *damage_repair_status(const struct core *core)
                                                       : core->damages.status.text;
 }
 
-/* ---- the note ---- */
+/* ---- the file ---- */
 
 static void save(struct core *core)
 {
@@ -63,7 +63,8 @@ static void read_text(struct reader *in, char *text, size_t size)
     snprintf(text, size, "%.*s", (int)stored.len, stored.len > 0 ? (const char *)stored.data : "");
 }
 
-/* The state may have been replaced during a scan, or just before a crash. */
+/* Returns false for damage to a state generation that has been replaced. The replacement may have
+ * happened during a scan, or just before a crash. */
 static bool is_current(const struct core *core, enum damage_kind kind, uint64_t number)
 {
     return kind != DAMAGE_STATE || number == data_directory_generation(core->directory);
@@ -97,8 +98,9 @@ bool damage_load(struct core *core, struct error *error)
 
 /* ---- reports ---- */
 
-/* A failed read says more than a scan. Trimming a log segment removes the earlier ones too, and the
- * loss of a later term includes that of an earlier one. */
+/* Returns true if a new report should replace the known record. For the log, the higher number
+ * wins: trimming a segment also removes earlier segments, and a loss in a later term includes
+ * earlier losses. For other kinds, DAMAGE_BY_USE wins over DAMAGE_BY_SCAN. */
 static bool supersedes(const struct damage *known, enum damage_source source, uint64_t number)
 {
     bool is_of_log = known->kind == DAMAGE_LOG_SEGMENT || known->kind == DAMAGE_LOG_TAIL;
@@ -138,7 +140,7 @@ void damage_clear(struct core *core, enum damage_kind kind)
     }
 }
 
-/* The state's file that the message names, or else the state's directory. */
+/* Extracts the path of a state file from an error message. Falls back to the state's directory. */
 static void find_file(const char *directory, const char *message, char file[DAMAGE_FILE_BYTES])
 {
     size_t len = strlen(directory);
@@ -151,8 +153,8 @@ static void find_file(const char *directory, const char *message, char file[DAMA
     snprintf(file, DAMAGE_FILE_BYTES, "%s", directory);
 }
 
-/* Storage errors end with advice for a node that has to stop, possibly cut short. It does not apply
- * to a node that repairs itself. */
+/* Removes the advice at the end of a storage error, even if the advice is truncated. It is meant
+ * for a node that has to stop, not for one that repairs itself. */
 static void cut_advice(char *message)
 {
     static const char *const advices[] = {"; " ADVICE_STATE_LOST, "; " ADVICE_NODE_LOST,
@@ -203,7 +205,8 @@ bool damage_report_log_read(struct core *core, const struct error *error)
 void damage_start(struct core *core, const struct error *state_error)
 {
     if (!data_directory_has_state(core->directory)) {
-        damage_clear(core, DAMAGE_STATE); /* it was moved away, and is rebuilt from the log */
+        damage_clear(core,
+                     DAMAGE_STATE); /* the state was moved away, and is rebuilt from the log */
     }
     damage_clear(core, DAMAGE_MANIFEST_SLOT); /* opening has rewritten both slots */
     for (enum damage_kind kind = 0; kind < DAMAGE_KINDS; kind++) {

@@ -1,9 +1,10 @@
 /*
- * damage.h - the damage that a node has found in its own data directory. It is recorded in the note
- * DIR/damage and remembered across restarts until it is repaired (docs/internals/repair.md).
+ * damage.h - records damage that a node has found in its own data directory.
  *
- * There is one record per kind. Threads: the loop's. Errors: a record that cannot be written ends
- * the process (core_fail), like every other failed write.
+ * The records are stored in the file DIR/damage, so they survive restarts until the damage is
+ * repaired (docs/internals/repair.md). There is at most one record of each kind.
+ *
+ * All functions run on the event loop. A failure to write the file is fatal (core_fail).
  */
 #ifndef NODE_CORE_DAMAGE_H
 #define NODE_CORE_DAMAGE_H
@@ -26,14 +27,14 @@ enum damage_kind {
     DAMAGE_KINDS
 };
 enum damage_source {
-    DAMAGE_BY_SCAN, /* the scrubber, a verify, a backup or a snapshot that was being sent */
+    DAMAGE_BY_SCAN, /* found by the scrubber, a verify, a backup or a snapshot transfer */
     DAMAGE_BY_USE,  /* a read or write that the node needed has failed */
 };
 
 struct damage {
     enum damage_kind kind;
     enum damage_source source;
-    uint64_t number;  /* the state's generation, the segment's number, the slot, or the term */
+    uint64_t number;  /* by kind: state generation, segment number, manifest slot or term */
     int64_t found_ms; /* Unix time */
     char file[DAMAGE_FILE_BYTES];
     char message[DAMAGE_MESSAGE_BYTES];
@@ -52,26 +53,30 @@ struct damages {
  * generation that has been replaced is ignored. */
 void damage_report(struct core *core, enum damage_kind kind, enum damage_source source,
                    uint64_t number, const char *file, const char *message);
-/* An operation on the current state has failed. ERROR_DAMAGED is reported as damage; with
- * DAMAGE_BY_USE the core also halts, or fails if it is its cluster's only member. Any other error
- * ends the process (core_fail). */
+/* Handles a failed operation on the current state. ERROR_DAMAGED is recorded as damage, and any
+ * other error is fatal (core_fail). With DAMAGE_BY_USE, damage also halts the core, or is fatal if
+ * this node is the cluster's only member. */
 void damage_or_fail(struct core *core, enum damage_source source, const struct error *error);
-/* A read of the log has failed with ERROR_DAMAGED. Reports it and returns true if the state has
- * applied the damaged entries, so that they can be trimmed. Otherwise the node must stop. */
+/* Handles a log read that failed with ERROR_DAMAGED. If the state has already applied the damaged
+ * entries, they can be trimmed, so this records the damage and returns true. Otherwise it returns
+ * false, and the node must stop. */
 bool damage_report_log_read(struct core *core, const struct error *error);
-/* The damage of this kind is gone. Does nothing if there was none, or if the state is halted. */
+/* Marks the damage of this kind as repaired. Does nothing if there is none. State damage is not
+ * cleared while the core is halted. */
 void damage_clear(struct core *core, enum damage_kind kind);
 
-/* NULL: no damage of this kind is known. */
+/* Returns the damage record of this kind, or NULL if there is none. */
 const struct damage *damage_find(const struct core *core, enum damage_kind kind);
-/* "state", "log", "manifest" or "log-tail". */
+/* Returns "state", "log", "manifest" or "log-tail". */
 const char *damage_kind_name(enum damage_kind kind);
-/* What the repair is doing, or what the operator can do; "" if there is nothing to repair. */
+/* Returns a message with the repair's progress or advice for the operator, or "" if there is
+ * nothing to repair. */
 const char *damage_repair_status(const struct core *core);
 
-/* Reads the records of earlier runs when the core is opened. */
+/* Loads the records of earlier runs. Called when the core is opened. */
 bool damage_load(struct core *core, struct error *error);
-/* Logs them when it starts, and reports `state_error` if the state could not be opened. */
+/* Logs the loaded records when the core starts. Also records `state_error` as damage if the state
+ * could not be opened. */
 void damage_start(struct core *core, const struct error *state_error);
 
 #endif

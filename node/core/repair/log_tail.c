@@ -82,7 +82,8 @@ bool log_tail_inspect(const struct core *core, struct error *finding, struct err
     return true;
 }
 
-/* The option names the term, so that it cannot cover a later loss if it is left in place. */
+/* Applies --accept-log-loss. The option names a term, so it cannot hide a later loss if the
+ * operator forgets to remove it. */
 static void apply_override(struct core *core)
 {
     const struct damage *damage = damage_find(core, DAMAGE_LOG_TAIL);
@@ -101,8 +102,8 @@ bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error)
     watch->marked = log_store_end(core->log);
     watch->mark = log_mark_open(core->config.files, core->config.data,
                                 data_directory_incarnation(core->directory), &found, error);
-    /* The damage is recorded before the mark is lowered. Both slots are written, so that the old
-     * mark cannot return. */
+    /* Record any damage before lowering the mark. The mark is stored twice to overwrite both of its
+     * slots, so that the old value cannot come back. */
     if (watch->mark == NULL || !compare(core, found, error) ||
         !log_mark_store(watch->mark, watch->marked, error) ||
         !log_mark_store(watch->mark, watch->marked, error)) {
@@ -153,7 +154,7 @@ static void update_mark(struct core *core)
     if (watch->is_marking) {
         watch->marked_ms = core_now_ms(core);
     } else {
-        watch->marked = stored; /* the pool is asked again at the next upkeep */
+        watch->marked = stored; /* the pool refused the job; retry at the next upkeep */
     }
 }
 

@@ -1,12 +1,13 @@
 /*
- * log_tail.h - detects that the end of the log is lost, and records it as damage until a leader has
- * sent the entries again (rule 16 in docs/internals/replication.md).
+ * log_tail.h - detects that the end of the log is lost, and records this as damage until a leader
+ * has resent the entries (rule 16 in docs/internals/replication.md).
  *
- * The log's mark (storage/log_mark.h) is updated in the pool, and compared with the log at startup.
- * The replica does the abstaining and the catching up (raft/lost_log.c). The damage record holds
- * the term of the loss, so a restart does not end the abstention.
+ * The log mark (storage/log_mark.h) records how far the log has been written. It is updated in the
+ * thread pool, and compared with the log at startup. After a loss, the replica abstains from
+ * elections until it has caught up (raft/lost_log.c). The damage record holds the term of the loss,
+ * so the abstention survives a restart.
  *
- * Threads: the loop's. Errors: a mark that cannot be written ends the process (core_fail).
+ * All functions run on the event loop. A failure to write the mark is fatal (core_fail).
  */
 #ifndef NODE_CORE_LOG_TAIL_H
 #define NODE_CORE_LOG_TAIL_H
@@ -14,25 +15,27 @@
 #include "core/pool_work.h"
 #include "storage/log_mark.h"
 
-/* Half of the second that the manual promises. The rest is for the upkeep's timer and the write. */
+/* The manual promises that the mark is at most one second old. This interval leaves half of that
+ * for the upkeep timer and the write. */
 #define LOG_MARK_INTERVAL_MS 500
 
 struct core;
 
 /* Part of struct core; zero-initialized. */
 struct log_tail_watch {
-    struct pool_work work; /* first */
+    struct pool_work work; /* must be the first member */
     struct core *core;
     struct log_mark *mark;
-    struct log_end marked; /* what is stored, or being stored */
+    struct log_end marked; /* log position that is stored, or being stored, in the mark */
     uint64_t marked_ms;
     bool is_marking;
-    bool ok; /* the outcome of the work */
+    bool ok; /* whether the last write of the mark succeeded */
     struct error error;
     struct error status; /* for damage_repair_status */
 };
 
-/* Compares the log with its mark before the replica starts. Sets replica_disk's lost_term. */
+/* Compares the log with its mark before the replica starts. Stores the value for
+ * replica_disk.lost_term in *lost_term. */
 bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error);
 /* For a core that is open but not started; writes nothing. `finding` describes a loss that has not
  * been repaired, or is empty. */
@@ -41,7 +44,7 @@ bool log_tail_inspect(const struct core *core, struct error *finding, struct err
 bool log_tail_report(struct core *core, uint64_t term, uint64_t index, struct error *error);
 /* Updates the mark, and clears the damage when the replica has caught up. */
 void log_tail_upkeep(struct core *core);
-/* Stores the final mark. Nothing may be appended any more. */
+/* Stores the final mark. No entries may be appended afterwards. */
 bool log_tail_close(struct core *core, struct error *error);
 
 #endif

@@ -1,13 +1,13 @@
 /*
- * repair.c - finds a member whose state can replace this node's damaged one, and rewrites
- * a damaged manifest slot.
+ * repair.c - finds a member whose state can replace this node's damaged one, and rewrites a damaged
+ * manifest slot.
  *
- * A checkpoint costs its maker a flush and a full read, so the members are asked one at a time. The
- * node stays with a member that is preparing a checkpoint, or whose copy the log has not reached
- * yet. It moves on after a refusal, after silence, and after a fetch that has failed.
+ * Creating a checkpoint costs a member a flush and a full read, so members are asked one at a time.
+ * The node keeps asking a member that is preparing a checkpoint, or whose copy is ahead of the
+ * local log. It moves to the next member after a refusal, a timeout or a failed fetch.
  *
- * Each request keeps a member's checkpoint alive, which postpones its snapshots. A node without
- * space for the copy therefore stops asking until it has that space.
+ * Each request keeps the member's checkpoint alive, which postpones that member's snapshots. A node
+ * without disk space for the copy therefore stops asking until it has the space.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -15,12 +15,12 @@
 #include "base/planted.h"
 #include "repair_internal.h"
 
-/* A member that leaves so many requests unanswered is skipped in this round. */
+/* A member is skipped for the current round after this many unanswered requests. */
 #define MAX_UNANSWERED 3
-/* Between two requests to a member that answers. */
+/* Interval between requests to a member that answers. */
 #define POLL_MS 100
-/* Without disk space, it asks again after this many lifetimes of an unused checkpoint, in case the
- * state has shrunk. */
+/* Pause when the copy does not fit on the disk, as a multiple of checkpoint_kept_ms. The node then
+ * asks again, in case the state has shrunk. */
 #define FULL_DISK_PAUSE 30
 
 #define MIB (UINT64_C(1) << 20)
@@ -31,7 +31,8 @@ bool repair_may_offer_state(const struct core *core)
            (PLANTED(DAMAGED_STATE_OFFERED) && !core_is_halted(core));
 }
 
-/* The log may begin after the snapshot, so a copy must have applied at least that much. */
+/* Returns the lowest applied index that a copy may have. Entries up to the snapshot may have been
+ * trimmed from the log, so the copy must include them. */
 static uint64_t least_index(const struct core *core)
 {
     struct replica_status status;
@@ -60,7 +61,7 @@ enum repair_answer repair_answer_of(const struct core *core, uint64_t peer_id)
     return REPAIR_NO_ANSWER;
 }
 
-/* A member's answer is kept at its place in the current list of members. */
+/* Stores a member's answer in the slot that matches its position in the current member list. */
 static void note_answer(struct core *core, uint64_t peer_id, enum repair_answer answer)
 {
     struct replica_member members[LIMIT_NODES];
@@ -120,7 +121,8 @@ static void report_no_source(struct core *core)
     set_status(core, &status);
 }
 
-/* Returns false if the offer is of no use. */
+/* Starts fetching an offered copy, or waits until the log has reached it. Returns false if the
+ * offer is unusable. */
 static bool take_offer(struct core *core, uint64_t peer_id, const struct repair_reply *reply)
 {
     struct error error;
@@ -194,7 +196,7 @@ static void end_pause_if_space(struct core *core)
 
 /* ---- requests ---- */
 
-/* The other member with the lowest id above `after`; 0: none. */
+/* Returns the lowest id above `after` among the other members, or 0 if there is none. */
 static uint64_t next_member(const struct core *core, uint64_t after)
 {
     struct replica_member members[LIMIT_NODES];

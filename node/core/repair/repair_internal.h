@@ -1,6 +1,4 @@
-/*
- * repair_internal.h - what the files of repair.h share.
- */
+/* repair_internal.h - declarations shared by the files that implement repair.h. */
 #ifndef NODE_CORE_REPAIR_INTERNAL_H
 #define NODE_CORE_REPAIR_INTERNAL_H
 
@@ -8,18 +6,18 @@
 
 struct repair_reply {
     enum repair_answer answer;
-    struct replica_copy copy; /* these two for REPAIR_OFFER only */
+    struct replica_copy copy; /* `copy` and `checkpoint` are set only for REPAIR_OFFER */
     struct hash128 checkpoint;
 };
 
 /* repair.c */
 void repair_take_reply(struct core *core, uint64_t peer_id, const struct repair_reply *reply);
-/* The member's latest answer during this repair. */
+/* Returns the member's latest answer during this repair. */
 enum repair_answer repair_answer_of(const struct core *core, uint64_t peer_id);
 
 /* repair_protocol.c */
 void repair_request_copy(struct core *core, uint64_t peer_id, uint64_t least_index);
-/* Has the leader, which may be this node, append an empty entry. */
+/* Asks the leader, which may be this node, to append an empty entry. */
 void repair_request_entry(struct core *core);
 
 /* repair_leader.c */

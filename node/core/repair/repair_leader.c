@@ -1,17 +1,22 @@
 /*
- * repair_leader.c - a leader whose state is damaged transfers its leadership
- *   - at once, if it cannot apply;
- *   - before the switch to its staged copy, so that clients do not wait while it catches up;
- *   - when a follower needs a snapshot, which it must not give, and no repair is under way.
- * Otherwise it goes on leading: damage that only a scan has found costs no availability.
+ * repair_leader.c - transfers leadership away from a leader whose state is damaged.
+ *
+ * The leader transfers leadership in three cases:
+ * - It is halted and cannot apply entries.
+ * - It is about to install a staged copy, and clients would have to wait while it catches up.
+ * - A follower needs a snapshot, which a damaged leader must not send, and no copy is being
+ *   fetched.
+ *
+ * Otherwise it remains the leader, so damage that only a scan has found does not reduce
+ * availability.
  */
 #include "base/planted.h"
 #include "repair_internal.h"
 
-/* In election timeouts. */
-#define SWITCH_PATIENCE   4  /* a staged copy waits so long for the transfer */
-#define SNAPSHOT_INTEREST 8  /* a follower that needs a snapshot says so at least this often */
-#define SNAPSHOT_PAUSE    10 /* between transfers for its sake, each of which delays commands */
+/* These durations are in election timeouts. */
+#define SWITCH_PATIENCE   4  /* maximum time that a staged copy waits for the transfer */
+#define SNAPSHOT_INTEREST 8  /* a follower that needs a snapshot shows this at least this often */
+#define SNAPSHOT_PAUSE    10 /* gap between transfers for a snapshot, as each delays commands */
 
 _Static_assert(SNAPSHOT_INTEREST > REPLICA_OFFER_ELECTION_TIMEOUTS, "or the need is forgotten");
 
@@ -35,7 +40,8 @@ static bool was_tried(const struct repair *repair, uint64_t id)
     return false;
 }
 
-/* A leader that still serves only gives way to a voter that seems able to do better. */
+/* Returns true if the voter may become the successor. A halted leader accepts any voter. Otherwise
+ * the voter must not be known to be damaged, and must not need a snapshot. */
 static bool is_candidate(const struct core *core, uint64_t id)
 {
     struct replica_status status;
@@ -45,7 +51,7 @@ static bool is_candidate(const struct core *core, uint64_t id)
             replica_match_index(core->replica, id) + 1 >= status.first_index);
 }
 
-/* Of the reachable voters that have not been tried, the one with the longest log; 0: none. */
+/* Returns the reachable, untried candidate with the longest log, or 0 if there is none. */
 static uint64_t untried_successor(const struct core *core)
 {
     struct replica_member members[LIMIT_NODES];
@@ -64,7 +70,8 @@ static uint64_t untried_successor(const struct core *core)
     return best;
 }
 
-/* Every voter gets its turn: one that cannot apply either ignores the transfer. */
+/* Chooses the next target, and starts over once all have been tried. Targets rotate because a voter
+ * that is also halted ignores the transfer. */
 static uint64_t choose_successor(struct core *core)
 {
     struct repair *repair = &core->repair;
@@ -109,10 +116,11 @@ void repair_leader_upkeep(struct core *core)
         return;
     }
     repair->tried[repair->tried_count++] = to;
-    struct error why; /* a voter that lags too much is tried again in its next turn */
+    struct error why; /* ignored; a voter that lags too much is retried in the next rotation */
     struct error error;
     bool accepted;
-    /* Without an applied barrier no client waits here, and the barrier may never be committed. */
+    /* A normal transfer waits for the barrier, which may never be committed. Before the barrier is
+     * applied, no client is waiting, so the leader can abdicate instead. */
     bool ok = status.barrier_applied
                   ? core_transfer_leadership(core, to, &accepted, &why, &error)
                   : replica_abdicate(core->replica, to, core_now_ms(core), &accepted, &why, &error);

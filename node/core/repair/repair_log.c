@@ -8,7 +8,8 @@
 #include "base/planted.h"
 #include "repair_internal.h"
 
-/* The status of a state repair matters more, and takes precedence. */
+/* Updates is_trimming and the repair status. The status of an active state repair takes
+ * precedence. */
 static void set_trimming(struct core *core, bool is_trimming)
 {
     core->repair.is_trimming = is_trimming;

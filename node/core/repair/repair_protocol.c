@@ -1,13 +1,13 @@
 /*
  * repair_protocol.c - the requests of a damaged node, and the answers of the other members.
  *
- * Peer protocol 3 closes a connection on an unknown message or field. So a request is a
- * CheckpointAsk for a reserved name, which an earlier release answers with "gone".
- *
- *   name {low 1, high 0}  a copy of the state; `offset` is the least index it must have applied.
- *                         The CheckpointPart holds: answer u8, then index, term, sender's term and
- *                         the two halves of the checkpoint's name, u64 each
- *   name {low 2, high 0}  an empty log entry, from the leader. There is no answer
+ * Peer protocol 3 closes a connection on an unknown message or field. A repair request is therefore
+ * a CheckpointAsk for a reserved checkpoint name, which an earlier release answers with "gone".
+ * There are two reserved names:
+ * - {low 1, high 0} requests a copy of the state, with `offset` as its minimum applied index. The
+ *   reply is a CheckpointPart that holds the answer (u8), followed by the index, the term, the
+ *   sender's term and both halves of the checkpoint's name (u64 each).
+ * - {low 2, high 0} asks the leader to append an empty log entry. There is no reply.
  */
 #include "base/codec.h"
 #include "repair_internal.h"
@@ -47,7 +47,7 @@ void repair_request_entry(struct core *core)
     }
 }
 
-/* ---- the sound member ---- */
+/* ---- answering a request for a copy ---- */
 
 static struct repair_reply make_reply(struct core *core, uint64_t least_index)
 {
@@ -89,7 +89,8 @@ static void answer(struct core *core, uint64_t peer_id, uint64_t least_index)
 
 /* ---- receiving ---- */
 
-/* `data` is NULL for "gone". A later release may append fields. */
+/* Decodes a reply. `data` is NULL if the member answered "gone". Extra bytes are ignored, so that a
+ * later release can append fields. */
 static struct repair_reply decode_reply(const struct entry *data)
 {
     const struct repair_reply unsupported = {.answer = REPAIR_UNSUPPORTED};
