@@ -1,12 +1,12 @@
 /*
- * backups.c - the phases of backups.h, one function for the end of each.
+ * backups.c - the state machine of backups.h.
  *
- * The sums in the description are of the bytes as they left the disk, taken while they do: the
- * state is read once, at the pace of whoever copies it. A part that is asked for again, because its
- * answer was lost, is not counted again.
+ * Checksums are computed while the client reads the files, so the state is read only once, at the
+ * client's pace. A part that is requested again after a lost reply is not added to the checksum
+ * twice.
  *
- * Invariants: `reader` exists while files are there to be read; one piece of work in the pool at
- * most, and `wait` is who waits for it, if anybody does.
+ * `reader` is open while the files are available for reading. At most one job runs in the pool.
+ * `wait` is the request that is waiting for that job, or NULL.
  */
 #include "backups.h"
 
@@ -31,7 +31,7 @@ enum backups_phase {
     BACKUPS_REMOVING,
 };
 
-/* How much of a file has left, from its beginning on, and its sum so far. */
+/* How much of a file has been sent, and the checksum of those bytes. */
 struct progress {
     uint64_t offset;
     uint32_t sum;
@@ -40,20 +40,20 @@ struct progress {
 };
 
 struct backups {
-    struct pool_work work; /* first */
+    struct pool_work work; /* must be the first member */
     struct core *core;
     enum backups_phase phase;
     char *path;
-    bool is_left; /* something may lie there */
+    bool is_left; /* files may exist at `path` */
 
     struct backup_description description;
     struct hash128 name;
-    struct progress *progress; /* of each file */
+    struct progress *progress; /* one element per file */
     struct checkpoint_reader *reader;
-    struct buffer finished; /* the description with its sums; empty: not all was read */
+    struct buffer finished; /* encoded description with checksums; empty until backups_finish */
     uint64_t asked_ms;
 
-    /* In the pool. */
+    /* Arguments and results of the job in the pool. */
     struct backup_wait *wait;
     bool ok;
     struct error error;
@@ -78,7 +78,7 @@ static void close_reader(struct backups *backups)
     }
 }
 
-/* Of the last one nothing is known any more; its files may still lie there. */
+/* Frees the in-memory data of the last backup. Its files may still be on disk. */
 static void forget(struct backups *backups)
 {
     close_reader(backups);
@@ -119,7 +119,8 @@ static bool start_work(struct backups *backups, enum backups_phase phase,
     return true;
 }
 
-/* Answers the caller. Damage is reported; any other failure of the disk ends the node. */
+/* Finishes a job and notifies the waiting request. Damage is recorded, and any other disk error is
+ * fatal. */
 static void end_work(struct backups *backups, enum backups_phase phase)
 {
     struct core *core = backups->core;
@@ -138,7 +139,7 @@ static void end_work(struct backups *backups, enum backups_phase phase)
     core_work_ended(core);
 }
 
-/* ---- taking ---- */
+/* ---- creating the checkpoint ---- */
 
 static bool remove_left(struct backups *backups)
 {
@@ -260,7 +261,7 @@ bool backups_begin(struct backups *backups, struct backup_wait *wait, struct err
     };
     backups->wait = wait;
     if (backups->phase == BACKUPS_REMOVING) {
-        return true; /* remove_done goes on */
+        return true; /* remove_done starts the backup */
     }
     if (!start_work(backups, BACKUPS_TAKING, take, take_done, why)) {
         backups->wait = NULL;
@@ -365,7 +366,7 @@ void backups_skip(struct backups *backups, size_t file, uint32_t checksum)
     backups->progress[file].sum = checksum;
 }
 
-/* ---- the end ---- */
+/* ---- finishing and removing ---- */
 
 bool backups_finish(struct backups *backups, struct hash128 name, struct bytes *description,
                     struct error *why)
@@ -392,8 +393,7 @@ bool backups_finish(struct backups *backups, struct hash128 name, struct bytes *
 
 void backups_abandon(struct backups *backups, struct hash128 name)
 {
-    if (backups_find(backups, name) !=
-        NULL) { /* as if it had not been asked for in all that time */
+    if (backups_find(backups, name) != NULL) { /* make the idle timeout expire now */
         backups->asked_ms = core_now_ms(backups->core) - backups->core->config.checkpoint_kept_ms;
     }
 }
@@ -403,7 +403,8 @@ static void remove_files(struct pool_work *work)
     remove_left((struct backups *)work);
 }
 
-/* Somebody has asked for another one meanwhile. False: it can't be taken any more, and was told. */
+/* Starts a backup that was requested while the previous one was being removed. If it cannot start,
+ * fails the request and returns false. */
 static bool take_next(struct backups *backups)
 {
     struct backup_wait *next = backups->wait;
@@ -435,7 +436,7 @@ static void remove_done(struct pool_work *work)
 
 void backups_upkeep(struct backups *backups)
 {
-    struct error ignored; /* asked again at the next upkeep */
+    struct error ignored; /* if the pool refuses the job, the next upkeep retries */
     bool is_needed = is_wanted(backups) && backups->finished.len == 0 &&
                      !disk_watch_is_low(backups->core->disk_watch);
     if (backups->phase == BACKUPS_HELD && !is_needed) {

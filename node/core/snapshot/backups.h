@@ -1,18 +1,19 @@
 /*
- * backups.h - a checkpoint of this node's state for somebody who copies it away: taken when it is
- * asked for, read in parts, removed when it has been read or nobody asks any more.
+ * backups.h - provides a checkpoint of this node's state to a backup client.
+ *
+ * The checkpoint is created on request and read in parts. It is removed when the client has
+ * finished, after checkpoint_kept_ms without a request, or when the disk is low.
  *
  *   idle -> taking (pool) -> held <-> reading (pool)
  *                              \-> removing (pool) -> idle
  *
- * It is apart from snapshots.h: it needs no log after it, so it holds back none, and no follower
- * waits for it. Its files are hard links: it costs the room of what the state has left behind
- * since.
+ * Backups are independent of snapshots (snapshots.h). They do not keep the log from being trimmed,
+ * and no follower waits for them. The checkpoint's files are hard links, so they take extra space
+ * only after the database has deleted its own links.
  *
- * Bounds: one backup, one part at a time. It goes when nobody has asked for it in
- * CHECKPOINT_KEPT_MS, and when the disk gets low. What a part costs in time is its owner's to
- * bound. Threads: the loop's; files are read in the pool. Errors: our own disk's end the process
- * (core_fail); what is asked for is judged.
+ * There is one backup at a time, and one part is read at a time. The caller is responsible for rate
+ * limiting. All functions run on the event loop, and files are read in the thread pool. Request
+ * arguments are validated. Damage is recorded, and any other disk error is fatal (core_fail).
  */
 #ifndef NODE_CORE_BACKUPS_H
 #define NODE_CORE_BACKUPS_H
@@ -25,49 +26,55 @@ struct core;
 struct backups;
 
 struct backups *backups_new(struct core *core);
-/* Nothing of it may run in the pool. */
+/* Frees the module. None of its jobs may be running in the pool. */
 void backups_free(struct backups *backups); /* NULL is allowed */
-/* Removes what is not needed any more: core_upkeep. */
+/* Removes a checkpoint that is no longer needed. Called by core_upkeep. */
 void backups_upkeep(struct backups *backups);
-/* Is the state being read to make one? Then it must not be replaced. */
+/* Returns true while a checkpoint is being created. The state must not be replaced during that
+ * time. */
 bool backups_is_taking(const struct backups *backups);
 
-/* Somebody who waits for a checkpoint, or for a part of it. The caller's, until `ended`, which is
- * called once if the call was true, and never from within it. */
+/* A pending call of backups_begin or backups_read. The caller must keep it valid until `ended` is
+ * called. If the function returns true, `ended` is called exactly once, and never before the
+ * function returns. */
 struct backup_wait {
     void (*ended)(struct backup_wait *wait);
-    bool ok;            /* else why not: */
-    struct error error; /* the node stops */
-    struct buffer data; /* of a part; the caller's */
+    bool ok;            /* whether the operation succeeded */
+    struct error error; /* set if `ok` is false */
+    struct buffer data; /* bytes read by backups_read; the caller frees them */
 };
 
-/* Takes one, of all that is applied now or more. False: not now, and why. */
+/* Starts creating a backup that includes every entry applied so far. Returns false and sets `why`
+ * if that is not possible now. */
 bool backups_begin(struct backups *backups, struct backup_wait *wait, struct error *why);
 
-/* The one that is there: its name, which no other one has, and what it says of itself, without
- * sums. NULL: it is gone, or never was. */
+/* backups_find returns the description of the backup with this name, or NULL if it does not exist.
+ * The checksums are not filled in until backups_finish. backups_name returns the current backup's
+ * unique name. */
 const struct backup_description *backups_find(const struct backups *backups, struct hash128 name);
 struct hash128 backups_name(const struct backups *backups);
 
-/* Reads up to max_bytes of a file of the list. False: it is gone, there is no such byte, or another
- * part is being read; and why. */
+/* Starts reading up to `max_bytes` of a file, given by its position in the description's list.
+ * Returns false and sets `why` if the backup is gone, the position is invalid, or another part is
+ * being read. */
 bool backups_read(struct backups *backups, struct hash128 name, size_t file, uint64_t offset,
                   size_t max_bytes, struct backup_wait *wait, struct error *why);
 
-/* Of a file of the backup that is there: equal for copies of the same immutable file. Empty if the
- * file can change. */
+/* Returns the identity of a file of the current backup. Copies of the same immutable file have the
+ * same identity. The result is empty for a file that can change. */
 struct bytes backups_identity(const struct backups *backups, size_t file);
-/* A file with an identity need not be read if the client has a copy, and supplies its checksum. */
+/* A client that already has a file with the same identity can skip it and supply its checksum.
+ * Check with backups_may_skip before calling backups_skip. */
 bool backups_may_skip(const struct backups *backups, struct hash128 name, size_t file,
                       struct error *why);
 void backups_skip(struct backups *backups, size_t file, uint32_t checksum);
 
-/* All files have been skipped or read, each from its beginning to its end: the description, with
- * the sums of what was read. The files go; the description can be asked for until another backup
- * begins. False: some have not, or it is gone. */
+/* Completes the backup, and returns its encoded description with the checksums. The files are then
+ * removed, but this call can be repeated until another backup begins. Returns false if the backup
+ * is gone, or if a file was neither skipped nor read completely. */
 bool backups_finish(struct backups *backups, struct hash128 name, struct bytes *description,
                     struct error *why);
-/* Nobody will read the rest. */
+/* Gives up the backup, so that the next upkeep removes it. */
 void backups_abandon(struct backups *backups, struct hash128 name);
 
 #endif

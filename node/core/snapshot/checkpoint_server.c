@@ -1,11 +1,12 @@
 /*
- * checkpoint_server.c - the happy path of a question: it names what is offered, a range that is
- * there, and comes from a node that nothing is being read for; a reader of that node's own reads
- * the range in the pool, and the part leaves over core_env.send_bulk. The list is in memory, and
- * leaves at once.
+ * checkpoint_server.c - answers requests for parts of a checkpoint. See checkpoint_server.h.
  *
- * Invariant: a reading that is busy has a reader on what is offered; so nothing is withdrawn while
- * one is.
+ * A request is served if it names the offered checkpoint and a valid range, and no other read is
+ * running for that peer. The peer's reader reads the range in the thread pool, and the part is sent
+ * with core_env.send_bulk. The file list is in memory, so it is sent immediately.
+ *
+ * A busy reading uses the offered checkpoint, which therefore must not be withdrawn until the
+ * reading ends.
  */
 #include "checkpoint_server.h"
 
@@ -61,7 +62,8 @@ char *checkpoint_server_withdraw(struct checkpoint_server *server)
     return path;
 }
 
-/* Takes the bytes over; without any: gone. */
+/* Sends a part, and takes ownership of the bytes in `data`. If `data` is NULL, the reply means
+ * "gone". */
 static void send_part(const struct checkpoint_server *server, uint64_t peer_id,
                       const struct peer_message *ask, uint64_t size, struct buffer *data)
 {
@@ -92,8 +94,9 @@ static void send_list(const struct checkpoint_server *server, uint64_t peer_id,
     }
 }
 
-/* Sums up what is read, as far as it is read from beginning to end, and holds it against the list:
- * nobody else would notice that a file of ours has changed since it was listed. */
+/* Updates the checksum of a file that is read sequentially, and compares it with the file list
+ * after the last part. Only this node can tell that its file has changed since the list was
+ * made. */
 static bool check_sum(struct checkpoint_reading *reading)
 {
     const struct checkpoint_server *server = reading->server;
@@ -104,7 +107,7 @@ static bool check_sum(struct checkpoint_reading *reading)
         reading->sum = 0;
     }
     if (reading->sum_file != reading->file || reading->sum_offset != reading->offset) {
-        return true; /* asked again for an earlier part, or begun by another reading */
+        return true; /* a repeated part, or another reading began this file */
     }
     reading->sum = crc32c(reading->sum, reading->data.data, reading->data.len);
     reading->sum_offset += reading->data.len;
@@ -121,7 +124,7 @@ static void read_part(struct pool_work *work)
                                reading->max_bytes, &reading->data, &reading->error)) {
         reading->ok = check_sum(reading);
     } else {
-        reading->error.kind = ERROR_OTHER; /* as for any read of the state: the disk has failed */
+        reading->error.kind = ERROR_OTHER; /* an I/O error is fatal, as for any read of the state */
     }
 }
 
@@ -149,7 +152,8 @@ static void read_part_done(struct pool_work *work)
     core_work_ended(core);
 }
 
-/* The node's own, or one that nobody has used for longest; NULL: all are busy, or the node's is. */
+/* Returns the peer's reading, or else reassigns the least recently used idle one. Returns NULL if
+ * the peer's reading is busy, or if all are. */
 static struct checkpoint_reading *find_reading(struct checkpoint_server *server, uint64_t peer_id)
 {
     struct checkpoint_reading *oldest = NULL;
@@ -224,7 +228,7 @@ static void take_notice(struct checkpoint_server *server, uint64_t peer_id)
     }
     struct checkpoint_reading *reading = find_reading(server, peer_id);
     if (reading != NULL) {
-        struct error ignored; /* the notice is repeated */
+        struct error ignored; /* if the pool refuses the job, the peer repeats its notice */
         reading->work = (struct pool_work){check_files, check_files_done};
         reading->is_busy = core_work_start(server->core, &reading->work, &ignored);
         server->is_checked = reading->is_busy;

@@ -1,20 +1,20 @@
 /*
- * checkpoint_server.h - a checkpoint of the state that other nodes may fetch: its name, the list of
- * its files, and answers to their questions for parts of it.
+ * checkpoint_server.h - serves a checkpoint of the state to other nodes.
  *
- * The name is the hash of the list as it travels, and the list has the size and the sum of each
- * file: whoever asks by name gets that very state, or is told that it is gone.
+ * A checkpoint's name is the hash of its encoded file list, which includes the size and checksum of
+ * each file. A peer that requests a name therefore gets exactly that state, or the reply "gone".
  *
- * Bounds: one part at a time is read for each node that asks, LIMIT_CHECKPOINT_READERS at once; a
- * question beyond that is dropped, and comes again. How fast parts leave is its
- * owner's to say (core_env.send_bulk).
+ * The server reads one part at a time for each peer, and at most LIMIT_CHECKPOINT_READERS parts at
+ * once. It drops further requests, and the peers retry them. The core's owner limits the transfer
+ * rate (core_env.send_bulk).
  *
- * A request for no bytes is a receiver's notice that the checkpoint is damaged; earlier releases
- * ignore it. The node then checks the files itself, and reports only damage that it confirms.
+ * A request for zero bytes is a receiver's notice that the checkpoint is damaged. Earlier releases
+ * ignore it. The server then verifies the files itself, and records only damage that it can
+ * confirm.
  *
- * Threads: the loop's; files are read in the pool. Errors: the checkpoint shares its files with the
- * state, so a file that has changed is reported as damage (repair/damage.h). A failed read ends the
- * process. Requests from peers are validated.
+ * All functions run on the event loop, and files are read in the thread pool. Requests from peers
+ * are validated. The checkpoint shares its files with the state, so a file that has changed is
+ * recorded as damage (repair/damage.h). A failed read is fatal.
  */
 #ifndef NODE_CORE_CHECKPOINT_SERVER_H
 #define NODE_CORE_CHECKPOINT_SERVER_H
@@ -28,18 +28,18 @@
 struct core;
 struct checkpoint_server;
 
-/* One node that fetches. */
+/* The read state for one peer that is fetching the checkpoint. */
 struct checkpoint_reading {
-    struct pool_work work; /* first */
+    struct pool_work work; /* must be the first member */
     struct checkpoint_server *server;
-    uint64_t peer_id; /* 0: free */
+    uint64_t peer_id; /* 0 if the slot is free */
     uint64_t asked_ms;
     struct checkpoint_reader *reader;
-    uint32_t sum_file; /* what has left of this file, from its beginning up to here: its sum */
+    uint32_t sum_file; /* `sum` is the checksum of the first sum_offset bytes of this file */
     uint64_t sum_offset;
     uint32_t sum;
     bool is_busy;
-    uint32_t file; /* as in the message */
+    uint32_t file; /* position in the file list, counted from 1 as in the message */
     uint64_t offset;
     size_t max_bytes;
     struct buffer data;
@@ -47,29 +47,31 @@ struct checkpoint_reading {
     struct error error;
 };
 
-/* Zero-initialise but for `core`. */
+/* Zero-initialize it, and then set `core`. */
 struct checkpoint_server {
     struct core *core;
-    char *path; /* NULL: nothing is offered */
+    char *path; /* NULL if no checkpoint is offered */
     uint64_t index;
     struct hash128 name;
     struct checkpoint_list list;
-    struct buffer encoded; /* the list as it travels */
-    uint64_t asked_ms;     /* when anybody last wanted it */
-    bool is_held;          /* nothing is read any more */
-    bool is_checked;       /* after a notice; once for each checkpoint */
+    struct buffer encoded; /* file list in wire format */
+    uint64_t asked_ms;     /* time of the last request */
+    bool is_held;          /* if set, no new reads are started */
+    bool is_checked;       /* a damage notice has already triggered a check of this checkpoint */
     struct checkpoint_reading readings[LIMIT_CHECKPOINT_READERS];
 };
 
-/* Offers the checkpoint at the path, with the state at `index`. Takes path and list over. */
+/* Starts serving the checkpoint at `path`, whose applied index is `index`. Takes ownership of
+ * `path` and of the contents of `list`. */
 void checkpoint_server_offer(struct checkpoint_server *server, char *path, uint64_t index,
                              struct checkpoint_list *list);
-/* Nothing is offered any more. The path, which the caller frees, and whose directory it removes;
- * NULL: there was none. Nothing may be under way. */
+/* Stops serving the checkpoint and returns its path, or NULL if there was none. The caller must
+ * remove the directory and free the path. The server must not be busy. */
 char *checkpoint_server_withdraw(struct checkpoint_server *server);
-/* Is a part being read? While held, none is begun. */
+/* Returns true while a job of the server is running in the pool. Set is_held to prevent new
+ * ones. */
 bool checkpoint_server_is_busy(const struct checkpoint_server *server);
-/* A question (PEER_CHECKPOINT_ASK). */
+/* Handles a PEER_CHECKPOINT_ASK request. */
 void checkpoint_server_answer(struct checkpoint_server *server, uint64_t peer_id,
                               const struct peer_message *ask);
 

@@ -1,10 +1,11 @@
 /*
- * fetching.c - the phases of fetching.h until a state is staged, and after it, one function for
- * the end of each; fetching_install.c puts it in place of our own.
+ * fetching.c - the state machine of fetching.h, except for the installation, which is in
+ * fetching_install.c.
  *
- * Invariants: at most one piece of work in the pool, and none in the phases idle, waiting, list,
- * parts and staged; `receiver` exists from opening to checking, `state` from checking to
- * installing. A newer offer waits in `next` until the work under way is done.
+ * Invariants:
+ * - At most one job runs in the pool, and none in the phases idle, waiting, list, parts and staged.
+ * - `receiver` exists from `opening` to `checking`, and `state` from `checking` to `installing`.
+ * - A newer offer waits in `next` until the running job has finished.
  */
 #include "fetching_internal.h"
 
@@ -16,7 +17,7 @@
 #include "snapshots.h"
 #include "storage/checkpoint.h"
 
-/* Files that come without the sum that was announced, in one fetch. */
+/* A fetch is aborted when more than this many files have arrived with a wrong checksum. */
 #define MOST_WRONG 3
 
 struct fetching *fetching_new(struct core *core)
@@ -38,7 +39,7 @@ void fetching_forget(struct fetching *fetching)
     fetching->part = NULL;
 }
 
-/* What it could not flush nobody needs: it is replaced, or was never used. */
+/* Closes a state that was replaced or never used, so a failed flush does not matter. */
 static void close_state(struct state_store *state)
 {
     struct error ignored;
@@ -83,13 +84,13 @@ bool fetching_installed_get(const struct fetching *fetching, struct fetching_ins
 
 bool fetching_is_staged(const struct fetching *fetching)
 {
-    /* While the old one is removed, the state is the new one already, and stays. */
+    /* The `cleaning` phase does not count, because the state is not replaced again there. */
     return fetching->phase == FETCHING_STAGED || fetching->phase == FETCHING_INSTALLING;
 }
 
 static void begin(struct fetching *fetching);
 
-/* A pool that refuses is asked again at the next upkeep. */
+/* Submits the current job. If the pool refuses it, the next upkeep retries. */
 static void start_step(struct fetching *fetching)
 {
     struct error ignored;
@@ -106,7 +107,7 @@ void fetching_run_step(struct fetching *fetching, enum fetching_phase phase,
     start_step(fetching);
 }
 
-/* ---- ends ---- */
+/* ---- aborting and cleaning up ---- */
 
 static void give_up(struct fetching *fetching, const char *why)
 {
@@ -170,7 +171,7 @@ void fetching_drop_staged(struct fetching *fetching)
     fetching_clean(fetching);
 }
 
-/* ---- questions ---- */
+/* ---- requests ---- */
 
 static void ask(struct fetching *fetching)
 {
@@ -235,7 +236,7 @@ void fetching_offer(struct fetching *fetching, uint64_t peer_id,
                     const struct replica_snapshot *snapshot, struct hash128 checkpoint)
 {
     if (is_held(fetching)) {
-        return; /* it is made again when the replica has been told to forget it (fetching_upkeep) */
+        return; /* the offer is repeated after fetching_upkeep calls replica_snapshot_forget */
     }
     fetching->next.peer_id = peer_id;
     fetching->next.checkpoint = checkpoint;
@@ -256,7 +257,7 @@ void fetching_offer(struct fetching *fetching, uint64_t peer_id,
     case FETCHING_CHECKING:
     case FETCHING_INSTALLING:
     case FETCHING_CLEANING:
-        break; /* when the work is done */
+        break; /* the new offer starts when the running job has finished */
     }
 }
 
@@ -279,7 +280,8 @@ void fetching_repair(struct fetching *fetching, uint64_t peer_id, const struct r
     begin(fetching);
 }
 
-/* A piece of work has ended: may the fetch that it is part of go on? */
+/* Called when a job has finished. Returns true if the fetch may continue. Returns false after an
+ * error, during shutdown, or after switching to a newer offer. */
 static bool goes_on(struct fetching *fetching)
 {
     if (!fetching->ok) {
@@ -302,7 +304,8 @@ static bool goes_on(struct fetching *fetching)
 
 /* ---- checking ---- */
 
-/* The checksums of the transfer only prove that the files arrived as the sender's disk has them. */
+/* Verifies the database's own checksums. The transfer's checksums only prove that the files match
+ * those on the sender's disk. */
 static bool has_sound_files(struct fetching *fetching)
 {
     const struct core_env *env = &fetching->core->env;
@@ -334,9 +337,9 @@ static void check(struct pool_work *work)
     }
 }
 
-/* It came as it left, and this program can make nothing of it: that of the other node may be newer,
- * or its database's library. Our own state is as good as before. To fetch the same again at once
- * would be of no use, and cost the network much. */
+/* Discards a state that arrived intact but cannot be opened, for example because the sender has a
+ * newer release or database library. The local state is unaffected. Fetching pauses, because an
+ * immediate retry would only waste bandwidth. */
 static void refuse_foreign(struct fetching *fetching)
 {
     struct core *core = fetching->core;
@@ -350,7 +353,8 @@ static void refuse_foreign(struct fetching *fetching)
     fetching_drop_staged(fetching);
 }
 
-/* Only this checkpoint is refused: any other offer is fetched at once. */
+/* Discards a damaged state and notifies its sender. Only this checkpoint is blocked, so any other
+ * offer is fetched immediately. */
 static void refuse_damaged(struct fetching *fetching)
 {
     struct core *core = fetching->core;
@@ -404,7 +408,7 @@ static void check_done(struct pool_work *work)
 
 /* ---- parts ---- */
 
-/* The part that is missing next, or the end. */
+/* Requests the next missing part, or starts the check if all files are complete. */
 static void go_on(struct fetching *fetching)
 {
     struct checkpoint_range range;
@@ -443,7 +447,8 @@ static void write_part_done(struct pool_work *work)
 
 /* ---- opening ---- */
 
-/* Is there room for what is missing, and to open all of it then? */
+/* Computes how much more disk space is needed to fetch the remaining bytes and open the state.
+ * Returns false if the free space cannot be measured. */
 static bool measure(struct fetching *fetching, struct error *error)
 {
     const struct core *core = fetching->core;
@@ -485,7 +490,7 @@ static void look_around_done(struct pool_work *work)
     core_work_ended(fetching->core);
 }
 
-/* ---- answers ---- */
+/* ---- replies ---- */
 
 static void take_list(struct fetching *fetching, const struct peer_message *part)
 {
@@ -523,7 +528,7 @@ void fetching_part(struct fetching *fetching, uint64_t peer_id, const struct pee
         !hash128_equal(part->checkpoint_part.checkpoint, fetching->offer.checkpoint) ||
         part->checkpoint_part.file != fetching->file ||
         part->checkpoint_part.offset != fetching->offset) {
-        return; /* to a question that was given up, or asked twice */
+        return; /* a duplicate, or a reply to an abandoned request */
     }
     if (part->checkpoint_part.data == NULL) {
         give_up(fetching, "the sender no longer has it");
@@ -542,7 +547,7 @@ void fetching_part(struct fetching *fetching, uint64_t peer_id, const struct pee
     fetching_run_step(fetching, FETCHING_WRITING, write_part, write_part_done);
 }
 
-/* ---- now and then ---- */
+/* ---- periodic work ---- */
 
 static void remove_left(struct pool_work *work)
 {
@@ -558,7 +563,8 @@ static void remove_staged(struct fetching *fetching)
     }
 }
 
-/* The log has come to it by itself, after all; or there is nothing left to repair. */
+/* Cancels the fetch and returns true if it is no longer needed, because the node has caught up from
+ * the log or the damage is gone. */
 static bool is_overtaken(struct fetching *fetching)
 {
     struct core *core = fetching->core;
@@ -592,7 +598,7 @@ void fetching_upkeep(struct fetching *fetching)
         }
         break;
     case FETCHING_WAITING:
-        /* The leader offers with every heartbeat. */
+        /* Make the replica accept the next offer, which the leader repeats regularly. */
         if (has_waited && !is_held(fetching)) {
             fetching->phase = FETCHING_IDLE;
             fetching->left_ms = core_now_ms(core);

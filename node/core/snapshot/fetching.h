@@ -1,28 +1,33 @@
 /*
- * fetching.h - a state from another node: fetched part by part, staged where the next state
- * generation lies, opened, and installed in place of our own (Raft rule 12;
- * docs/internals/storage.md).
+ * fetching.h - fetches a state from another node, and installs it in place of the local state (Raft
+ * rule 12; docs/internals/storage.md).
+ *
+ * The files are fetched in parts, and staged in the directory of the next state generation. The
+ * phases are:
  *
  *   idle -> list -> opening -> parts <-> writing -> checking -> staged -> installing -> cleaning
- *                                                                   \-> cleaning (not wanted)
- *   checking -> cleaning -> waiting (can't be opened)
- *   from anywhere before `staged`: waiting (given up) -> idle
  *
- * list and parts ask the node that made the offer (core_env.send_bulk) and wait for its answers;
- * opening, writing, checking, installing and cleaning run in the pool; staged waits until nothing
- * reads the state that goes. What was fetched stays on the disk for the next offer, which may be
- * another one of the same state; for STAGING_KEPT_MS, or until the next start.
+ *   staged state no longer needed:   staged -> cleaning
+ *   state cannot be opened:          checking -> cleaning -> waiting -> idle
+ *   fetch aborted before `staged`:   any phase -> waiting -> idle
  *
- * Judged, not trusted: the list by the offer's name, each file by the list, the state by the
- * offer's index. What another node does not answer, or answers wrongly, ends the fetch and nothing
- * else. A state that has all its sums and can't be opened was written by another release: it is
- * removed, and no other one fetched for STAGING_KEPT_MS. Our own disk ends the process (core_fail).
- * A crash before the manifest names the new generation leaves the old one, after it the new one.
+ * `list` and `parts` send requests to the offering node (core_env.send_bulk) and wait for its
+ * replies. `opening`, `writing`, `checking`, `installing` and `cleaning` run in the thread pool.
+ * `staged` waits until nothing is reading the old state. The files of an aborted fetch stay on disk
+ * for STAGING_KEPT_MS or until a restart, because the next offer may reuse them.
  *
- * Before it is opened, the state's own checksums are verified (core_env.check_state). A damaged
- * state is discarded and its sender is notified.
+ * All received data is verified: the file list against the offered name, each file against the
+ * list, the database's own checksums with core_env.check_state, and the applied index against the
+ * offer. Failures are handled as follows:
+ * - A missing or invalid reply only aborts the fetch.
+ * - A damaged state is discarded, and its sender is notified.
+ * - A state that has correct checksums but cannot be opened was written by another release. It is
+ *   removed, and no state is fetched for STAGING_KEPT_MS.
+ * - A local disk error is fatal (core_fail).
+ * - After a crash, the node has the new state if the manifest names it, and the old state
+ *   otherwise.
  *
- * Threads: the loop's. Bounds: one fetch, one part under way.
+ * All functions run on the event loop. One fetch runs at a time, with one part in flight.
  */
 #ifndef NODE_CORE_FETCHING_H
 #define NODE_CORE_FETCHING_H
@@ -33,46 +38,48 @@ struct core;
 struct fetching;
 
 struct fetching *fetching_new(struct core *core);
-/* Nothing of it may run in the pool. What is staged is closed. */
+/* Closes any staged state and frees the module. None of its jobs may be running in the pool. */
 void fetching_free(struct fetching *fetching); /* NULL is allowed */
 
-/* The leader's offer (struct replica_env, fetch_snapshot): in place of any other. */
+/* Starts fetching the snapshot that the leader offers, replacing any earlier offer. Implements
+ * fetch_snapshot of struct replica_env. */
 void fetching_offer(struct fetching *fetching, uint64_t peer_id,
                     const struct replica_snapshot *snapshot, struct hash128 checkpoint);
-/* Is nothing being fetched, installed or removed? */
+/* Returns true if nothing is being fetched, installed or removed. */
 bool fetching_is_idle(const struct fetching *fetching);
-/* Fetches a copy that is to replace the damaged state and nothing else (repair.h); requires
- * fetching_is_idle. An offer of the leader takes its place. */
+/* Starts fetching a copy for a repair (repair.h), which replaces the state but not the log.
+ * Requires fetching_is_idle. A snapshot offer from the leader supersedes this fetch. */
 void fetching_repair(struct fetching *fetching, uint64_t peer_id, const struct replica_copy *copy,
                      struct hash128 checkpoint);
-/* A part (PEER_CHECKPOINT_PART) has come. Its bytes stay the message's. */
+/* Handles a PEER_CHECKPOINT_PART message. The caller keeps ownership of the message. */
 void fetching_part(struct fetching *fetching, uint64_t peer_id, const struct peer_message *part);
-/* What is staged becomes the state (struct replica_env, install_snapshot). */
+/* Installs the staged state. Implements install_snapshot of struct replica_env. */
 void fetching_install(struct fetching *fetching);
-/* Asks again, gives up, begins what was waited for: core_upkeep. */
+/* Retries requests, handles timeouts and starts postponed steps. Called by core_upkeep. */
 void fetching_upkeep(struct fetching *fetching);
 
-/* What is under way; false: nothing is. */
+/* Progress of the current fetch. fetching_progress_get returns false if there is none. */
 struct fetching_progress {
     uint64_t peer_id;
-    uint64_t index;       /* of the state that is fetched */
-    uint64_t bytes;       /* of its files, what is here */
-    uint64_t total_bytes; /* 0: not known yet */
-    bool is_installing;   /* all is here */
+    uint64_t index;       /* applied index of the state being fetched */
+    uint64_t bytes;       /* bytes of its files that are already on disk */
+    uint64_t total_bytes; /* 0 if not known yet */
+    bool is_installing;   /* all files have been received and verified */
 };
 bool fetching_progress_get(const struct fetching *fetching, struct fetching_progress *progress);
 
-/* The latest one that took the place of our own; false: none in this life. */
+/* The last state that was installed. fetching_installed_get returns false if this process has
+ * installed none. */
 struct fetching_installed {
-    uint64_t count; /* so many have */
+    uint64_t count; /* states installed by this process */
     uint64_t peer_id;
     uint64_t index;
-    uint64_t bytes;   /* of its files; fewer have come if some were here already */
-    uint64_t took_ms; /* from the offer on */
+    uint64_t bytes;   /* total size of the files, including any that were reused */
+    uint64_t took_ms; /* time from the offer to the installation */
 };
 bool fetching_installed_get(const struct fetching *fetching, struct fetching_installed *installed);
 
-/* Is the state about to be replaced? Nothing that reads it for long may begin. */
+/* Returns true if the state is about to be replaced. No long read of the state may start then. */
 bool fetching_is_staged(const struct fetching *fetching);
 
 #endif

@@ -1,11 +1,14 @@
 /*
- * fetching_install.c - a staged state takes the place of our own.
+ * fetching_install.c - replaces the local state with a staged one.
  *
- * Happy path: nothing reads the state that goes any more; the replica still wants the new one, and
- * has it installed (fetching_install); the manifest names it and the log is cut, in the pool; the
- * core goes over to it; the old one is removed. Any failure of our own disk ends the process.
+ * The steps are:
+ * 1. Wait until nothing is reading the old state.
+ * 2. Tell the replica, which calls fetching_install if it still needs the snapshot.
+ * 3. In the thread pool, record the new state in the manifest and reset the log.
+ * 4. Switch the core to the new state, and remove the old one.
  *
- * A repair takes the same steps, but leaves the log and the snapshot as they are.
+ * A repair takes similar steps, but leaves the log and the snapshot unchanged. Any local disk error
+ * is fatal.
  */
 #include <assert.h>
 
@@ -15,8 +18,8 @@
 #include "fetching_internal.h"
 #include "snapshots.h"
 
-/* The old state stays open, and is the caller's. False: the new one cannot be read, and nothing has
- * changed. */
+/* Switches the core to `state`. The caller receives the old state, still open, in `old_state`.
+ * Returns false, with nothing changed, if the new state cannot be read. */
 static bool replace_state(struct core *core, const struct state_store *state,
                           struct state_store *old_state, struct error *error)
 {
@@ -51,17 +54,18 @@ static void make_repair_switch(struct pool_work *work)
          log_store_reset(core->log, fetching->offer.copy.index, &fetching->error));
 }
 
-/* The replica goes on from the new state. */
+/* Lets the replica continue from the new state. */
 static bool resume(struct fetching *fetching, struct error *error)
 {
     struct core *core = fetching->core;
     if (!fetching->offer.is_repair) {
-        registrations_free(&core->logged); /* the log that they stood in is gone */
+        registrations_free(&core->logged); /* the log that held them has been reset */
         return replica_snapshot_installed(core->replica, core_now_ms(core), error);
     }
     core_fail_waiting(core);
     if (core_leads(core)) {
-        /* The copy may hold the barrier, and the ledger clock waits for an entry of this term. */
+        /* The ledger clock starts when an entry of this term is applied. The copy may already
+         * include the barrier, so request another entry. */
         proposer_want_tick(core->proposer);
     }
     return replica_resume(core->replica, &fetching->offer.copy, core_now_ms(core), error);
@@ -76,7 +80,8 @@ static void make_switch_done(struct pool_work *work)
         core_fail(core, &fetching->error);
     } else if (core_is_working(core)) {
         if (!replace_state(core, &fetching->state, &fetching->old_state, &error)) {
-            core_fail(core, &error); /* each is still where it was, and closed there */
+            core_fail(core,
+                      &error); /* `fetching` still owns the new state, and the applier the old */
             core_work_ended(core);
             return;
         }
@@ -118,7 +123,8 @@ static void try_repair(struct fetching *fetching)
     if (repair_postpones_switch(core) || is_state_in_use(core)) {
         return;
     }
-    /* Snapshots are held from here on, so a copy that fits now keeps fitting. */
+    /* No snapshot is taken from here on, so a copy that fits the log now will still fit when it is
+     * installed. */
     if (!replica_check_copy(core->replica, &fetching->offer.copy, &fit, &error)) {
         core_fail(core, &error);
         return;
@@ -147,7 +153,8 @@ void fetching_try_install(struct fetching *fetching)
         return;
     }
     fetching_forget(fetching);
-    /* From within: fetching_install, at once or later. */
+    /* Set the phase first, because the replica may call fetching_install before this call
+     * returns. */
     fetching->phase = FETCHING_INSTALLING;
     if (!replica_snapshot_staged(core->replica, core_now_ms(core), &wanted, &error)) {
         core_fail(core, &error);

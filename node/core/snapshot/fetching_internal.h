@@ -1,5 +1,6 @@
 /*
- * fetching_internal.h - what fetching.c and fetching_install.c share. fetching.h tells of both.
+ * fetching_internal.h - declarations shared by fetching.c and fetching_install.c. See fetching.h
+ * for an overview.
  */
 #ifndef NODE_CORE_FETCHING_INTERNAL_H
 #define NODE_CORE_FETCHING_INTERNAL_H
@@ -22,23 +23,23 @@ enum fetching_phase {
 };
 
 struct offer {
-    uint64_t peer_id; /* 0: none */
+    uint64_t peer_id; /* 0 if there is no offer */
     struct snapshot snapshot;
     struct hash128 checkpoint;
-    bool is_repair; /* then `snapshot` has only the index, and `copy` says the rest */
+    bool is_repair; /* if set, `snapshot` has only the index, and `copy` describes the state */
     struct replica_copy copy;
 };
 
 struct fetching {
-    struct pool_work work; /* first */
+    struct pool_work work; /* must be the first member */
     struct core *core;
     enum fetching_phase phase;
-    struct offer offer; /* what is fetched */
-    struct offer next;  /* what is to be fetched instead */
+    struct offer offer; /* offer being fetched */
+    struct offer next;  /* newer offer that replaces it after the running job */
     uint64_t begun_ms;
     struct fetching_installed installed;
 
-    /* The question that waits for an answer. */
+    /* The request that is waiting for a reply. */
     uint32_t file;
     uint64_t offset;
     uint64_t asked_ms;
@@ -47,49 +48,50 @@ struct fetching {
 
     struct buffer list_bytes;
     struct checkpoint_list list;
-    struct lineage lineage; /* of the state that is fetched */
-    char *path;             /* where it is staged */
-    bool is_left;           /* something may lie there, since left_ms */
+    struct lineage lineage; /* lineage of the state being fetched */
+    char *path;             /* staging directory */
+    bool is_left;           /* files of a fetch may remain at `path`, unused since left_ms */
     uint64_t left_ms;
     struct checkpoint_receiver *receiver;
-    struct state_store state;  /* opened there; ops NULL: not */
-    uint64_t held_until_ms;    /* no other one is fetched before */
-    struct hash128 damaged;    /* a checkpoint that failed its check, */
-    uint64_t damaged_until_ms; /* and is not fetched again before this time */
+    struct state_store state;  /* staged state; `ops` is NULL until it is open */
+    uint64_t held_until_ms;    /* offers from the leader are ignored until this time */
+    struct hash128 damaged;    /* name of a checkpoint that failed verification */
+    uint64_t damaged_until_ms; /* that checkpoint is not fetched again until this time */
 
-    /* In the pool, or on its way there. */
+    /* Arguments and results of the current pool job. is_refused is set if the pool refused the
+     * job. */
     bool is_refused;
     bool ok;
-    bool is_foreign; /* it can't be opened, and our disk is not to blame */
+    bool is_foreign; /* the state cannot be opened, although the local disk works */
     bool is_damaged; /* a file has a wrong checksum */
     struct error error;
     struct entry *part;
     enum checkpoint_taken taken;
-    uint64_t free_bytes;    /* on the disk */
-    uint64_t missing_bytes; /* which the disk has no room for */
-    uint64_t bytes;         /* as the receiver counted when it was last here */
+    uint64_t free_bytes;    /* free disk space */
+    uint64_t missing_bytes; /* additional disk space needed */
+    uint64_t bytes;         /* bytes received, copied from `receiver` between jobs */
     uint64_t total_bytes;
-    bool has_switched;            /* the staged state has become the node's */
-    struct state_store old_state; /* ops NULL also if the old state could not be opened */
+    bool has_switched;            /* the staged state has been installed */
+    struct state_store old_state; /* replaced state; `ops` is NULL if none is open */
     char *old_checkpoint;
 };
 
 /* ---- fetching.c ---- */
 
-/* The phase's work goes to the pool. */
+/* Enters `phase` and starts its job in the pool. */
 void fetching_run_step(struct fetching *fetching, enum fetching_phase phase,
                        void (*run)(struct pool_work *work), void (*done)(struct pool_work *work));
-/* What one fetch holds in memory; the staged files stay. */
+/* Frees the memory of the current fetch. The staged files stay on disk. */
 void fetching_forget(struct fetching *fetching);
-/* Removes the state that was replaced, or what was staged. */
+/* Removes the replaced state after an installation, or else the staged state. */
 void fetching_clean(struct fetching *fetching);
-/* What was staged is of no use. */
+/* Discards the staged state, and allows snapshots again. */
 void fetching_drop_staged(struct fetching *fetching);
 
 /* ---- fetching_install.c ---- */
 
-/* What is staged is installed, if nothing reads the state that goes and it is still wanted; else it
- * is tried again, or dropped. */
+/* Installs the staged state, or discards it if it is no longer needed. If the old state is still in
+ * use, does nothing, and the next upkeep tries again. */
 void fetching_try_install(struct fetching *fetching);
 
 #endif

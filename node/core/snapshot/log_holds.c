@@ -22,7 +22,7 @@ void log_holds_set(struct core *core, uint64_t holder, uint64_t first_index)
     *slot = (struct log_hold){holder, first_index, core_now_ms(core)};
 }
 
-/* NULL if the hold may stay. */
+/* Returns the reason why the hold must be dropped, or NULL if it may stay. */
 static const char *reason_to_drop(const struct core *core, const struct log_hold *hold)
 {
     uint64_t last_index = log_store_last_index(core->log);
@@ -37,7 +37,8 @@ static const char *reason_to_drop(const struct core *core, const struct log_hold
     if (held >= LIMIT_HELD_LOG_ENTRIES) {
         return "it is too many entries behind";
     }
-    /* An estimate, until the entries before the hold have been trimmed. */
+    /* This is an estimate from the average entry size. It is exact once the entries before the hold
+     * have been trimmed. */
     uint64_t held_bytes = log_store_disk_bytes(core->log) * held / all;
     return held_bytes >= core->config.held_log_bytes ? "the log has reached --held-log-bytes"
                                                      : NULL;

@@ -1,10 +1,9 @@
 /*
- * log_holds.h - log entries that archivers have not stored yet, and which snapshots therefore do
- * not trim.
+ * log_holds.h - keeps snapshots from trimming log entries that an archiver has not stored yet.
  *
- * A hold is best effort: it is kept in memory, and is dropped rather than endanger the node. That
- * happens when it retains more than core_config.held_log_bytes or LIMIT_HELD_LOG_ENTRIES, when the
- * disk is low, and when a damaged segment must be removed. Threads: the loop's.
+ * A hold is best effort. It exists only in memory, and is dropped if it would endanger the node:
+ * when it retains more than core_config.held_log_bytes or LIMIT_HELD_LOG_ENTRIES, when the disk is
+ * low, or when a damaged segment must be removed. All functions run on the event loop.
  */
 #ifndef NODE_CORE_LOG_HOLDS_H
 #define NODE_CORE_LOG_HOLDS_H
@@ -19,7 +18,7 @@ struct core;
 struct log_holds {
     struct log_hold {
         uint64_t holder;
-        uint64_t first_index; /* 0: the slot is free */
+        uint64_t first_index; /* 0 if the slot is free */
         uint64_t renewed_ms;
     } holds[LIMIT_LOG_HOLDS];
 };
@@ -27,7 +26,8 @@ struct log_holds {
 /* Retains the entries from `first_index` on, in place of this holder's earlier hold. If all slots
  * are taken, it replaces the hold that was renewed least recently. */
 void log_holds_set(struct core *core, uint64_t holder, uint64_t first_index);
-/* A snapshot is about to trim the log up to `up_to`. Returns how far it may. */
+/* Returns the highest index, at most `up_to`, up to which a snapshot may trim the log. Drops holds
+ * that would endanger the node. */
 uint64_t log_holds_limit_trim(struct core *core, uint64_t up_to);
 
 #endif

@@ -1,12 +1,16 @@
 /*
- * snapshots.c - one thing at a time: a snapshot, or the removal of a checkpoint.
+ * snapshots.c - the state machine of snapshots.h. It takes one snapshot or removes one checkpoint
+ * at a time.
  *
- * The order within a snapshot, so that a crash at any point is one that the next start can read
- * (storage/data_directory.h, raft/snapshot.c): the state is flushed up to an index (that is what
- * makes a checkpoint), the names of its files and of its directory are durable, the manifest says
- * {index, term, members}, libraft's log begins after it, the log's segments go.
+ * The steps of a snapshot are ordered so that the node can restart after a crash at any point
+ * (storage/data_directory.h, raft/snapshot.c):
+ * 1. Flush the state up to some index, by creating a checkpoint.
+ * 2. Make the directory entries of the state and its files durable.
+ * 3. Record {index, term, members} in the manifest.
+ * 4. Tell libraft that its log starts after that index.
+ * 5. Delete the old log segments.
  *
- * The checkpoint itself need not survive: the next start removes it.
+ * The checkpoint itself need not survive a crash, because the next start removes it.
  */
 #include "snapshots.h"
 
@@ -19,10 +23,10 @@
 #include "core/core.h"
 #include "core/membership/incarnations.h"
 
-/* A follower that needs a checkpoint says so with each heartbeat: one that has not for so long does
- * not need it any more. */
+/* A request for a checkpoint expires after this time. A peer that still needs the checkpoint
+ * repeats its request. */
 #define WANTED_MS 2000
-/* A call waits no longer: the flush of a write buffer takes a small part of it. */
+/* Timeout of a snapshot_call. It is much longer than a memtable flush takes. */
 #define CALL_MS 30000
 
 enum snapshots_phase {
@@ -35,33 +39,33 @@ enum snapshots_phase {
 };
 
 struct snapshots {
-    struct pool_work work; /* first */
+    struct pool_work work; /* must be the first member */
     struct core *core;
     enum snapshots_phase phase;
     bool is_held;
-    bool is_abandoned; /* no more calls */
+    bool is_abandoned; /* new requests are refused */
     struct checkpoint_server server;
 
-    bool is_wanted; /* a checkpoint that there is not */
+    bool is_wanted; /* a peer needs a checkpoint that does not exist yet */
     uint64_t wanted_ms;
-    uint64_t applied_bytes; /* since the last snapshot of this life */
-    uint64_t stored_index;  /* of the manifest's snapshot: what the log is trimmed by */
+    uint64_t applied_bytes; /* bytes applied since the last snapshot, or since startup */
+    uint64_t stored_index;  /* index of the manifest's snapshot, which limits log trimming */
     int64_t taken_ms;
-    uint64_t must_trim_to; /* snapshots_must_trim */
+    uint64_t must_trim_to; /* set by snapshots_must_trim */
 
-    STAILQ_HEAD(snapshot_calls, snapshot_call) calls; /* in the order in which they came */
+    STAILQ_HEAD(snapshot_calls, snapshot_call) calls; /* in order of arrival */
     size_t call_count;
 
-    /* Of what is under way. */
-    bool is_refused; /* its step, by the pool */
+    /* State of the operation in progress. */
+    bool is_refused; /* the pool refused the current step */
     bool ok;
     struct error error;
     struct buffer incarnations;
-    char *old_path; /* a checkpoint to be removed first; NULL: none */
+    char *old_path; /* checkpoint to remove first, or NULL */
     char *path;
-    bool is_kept; /* it will be offered: a list is made */
+    bool is_kept; /* the checkpoint will be offered, so it needs a file list */
     uint64_t bytes_before;
-    uint64_t index; /* what the checkpoint holds */
+    uint64_t index; /* applied index of the checkpoint */
     struct checkpoint_list list;
     struct replica_snapshot point;
     struct snapshot snapshot;
@@ -84,7 +88,7 @@ struct snapshots *snapshots_new(struct core *core)
     return snapshots;
 }
 
-/* Of what is under way no memory is left. */
+/* Frees the memory of the current operation and returns to the idle phase. */
 static void forget_work(struct snapshots *snapshots)
 {
     free(snapshots->old_path);
@@ -117,7 +121,8 @@ uint64_t snapshots_stored_index(const struct snapshots *snapshots)
     return snapshots->stored_index;
 }
 
-/* What libraft's log begins after: that of the manifest, or what the state held at the start. */
+/* Returns the index after which libraft's log starts. This is the manifest's snapshot, or the
+ * applied index at startup. */
 static uint64_t last_snapshot(const struct snapshots *snapshots)
 {
     struct replica_status status;
@@ -127,7 +132,7 @@ static uint64_t last_snapshot(const struct snapshots *snapshots)
 
 /* ---- steps ---- */
 
-/* A pool that refuses is asked again at the next upkeep. */
+/* Submits the current step. If the pool refuses it, the next upkeep retries. */
 static void start_step(struct snapshots *snapshots)
 {
     struct error ignored;
@@ -144,7 +149,8 @@ static void run_step(struct snapshots *snapshots, enum snapshots_phase phase,
     start_step(snapshots);
 }
 
-/* A step has ended: may the next one follow? */
+/* Called when a step has finished. Returns true if the next step may run. A failed step is
+ * fatal. */
 static bool goes_on(struct snapshots *snapshots)
 {
     if (!snapshots->ok) {
@@ -173,8 +179,8 @@ static void trim_done(struct pool_work *work)
     struct snapshots *snapshots = (struct snapshots *)work;
     struct core *core = snapshots->core;
     if (goes_on(snapshots) && snapshots->is_kept) {
-        /* One that takes the place of another, and that nobody has wanted since, stays no longer
-         * than that one would have. */
+        /* Restart the idle timeout only if a peer has asked for this checkpoint. Otherwise it
+         * expires when the one that it replaces would have. */
         if (snapshots->is_wanted) {
             snapshots->server.asked_ms = core_now_ms(core);
         }
@@ -192,7 +198,8 @@ static void store(struct pool_work *work)
     struct snapshots *snapshots = (struct snapshots *)work;
     struct core *core = snapshots->core;
     const struct file_system *files = core->config.files;
-    /* The state's directory was made in this life, perhaps: from here on it must not get lost. */
+    /* This process may have created the state's directory. Sync its parent before the manifest
+     * depends on it. */
     snapshots->ok =
         files->sync_directory(files->context, core->config.data, &snapshots->error) &&
         incarnations_store(core, buffer_bytes(&snapshots->incarnations), &snapshots->error) &&
@@ -239,7 +246,8 @@ static void take(struct pool_work *work)
     }
 }
 
-/* A `take` that failed may not have made the directory, and removing a missing one is an error. */
+/* Removes the checkpoint directory. Creates it first, because a failed `take` may not have done so,
+ * and removing a missing directory is an error. */
 static void remove_taken(struct pool_work *work)
 {
     struct snapshots *snapshots = (struct snapshots *)work;
@@ -248,15 +256,16 @@ static void remove_taken(struct pool_work *work)
                     remove_tree(snapshots, snapshots->path, &snapshots->error);
 }
 
-/* The state is damaged: what `take` has left is neither stored nor offered. */
+/* Removes the checkpoint of a damaged state, without storing or offering it. */
 static void discard(struct snapshots *snapshots)
 {
     snapshots->is_kept = false;
     run_step(snapshots, SNAPSHOTS_REMOVING, remove_taken, trim_done);
 }
 
-/* The state may hold an entry that was on its way there, and is not told to be applied yet: then
- * the next upkeep goes on. */
+/* Continues after the checkpoint was created. The checkpoint may include an entry that the pool has
+ * committed but the event loop has not yet seen as applied. In that case, the next upkeep calls
+ * this again. */
 static void go_on_when_told(struct snapshots *snapshots)
 {
     struct core *core = snapshots->core;
@@ -272,7 +281,7 @@ static void go_on_when_told(struct snapshots *snapshots)
         snapshots->index = core_applied_index(core);
     }
     if (snapshots->index == last_snapshot(snapshots)) {
-        /* Nothing was applied since: it is the last snapshot's checkpoint. */
+        /* Nothing was applied since the last snapshot, so the manifest needs no update. */
         snapshots->trim_up_to = 0;
         run_step(snapshots, SNAPSHOTS_TRIMMING, trim, trim_done);
     } else if (!replica_snapshot_at(core->replica, snapshots->index, &snapshots->point,
@@ -319,7 +328,7 @@ static void remove_checkpoint_done(struct pool_work *work)
     core_work_ended(core);
 }
 
-/* ---- when ---- */
+/* ---- deciding when to take a snapshot ---- */
 
 static bool is_fetched(const struct snapshots *snapshots)
 {
@@ -329,7 +338,7 @@ static bool is_fetched(const struct snapshots *snapshots)
                snapshots->core->config.checkpoint_kept_ms;
 }
 
-/* The log may not be held back any longer. */
+/* Returns true if the log is too large to postpone a snapshot any longer. */
 static bool is_outgrown(const struct core *core)
 {
     uint64_t entries = log_store_last_index(core->log) + 1 - log_store_first_index(core->log);
@@ -350,13 +359,14 @@ static bool is_due(const struct snapshots *snapshots)
         return true;
     }
     uint64_t entries = core_applied_index(core) - snapshots->stored_index;
-    /* A log that is trimmed makes room, once there is more than what stays in any case. */
+    /* On a low disk, trim early if the log has clearly more entries than a snapshot would keep
+     * anyway. */
     if (disk_watch_is_low(core->disk_watch) &&
         entries >
             2 * (uint64_t)replica_limits_complete(&core->config.replica_limits).trailing_entries) {
         return true;
     }
-    /* A snapshot would make the copy that repairs the state too old. */
+    /* Postpone snapshots during a repair, because the copy must not be older than the snapshot. */
     if (damage_find(core, DAMAGE_STATE) != NULL && !is_outgrown(core)) {
         return false;
     }
@@ -364,7 +374,8 @@ static bool is_due(const struct snapshots *snapshots)
            entries >= core->config.snapshot_log_entries;
 }
 
-/* Somebody needs a checkpoint, and what would be made is one of a snapshot. */
+/* Returns true if a peer needs a checkpoint, and one taken now would match a new or existing
+ * snapshot. */
 static bool is_wanted(struct snapshots *snapshots)
 {
     const struct core *core = snapshots->core;
@@ -375,7 +386,7 @@ static bool is_wanted(struct snapshots *snapshots)
                                     core_applied_index(core) == last_snapshot(snapshots));
 }
 
-/* ---- calls ---- */
+/* ---- operator requests ---- */
 
 static void end_first_call(struct snapshots *snapshots, bool ok, uint64_t index, const char *why)
 {
@@ -388,8 +399,8 @@ static void end_first_call(struct snapshots *snapshots, bool ok, uint64_t index,
     call->ended(call);
 }
 
-/* Answers those that have what they wait for, or have waited too long. Later ones wait for no less.
- */
+/* Ends the requests that are satisfied or have timed out. It can stop at the first one that must
+ * wait, because later requests have neither a lower index nor an earlier deadline. */
 static void end_calls(struct snapshots *snapshots)
 {
     const struct core *core = snapshots->core;
@@ -416,9 +427,10 @@ void snapshots_abandon(struct snapshots *snapshots)
     }
 }
 
-/* What the state holds is what it held at the start, which libraft's log begins after already
- * (raft/start.c): no snapshot at that index can be told to it, and the log, which goes back to the
- * manifest's one, is too long for as long as nothing is written. */
+/* Returns true if the log could be trimmed, but no snapshot is possible until a new entry is
+ * applied. At startup, libraft's log starts after the applied index (raft/start.c), so libraft
+ * cannot accept a snapshot at that index. The log on disk, however, still reaches back to the
+ * manifest's older snapshot. */
 static bool is_stuck_at_start(const struct snapshots *snapshots)
 {
     const struct core *core = snapshots->core;
@@ -476,7 +488,7 @@ static bool is_called_for(const struct snapshots *snapshots)
            replica_can_snapshot(snapshots->core->replica);
 }
 
-/* ---- now and then ---- */
+/* ---- periodic work ---- */
 
 static void begin(struct snapshots *snapshots, bool is_kept)
 {
@@ -504,7 +516,8 @@ void snapshots_upkeep(struct snapshots *snapshots)
     bool wanted = has_state && is_wanted(snapshots);
     bool due = has_state && (is_due(snapshots) || is_called_for(snapshots));
     bool removal = server->path != NULL && !is_fetched(snapshots);
-    /* What is offered goes first; what is being read of it is read to its end. */
+    /* The offered checkpoint must be withdrawn first. Block new reads of it, and wait for running
+     * ones to finish. */
     server->is_held = wanted || due || removal;
     if (!server->is_held || checkpoint_server_is_busy(server)) {
         return;
@@ -518,7 +531,7 @@ void snapshots_upkeep(struct snapshots *snapshots)
     server->is_held = false;
 }
 
-/* ---- for others ---- */
+/* ---- serving peers and repairs ---- */
 
 bool snapshots_describe(struct snapshots *snapshots, uint64_t index, struct hash128 *checkpoint)
 {
@@ -542,7 +555,8 @@ bool snapshots_describe_since(struct snapshots *snapshots, uint64_t least_index,
     struct checkpoint_server *server = &snapshots->server;
     uint64_t now = core_now_ms(snapshots->core);
     if (server->path != NULL && server->index >= least_index) {
-        /* What is offered is the last snapshot's: it is withdrawn before the next one is begun. */
+        /* The offered checkpoint always belongs to the last snapshot, because it is withdrawn
+         * before a new snapshot starts. */
         assert(server->index == last_snapshot(snapshots));
         server->asked_ms = now;
         *checkpoint = server->name;
@@ -558,7 +572,7 @@ void snapshots_answer(struct snapshots *snapshots, uint64_t peer_id, const struc
     checkpoint_server_answer(&snapshots->server, peer_id, ask);
 }
 
-/* ---- another state ---- */
+/* ---- replacing the state ---- */
 
 bool snapshots_hold(struct snapshots *snapshots)
 {

@@ -1,24 +1,25 @@
 /*
- * snapshots.h - a node's own snapshots: when the log has grown enough, or when another node needs
- * one, the state is made durable at some applied index, the manifest says so, and the log is
- * trimmed after it (Raft rule 12; docs/internals/storage.md).
+ * snapshots.h - takes snapshots of the local state (Raft rule 12; docs/internals/storage.md).
  *
- *   idle -> taking (pool: state_store's checkpoint, and its list if somebody wants it)
- *        -> storing (pool: the manifest) -> trimming (pool: the log) -> idle
+ * A snapshot is taken when the log has grown enough, or when a peer or an operator needs one. It
+ * has three steps, each of which runs in the thread pool:
  *
- * A checkpoint is there for others only. While nobody wants it none is kept: its files would keep
- * what the database has long left behind. Once a follower needs one, the next is kept and offered
- * (checkpoint_server.h) until nobody has asked for CHECKPOINT_KEPT_MS; longer where offers come so
- * seldom that it would be gone before the next. Meanwhile no other snapshot is taken, so that the
- * log goes on after the one that is being fetched; unless the log outgrows
- * core_config.held_log_bytes, or LIMIT_HELD_LOG_ENTRIES.
+ *   taking     flush the state by creating a checkpoint; list its files if a peer needs it
+ *   storing    record the snapshot in the manifest
+ *   trimming   delete the log segments that the snapshot covers
  *
- * An operator may ask for one (struct snapshot_call): it is taken at once, unless a checkpoint is
- * being fetched.
+ * The checkpoint is kept only if a peer needs it, because it pins files that the database would
+ * otherwise delete. It is then offered (checkpoint_server.h) until no peer has requested it for
+ * CHECKPOINT_KEPT_MS, or for two offer intervals if that is longer.
  *
- * Threads: the loop's. Errors: a failed disk ends the process (core_fail); a damaged state is
- * reported (damage.h), and never offered. A crash at any point
- * leaves the manifest's old snapshot or its new one, and a log that follows it.
+ * While a checkpoint is being fetched, no new snapshot is taken, so that the log keeps the entries
+ * that follow it. This restriction ends if the log exceeds core_config.held_log_bytes or
+ * LIMIT_HELD_LOG_ENTRIES. An operator's request (struct snapshot_call) is refused during that time,
+ * and is otherwise served immediately.
+ *
+ * All functions run on the event loop. A disk error is fatal (core_fail). A damaged state is
+ * recorded (damage.h) and never offered. After a crash at any point, the manifest has the old or
+ * the new snapshot, and the log continues from it.
  */
 #ifndef NODE_CORE_SNAPSHOTS_H
 #define NODE_CORE_SNAPSHOTS_H
@@ -32,12 +33,13 @@
 struct core;
 struct snapshots;
 
-/* Somebody waits for a snapshot that holds all that is applied now. The caller's, until `ended`. */
+/* A request for a snapshot that covers every entry applied so far. The caller must keep it valid
+ * until `ended` is called. */
 struct snapshot_call {
     void (*ended)(struct snapshot_call *call);
     bool ok;
-    uint64_t index;     /* ok: the snapshot's */
-    struct error error; /* else: why there is none */
+    uint64_t index;     /* index of the snapshot, if `ok` is true */
+    struct error error; /* set if `ok` is false */
 
     uint64_t least_index;
     uint64_t begun_ms;
@@ -45,43 +47,48 @@ struct snapshot_call {
 };
 
 struct snapshots *snapshots_new(struct core *core);
-/* Ends all calls, and takes no more: the node stops. What is under way in the pool goes on. */
+/* Fails all pending requests and refuses new ones, for shutdown. A job that is running in the pool
+ * continues. */
 void snapshots_abandon(struct snapshots *snapshots);
-/* Nothing of it may run in the pool. */
+/* Frees the module. None of its jobs may be running in the pool. */
 void snapshots_free(struct snapshots *snapshots); /* NULL is allowed */
 
-/* An entry of so many bytes is applied. */
+/* Counts an applied entry of `bytes` bytes toward the next snapshot. */
 void snapshots_applied(struct snapshots *snapshots, size_t bytes);
-/* Begins what is due: core_upkeep. */
+/* Starts a snapshot or removes a checkpoint when one is due. Called by core_upkeep. */
 void snapshots_upkeep(struct snapshots *snapshots);
 
-/* False: none is to be had now, or too many wait; and why. `ended` is never called from within. */
+/* Queues a request for a snapshot. Returns false and sets `why` if no snapshot can be taken now, or
+ * if too many requests are waiting. `ended` is never called before this function returns. */
 bool snapshots_call(struct snapshots *snapshots, struct snapshot_call *call, struct error *why);
-/* When the last one of this life was taken or installed, in Unix milliseconds; 0: none was. */
+/* Returns when this process last took or installed a snapshot, in Unix milliseconds, or 0 if it
+ * never has. */
 int64_t snapshots_taken_ms(const struct snapshots *snapshots);
 
-/* A follower needs the snapshot at this index (struct replica_env). False: there is no checkpoint
- * of it; one is made. */
+/* Gets the name of the checkpoint for the snapshot at `index`, which a follower needs (see struct
+ * replica_env). If there is none, returns false and schedules one, unless the state is damaged. */
 bool snapshots_describe(struct snapshots *snapshots, uint64_t index, struct hash128 *checkpoint);
-/* A damaged peer needs a checkpoint of the last snapshot, which must be at `least_index` or later.
- * False: there is none yet; one is made. */
+/* Gets the name of a checkpoint at `least_index` or later, for a peer that is repairing its state.
+ * If there is none, returns false and schedules one. */
 bool snapshots_describe_since(struct snapshots *snapshots, uint64_t least_index,
                               struct hash128 *checkpoint);
-/* A snapshot is due as soon as it can trim the log up to this entry; 0: no such need. */
+/* Requests a snapshot as soon as one can trim the log up to `up_to`. Pass 0 to withdraw the
+ * request. */
 void snapshots_must_trim(struct snapshots *snapshots, uint64_t up_to);
-/* A question for a part of a checkpoint. */
+/* Handles a peer's request for a part of a checkpoint. */
 void snapshots_answer(struct snapshots *snapshots, uint64_t peer_id,
                       const struct peer_message *ask);
 
-/* The entry that the manifest's snapshot ends with; 0: there is none. */
+/* Returns the index of the snapshot in the manifest, or 0 if there is none. */
 uint64_t snapshots_stored_index(const struct snapshots *snapshots);
 
-/* Nothing is begun from now on. True once nothing is under way: the state may be replaced. */
+/* Suspends snapshots and checkpoint reads. Returns true once none is running, so that the state can
+ * be replaced. */
 bool snapshots_hold(struct snapshots *snapshots);
-/* Goes on with the state as it was. */
+/* Resumes after snapshots_hold, with the same state. */
 void snapshots_release(struct snapshots *snapshots);
-/* Goes on with another state. Gives the directory of a checkpoint of the one before, to be removed,
- * which the caller frees; NULL: there is none. */
+/* Resumes after snapshots_hold, with a new state. Returns the path of the old state's checkpoint,
+ * or NULL if there is none. The caller must remove that directory and free the path. */
 char *snapshots_replaced(struct snapshots *snapshots);
 
 #endif
