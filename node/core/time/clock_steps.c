@@ -1,6 +1,4 @@
-/*
- * clock_steps.c - see clock_steps.h.
- */
+/* clock_steps.c - detects and delays steps of the wall clocks. See clock_steps.h. */
 #include "clock_steps.h"
 
 #include <assert.h>

@@ -1,15 +1,16 @@
 /*
- * clock_steps.h - tells a step of the wall clocks from elapsed time, and holds it back.
+ * clock_steps.h - detects a step (a sudden jump) of the wall clocks, and delays its effect on
+ * ledger time.
  *
- * Every node continues the last ledger time that it knew on its monotonic clock. If the time of the
- * majority (wall_clocks.h) differs from that by more than LIMIT_CLOCK_STEP_MS, the clocks were set.
- * A leader ignores the step until it has lasted CLOCK_STEP_WAIT_MS or an operator confirms it.
- * Followers time the step too, so an election neither ends the wait nor restarts it.
+ * Every node extrapolates the last known ledger time with its monotonic clock. If the majority's
+ * time (wall_clocks.h) differs from the result by more than LIMIT_CLOCK_STEP_MS, the wall clocks
+ * have been set. A leader ignores the step until it has lasted CLOCK_STEP_WAIT_MS or an operator
+ * confirms it. Followers time the step too, so an election neither ends the wait nor restarts it.
  *
- * A node that starts takes the time of the first peer that has one. If there is none, it cannot
- * tell a step from an outage, and accepts the time of the majority.
+ * A starting node takes the ledger time of the first peer that knows it. If no peer does, the node
+ * cannot distinguish a step from an outage, and accepts the majority's time.
  *
- * Pure: all clocks are passed in. Threads: the loop's. Units: milliseconds.
+ * The functions read no clock, and run on the event loop. Times are in milliseconds.
  */
 #ifndef NODE_CORE_CLOCK_STEPS_H
 #define NODE_CORE_CLOCK_STEPS_H
@@ -26,15 +27,17 @@ struct clock_steps {
     int64_t wall_offset_ms; /* the majority's time minus the monotonic clock, while it is pending */
 };
 
-/* Records the current ledger time, which is not 0. */
+/* Records the current ledger time, which must be positive. */
 void clock_steps_set_time(struct clock_steps *steps, uint64_t monotonic_ms, int64_t ledger_ms);
-/* The ledger time that was last recorded, plus the elapsed time; 0 if there is none. */
+/* Returns the last recorded ledger time plus the time elapsed since, or 0 if none was recorded. */
 int64_t clock_steps_time(const struct clock_steps *steps, uint64_t monotonic_ms);
 
-/* Starts or ends the wait. Another step during the wait starts it again. */
+/* Compares the majority's time with ledger time, and starts or ends the wait for a step. Another
+ * step during the wait restarts it. */
 void clock_steps_observe(struct clock_steps *steps, uint64_t monotonic_ms,
                          const struct wall_time *wall);
-/* How much longer the pending step is held back; 0 if there is none or it may be followed. */
+/* Returns the remaining wait for the pending step, or 0 if there is no step or it may be
+ * followed. */
 uint64_t clock_steps_wait_ms(const struct clock_steps *steps, uint64_t monotonic_ms);
 /* The time that a leader follows: `wall`, or ledger time itself while a step is held back. If
  * ledger time can be set back, a step back is held back until that is done. Slowing down for wrong

@@ -1,6 +1,8 @@
 /*
- * ledger_clock.c - pure arithmetic. The happy path: lead, then stamps; `settle` takes a new base or
- * slews before each. Nothing can fail: clocks may show anything.
+ * ledger_clock.c - the arithmetic of the leader's clock. See ledger_clock.h.
+ *
+ * Before each timestamp, `settle` steps or slews the base. No function can fail, whatever values
+ * the clocks have.
  */
 #include "ledger_clock.h"
 
@@ -123,8 +125,8 @@ void ledger_clock_applied(struct ledger_clock *clock, int64_t applied_ms)
     }
 }
 
-/* What may be slewed now, as much as has been earned: only time in which it was known where to
- * counts. */
+/* Returns the correction to apply now: `behind_ms`, limited to a tenth of the elapsed time in
+ * either direction. */
 static int64_t slew_ms(int64_t elapsed_ms, int64_t behind_ms)
 {
     int64_t most_ms = elapsed_ms / SLEW_DIVISOR;
@@ -137,7 +139,8 @@ static int64_t slew_ms(int64_t elapsed_ms, int64_t behind_ms)
     return behind_ms < -most_ms ? -most_ms : behind_ms;
 }
 
-/* A step, if one may be made, else a slew, now and then. */
+/* Steps the base forward if the trusted time is far enough ahead. Otherwise slews it, at most once
+ * per SLEW_EVERY_MS. */
 static void settle(struct ledger_clock *clock, uint64_t monotonic_ms, const struct wall_time *wall)
 {
     int64_t elapsed_ms = (int64_t)(monotonic_ms - clock->base_monotonic_ms);
@@ -145,7 +148,7 @@ static void settle(struct ledger_clock *clock, uint64_t monotonic_ms, const stru
     int64_t behind_ms = wall->is_known ? wall->ms - now_ms : 0;
     bool is_step = behind_ms > (clock->is_settled ? LIMIT_CLOCK_STEP_MS : 0);
     if (is_step && ledger_clock_is_blind(clock)) {
-        clock->is_begun = false; /* the time before this step was not a running time */
+        clock->is_begun = false; /* announce no time until the entry with this step is applied */
     }
     clock->is_settled = clock->is_settled || wall->is_known;
     if (is_step) {
@@ -160,7 +163,8 @@ static void settle(struct ledger_clock *clock, uint64_t monotonic_ms, const stru
 struct ledger_stamp ledger_clock_stamp(struct ledger_clock *clock, uint64_t monotonic_ms,
                                        const struct wall_time *wall, int64_t applied_ms)
 {
-    /* What was stamped before this lead is applied by now, and may lie ahead. */
+    /* Entries of earlier terms have been applied by now, and their timestamps may be ahead of this
+     * clock. */
     if (ledger_clock_peek(clock, monotonic_ms) < applied_ms) {
         set_base(clock, monotonic_ms, applied_ms);
     }

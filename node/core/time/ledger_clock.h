@@ -1,98 +1,113 @@
 /*
- * ledger_clock.h - the time that a leader stamps entries with.
+ * ledger_clock.h - the clock from which a leader timestamps log entries.
  *
- * Ledger time never runs back. A leader follows its monotonic clock from a base and is slewed
- * towards the time to go by (wall_clocks.h: its wall clock as far as a majority of the voters bears
- * it out) by at most a tenth of the time that passes. So a jump of its wall clock never becomes a
- * jump of ledger time, and a ledger time that is ahead of everybody runs at nine tenths until they
- * have caught up. docs/internals/replication.md has the reasons.
+ * This clock never goes back. It advances with the monotonic clock from a base value. It is slewed
+ * toward the trusted time (wall_clocks.h) by at most 10% of the elapsed time. A jump of the
+ * leader's wall clock therefore does not become a jump of ledger time. If ledger time is ahead of
+ * all wall clocks, it runs at 90% speed until they catch up. docs/internals/replication.md explains
+ * the design.
  *
- * A base is the largest of the last stamp and the time to go by. It is taken
- * - when a lead begins; if no majority's clocks are known then, ledger time goes on from where this
- *   node last heard it, by the monotonic clock, and the base is taken as soon as they are;
- * - during a term, when the time to go by is more than LIMIT_CLOCK_STEP_MS ahead. The caller holds
- *   such a step back for a while (clock_steps.h).
+ * The base is set to the later of the last timestamp and the trusted time in two cases:
+ * - A term begins. If the trusted time is still unknown, the clock continues from the last ledger
+ *   time that this node received, and sets the base once the trusted time is known.
+ * - The trusted time is more than LIMIT_CLOCK_STEP_MS ahead. The caller delays such a step for a
+ *   while (clock_steps.h).
  *
- * Holds are kept in ledger time without credits, and that runs only while somebody leads: a new
- * leader's first entry credits all that lies between the ledger time which was last heard of a
- * leader and its own stamp, be it an outage or a difference of clocks; and each later step is
- * credited whole. No wall clock has a part in that.
+ * Holds must run down only while the cluster has a leader. An entry can therefore carry a credit,
+ * which extends all holds by that amount. A new leader's first entry credits the gap between the
+ * last ledger time received from a leader and its own timestamp, whether an outage or a clock
+ * difference caused the gap. Each later step is credited in full. Credits are differences of ledger
+ * time, never of a node's wall clock.
  *
- * Pure: all clocks are handed in. Threads: the loop's. Units: milliseconds.
+ * The functions read no clock, and run on the event loop. Times are in milliseconds.
  */
 #ifndef NODE_LEDGER_CLOCK_H
 #define NODE_LEDGER_CLOCK_H
 
 #include "wall_clocks.h"
 
-/* Zero-initialise. */
+/* Zero-initialize before use. */
 struct ledger_clock {
     int64_t last_stamp_ms;
     int64_t base_ms; /* ledger time at base_monotonic_ms */
     uint64_t base_monotonic_ms;
-    uint64_t stamped_ms; /* monotonic: when the last stamp was given */
+    uint64_t stamped_ms; /* monotonic time of the last timestamp */
     bool is_leading;
-    bool is_begun;            /* the lead's first entry is applied */
-    bool is_continued;        /* it began from what a leader told */
-    bool is_settled;          /* in this lead, the base was held against a majority's clocks */
-    int64_t owed_ms;          /* what the next stamp credits */
-    int64_t stepped_ms;       /* all steps of this lead that may not be applied yet */
-    int64_t stepped_stamp_ms; /* the stamp that credited the last of them */
-    uint64_t leading_ms;      /* monotonic: when it last looked and led */
-    int64_t heard_ms; /* ledger time, as told by the last leader, or as its own; 0: of none */
-    uint64_t heard_monotonic_ms; /* when */
-    int64_t heard_own_ms;        /* the own wall clock then: for a planted bug */
+    bool is_begun;            /* the first entry of this term has been applied */
+    bool is_continued;        /* the term began with a ledger time received from a leader */
+    bool is_settled;          /* the base has been compared with the trusted time in this term */
+    int64_t owed_ms;          /* credit for the next entry to carry */
+    int64_t stepped_ms;       /* sum of this term's steps that may not be applied yet */
+    int64_t stepped_stamp_ms; /* timestamp of the entry that credited the last step */
+    uint64_t leading_ms;      /* monotonic time of the last call of ledger_clock_leading */
+    int64_t heard_ms; /* last ledger time announced by a leader (possibly this node), or 0 */
+    uint64_t heard_monotonic_ms; /* monotonic time of that announcement */
+    int64_t heard_own_ms;        /* local wall clock at that time; used only by a planted bug */
 };
 
-/* What goes into an entry's header. */
+/* The time and credit for an entry's header. */
 struct ledger_stamp {
     int64_t time_ms;
     int64_t credit_ms;
 };
 
-/* The leader has told the time; 0: it has not, yet, and what another one told is of no use any
- * more: the new one may have begun after that. */
+/* Records the ledger time that the leader announced. A `told_ms` of 0 means that the leader has no
+ * time to announce yet. This clears the previous value, because the new leader may have started
+ * from a later time. */
 void ledger_clock_heard(struct ledger_clock *clock, uint64_t monotonic_ms, int64_t own_wall_ms,
                         int64_t told_ms);
 
-/* Still leader: to be called now and then, for a leader that nobody writes to is no outage. What
- * lies after the call before counts as led; what lies after this one, only with the next: the
- * process may have been stopped in between, and not know yet that it has lost the lead. */
+/* Records that this node is still the leader. Call it periodically, so that an idle period is not
+ * mistaken for an outage. Only the time up to the previous call is counted, because the process may
+ * have been paused since then and lost leadership without knowing it. */
 void ledger_clock_leading(struct ledger_clock *clock, uint64_t monotonic_ms);
-/* Leader no more, or of another term, which begins with ledger_clock_lead. */
+/* Records that this node's term as leader has ended. A new term starts with ledger_clock_lead. */
 void ledger_clock_lost(struct ledger_clock *clock);
 
-/* Becoming leader: the stamp of the term's first entry. `applied_ms` is the last stamp that was
- * applied (0: none); later ones may stand in the log, not yet known to be committed: the ledger
- * takes an earlier stamp for the last one, and of the credit only what has passed since the entry
- * before. A node that has heard no leader since it started credits all of that: it knows no better,
- * and a leader stamps an entry each LEDGER_IDLE_STAMP_MS while there are holds. */
+/*
+ * Starts the clock on a new leader, and returns the stamp for the term's first entry. `applied_ms`
+ * is the timestamp of the last applied entry, or 0 if there is none.
+ *
+ * The log may hold unapplied entries with later timestamps. This is safe, because the ledger never
+ * lets its time go back, and caps the credit at the time since the previous entry.
+ *
+ * A node that has received no ledger time since it started credits the whole time since the
+ * previous entry. The error is small, because a leader writes an entry every LEDGER_IDLE_STAMP_MS
+ * while holds exist.
+ */
 struct ledger_stamp ledger_clock_lead(struct ledger_clock *clock, uint64_t monotonic_ms,
                                       const struct wall_time *wall, int64_t applied_ms);
 
-/* That entry is applied. What the ledger's time shows can't tell: where clocks are behind it, or
- * not known yet, the entry may be stamped as those before it are. */
+/* Records that the term's first entry has been applied. The applied time alone cannot show this: if
+ * the wall clocks are behind or unknown, that entry may have the same timestamp as earlier ones. */
 void ledger_clock_begun(struct ledger_clock *clock);
 
-/* An entry with this time is applied. If it had the last step, the step can no longer be lost. */
+/* Records the timestamp of an applied entry. If that entry carried the last step, the step can no
+ * longer be lost. */
 void ledger_clock_applied(struct ledger_clock *clock, int64_t applied_ms);
 
-/* A leader's next stamp. */
+/* Returns the stamp for the leader's next entry. */
 struct ledger_stamp ledger_clock_stamp(struct ledger_clock *clock, uint64_t monotonic_ms,
                                        const struct wall_time *wall, int64_t applied_ms);
-/* What time it is, as a leader stamps it or has told; 0: not known. */
+/* Returns the current ledger time: ledger_clock_told on a leader, and the last announced time plus
+ * the elapsed time on other nodes. Returns 0 if it is unknown. */
 int64_t ledger_clock_now(const struct ledger_clock *clock, uint64_t monotonic_ms);
-/* About what the next stamp will be. */
+/* Returns the approximate timestamp of the leader's next entry. */
 int64_t ledger_clock_peek(const struct ledger_clock *clock, uint64_t monotonic_ms);
-/* What a leader tells the others, and itself for later: 0, nothing, until its first entry is
- * applied, and then without the steps that are not applied yet. Whatever of it lies after an entry
- * that could still be lost would come without the entry's credit, and holds would pay for it. A
- * blind leader returns 0 too, or its followers would take the end of an outage for a step. */
+/*
+ * Returns the ledger time that a leader announces to its followers.
+ *
+ * The result is 0 until the term's first entry is applied, and excludes steps that are not applied
+ * yet. If such an entry were lost, the announced time would survive without the entry's credit, and
+ * holds would expire early. The result is also 0 while ledger_clock_is_blind is true, because
+ * followers would otherwise mistake the end of an outage for a step.
+ */
 int64_t ledger_clock_told(const struct ledger_clock *clock, uint64_t monotonic_ms);
-/* Has a leader been silent for so long that it should stamp an entry, if there are holds? */
+/* Returns true if the leader has written no entry for LEDGER_IDLE_STAMP_MS. It should then write
+ * one if holds exist. */
 bool ledger_clock_is_idle(const struct ledger_clock *clock, uint64_t monotonic_ms);
-/* A leader that knows neither a majority's clocks nor what any leader told has no idea of the time:
- * no commands should be judged by it. */
+/* Returns true if the leader has neither the trusted time nor a time from an earlier leader. Such a
+ * leader does not know the time, and must not timestamp commands. */
 bool ledger_clock_is_blind(const struct ledger_clock *clock);
 
 #endif

@@ -1,17 +1,18 @@
 /*
- * timekeeping.c - wires the clocks to a core: asks the other nodes for theirs and answers them,
- * stamps entries, and says when something is wrong with a clock.
+ * timekeeping.c - exchanges clock readings with the other nodes, timestamps entries, and warns
+ * about clock problems.
  *
- * The happy path: each second a PING to each member, answered by a PONG; a leader's stamps go by
- * what follows from them. Followers hear the leader's ledger time with each append.
+ * Every second, a node sends a PING to each member, which replies with a PONG. The leader's
+ * timestamps follow these readings. Followers receive the leader's ledger time with each
+ * AppendEntries message.
  *
- * What can fail: answers don't come; then less is known, and the worst is a leader that has just
- * started, has heard nothing, and takes no commands until it has. It reaches a majority, or it
- * would not lead, so that takes one round trip.
+ * If replies are missing, the worst case is a newly started leader that has no readings and must
+ * delay commands. A leader can reach a majority, so this normally lasts one round trip.
  *
- * The ledger's clock and the times that nodes send each other are in stored time, which is ledger
- * time plus all rewinds (ledger/records/time_record.h). It never decreases, so entries that are in
- * flight during a rewind, or that a leader stamps before it has applied one, stay valid.
+ * The ledger clock and the times that nodes exchange use stored time, which is ledger time plus all
+ * rewinds (ledger/records/time_record.h). Stored time never decreases. An entry therefore stays
+ * valid if it is in flight during a rewind, or is timestamped before the leader has applied the
+ * rewind.
  */
 #include "timekeeping.h"
 
@@ -21,7 +22,7 @@
 
 enum { SPAN_BYTES = 32 };
 
-/* The size of a difference, rounded to a unit that suits it. */
+/* Formats the absolute value of a duration, rounded to a suitable unit. */
 static const char *span_text(int64_t ms, char text[SPAN_BYTES])
 {
     int64_t seconds = (llabs(ms) + 500) / 1000;
@@ -51,7 +52,8 @@ static int64_t own_wall_ms(const struct core *core)
     return wall_ms < LIMIT_TIME_MS ? wall_ms : LIMIT_TIME_MS;
 }
 
-/* Includes a rewind that this leader has proposed and not applied yet. */
+/* Returns the total of all rewinds, including one that this leader has proposed but not applied
+ * yet. */
 static int64_t rewound_ms(const struct core *core)
 {
     int64_t applied_ms = core->applier.facts.rewound_ms;
@@ -64,7 +66,7 @@ static int64_t applied_time_ms(const struct core *core)
     return core->applier.facts.time_ms + core->applier.facts.rewound_ms;
 }
 
-/* In stored time. */
+/* Returns the voters' wall time, converted to stored time. */
 static struct wall_time wall_time(const struct core *core)
 {
     struct replica_member members[LIMIT_NODES];
@@ -88,7 +90,8 @@ static struct wall_time wall_time(const struct core *core)
     return wall;
 }
 
-/* A leader knows ledger time even while it does not report it to its followers. */
+/* Passes the current ledger time to the step detector. A leader knows this time even before it
+ * announces it to its followers. */
 static void note_ledger_time(struct core *core)
 {
     uint64_t now_ms = core_now_ms(core);
@@ -110,7 +113,8 @@ static struct wall_time observe_clocks(struct core *core)
     return wall;
 }
 
-/* If the clocks disagree, the latest one is the only candidate that ledger time cannot follow. */
+/* Returns the wall time to compare with ledger time. If the clocks disagree, any of them may be
+ * correct. This returns the one furthest ahead, because ledger time cannot follow that one. */
 static int64_t candidate_ms(const struct wall_time *wall)
 {
     return wall->is_agreed ? wall->ms : wall->latest_ms;
@@ -167,8 +171,9 @@ void core_clocks_applied(struct core *core)
 {
     ledger_clock_begun(&core->clock);
     ledger_clock_applied(&core->clock, applied_time_ms(core));
-    /* The log had a rewind that was not applied when the term began, so the leader misread the
-     * clocks. It takes their time again, or the outage before its start would count as a step. */
+    /* The log held a rewind that was not yet applied when the term began, so the leader converted
+     * the wall clocks with the wrong offset. Take the trusted time again. Otherwise the outage
+     * before this leader started would count as a step. */
     if (core->leads_from_start && core->applier.facts.rewound_ms > core->leader_rewound_ms) {
         core->clock.is_settled = false;
         core->clock_steps = (struct clock_steps){0};
@@ -292,7 +297,7 @@ bool core_confirm_time(struct core *core, int64_t expected_ms, struct time_chang
     return true;
 }
 
-/* ---- among nodes ---- */
+/* ---- exchanging clock readings ---- */
 
 static void ping(struct core *core, uint64_t peer_id)
 {
@@ -303,7 +308,8 @@ static void ping(struct core *core, uint64_t peer_id)
     }
 }
 
-/* Earlier releases close the connection if a message has a field that they do not know. */
+/* Returns true if the peer accepts ledger_time_ms in a PONG. Earlier releases close the connection
+ * when a message has an unknown field. */
 static bool takes_time(const struct core *core, uint64_t peer_id)
 {
     const struct wall_clock *peer = wall_clocks_of(&core->wall_clocks, peer_id);
@@ -334,8 +340,9 @@ void core_clocks_receive(struct core *core, uint64_t peer_id, const struct peer_
             clock_steps_set_time(&core->clock_steps, core_now_ms(core),
                                  message->pong.ledger_time_ms);
         }
-        /* A node that has just started needs this node's time before it can be elected. With an
-         * echo from the future, the answer does not count as a reading of the wall clock. */
+        /* Send an unsolicited PONG, because a peer that has just started needs this node's ledger
+         * time before it is elected. The echo lies in the future, so the peer does not use this
+         * message as a wall clock reading. */
         if (!took_time && takes_time(core, peer_id) && core->clock_steps.knows_time) {
             pong(core, peer_id, UINT64_MAX);
         }
@@ -365,7 +372,8 @@ void core_clocks_upkeep(struct core *core)
     uint64_t now_ms = core_now_ms(core);
     bool was_warned = core->clock_warned;
     core->clock_warned = text[0] != '\0';
-    /* Once for each time that it begins, and not again and again where it stands on the edge. */
+    /* Warn once when a problem begins. CLOCK_WARN_GAP_MS limits the rate if a clock hovers around a
+     * threshold. */
     if (core->clock_warned && !was_warned &&
         (core->clock_warned_ms == 0 || now_ms - core->clock_warned_ms >= CLOCK_WARN_GAP_MS)) {
         core->clock_warned_ms = now_ms;
@@ -373,7 +381,7 @@ void core_clocks_upkeep(struct core *core)
     }
 }
 
-/* ---- what is wrong ---- */
+/* ---- diagnostics ---- */
 
 bool core_clock_offset(const struct core *core, uint64_t id, int64_t *offset_ms)
 {

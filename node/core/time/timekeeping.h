@@ -1,27 +1,28 @@
 /*
- * timekeeping.h - of core.h, what timekeeping.c does for core.c and for who wires a core: the
- * ledger's clock (ledger_clock.h) among the nodes' wall clocks (wall_clocks.h).
+ * timekeeping.h - the core's time functions. They connect the leader's clock (ledger_clock.h) with
+ * the nodes' wall clocks (wall_clocks.h).
  */
 #ifndef NODE_CORE_TIMEKEEPING_H
 #define NODE_CORE_TIMEKEEPING_H
 
 #include "core/core.h"
 
-/* Sets the time, credit and clocks in the header of this term's first entry, and of a later one. */
+/* These functions set the time, credit and clock fields of an entry's header. core_stamp_lead is
+ * for the first entry of a term, and core_stamp for later ones. */
 void core_stamp_lead(struct core *core, struct ledger_entry_header *header);
 void core_stamp(struct core *core, struct ledger_entry_header *header);
-/* The leader has applied an entry of its own term. */
+/* Updates the clock after the leader has applied an entry of its own term. */
 void core_clocks_applied(struct core *core);
-/* May commands be stamped? A leader that has no idea of the time waits until it has. */
+/* Returns true if the leader knows the time. Commands wait until it does. */
 bool core_knows_time(const struct core *core);
-/* About the ledger's time now, on any node: as the leader would stamp an entry, or as it was told.
- */
+/* Returns the approximate current ledger time. Works on any node. */
 int64_t core_ledger_time_ms(const struct core *core);
-/* Would an entry of commands have work to do though nobody asks for one? */
+/* Returns true if the leader should write an entry even without commands, because the ledger has
+ * work due or its time needs an update. */
 bool core_wants_tick(const struct core *core);
 
-/* How far the voters' wall clocks are ahead of ledger time; the latest of them if no majority
- * agrees. 0 if either is unknown. */
+/* Returns how far the voters' wall clocks are ahead of ledger time, or 0 if either is unknown. If
+ * no majority agrees, uses the clock that is furthest ahead. */
 int64_t core_wall_offset_ms(const struct core *core);
 
 /* Below version 5, the ledger refuses a requested_at that is far ahead of ledger time, although the
@@ -41,21 +42,23 @@ struct time_change {
     int64_t from_ms;
     int64_t to_ms; /* equal to from_ms if there is no step to follow */
 };
-/* Makes the leader's next entry follow the voters' clocks. If expected_ms is not 0, they must show
- * that time. Returns false, with the reason, if nothing has changed. */
+/* Makes the leader's next entry follow the voters' clocks. If `expected_ms` is not 0, those clocks
+ * must be close to it. On failure, returns false, sets `why` and changes nothing. */
 bool core_confirm_time(struct core *core, int64_t expected_ms, struct time_change *change,
                        struct error *why);
 
-/* A message for the clocks: PEER_PING, PEER_PONG. */
+/* Handles a PEER_PING or PEER_PONG message. */
 void core_clocks_receive(struct core *core, uint64_t peer_id, const struct peer_message *message);
-/* An append of the leader's has been received. */
+/* Records the ledger time from the leader's AppendEntries message. */
 void core_clocks_heard_leader(struct core *core, int64_t ledger_time_ms);
-/* Asks the others, and warns. */
+/* Pings the other members for their clocks, and logs a warning about clock problems. */
 void core_clocks_upkeep(struct core *core);
 
-/* How far a member's wall clock is ahead of this node's; false: not heard of lately. */
+/* Gets how far a member's wall clock is ahead of this node's. Returns false if there is no recent
+ * reading. */
 bool core_clock_offset(const struct core *core, uint64_t id, int64_t *offset_ms);
-/* What an operator should know of this node's clock; empty: nothing. */
+/* core_clock_warning describes a clock problem for the operator. The text is empty if there is
+ * none. */
 #define CLOCK_WARNING_BYTES 320
 void core_clock_warning(const struct core *core, char text[CLOCK_WARNING_BYTES]);
 

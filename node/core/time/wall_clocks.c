@@ -1,11 +1,11 @@
 /*
- * wall_clocks.c - see the header for what is claimed. The happy path: connected -> ask -> answered,
- * and again each second, sooner while nothing is known; whoever stamps entries asks
- * wall_clocks_time.
+ * wall_clocks.c - collects clock readings and computes the majority's time. See wall_clocks.h.
  *
- * What can fail: answers are lost, late or overtaken. A later one never makes the error smaller
- * than it is, for the echo says when it was asked; and a clock that has not been heard of for
- * LIMIT_CLOCK_AGE_MS is not known any more: it may have been set since.
+ * A peer is pinged every second, and more often while its clock is unknown.
+ *
+ * Replies can be lost, delayed or reordered. A delay never understates the error, because the echo
+ * shows when the ping was sent. A reading expires after LIMIT_CLOCK_AGE_MS, because the peer's
+ * clock may have been set since.
  */
 #include "wall_clocks.h"
 
@@ -14,7 +14,7 @@
 
 #include "base/planted.h"
 
-/* Its own, or a free one; NULL: there is none. */
+/* Returns the peer's slot, or assigns it a free one. Returns NULL if the table is full. */
 static struct wall_clock *slot(struct wall_clocks *clocks, uint64_t id)
 {
     struct wall_clock *free_slot = NULL;
@@ -33,8 +33,9 @@ static struct wall_clock *slot(struct wall_clocks *clocks, uint64_t id)
     return free_slot;
 }
 
-/* The same for a peer that is to be asked, who always gets one. Members are asked each second, and
- * are fewer than places: who was asked longest ago is none any more, or has told nothing yet. */
+/* Like `slot`, but evicts the least recently pinged peer if the table is full. Members are pinged
+ * every second and are fewer than the slots, so the evicted peer is either not a member or has no
+ * reading yet. */
 static struct wall_clock *place_to_ask(struct wall_clocks *clocks, uint64_t id)
 {
     struct wall_clock *peer = slot(clocks, id);
@@ -90,7 +91,8 @@ void wall_clocks_answered(struct wall_clocks *clocks, uint64_t id, uint64_t echo
                           uint64_t monotonic_ms)
 {
     struct wall_clock *peer = slot(clocks, id);
-    /* Not of an earlier life, which had another clock; nor overtaken by a later one. */
+    /* Ignore a reply that is out of order, or whose echo lies in the future. Such an echo can come
+     * from an earlier process with a different monotonic clock. */
     if (peer == NULL || echo_ms > monotonic_ms || echo_ms < peer->echo_ms) {
         return;
     }
@@ -124,7 +126,7 @@ static int later_first(const void *a, const void *b)
     return x < y ? 1 : x > y ? -1 : 0;
 }
 
-/* The latest time that a majority of them has reached. Sorts them. */
+/* Returns the latest time that a majority of the clocks has reached. Sorts `shown_ms`. */
 static int64_t reached_by_majority(int64_t *shown_ms, size_t count)
 {
     qsort(shown_ms, count, sizeof shown_ms[0], later_first);

@@ -1,23 +1,22 @@
 /*
- * wall_clocks.h - what the nodes' wall clocks show, and which time a majority of the voters bears
- * out.
+ * wall_clocks.h - tracks the peers' wall clocks, and derives a time that a majority of the voters
+ * supports.
  *
- * Each node asks each other one for its wall clock, each second (PEER_PING, PEER_PONG). An answer
- * was given between question and receipt; both moments are known by the own monotonic clock, so the
- * other's clock is known with an error that is at most the round trip, and no two clocks have to
- * agree for that. What is noted is the least that it can show.
+ * Every second, each node asks its peers for their wall clocks (PEER_PING, PEER_PONG). A peer reads
+ * its clock at some point between the request and the reply. Both moments are measured on the local
+ * monotonic clock, so the reading's error is at most one round trip, even if no clocks are
+ * synchronized. Each reading is stored as a lower bound and an error.
  *
- * The time that is borne out is the latest one that the clocks of a majority of the voters have
- * reached, just as an entry is committed up to where the logs of a majority reach. With a minority
- * of clocks that are wrong, by whatever, and whoever is not heard of: it is never later than some
- * right clock; and where all are heard of never earlier than one either. A lone voter is its own
- * majority.
+ * The majority's time is the latest time that the clocks of a majority of the voters have reached.
+ * This is analogous to Raft's commit index. If only a minority of the clocks is wrong, the
+ * majority's time is never later than the latest correct clock. If all clocks are known, it is also
+ * never earlier than the earliest correct clock. A single voter is its own majority.
  *
- * A node's own clock is believed unless it lies more than LIMIT_CLOCK_SKEW_MS off that time, by
- * whatever the errors leave; then that time is gone by in its place.
+ * The trusted time is the node's own clock, unless that differs from the majority's time by more
+ * than LIMIT_CLOCK_SKEW_MS plus the measurement error. In that case it is the majority's time.
  *
- * Pure: no clock is read here. Threads: the loop's. Units: milliseconds. Bounds: LIMIT_PEERS_KNOWN;
- * one more that is asked takes the place of whoever was asked longest ago.
+ * The functions read no clock, and run on the event loop. Times are in milliseconds. The table
+ * holds LIMIT_PEERS_KNOWN peers, and evicts the one that was pinged least recently.
  */
 #ifndef NODE_CORE_WALL_CLOCKS_H
 #define NODE_CORE_WALL_CLOCKS_H
@@ -29,47 +28,49 @@
 #include "base/limits.h"
 
 struct wall_clock {
-    uint64_t id;       /* 0: free */
-    uint64_t asked_ms; /* monotonic: when it was asked last; 0: never over this connection */
+    uint64_t id;       /* 0 if the slot is free */
+    uint64_t asked_ms; /* monotonic time of the last ping; 0 if none on this connection */
     bool is_known;
-    uint64_t echo_ms;              /* monotonic: when it was asked what it answered last */
-    uint64_t heard_ms;             /* monotonic: when that came */
-    int64_t offset_ms;             /* the least that it shows, less the monotonic clock */
-    uint32_t error_ms;             /* it may show so much more */
-    uint64_t told_ms;              /* monotonic: when any answer came last */
-    uint32_t ledger_version_known; /* 0: not told over this connection */
+    uint64_t echo_ms;  /* monotonic time of the last ping that was answered */
+    uint64_t heard_ms; /* monotonic time at which the last usable reading arrived */
+    int64_t offset_ms; /* lower bound of the peer's clock, minus the local monotonic clock */
+    uint32_t error_ms; /* how far the peer's clock may be above that bound */
+    uint64_t told_ms;  /* monotonic time of the last reply, usable as a reading or not */
+    uint32_t ledger_version_known; /* 0 if not reported on this connection */
 };
 
-/* Zero-initialise. */
+/* A zero-initialized table is empty. */
 struct wall_clocks {
     struct wall_clock peers[LIMIT_PEERS_KNOWN];
 };
 
-/* A connection was made anew: whoever it is has told nothing yet. */
+/* Discards the readings of a peer that has reconnected. */
 void wall_clocks_connected(struct wall_clocks *clocks, uint64_t id);
-/* Is it time to ask this peer? Then the question, with the monotonic clock in it, is on its way. */
+/* Returns true if a ping to this peer is due, and records it as sent. The caller must then send the
+ * ping, with `monotonic_ms` in it. */
 bool wall_clocks_ask(struct wall_clocks *clocks, uint64_t id, uint64_t monotonic_ms);
-/* The answer, with the question's clock as an echo. One that was longer on its way than would tell
- * anything says nothing of the clock. */
+/* Records a reply. `echo_ms` is the monotonic time from the ping. The clock reading is ignored if
+ * the round trip took longer than LIMIT_CLOCK_ROUND_MS. */
 void wall_clocks_answered(struct wall_clocks *clocks, uint64_t id, uint64_t echo_ms,
                           int64_t peer_wall_ms, uint32_t ledger_version_known,
                           uint64_t monotonic_ms);
 
-/* NULL: nothing was told. */
+/* Returns the peer's record, or NULL if there is none. */
 const struct wall_clock *wall_clocks_of(const struct wall_clocks *clocks, uint64_t id);
-/* How far the peer's clock is ahead of ours; false: not heard of lately. */
+/* Gets how far the peer's clock is ahead of `wall_ms`. Returns false if there is no recent
+ * reading. */
 bool wall_clocks_offset(const struct wall_clocks *clocks, uint64_t id, uint64_t monotonic_ms,
                         int64_t wall_ms, int64_t *offset_ms);
 
-/* What to go by. */
+/* The time derived from the voters' clocks. */
 struct wall_time {
-    bool is_known;  /* a majority of the voters' clocks is; else all but own_ms is 0 */
+    bool is_known;  /* a majority of the clocks is known; if false, only own_ms is set */
     bool is_agreed; /* the clocks of a majority are within LIMIT_CLOCK_SKEW_MS of borne_ms */
-    bool is_own;    /* `ms` is the own clock's */
-    int64_t ms;     /* Unix time */
-    int64_t own_ms; /* what the own clock shows */
-    int64_t borne_ms;
-    int64_t latest_ms; /* of all voters' clocks that are known */
+    bool is_own;    /* `ms` comes from the local clock */
+    int64_t ms;     /* the trusted time, as Unix time */
+    int64_t own_ms; /* the local wall clock */
+    int64_t borne_ms; /* the majority's time */
+    int64_t latest_ms; /* the known voter clock that is furthest ahead */
 };
 struct wall_time wall_clocks_time(const struct wall_clocks *clocks, uint64_t own_id,
                                   const uint64_t *voters, size_t voter_count, uint64_t monotonic_ms,
