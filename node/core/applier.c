@@ -1,8 +1,8 @@
 /*
- * applier.c - one entry at a time, here or in the pool.
+ * applier.c - applies one entry at a time, on the event loop or in the thread pool.
  *
- * What can fail: the ledger or its database; then nothing is applied any more. A pool that refuses
- * is no failure: the entry is applied here, and takes as long as it takes.
+ * After an error of the ledger or its database, no more entries are applied. If the pool refuses
+ * the work, the entry is applied on the event loop, however long that takes.
  */
 #include "applier.h"
 
@@ -15,10 +15,11 @@
 #include "base/limits.h"
 #include "base/planted.h"
 
-/* Entries after one that turned out heavy are likely to be so too: what they would be tried for
- * here is worth more than a few changes of the thread. */
+/* Number of entries that go straight to the pool after an entry turned out to be heavy. They are
+ * likely to be heavy too, and an aborted attempt on the event loop costs more than a few thread
+ * switches. */
 #define HEAVY_EXPECTED 16
-/* What an entry has in bytes for each line that it touches, about. */
+/* Approximate size in bytes of one order line in an entry. */
 #define LINE_BYTES 64
 
 /* ---- open and close ---- */
@@ -38,7 +39,8 @@ static void learn_node(void *context, uint64_t node_id, uint64_t incarnation)
     applier_add_node(context, node_id, incarnation);
 }
 
-/* The old list stays if the state cannot be read: a halted node still votes by it. */
+/* Reloads the list of registered nodes. Keeps the old list if the state cannot be read, because a
+ * halted node still needs it to vote. */
 static bool learn_nodes(struct applier *applier, struct error *error)
 {
     size_t old_count = applier->node_count;
@@ -86,7 +88,7 @@ static void learn_facts(struct applier *applier)
     };
 }
 
-/* Keeps the old one if the state cannot be read. */
+/* Loads the timeline from `state`. Keeps the old timeline if the state cannot be read. */
 static bool learn_timeline(struct applier *applier, const struct state_store *state,
                            struct error *error)
 {
@@ -144,7 +146,8 @@ bool applier_close(struct applier *applier, struct error *error)
     assert(applier->entry == NULL);
     ledger_close(applier->ledger);
     if (applier->state.ops != NULL) {
-        /* A halted state is going to be replaced, and the log has what it could not flush. */
+        /* A halted state may fail to flush. It will be replaced, and the log has the unflushed
+         * entries. */
         flushed = applier->state.ops->close(applier->state.state, error) || applier->is_halted;
     }
     results_free(&applier->results);
@@ -176,7 +179,7 @@ bool applier_replace(struct applier *applier, const struct state_store *state,
     return true;
 }
 
-/* ---- one entry ---- */
+/* ---- finishing an entry ---- */
 
 static bool commit(struct applier *applier, const struct entry *entry, struct error *error)
 {
@@ -220,9 +223,9 @@ static enum replica_apply end_here(struct applier *applier, const struct entry *
     return is_committed && tell(applier, entry, error) ? REPLICA_APPLIED : REPLICA_APPLY_FAILED;
 }
 
-/* ---- in the pool ---- */
+/* ---- applying in the thread pool ---- */
 
-/* However much it touches. */
+/* Applies and commits an entry, with no limit on the lines that it touches. */
 static bool apply_whole(struct applier *applier, const struct entry *entry, struct error *error)
 {
     results_clear(&applier->results);
@@ -255,7 +258,7 @@ static void apply_in_pool_done(struct pool_work *work)
         env.failed(env.context, &applier->error);
     }
     entry_release(entry);
-    env.end_work(env.context); /* which may close the core */
+    env.end_work(env.context); /* may close the core */
 }
 
 static enum replica_apply begin_in_pool(struct applier *applier, struct entry *entry,
@@ -278,9 +281,11 @@ static enum replica_apply begin_in_pool(struct applier *applier, struct entry *e
     return end_here(applier, entry, apply_whole(applier, entry, error), error);
 }
 
-/* ---- here ---- */
+/* ---- applying on the event loop ---- */
 
-/* False, without a failure: it touches too much. All is as before then. */
+/* Tries to apply and commit an entry within the limit for light entries. If the entry touches too
+ * many lines, rolls it back, sets *gave_up and returns false. If *gave_up is not set, false means
+ * an error. */
 static bool try_here(struct applier *applier, const struct entry *entry, bool *gave_up,
                      struct error *error)
 {
@@ -303,7 +308,7 @@ static bool try_here(struct applier *applier, const struct entry *entry, bool *g
     return false;
 }
 
-/* By what can be seen without a look inside. */
+/* Predicts whether an entry is heavy, without decoding it. */
 static bool is_heavy(const struct applier *applier, const struct entry *entry)
 {
     return applier->heavy_expected > 0 || entry->data.len / LINE_BYTES > applier->light_lines;

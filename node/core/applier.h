@@ -1,24 +1,27 @@
 /*
- * applier.h - the state machine of a node: committed entries go to the ledger and its database,
- * those that touch little at once, on the loop's thread, and those that touch much in the pool, so
- * that the loop goes on with heartbeats, log and clients meanwhile
- * (docs/internals/decisions.md, 14).
+ * applier.h - applies committed log entries to the ledger and the state database.
  *
- *   applier_apply -> few lines: ledger, commit, results, env.applied -> REPLICA_APPLIED
- *                 -> many: REPLICA_APPLYING -> pool: ledger, commit -> results, env.applied
+ * A light entry, which touches few order lines, is applied directly on the event loop. A heavy
+ * entry is applied in the thread pool, so that the loop can keep serving heartbeats, the log and
+ * clients (docs/internals/decisions.md, decision 14).
+ *
+ *   light entry: apply, commit, report the results; applier_apply returns REPLICA_APPLIED
+ *   heavy entry: applier_apply returns REPLICA_APPLYING; the pool applies and commits the entry;
+ *                then the event loop reports the results
  *
  * Invariants:
- * - While an entry is under way in the pool (applier_is_busy) nothing on the loop touches ledger or
- *   database: reads, views and further entries wait. What the loop must know of them at any time
- *   stands in struct ledger_facts, which changes with a whole entry only.
- * - Results are given when the entry is committed, never before.
+ * - While an entry is being applied in the pool (applier_is_busy), the event loop does not touch
+ *   the ledger or the database. Reads, views and later entries wait. The values that the loop needs
+ *   at all times are cached in struct ledger_facts, which is updated only between entries.
+ * - Results are reported only after the entry's changes are committed to the state.
  *
- * How much an entry touches is not written in it: a Deduct names no line of an order that may have
- * ten thousand. So the ledger counts while it applies, and gives up beyond LIMIT_LIGHT_LINES; the
- * changes are dropped, and the entry begins anew in the pool.
+ * An entry's size does not show how much it touches. For example, a Deduct lists no lines, but its
+ * order may have ten thousand. The ledger therefore counts lines while it applies an entry, and
+ * aborts above LIMIT_LIGHT_LINES. The changes are then rolled back, and the entry is applied again
+ * in the pool.
  *
- * Threads: the loop's. Errors: REPLICA_APPLY_FAILED, or env.failed: the state is unusable from then
- * on.
+ * All functions run on the event loop. Errors are reported by REPLICA_APPLY_FAILED or env.failed,
+ * and leave the state unusable.
  */
 #ifndef NODE_CORE_APPLIER_H
 #define NODE_CORE_APPLIER_H
@@ -30,7 +33,7 @@
 #include "raft/replica.h"
 #include "storage/state_store.h"
 
-/* As of the last entry that was applied whole. */
+/* Values cached from the ledger, as of the last completely applied entry. */
 struct ledger_facts {
     uint64_t applied_index;
     unsigned version;
@@ -41,33 +44,34 @@ struct ledger_facts {
     int64_t order_spare_ms;
     int64_t next_due_ms;
     bool has_holds;
-    int64_t oldest_confirmed_ms; /* 0: no confirmed order is open */
+    int64_t oldest_confirmed_ms; /* 0 if no confirmed order is open */
     bool history_waits;
     bool is_read_only;
-    uint64_t users_changed; /* the entry that has changed who may do what last */
+    uint64_t users_changed; /* index of the last entry that changed users or permissions */
     struct hash128 digest;
 };
 
-/* What the entries have done that this process has applied: those that it applies again after a
- * start are among them. */
+/* Counters for the entries that this process has applied, including those that it applied again
+ * after a restart. */
 struct applied_tally {
     struct ledger_moves moves;
-    uint64_t verdicts[LEDGER_VERDICTS]; /* of commands; repetitions don't count */
+    uint64_t verdicts[LEDGER_VERDICTS]; /* commands by verdict, excluding retries */
 };
 
 struct applier_env {
     void *context;
-    /* core_work_start, and core_work_ended. */
+    /* Implemented by core_work_start and core_work_ended. */
     bool (*start_work)(void *context, struct pool_work *work, struct error *error);
     void (*end_work)(void *context);
-    /* What this turn of the loop has taken so far. */
+    /* Returns the microseconds spent in the current event-loop iteration. */
     uint64_t (*turn_us)(void *context);
-    /* Could reads be answered now? Then they are, before something long begins. */
+    /* Returns true if reads are ready to be answered. They are answered before a heavy entry
+     * starts. */
     bool (*has_reads)(void *context);
-    /* Of each command of the entry, in order; then the entry is applied. */
+    /* `result` is called for each command of the entry, in order. Then `applied` is called once. */
     void (*result)(void *context, const struct entry *entry, const struct ledger_result *result);
     void (*applied)(void *context, const struct entry *entry);
-    /* The same entry was applied in the pool: after `applied`. */
+    /* Called after `applied` if the entry was applied in the pool. */
     void (*applied_late)(void *context);
     void (*failed)(void *context, const struct error *error);
 };
@@ -77,76 +81,81 @@ struct registered_node {
     uint64_t incarnation;
 };
 
-/* Zero-initialise: nothing is open. */
+/* A zero-initialized applier is closed. */
 struct applier {
-    /* Not to be touched while it is busy. */
+    /* `state` and `ledger` must not be used while applier_is_busy returns true. */
     struct state_store state;
     struct ledger *ledger;
     struct ledger_timeline timeline; /* as stored in the state */
     struct ledger_facts facts;
     struct applied_tally tally;
-    struct registered_node *nodes; /* all whose incarnation is in the state */
+    struct registered_node *nodes; /* all nodes whose incarnation is registered in the state */
     size_t node_count;
     size_t node_capacity;
-    uint64_t nodes_seen;     /* of ledger_nodes_registered */
-    uint64_t readable_index; /* a replacement is not read before it has applied this much */
+    uint64_t nodes_seen;     /* value of ledger_nodes_registered when `nodes` was loaded */
+    uint64_t readable_index; /* a replacement state is not read until it has applied this index */
     bool is_halted;          /* see core_is_halted */
 
     struct applier_env env;
     uint32_t light_lines;
     uint16_t version_known;
-    uint32_t entry_lines; /* set before the open; 0: LIMIT_ENTRY_LINES */
+    uint32_t entry_lines; /* set before applier_open; 0 means LIMIT_ENTRY_LINES */
     struct pool_work work;
-    struct entry *entry;     /* under way in the pool; NULL: none */
-    bool is_committed;       /* it is, there */
-    struct error error;      /* or why not */
-    struct results results;  /* of the entry that is being applied */
-    unsigned applied;        /* entries, in this turn of the loop */
-    bool reads_had_turn;     /* since the last long one began */
-    unsigned heavy_expected; /* so many entries more are taken for heavy */
+    struct entry *entry;     /* entry being applied in the pool, or NULL */
+    bool is_committed;       /* whether the pool has committed `entry` to the state */
+    struct error error;      /* the pool's error, if is_committed is false */
+    struct results results;  /* results of the entry being applied */
+    unsigned applied;        /* entries applied in the current event-loop iteration */
+    bool reads_had_turn;     /* an iteration has ended since the last heavy entry started */
+    unsigned heavy_expected; /* number of upcoming entries that are assumed to be heavy */
 };
 
-/* Opens the ledger in `state`, which was set; the version is the newest that this program knows. */
+/* Opens the ledger in applier->state, which the caller has set. `version_known` is the newest
+ * ledger version that this program supports. */
 bool applier_open(struct applier *applier, uint16_t version_known, struct error *error);
-/* The state cannot be opened: closes what is open of it, and halts. The facts are unknown (0),
- * except for the index that the state is known to have reached. */
+/* Halts an applier whose state cannot be opened, and closes any part of the state that is open. All
+ * members of `facts` are 0, except for `applied_index`, which the state is known to have
+ * reached. */
 void applier_open_halted(struct applier *applier, uint16_t version_known, uint64_t applied_index);
-/* From here on entries may come. light_lines 0: LIMIT_LIGHT_LINES. */
+/* Prepares the applier to receive entries. A `light_lines` of 0 means LIMIT_LIGHT_LINES. */
 void applier_start(struct applier *applier, const struct applier_env *env, uint32_t light_lines);
-/* Closes the ledger, and the state if it is open. False: that could not be flushed. Nothing may be
- * under way. */
+/* Closes the ledger, and the state if it is open. Returns false if the state could not be flushed.
+ * No entry may be running in the pool. */
 bool applier_close(struct applier *applier, struct error *error);
 
-/* struct replica_env's. */
+/* Applies a committed entry. Implements `apply` of struct replica_env. */
 enum replica_apply applier_apply(struct applier *applier, struct entry *entry, struct error *error);
-/* The end of a turn of the loop: the next one has time for more entries. */
+/* Resets the budget for applying entries. Call it at the end of each event-loop iteration. */
 void applier_end_turn(struct applier *applier);
-/* An entry is under way in the pool. */
+/* Returns true while an entry is being applied in the pool. */
 bool applier_is_applying(const struct applier *applier);
-/* False while the state is halted, and until its replacement has applied as much as it had: reads
- * must never go back in time. */
+/* Returns false while the state is halted, and until a replacement state has reached the old
+ * state's applied index. Reads must never go back in time. */
 bool applier_is_usable(const struct applier *applier);
-/* The ledger must not be read now, for either of those reasons. */
+/* Returns true if the ledger must not be read now, because an entry is being applied in the pool or
+ * the state is not usable. */
 bool applier_is_busy(const struct applier *applier);
 
-/* As which the node is registered in the state; 0: it is not. */
+/* Returns the incarnation that the state has registered for the node, or 0 if there is none. */
 uint64_t applier_incarnation(const struct applier *applier, uint64_t node_id);
 
-/* Adds a registration that is known although the state cannot be read. */
+/* Adds a registration to the cached list. Also used when the state cannot be read. */
 void applier_add_node(struct applier *applier, uint64_t node_id, uint64_t incarnation);
 
-/* Goes on with this state, which it takes over, and ends a halt; gives the one before, still open
- * if it was. False: the new one can't be read, and nothing has changed. */
+/* Switches to `state`, takes ownership of it, and ends a halt. Stores the previous state in
+ * `old_state` without closing it. Returns false, with nothing changed, if the new state cannot be
+ * read. */
 bool applier_replace(struct applier *applier, const struct state_store *state,
                      struct state_store *old_state, struct error *error);
 
-/* Was the state restored with --read-only? */
+/* Returns true if the state was restored with --read-only. */
 static inline bool applier_is_frozen(const struct applier *applier)
 {
     return applier->timeline.purpose == TIMELINE_READ_ONLY;
 }
 
-/* Keeps a new entry of such a state at the state's time, so that nothing expires or is purged. */
+/* If the state was restored with --read-only, sets the time of a new entry to the state's time, so
+ * that nothing expires or is purged. */
 static inline void applier_hold_time(const struct applier *applier,
                                      struct ledger_entry_header *header)
 {

@@ -1,15 +1,18 @@
 /*
- * core.c - the calls that drive a node's parts (core.h).
+ * core.c - the event functions of core.h, which drive the parts of a node.
  *
- * The happy path of a command: core_propose puts it into the proposer; core_end_turn submits one
- * entry; replica -> write_log and send; a majority -> replica_apply
- * (replica_env.c): ledger, state store, proposer, the proposal's owner. Of a read: core_read ->
- * reads -> core_end_turn -> replica_read_confirmed -> core_end_turn -> the read's owner. Of a
- * snapshot: core_upkeep -> snapshots -> the pool; of one from another node: replica_fetch_snapshot
- * -> fetching -> the pool -> replica_install_snapshot -> fetching -> replace_state.
+ * The main call paths are:
  *
- * Possible failures: a failed disk, a broken contract of libraft, or a state that can't be read or
- * written: the call returns false and so does every later one of the replica's.
+ *   command:   core_propose -> proposer -> core_end_turn -> replica -> write_log and send;
+ *              once committed: replica_apply -> applier -> proposer -> the proposal's owner
+ *   read:      core_read -> reads -> core_end_turn; once confirmed: replica_read_confirmed ->
+ *              core_end_turn -> the read's owner
+ *   snapshot:  core_upkeep -> snapshots -> thread pool
+ *   install:   replica_fetch_snapshot -> fetching -> thread pool -> replica_install_snapshot ->
+ *              fetching -> replace_state
+ *
+ * A failed disk, a broken libraft contract or an unusable state database is fatal. The current call
+ * returns false, and so does every later call into the replica.
  */
 #include "core.h"
 
@@ -66,7 +69,7 @@ bool core_receive(struct core *core, uint64_t peer_id, struct peer_message *mess
     }
     if (message->type == PEER_CHECKPOINT_ASK || message->type == PEER_CHECKPOINT_PART) {
         if (core_is_working(core) && repair_receive(core, peer_id, message)) {
-            /* it was no request for a checkpoint's files */
+            /* handled as a repair message */
         } else if (core_is_working(core) && message->type == PEER_CHECKPOINT_ASK) {
             snapshots_answer(core->snapshots, peer_id, message);
         } else if (core_is_working(core)) {
@@ -87,7 +90,8 @@ bool core_receive(struct core *core, uint64_t peer_id, struct peer_message *mess
     if (!core_checked(core, replica_receive(core->replica, peer_id, message, now, error), error)) {
         return false;
     }
-    /* What it told in an earlier lead comes late, and may lie ahead of this one's time. */
+    /* Ignore the time in a delayed message from an earlier term. It may be ahead of the current
+     * leader's time. */
     if (from_leader && core->leader_id == peer_id && told_term == core->term) {
         core_clocks_heard_leader(core, told_ms);
     }
@@ -111,7 +115,7 @@ void core_set_fenced(struct core *core, bool is_fenced)
     }
 }
 
-/* An audit waits for an index that nobody else brings about: entries, one after the other. */
+/* Requests an empty entry if an audit is waiting for an index beyond the end of an idle log. */
 static void want_audited_entry(struct core *core)
 {
     struct replica_status status;
@@ -125,7 +129,7 @@ static void want_audited_entry(struct core *core)
     }
 }
 
-/* Submits what waits. */
+/* Submits the waiting proposals. */
 static bool flush(struct core *core, struct error *error)
 {
     want_audited_entry(core);
@@ -165,7 +169,7 @@ bool core_upkeep(struct core *core, struct error *error)
     return flush(core, error);
 }
 
-/* At least one, so that it goes on. */
+/* Answers ready reads for up to TURN_ANSWER_MS. Answers at least one, to guarantee progress. */
 static bool answer_reads(struct core *core, struct error *error)
 {
     uint64_t begun_us = core->env.turn_us(core->env.context);
@@ -212,8 +216,9 @@ bool core_read(struct core *core, struct state_read *read)
         !core_has_usable_state(core) || !reads_add(core->reads, read)) {
         return false;
     }
-    /* A follower may have what the read waits for, and not know yet that it is committed: its
-     * leader's answer will tell, sooner than the next heartbeat. Who else asks does not matter. */
+    /* A follower may already have the entry at min_index without knowing that it is committed.
+     * Starting a ReadIndex round gets the commit index sooner than the next heartbeat. The read
+     * itself does not wait for that round. */
     if (read->consistency == READ_STALE && read->min_index > core_applied_index(core) &&
         !core_leads(core)) {
         replica_read_join(core->replica, &round);

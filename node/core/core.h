@@ -1,22 +1,26 @@
 /*
- * core.h - what a node does, without the loop, the sockets and the threads it does it with: data
- * directory, log, state, replica, ledger, proposer and clock, wired together. node/node.c runs it
- * on libuv; tests/sim runs a whole cluster of them on simulated time, network and disks. Neither
- * has logic of its own about what a node may say or must remember.
+ * core.h - a complete node without an event loop, sockets or threads.
  *
- * Everything from outside is a function of struct core_env or an interface that is handed in: both
- * clocks, the network, the files (storage/file.h), the state's database (storage/state_store.h),
- * the log's thread and the pool.
+ * The core connects the data directory, log, state, replica, ledger, proposer and clock.
+ * node/node.c runs it on libuv, and tests/sim runs a cluster of cores with simulated time, network
+ * and disks. Only the core decides what a node may send and what it must persist.
  *
- * Life: core_open (disk: nothing runs yet) -> core_start (the replica) -> events, each a call ->
- * core_close. The way of a command: core_propose; the end of the turn (core_end_turn) submits one
- * entry; env.write_log and env.send; a majority -> apply: ledger, state, and the proposal's owner
- * hears. The way of a read: core_read; the end of the turn sends a round; a majority, or the
- * leader, vouches for an index; the end of a turn answers it.
+ * The core reaches the outside world through struct core_env (clocks, network, log writer and
+ * thread pool), storage/file.h (files) and storage/state_store.h (the state database).
  *
- * Errors: a call that returns false has met what can't be survived: a failed disk, libraft breaking
- * a contract, a state that can't be written. The process must stop with the error's text; nothing
- * is acknowledged after it. Threads: the loop's. Units: milliseconds.
+ * The owner calls core_open to load the data from disk, core_start to start the replica, one
+ * function for each event, and finally core_close.
+ *
+ * A command enters through core_propose. core_end_turn submits all waiting commands as one entry,
+ * which goes to env.write_log and env.send. Once a majority has stored the entry, it is applied and
+ * the proposal's owner gets the result.
+ *
+ * A linearizable read enters through core_read. core_end_turn starts a ReadIndex round. Once the
+ * round has confirmed an index and that index is applied, core_end_turn answers the read.
+ *
+ * An event function returns false after a fatal error, such as a failed disk, a broken libraft
+ * contract or a state that cannot be written. The process must then exit with the error's message,
+ * and nothing more is acknowledged. All functions run on the event loop. Times are in milliseconds.
  */
 #ifndef NODE_CORE_CORE_H
 #define NODE_CORE_CORE_H
@@ -50,120 +54,128 @@
 struct core_env {
     void *context;
 
-    /* Never goes back. */
+    /* Returns a time that never decreases. */
     uint64_t (*monotonic_ms)(void *context);
-    /* Unix time: may jump either way. */
+    /* Returns Unix time, which may jump in either direction. */
     int64_t (*wall_ms)(void *context);
-    /* What this turn of the loop has taken so far, in microseconds. */
+    /* Returns the microseconds spent in the current event-loop iteration. */
     uint64_t (*turn_us)(void *context);
 
-    /* Queues a message to a peer, or drops it. The message is valid during the call. */
+    /* Queues a message for a peer, or drops it. The message is valid only during the call. */
     void (*send)(void *context, uint64_t peer_id, const struct peer_message *message);
 
-    /* The same for parts of a checkpoint, and questions for them, which may be large and must not
-     * keep the others waiting: over a connection of its own, as fast as the owner allows. */
+    /* Like `send`, for checkpoint parts and the requests for them. Parts can be large, so they use
+     * a separate connection and do not delay other messages. The owner may limit their rate. */
     void (*send_bulk)(void *context, uint64_t peer_id, const struct peer_message *message);
 
-    /* For the log's thread: as struct replica_env's write_log; core_log_written when it is durable.
-     * False: its queue is full. */
+    /* Queues entries for the log writer, like `write_log` of struct replica_env. The owner calls
+     * core_log_written when they are durable. Returns false if the queue is full. */
     bool (*write_log)(void *context, uint64_t generation, uint64_t first_index,
                       struct entry *const *entries, size_t count, struct error *error);
 
-    /* True: the owner has something more urgent to do than this committed entry, and is asked again
-     * in the next turn. It is not asked while reads wait. NULL: it never has. */
+    /* Returns true if the owner has more urgent work than applying this committed entry. The core
+     * then asks again in the next iteration. Not called while reads are waiting. May be NULL. */
     bool (*applies_later)(void *context, uint64_t index);
 
-    /* True: the owner is reading records that this committed entry needs, and is asked again in the
-     * next turn. NULL: it never does. */
+    /* Returns true while the owner is prefetching records that this committed entry needs. The core
+     * then asks again in the next iteration. May be NULL. */
     bool (*prefetches)(void *context, const struct entry *entry);
 
-    /* Opens the state's database at this path, which data_directory named: in core_open, and in the
-     * pool. False with the reason; of a state that was fetched, whether the disk is not to blame:
-     * it was read, and is nothing that this release can open. `is_foreign` NULL: it is our own,
-     * whoever wrote it, and the reason says what to do. */
+    /*
+     * Opens the state database at `path`. Called by core_open, and in the thread pool. Returns
+     * false and sets `error` on failure.
+     *
+     * For a state received from another node, *is_foreign is set if the disk works but this release
+     * cannot open the data. For the node's own state, `is_foreign` is NULL and the error includes
+     * advice for the operator.
+     */
     bool (*open_state)(void *context, const char *path, struct state_store *state, bool *is_foreign,
                        struct error *error);
 
-    /* Reads the files of a state that is not open from the disk and verifies their checksums; in
-     * the pool. Fails with ERROR_DAMAGED, or with another kind if it cannot tell. May be NULL. */
+    /* Verifies the checksums of a closed state's files. Called in the thread pool. Fails with
+     * ERROR_DAMAGED if it finds damage, or with another kind if it cannot complete the check. May
+     * be NULL. */
     bool (*check_state)(void *context, const char *path, struct error *error);
 
-    /* Runs work->run in the pool, then work->done on the loop's thread; several at a time. False:
-     * it can't. */
+    /* Runs work->run in the thread pool, and then work->done on the event loop. Several jobs may
+     * run at once. Returns false if the job cannot be started. */
     bool (*run_in_pool)(void *context, struct pool_work *work, struct error *error);
 
-    /* State, term or leader has changed: as in core->state, term and leader_id. Called before
-     * proposals end because of it. Must not call back. */
+    /* Called when core->state, core->term or core->leader_id has changed, before any proposal fails
+     * because of the change. Must not call into the core. */
     void (*role_changed)(void *context);
 
-    /* Something that an operator should read: a torn batch that was dropped at the start, a fetch
-     * that was given up. */
+    /* Logs a warning for the operator, for example about a torn log batch or an aborted snapshot
+     * transfer. */
     void (*warn)(void *context, const char *what, const char *words);
 
-    /* After core_abandon: the last of its work in the pool has ended (core->works). */
+    /* Called after core_abandon, when the core's last job in the thread pool has finished. */
     void (*quiet)(void *context);
 };
 
 struct core_config {
     uint64_t id;
-    /* Where this node's peers connect, unless the members' list on disk says so; NULL: it must. */
+    /* This node's peer address, used if the stored member list has none. If NULL, the stored list
+     * must have one. */
     const char *address;
-    /* Those who found the cluster, valid until core_close. None: of a node that joins one, or that
-     * has its directory and needs to be told nothing. */
+    /* The cluster's initial members, valid until core_close. Empty for a node that joins a cluster
+     * or already has a data directory. */
     const struct replica_member *members;
     size_t member_count;
-    uint64_t cluster_id;          /* 0: of the founders, or as the directory has it */
-    uint32_t election_timeout_ms; /* 0: defaults, as in struct replica_config */
+    uint64_t cluster_id;          /* 0 to derive it from `members` or read it from the directory */
+    uint32_t election_timeout_ms; /* 0 for the default, as in struct replica_config */
     uint32_t heartbeat_ms;
     const char *data; /* the data directory */
     const struct file_system *files;
-    uint64_t log_segment_bytes;           /* 0: LOG_SEGMENT_BYTES */
-    uint64_t new_incarnation;             /* random, not 0: for a directory that is new */
-    uint32_t seed;                        /* random: spreads elections (Raft rule 1) */
-    struct replica_limits replica_limits; /* 0: the defaults */
+    uint64_t log_segment_bytes;           /* 0 means LOG_SEGMENT_BYTES */
+    uint64_t new_incarnation;             /* random and nonzero; used if the directory is new */
+    uint32_t seed;                        /* random seed for election timeouts (Raft rule 1) */
+    struct replica_limits replica_limits; /* 0 selects the defaults */
     struct proposer_limits proposer_limits;
-    size_t waiting_read_bytes; /* 0: the default */
+    size_t waiting_read_bytes; /* 0 selects the default */
 
-    /* Snapshots; 0: what base/limits.h says. */
+    /* Snapshot settings. 0 selects the default in base/limits.h. */
     uint64_t snapshot_log_entries;
     uint64_t snapshot_log_bytes;
-    uint64_t held_log_bytes; /* HELD_LOG_BYTES */
+    uint64_t held_log_bytes; /* 0 means HELD_LOG_BYTES */
     uint64_t checkpoint_ask_ms;
     uint64_t checkpoint_kept_ms;
     uint64_t staging_kept_ms;
 
-    uint64_t state_open_bytes;   /* what open_state wants to find free; 0: nothing */
-    uint64_t disk_reserve_bytes; /* disk_watch.h; 0: none is kept */
-    uint32_t entry_lines;        /* LIMIT_ENTRY_LINES; the same on all nodes */
-    uint32_t light_lines;        /* LIMIT_LIGHT_LINES */
-    uint64_t digest_interval;    /* 0: DIGEST_INTERVAL_ENTRIES; the same on all nodes */
+    uint64_t state_open_bytes;   /* free disk space that open_state needs, or 0 */
+    uint64_t disk_reserve_bytes; /* see disk_watch.h; 0 for no reserve */
+    uint32_t entry_lines;        /* 0 means LIMIT_ENTRY_LINES; must be equal on all nodes */
+    uint32_t light_lines;        /* 0 means LIMIT_LIGHT_LINES */
+    uint64_t digest_interval;    /* 0 means DIGEST_INTERVAL_ENTRIES; must be equal on all nodes */
 
-    uint64_t accepted_loss_term; /* --accept-log-loss; 0: not given */
+    uint64_t accepted_loss_term; /* value of --accept-log-loss, or 0 */
 
-    uint16_t ledger_version_known; /* 0: LEDGER_VERSION. Another one is for tests of upgrades */
+    uint16_t ledger_version_known; /* 0 means LEDGER_VERSION; upgrade tests set other values */
 };
 
-/* As a node's hello said. */
+/* The incarnation that a peer announced in its hello message. */
 struct known_incarnation {
-    uint64_t id; /* 0: free */
+    uint64_t id; /* 0 if the slot is free */
     uint64_t incarnation;
-    bool is_registered; /* with this one, as was found when it was heard; else it is asked again */
-    bool is_refused;    /* with another one, and it was said */
+    bool is_registered; /* it matches the state's registration, so no more checks are needed */
+    bool is_refused;    /* it differs from the registration, and a warning was logged */
 };
 
-/* What a leader does to raise the ledger's version by itself (upgrade.h). */
+/* State of a leader's automatic raise of the ledger version (upgrade.h). */
 struct own_raise {
-    uint64_t term;         /* that it leads in, */
-    uint64_t since_ms;     /* and since when; monotonic */
-    unsigned version;      /* proposed, and not answered yet; 0: none */
-    bool is_for_operators; /* an older program made one of the directories: never by itself */
+    uint64_t term;     /* term in which this node leads */
+    uint64_t since_ms; /* monotonic time of the first check in `term` */
+    unsigned version;  /* version proposed and not yet applied, or 0 */
+    /* An older release created one of the data directories, so only an operator may raise the
+     * version. */
+    bool is_for_operators;
 };
 
 struct core {
     struct core_config config;
     struct core_env env;
     uint64_t cluster_id;
-    char address[LIMIT_ADDRESS_BYTES + 1]; /* this node's own, for its peers */
+    char address[LIMIT_ADDRESS_BYTES + 1]; /* this node's peer address */
 
     struct data_directory *directory;
     struct log_store *log;
@@ -177,176 +189,192 @@ struct core {
     struct fetching *fetching;
     struct disk_watch *disk_watch;
     struct digests *digests;
-    uint64_t state_generation; /* of the manifest: that whose digests are noted */
+    uint64_t state_generation; /* manifest generation of the state that `digests` tracks */
     struct damages damages;
     struct repair repair;
     struct log_tail_watch log_tail;
     struct ledger_clock clock;
     struct clock_steps clock_steps;
-    int64_t leader_rewound_ms; /* what this leader's entries say; see timekeeping.c */
-    bool leads_from_start;     /* it knew no ledger time when its term began */
+    int64_t leader_rewound_ms; /* rewind total in this leader's entries; see timekeeping.c */
+    bool leads_from_start;     /* this leader knew no ledger time when its term began */
     struct wall_clocks wall_clocks;
-    bool clock_warned; /* something is wrong with it, and was said: */
+    bool clock_warned; /* a clock warning is active */
     uint64_t clock_warned_ms;
-    struct contacts contacts; /* with every peer, leader or not */
+    struct contacts contacts; /* tracked for every peer, in any role */
 
     enum replica_state state;
     uint64_t term;
     uint64_t leader_id;
 
-    struct registrations logged;            /* in the log, and not applied */
-    uint64_t registered[LIMIT_PEERS_KNOWN]; /* node ids whose incarnation is registered, or proposed
-                                               in this term */
+    struct registrations logged; /* registrations in the log that are not applied yet */
+    /* Ids of the nodes whose incarnation is registered, or was proposed in this term. */
+    uint64_t registered[LIMIT_PEERS_KNOWN];
     size_t registered_count;
-    uint64_t registrations_put_off; /* the proposer was full */
+    uint64_t registrations_put_off; /* times that a full proposer postponed a registration */
     struct known_incarnation known[LIMIT_PEERS_KNOWN];
     struct own_raise own_raise;
 
-    uint64_t told_removed_index; /* others say that this node was removed there; 0: they don't */
-    uint64_t removed_index; /* it was: by the entry there, or one before; 0: as far as is known not.
-                               As of the last core_upkeep */
+    uint64_t told_removed_index; /* index of this node's removal as reported by peers, or 0 */
+    /* This node was removed at or before this log index; 0 if it is not known to be removed.
+     * Updated by core_upkeep. */
+    uint64_t removed_index;
 
-    struct core_found *found; /* the log as it was found, between open and start */
-    bool is_auditing;         /* in the pool */
+    struct core_found *found; /* log loaded by core_open, kept until core_start */
+    bool is_auditing;         /* an audit is running in the pool */
     atomic_bool audits_stopped;
-    struct audit *waiting_audit;                    /* for its index; NULL: none */
-    struct view_read *view_reads[LIMIT_VIEW_READS]; /* that run */
+    struct audit *waiting_audit;                    /* audit waiting for its log index, or NULL */
+    struct view_read *view_reads[LIMIT_VIEW_READS]; /* running view reads */
     unsigned view_read_count;
-    unsigned works; /* that run there, an audit among them */
+    unsigned works; /* jobs running in the pool, including audits */
     bool is_fenced; /* see core_set_fenced */
     bool is_abandoned;
-    bool failed; /* a callback without a way to say so has failed: */
+    bool failed; /* core_fail has stored a fatal error in `failure` */
     struct error failure;
 };
 
-/* Opens what is on disk, in an order in which a core that refuses has changed nothing. `core` is
- * filled; on failure everything is closed again. */
+/* Initializes `core` and opens the data on disk. The steps are ordered so that a node that refuses
+ * to start has changed nothing. On failure, everything is closed again. */
 bool core_open(struct core *core, const struct core_config *config, const struct core_env *env,
                struct error *error);
-/* The cluster that a config names: by its founders, by its id, or 0: not at all. False: these two
- * contradict each other. */
+/* Computes the cluster id that `config` specifies, through its initial members or explicitly.
+ * Stores 0 if it specifies none. Returns false if the two sources contradict each other. */
 bool core_told_cluster(const struct core_config *config, uint64_t *cluster_id, struct error *error);
-/* Starts the replica: from here on the env is called. */
+/* Starts the replica. From now on, any callback of struct core_env may be called. */
 bool core_start(struct core *core, struct error *error);
-/* Ends all proposals: nothing that waits will be answered. Begins no work of its own any more.
- * core_close does it too. */
+/* Fails all pending proposals and reads, and stops the core from starting new work. core_close
+ * calls this too. */
 void core_abandon(struct core *core);
-/* From now on these of the config hold: disk_reserve_bytes, snapshot_log_entries,
- * snapshot_log_bytes and held_log_bytes. */
+/* Updates disk_reserve_bytes, snapshot_log_entries, snapshot_log_bytes and held_log_bytes from
+ * `config`. */
 void core_tune(struct core *core, const struct core_config *config);
-/* Ends all proposals; nothing of it may be running in the pool. False: the state could
- * not be flushed, and the log has it; or the disk has failed since the last turn. Closes in any
- * case; also right after core_open. */
+/* Fails all pending proposals and closes the core. No job of the core may be running in the pool.
+ * May be called right after core_open. Returns false if a fatal error was recorded, or if the state
+ * could not be flushed (the log still has the changes). The core is closed in either case. */
 bool core_close(struct core *core, struct error *error);
 
 /* ---- events ---- */
 
-/* A message from the peer with this id (the connection's: Raft rule 15), whichever way it came.
- * Takes over what it owns. */
+/* Handles a message from a peer, received on either connection. `peer_id` comes from the
+ * connection's handshake (Raft rule 15). Takes ownership of the message's contents. */
 bool core_receive(struct core *core, uint64_t peer_id, struct peer_message *message,
                   struct error *error);
-/* May this node take part under this incarnation (Raft rule 0)? False: and why. */
+/* Returns true if the peer may take part with this incarnation (Raft rule 0). Otherwise sets
+ * `why`. */
 bool core_admits(const struct core *core, uint64_t peer_id, uint64_t incarnation,
                  struct error *why);
-/* Whoever was admitted when nothing was registered here yet, may be another than the one that is
- * registered meanwhile: it is not heard. */
+/* Returns false if the peer's messages must be ignored. This happens if the peer was admitted
+ * before its registration was known here, and the registration names a different incarnation. */
 bool core_hears(struct core *core, uint64_t peer_id);
-/* Was the node with this id removed, for good? By the entry there or one before; 0: no. */
+/* Returns a log index at or before which the node was permanently removed, or 0 if it was not. */
 uint64_t core_removed_at(const struct core *core, uint64_t id);
-/* Another node refuses this one because it was removed. */
+/* Records that a peer has refused this node because this node was removed from the cluster. */
 void core_told_removed(struct core *core, uint64_t removed_index);
-/* A fenced core proposes nothing, not even the ticks that expire holds, and fails the proposals
- * that wait. A lone voter needs this, because it leads without its peers. Valid after core_open. */
+/* Fences or unfences the core. Fencing fails all pending proposals. A fenced core proposes nothing,
+ * not even the empty entries that expire holds. A sole voter needs this, because it can lead
+ * without its peers. May be called any time after core_open. */
 void core_set_fenced(struct core *core, bool is_fenced);
-/* A connection to the peer has been made anew, and its hello said this. */
+/* Records a new connection to a peer, and the incarnation from its hello message. */
 void core_peer_connected(struct core *core, uint64_t peer_id, uint64_t incarnation);
-/* The log's thread: see write_log. */
+/* Reports that the log writer has made the entries up to `last_index` durable. See write_log. */
 bool core_log_written(struct core *core, uint64_t generation, uint64_t last_index,
                       struct error *error);
-/* What nobody asks for: registers incarnations, wants a tick when something is due, takes snapshots
- * and fetches them, looks after the disk. Now and then: CORE_UPKEEP_MS. */
+/* Does periodic background work: registers incarnations, requests an empty entry when the ledger
+ * has work due, takes and fetches snapshots, and checks the disk. Call it every CORE_UPKEEP_MS. */
 bool core_upkeep(struct core *core, struct error *error);
 
 #define CORE_UPKEEP_MS 50
 
-/* ---- the end of each turn of the loop ---- */
+/* ---- the end of each event-loop iteration ---- */
 
-/* After the turn's events, in this order: Raft's timers, for a node that was kept busy must read
- * what the others said meanwhile before it concludes that they said nothing; reads that may be
- * answered, one by one for TURN_ANSWER_MS; and the submit of what waits. */
+/* Finishes an event-loop iteration. Runs Raft's timers, answers ready reads for up to
+ * TURN_ANSWER_MS, and submits waiting commands, in that order. Call it after the iteration's
+ * events: a node that was busy must process its peers' messages before it decides that they have
+ * timed out. */
 bool core_end_turn(struct core *core, struct error *error);
-/* When the next turn must be, at the latest; now or earlier: at once. */
+/* Returns the monotonic time by which the next iteration must run. The time may already have
+ * passed. */
 uint64_t core_next_ms(const struct core *core);
 
-/* ---- for calls ---- */
+/* ---- for RPC handlers ---- */
 
-/* A change of members, on the leader: as replica_change_members (raft/replica.h), and refused as
- * well where it would break what members.c says of ids. `why` is for an operator. */
+/* Starts a membership change on the leader, like replica_change_members (raft/replica.h). Also
+ * refuses a change that would break the rules for node ids in members.c. `why` explains a refusal
+ * to the operator. */
 bool core_change_members(struct core *core, const struct replica_change *change, bool *accepted,
                          struct error *why, struct error *error);
 
-/* Hands over the leadership: as replica_transfer_leadership, but with 0 to the best of the voters
- * that are heard from, if any is. */
+/* Transfers leadership, like replica_transfer_leadership. If `to` is 0, chooses the best reachable
+ * voter, if there is one. */
 bool core_transfer_leadership(struct core *core, uint64_t to, bool *accepted, struct error *why,
                               struct error *error);
 
-/* False, with the reason, if the node to which core_transfer_leadership would transfer has reported
- * a low disk. A leader that cannot go on transfers regardless; an operator's request is refused. */
+/* Returns false and sets `why` if the target of core_transfer_leadership has reported low disk
+ * space. This check is for operator requests. A leader that cannot continue transfers leadership
+ * without it. */
 bool core_successor_has_room(const struct core *core, uint64_t to, struct error *why);
 
 bool core_leads(const struct core *core);
-/* The state is damaged and cannot be used: nothing is applied or read until it is replaced. It may
- * not even be open; applier.state.ops and applier.ledger are NULL then. */
+/* Returns true if the state is damaged and unusable. Nothing is applied or read until the state is
+ * replaced. If the state could not be opened, applier.state.ops and applier.ledger are NULL. */
 bool core_is_halted(const struct core *core);
-/* Not halted, and not catching up after a repair. Otherwise the node takes no reads or commands. */
+/* Returns true unless the state is halted or catching up after a repair. A node without a usable
+ * state accepts no reads or commands. */
 bool core_has_usable_state(const struct core *core);
 uint64_t core_applied_index(const struct core *core);
-/* Leads, or knows who does: a linearizable read may be taken. */
+/* Returns true if this node is the leader or knows the leader, as a linearizable read requires. */
 bool core_knows_leader(const struct core *core);
-/* Follows a leader that it has heard from recently. */
+/* Returns true if this node has recently received a message from its leader. */
 bool core_hears_leader(const struct core *core);
-/* Leads, and has applied all that was committed before. Until then its state may be an old one. */
+/* Returns true if this node is the leader and has applied all entries committed in earlier terms.
+ * Until then, its state may be out of date. */
 bool core_leads_by_latest(const struct core *core);
-/* Commands and linearizable reads that come now are answered in the time that they take: this node
- * leads, has applied all that was committed before and knows the time; or hears from a leader that
- * has. After kill -9 of all nodes that is later than the election by what has to be applied again.
- */
+/* Returns true if the node can answer commands and linearizable reads without extra delay. A leader
+ * can once it has applied all entries of earlier terms and knows the time. A follower can while it
+ * is in contact with such a leader. After all nodes have crashed, this takes longer than the
+ * election, because entries must be applied again. */
 bool core_can_serve(const struct core *core);
-/* A linearizable read would wait for long: much of the log is still to be applied. */
+/* Returns true if so much of the log is unapplied that a linearizable read would wait a long
+ * time. */
 bool core_is_behind(const struct core *core);
-/* How old the applied state is (raft/replica.h). False: not known. */
+/* Computes the age of the applied state (raft/replica.h). Returns false if the age is unknown. */
 bool core_state_age(const struct core *core, uint64_t *age_ms);
-/* Takes commands, if this node leads and its disk has room. False: it can't, or the queue is full.
- * proposer.h, disk_watch.h. */
+/* Queues a proposal (proposer.h). Returns false if this node is not the leader, it is fenced, its
+ * state is unusable or the queue is full. While the disk is low (disk_watch.h), only revocations
+ * are accepted. */
 bool core_propose(struct core *core, struct proposal *proposal);
-/* Takes a linearizable read, if this node leads or knows who does; a stale one. False: it can't, or
- * the queue is full. reads.h. */
+/* Queues a read (reads.h). Returns false if the state is unusable or the queue is full. A
+ * linearizable read is also refused if no leader is known. */
 bool core_read(struct core *core, struct state_read *read);
 
-/* The members now, and which of them are heard from; `members` has room for LIMIT_NODES. */
+/* Returns a view of the current members, for checking which are reachable. The view points into
+ * `members`, which must hold LIMIT_NODES elements. */
 struct contacts_view core_contacts_view(const struct core *core, struct replica_member *members);
 
-/* ---- among the core's own files ---- */
+/* ---- internal to node/core ---- */
 
 uint64_t core_now_ms(const struct core *core);
-/* About what ledger time it is; 0: no leader has told yet. */
+/* Returns the approximate ledger time, or 0 if no leader has announced it yet. */
 int64_t core_ledger_now_ms(const struct core *core);
-/* Neither failed nor abandoned. */
+/* Returns true if the core has neither failed nor been abandoned. */
 bool core_is_working(const struct core *core);
-/* What can't be survived, met where no call can say so: the next one will. The first one counts. */
+/* Records a fatal error in code that cannot return one. The next event function returns it. Only
+ * the first error is kept. */
 void core_fail(struct core *core, const struct error *error);
-/* Ends the call that a callback without a result of its own has failed in. */
+/* Returns `ok`, unless core_fail has recorded an error. In that case, returns false with that
+ * error. */
 bool core_checked(struct core *core, bool ok, struct error *error);
-/* Work of the core's own in the pool: counted, so that nothing is closed under it. Each that was
- * started ends with core_work_ended, the last thing that its `done` does. */
+/* Starts a job in the thread pool and counts it, so that the core is not closed while it runs. The
+ * job's `done` callback must call core_work_ended as its last action. */
 bool core_work_start(struct core *core, struct pool_work *work, struct error *error);
 void core_work_ended(struct core *core);
-/* From the replica's form into the manifest's. */
+/* Converts a snapshot descriptor from the replica's format to the manifest's. */
 void core_snapshot_of(const struct replica_snapshot *from, struct snapshot *to);
-/* The digests of another state: as its lineage is known, none noted. */
+/* Resets digest tracking for a new state: discards the recorded digests and loads the state's
+ * lineage. */
 void core_begin_digests(struct core *core);
-/* Stops applying, reading and proposing until the state is replaced. May be called from callbacks:
- * what waits for the state is failed at the end of the turn, by core_fail_waiting. */
+/* core_halt stops applying, reading and proposing until the state is replaced. It is safe to call
+ * from callbacks, because pending proposals and reads are failed later, by core_fail_waiting at the
+ * end of the iteration. */
 void core_halt(struct core *core);
 void core_fail_waiting(struct core *core);
 

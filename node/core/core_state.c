@@ -1,5 +1,6 @@
 /*
- * core_state.c - the functions of core.h that the core's parts call. core.c drives the parts.
+ * core_state.c - the accessors and helpers of core.h that the core's parts call. The event
+ * functions are in core.c.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -40,7 +41,7 @@ void core_fail(struct core *core, const struct error *error)
     }
 }
 
-/* ---- the pool ---- */
+/* ---- thread pool ---- */
 
 bool core_work_start(struct core *core, struct pool_work *work, struct error *error)
 {
@@ -61,7 +62,7 @@ void core_work_ended(struct core *core)
     }
 }
 
-/* ---- what it is ---- */
+/* ---- status ---- */
 
 bool core_leads(const struct core *core)
 {
@@ -88,8 +89,8 @@ bool core_knows_leader(const struct core *core)
     return core_leads(core) || (core->leader_id != 0 && core->removed_index == 0);
 }
 
-/* A voter that hears nothing of its leader knows none soon; a standby, which elects nobody, goes on
- * knowing it. */
+/* Checking leader_id is not enough. A voter soon drops a silent leader, but a standby holds no
+ * elections and keeps the id. */
 bool core_hears_leader(const struct core *core)
 {
     uint64_t age_ms;
@@ -98,8 +99,6 @@ bool core_hears_leader(const struct core *core)
            age_ms < PEER_SILENCE_MS;
 }
 
-/* A leader tells its time with its appends once its barrier is applied (ledger_clock_told); and who
- * waits for a new cluster shall find all of its commands. */
 bool core_leads_by_latest(const struct core *core)
 {
     struct replica_status status;
@@ -164,7 +163,7 @@ void core_halt(struct core *core)
 void core_fail_waiting(struct core *core)
 {
     proposer_abandon(core->proposer);
-    core->registered_count = 0; /* registrations were among the proposals */
+    core->registered_count = 0; /* registration proposals were abandoned too */
     reads_abandon(core->reads);
 }
 

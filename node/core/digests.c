@@ -1,15 +1,15 @@
 /*
- * digests.c - notes, reports, and their comparison (digests.h has the invariants).
+ * digests.c - records, reports and compares state digests. See digests.h for the invariants.
  *
- * The happy path: an entry at a multiple of the interval is applied and noted; the next upkeep
- * sends the report, or files the leader's own; when a majority of the voters has reported one
- * digest, the point is decided, and stays open for those that come later.
+ * A digest is recorded at each multiple of the interval, and the next digests_upkeep reports it.
+ * The leader collects the reports for one index, including its own, in a struct point. Once a
+ * majority agrees, the point is decided. It stays open so that late reports are checked too.
  *
- * Both rings, of notes and of points, hold the last DIGEST_NOTES multiples of the interval: an
- * index has one place in each, and a later one takes it. Who lags further behind than that is
- * compared when it has caught up.
+ * The recorded digests and the points are kept in two ring buffers, which cover the last
+ * DIGEST_NOTES multiples of the interval. A member that lags further behind is compared after it
+ * has caught up.
  *
- * What can fail: nothing. Messages that don't fit are ignored.
+ * No function here can fail. Invalid messages are ignored.
  */
 #include "digests.h"
 
@@ -22,7 +22,7 @@
 #include "base/planted.h"
 
 struct note {
-    uint64_t index; /* 0: none */
+    uint64_t index; /* 0 if the slot is unused */
     struct hash128 digest;
 };
 
@@ -30,12 +30,12 @@ struct report {
     uint64_t id;
     struct hash128 digest;
     struct lineage lineage;
-    bool is_told; /* that it differs: said in the log once; or that it is borne out */
+    bool is_told; /* a mismatch was logged, or a confirmation was sent */
 };
 
-/* An index at which a leader compares. */
+/* The reports that the leader has collected for one log index. */
 struct point {
-    uint64_t index; /* 0: none */
+    uint64_t index; /* 0 if the slot is unused */
     unsigned upkeeps;
     struct report reports[LIMIT_NODES];
     size_t count;
@@ -50,14 +50,14 @@ struct digests {
     uint64_t term;
     struct note notes[DIGEST_NOTES];
     uint64_t last_noted;
-    uint64_t last_reported; /* to this leader in this term */
-    struct lineage lineage; /* of the state */
+    uint64_t last_reported; /* last index reported to the current leader in this term */
+    struct lineage lineage; /* lineage of this node's state */
 
-    /* While this node leads. */
+    /* Used only while this node is the leader. */
     struct point points[DIGEST_NOTES];
     uint64_t compared_index;
     bool agree;
-    uint64_t alarm_index; /* 0: none */
+    uint64_t alarm_index; /* 0 if there is no alarm */
     struct error alarm;
 };
 
@@ -94,7 +94,7 @@ static const char *text_of(struct hash128 digest, char text[DIGEST_TEXT_BYTES])
     return text;
 }
 
-/* ---- notes ---- */
+/* ---- recording digests ---- */
 
 bool digests_wants(const struct digests *digests, uint64_t index)
 {
@@ -134,7 +134,7 @@ static void bear_out(struct digests *digests)
     }
 }
 
-/* ---- the end of a node ---- */
+/* ---- stopping a diverged node ---- */
 
 static void stop(struct digests *digests, uint64_t index, struct hash128 own,
                  struct hash128 majority)
@@ -151,7 +151,7 @@ static void stop(struct digests *digests, uint64_t index, struct hash128 own,
     digests->env.stop(digests->env.context, &why);
 }
 
-/* ---- a leader's judgement ---- */
+/* ---- comparison on the leader ---- */
 
 static void tell(struct digests *digests, const struct point *point, struct report *report,
                  struct hash128 majority)
@@ -175,8 +175,8 @@ static void tell(struct digests *digests, const struct point *point, struct repo
     digests->env.send(digests->env.context, report->id, &message);
 }
 
-/* A report is borne out: its state need not count as a copy any more. One that is told in vain says
- * so again at the next point. */
+/* Notifies a member that its state is confirmed and no longer counts as a copy. If the notice is
+ * lost, the member's next report still has a lineage and triggers another one. */
 static void tell_borne_out(struct digests *digests, const struct point *point,
                            struct report *report)
 {
@@ -191,7 +191,7 @@ static void tell_borne_out(struct digests *digests, const struct point *point,
     }
 }
 
-/* A majority of the voters has this digest. */
+/* Acts on an accepted digest: confirms the members that match it and stops the others. */
 static void decide(struct digests *digests, struct point *point, struct hash128 majority)
 {
     const struct report *own = NULL;
@@ -252,9 +252,9 @@ static void raise_alarm(struct digests *digests, const struct point *point)
 
 struct count {
     size_t voters;
-    size_t reported; /* voters */
-    bool differ;     /* they have more than one digest */
-    size_t most;     /* votes for one digest: */
+    size_t reported; /* voters that have reported */
+    bool differ;     /* the voters reported more than one digest */
+    size_t most;     /* independent votes for `digest`, the digest with the most votes */
     struct hash128 digest;
 };
 
@@ -268,7 +268,7 @@ static bool is_voter(const struct replica_member *members, size_t count, uint64_
     return false;
 }
 
-/* Voters who have reported at a point, in the order in which they did. */
+/* The voters' reports for one point, in order of arrival. */
 struct ballot {
     size_t voters;
     const struct report *reports[LIMIT_NODES];
@@ -291,7 +291,7 @@ static struct ballot ballot_at(const struct digests *digests, const struct point
     return ballot;
 }
 
-/* Those of a ballot, a bit each by their places. */
+/* A subset of a ballot. Bit i stands for reports[i]. */
 typedef unsigned voter_set;
 
 _Static_assert(LIMIT_NODES < 16, "all sets of voters can be gone through");
@@ -310,7 +310,8 @@ static size_t size_of_set(voter_set set)
     return size;
 }
 
-/* kin[i]: those before i whose states have to do with that of i. */
+/* Returns true if all states in `set` are independent. kin[i] is the set of reports before i whose
+ * states are related to the state of report i. */
 static bool is_set_of_witnesses(voter_set set, const voter_set *kin)
 {
     for (size_t i = 0; set >> i != 0; i++) {
@@ -321,10 +322,13 @@ static bool is_set_of_witnesses(voter_set set, const voter_set *kin)
     return true;
 }
 
-/* Of those who have this digest, the most whose states have nothing to do with each other: a copy
- * adds nothing to what it stems from. All sets of them are looked at, mostly only the whole one.
- * Who takes them as they come may take a copy of two that are each by itself, and has one witness
- * where there are two. */
+/*
+ * Returns the size of the largest set of independent states that have this digest.
+ *
+ * The search covers all subsets, but usually ends with the first, the full set. A greedy choice
+ * would not be enough: it could pick one state that is a copy of two independent states, and count
+ * one vote instead of two.
+ */
 static size_t count_votes(const struct ballot *ballot, struct hash128 digest)
 {
     voter_set agree = 0;
@@ -361,8 +365,8 @@ static struct count count_reports(const struct digests *digests, const struct po
     return count;
 }
 
-/* All voters in one state are right by definition, whatever it stems from: there is no other one.
- */
+/* Decides a point if a digest is accepted, or raises an alarm if the voters differ. If all voters
+ * agree, their digest is accepted regardless of lineage, because no other state exists. */
 static void judge(struct digests *digests, struct point *point)
 {
     struct count count = count_reports(digests, point);
@@ -375,7 +379,7 @@ static void judge(struct digests *digests, struct point *point)
     }
 }
 
-/* NULL: a later one has its place. */
+/* Returns the point for an index, or NULL if a later index has taken its slot. */
 static struct point *point_at(struct digests *digests, uint64_t index)
 {
     struct point *point = &digests->points[place_of(digests, index)];
@@ -394,7 +398,9 @@ static void file_report(struct digests *digests, uint64_t id, uint64_t index, st
         i++;
     }
     if (point == NULL || i == LIMIT_NODES) {
-        return; /* no place: members have come and gone; the next point is theirs */
+        /* The point is gone, or is full after membership changes. The member is compared at a later
+         * index. */
+        return;
     }
     if (i == point->count) {
         point->count++;
@@ -508,7 +514,7 @@ static void report(struct digests *digests, const struct note *note)
     digests->env.send(digests->env.context, digests->leader_id, &message);
 }
 
-/* The oldest first. */
+/* Reports the digests that the current leader has not received yet, oldest first. */
 static void report_notes(struct digests *digests)
 {
     uint64_t span = (DIGEST_NOTES - 1) * digests->interval;
@@ -522,7 +528,8 @@ static void report_notes(struct digests *digests)
     digests->last_reported = digests->last_noted;
 }
 
-/* Who differs may not have heard of it; who has not reported may never do so. */
+/* Evaluates recent points again, because a DIGEST_DIFFERS notice may have been lost, and a missing
+ * report may never arrive. */
 static void judge_again(struct digests *digests)
 {
     for (size_t i = 0; i < DIGEST_NOTES; i++) {

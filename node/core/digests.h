@@ -1,34 +1,39 @@
 /*
- * digests.h - do all members stand in the same state? Each notes the digest of its state every so
- * many entries and reports it to its leader, which compares: who differs from a majority of the
- * voters stops itself, the leader included (docs/internals/replication.md, State digests).
+ * digests.h - detects members whose state has diverged.
+ *
+ * Every member records the digest of its state at regular log indexes and reports it to the leader.
+ * The leader compares the reports. A member that differs from a majority of the voters stops, even
+ * if it is the leader (docs/internals/replication.md, "State digests").
+ *
+ * A state that was received as a snapshot is a copy, and shares any error of its source. Its
+ * lineage (base/lineage.h) lists the sender and the sender's own sources. The lineage is stored on
+ * disk and is sent with snapshots and reports. Two states are independent if neither is a copy of
+ * the other and they have no common source.
  *
  * Invariants:
- * - A node stops for its digest only if a majority of the voters of the leader's latest
- *   configuration has reported one digest at an index where the node itself has noted another one,
- *   and no two of that majority's states stem from each other, or from a third. Nobody stops on the
- *   word of fewer: what is wrong with a state is wrong with its copies. (Or all voters have
- *   reported one digest: then that is right, whatever they stem from, and a standby that has
- *   another one stops.)
- * - A state stems from the node that it was fetched from, and from all that one's stemmed from
- *   (base/lineage.h), until it is borne out: such a majority has the same one, or all voters have.
- *   So that is kept on the disk, and travels with the state and with its reports.
- * - What a follower is told counts only from its current leader, in its current term, and only if
- *   its own note says that it is so: a frame that is late, or made up, stops nobody.
+ * - A digest is accepted as correct only if a majority of the voters report it from independent
+ *   states, or if all voters report it. The voters are those of the leader's latest configuration.
+ * - A node, voter or standby, stops only if it recorded a different digest at the same index.
+ * - A lineage is cleared only when the state's digest matches an accepted one. The copy is then
+ *   called confirmed.
+ * - A follower acts on a notice only if it comes from the current leader in the current term, and
+ *   matches the digest that the follower recorded. A late or spurious message therefore stops no
+ *   node.
  *
- * Where no digest has such a majority, and not all are equal, nobody knows who is right: an alarm
- * (env.warn, and the status) until a later index has one. Reports may be lost: later ones come, and
- * each new leader is told all that is still noted.
+ * If the digests differ and none is accepted, the leader raises an alarm (env.warn and
+ * digests_status) until a later index has an accepted digest. Lost reports are harmless, because
+ * later ones follow. Each new leader receives all digests that are still recorded.
  *
- *   digests_applied -> notes -> digests_upkeep -> the leader: a report, for its own too -> judged
- *   -> DIGEST_DIFFERS to whoever differs -> digests_receive -> env.stop
- *   -> DIGEST_BORNE_OUT to whoever has a copy that is right -> digests_receive -> env.borne_out
+ *   digests_applied records a digest, and digests_upkeep reports it to the leader
+ *   the leader sends DIGEST_DIFFERS to a member that differs  -> digests_receive -> env.stop
+ *   the leader sends DIGEST_BORNE_OUT to a correct copy       -> digests_receive -> env.borne_out
  *
- * What it is not: a guard against nodes that lie. It finds a state that went wrong by a fault of
- * memory, disk or program - within DIGEST_INTERVAL_ENTRIES of the moment at which the digest shows
- * it; what the node answered before that may be wrong.
+ * This module does not protect against malicious nodes. It finds errors of memory, disk or software
+ * within DIGEST_INTERVAL_ENTRIES entries after they affect the digest. Until then, the node may
+ * return wrong results.
  *
- * Threads: the loop's. Memory: fixed. No clock: patience is counted in upkeeps.
+ * All functions run on the event loop. Memory use is fixed. Timeouts are counted in calls of
+ * digests_upkeep.
  */
 #ifndef NODE_CORE_DIGESTS_H
 #define NODE_CORE_DIGESTS_H
@@ -41,47 +46,49 @@
 struct digests_env {
     void *context;
     void (*send)(void *context, uint64_t peer_id, const struct peer_message *message);
-    /* The latest configuration, as replica_members gives it. */
+    /* Lists the members of the latest configuration, like replica_members. */
     size_t (*members)(void *context, struct replica_member *members, size_t capacity);
     void (*warn)(void *context, const char *words);
-    /* This node's state is wrong: nothing may be acknowledged any more, the process must end. */
+    /* Called when this node's state is wrong. The node must acknowledge nothing more, and exit. */
     void (*stop)(void *context, const struct error *why);
-    /* This node's state is as good as any: what it stems from does not matter any more. */
+    /* Called when this node's state is confirmed, so that its lineage can be cleared. */
     void (*borne_out)(void *context);
 };
 
 struct digests_status {
-    uint64_t compared_index; /* the last one at which this leader has compared; 0: none, or it does
-                                not lead */
-    bool agree;              /* whoever has reported there has the same digest */
-    const char *alarm;       /* "": none; valid until the next call */
+    uint64_t compared_index; /* last index compared by this leader; 0 if none, or on a follower */
+    bool agree;              /* all reports at compared_index have the same digest */
+    const char *alarm;       /* "" if there is no alarm; valid until the next call */
 };
 
 struct digests;
 
-/* interval: of log indexes, at least 1. */
+/* `interval` is the number of log entries between two digests, and must be at least 1. */
 struct digests *digests_new(uint64_t own_id, uint64_t interval, const struct digests_env *env);
 void digests_free(struct digests *digests); /* NULL is allowed */
 
-/* Is the digest at this index wanted? Cheap: asked for each entry. */
+/* Returns true if the digest at this index must be recorded. Cheap enough to call for every
+ * entry. */
 bool digests_wants(const struct digests *digests, uint64_t index);
-/* The state stands at this index, which is wanted. */
+/* Records the state's digest at an index for which digests_wants is true. */
 void digests_applied(struct digests *digests, uint64_t index, struct hash128 digest);
-/* The state was replaced by another node's: what was noted is not of this one. */
+/* Discards the recorded digests, after the state was replaced by another node's. */
 void digests_forget(struct digests *digests);
-/* What the state stems from: at the start, and when it was replaced. */
+/* Sets the state's lineage. Called at startup and after the state was replaced. */
 void digests_set_lineage(struct digests *digests, const struct lineage *lineage);
 
-/* Who leads (0: nobody known), in which term. */
+/* Sets the current leader and term. `leader_id` is 0 if no leader is known. */
 void digests_role(struct digests *digests, uint64_t leader_id, uint64_t term);
-/* The connection to the peer was made anew: it may have been started again, from an older state,
- * and what it has reported is not what it has. */
+/* Discards the reports of a peer that has reconnected, because it may have restarted from an older
+ * state. */
 void digests_peer_connected(struct digests *digests, uint64_t peer_id);
-/* A DIGEST_REPORT, DIGEST_DIFFERS or DIGEST_BORNE_OUT. last_index: where this node's log ends,
- * beyond which a leader knows of no entry that anybody could have applied. */
+/* Handles a DIGEST_REPORT, DIGEST_DIFFERS or DIGEST_BORNE_OUT message. `last_index` is the end of
+ * this node's log. The leader ignores reports beyond it, because no member can have applied such an
+ * entry. */
 void digests_receive(struct digests *digests, uint64_t peer_id, const struct peer_message *message,
                      uint64_t last_index);
-/* Reports, and judges what has waited long: core_upkeep. */
+/* Reports new digests to the leader. On the leader, also evaluates earlier reports again. Called by
+ * core_upkeep. */
 void digests_upkeep(struct digests *digests);
 
 void digests_status_get(const struct digests *digests, struct digests_status *status);

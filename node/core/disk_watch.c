@@ -1,9 +1,9 @@
 /*
- * disk_watch.c - every DISK_LOOK_MS the free bytes are asked for in the pool and the database on
- * the loop; what is found moves `is_low` over two marks, the reserve and an eighth more.
+ * disk_watch.c - every DISK_LOOK_MS, measures free space in the thread pool and checks the state
+ * database for background errors. See disk_watch.h.
  *
- * What can fail: the question itself (the directory is gone, the file system answers with an
- * error), and what the database tells. Both are final.
+ * A measurement fails if the data directory is gone or the file system returns an error. This is
+ * fatal.
  */
 #include "disk_watch.h"
 
@@ -16,20 +16,20 @@
 #define MIB (UINT64_C(1) << 20)
 
 struct disk_watch {
-    struct pool_work work; /* first */
+    struct pool_work work; /* must be the first member */
     struct core *core;
-    bool is_asked; /* in the pool */
+    bool is_asked; /* a measurement is running in the pool */
     bool is_known;
     bool is_low;
     uint64_t asked_ms;
     uint64_t free_bytes;
 
-    /* The last hand-over. */
-    uint64_t handed_to; /* 0: none yet */
+    /* The last leadership transfer. */
+    uint64_t handed_to; /* target node, or 0 if there was no transfer */
     uint64_t handed_over_term;
     uint64_t handed_over_ms;
 
-    /* Of the question under way. */
+    /* Result of the running measurement. */
     bool ok;
     uint64_t found_bytes;
     struct error error;
@@ -52,13 +52,13 @@ static uint64_t reserve_of(const struct disk_watch *watch)
     return watch->core->config.disk_reserve_bytes;
 }
 
-/* From here on commands are taken again. */
+/* Returns the free space at which commands are accepted again. */
 static uint64_t enough_of(const struct disk_watch *watch)
 {
     return reserve_of(watch) + reserve_of(watch) / 8;
 }
 
-/* ---- what was found ---- */
+/* ---- measuring ---- */
 
 static void tell(const struct disk_watch *watch)
 {
@@ -106,9 +106,10 @@ static void look(struct pool_work *work)
         files->free_bytes(files->context, core->config.data, &watch->found_bytes, &watch->error);
 }
 
-/* ---- handing over ---- */
+/* ---- leadership transfer ---- */
 
-/* The voters that are heard from and come after this one, by their ids, round to this node. */
+/* Lists reachable voters in circular id order, starting behind `after` and ending before this node.
+ * Returns their number. */
 static size_t voters_after(const struct core *core, const struct contacts_view *view,
                            uint64_t after, uint64_t *ids)
 {
@@ -118,7 +119,7 @@ static size_t voters_after(const struct core *core, const struct contacts_view *
         for (size_t i = 0; i < view->member_count; i++) {
             uint64_t id = view->members[i].id;
             bool is_due = lap == 0 ? id > self : id < self;
-            /* How far round each is: what is less than `self` wraps. */
+            /* The differences are distances around the circle. They wrap for ids below `self`. */
             if (is_due && id - self > after - self && view->members[i].role == REPLICA_VOTER &&
                 contacts_is_heard(&core->contacts, view, id)) {
                 ids[count++] = id;
@@ -141,9 +142,10 @@ static size_t voters_with_room(const struct core *core, const struct contacts_vi
     return count;
 }
 
-/* Whom to ask: once in DISK_HANDOVER_MS all of them; in between who comes after the last one that
- * was asked, if that one has not taken over, or is gone. If it did take over and this node leads
- * again, those that report enough space. */
+/* Lists the candidates for a leadership transfer, and returns their number:
+ * - In a new round (once per DISK_HANDOVER_MS), all reachable voters.
+ * - If the last target did not take over or is unreachable, the voters after it.
+ * - If the last target took over and this node leads again, the voters that report enough space. */
 static size_t successors(const struct disk_watch *watch, uint64_t *ids)
 {
     const struct core *core = watch->core;
@@ -158,7 +160,8 @@ static size_t successors(const struct disk_watch *watch, uint64_t *ids)
     if (was_in_vain) {
         return voters_after(core, &view, watch->handed_to, ids);
     }
-    /* Reports from this node's previous term are stale until its barrier has made the round. */
+    /* The followers' disk reports date from this node's previous term until its barrier is
+     * applied. */
     return core_leads_by_latest(core) ? voters_with_room(core, &view, ids) : 0;
 }
 
@@ -174,7 +177,8 @@ static void hand_over(struct disk_watch *watch)
     size_t count = successors(watch, ids);
     bool accepted = false;
     for (size_t i = 0; i < count && !accepted; i++) {
-        struct error why; /* another one is asked, or the same again later */
+        /* A refusal is ignored. The next candidate is tried, or this one again later. */
+        struct error why;
         struct error error;
         if (!core_transfer_leadership(core, ids[i], &accepted, &why, &error)) {
             core_fail(core, &error);
@@ -188,7 +192,7 @@ static void hand_over(struct disk_watch *watch)
     }
 }
 
-/* ---- when ---- */
+/* ---- scheduling ---- */
 
 void disk_watch_upkeep(struct disk_watch *watch)
 {
@@ -197,7 +201,7 @@ void disk_watch_upkeep(struct disk_watch *watch)
     uint64_t now = core_now_ms(core);
     struct error error;
     if (!watch->is_asked && (!watch->is_known || now - watch->asked_ms >= DISK_LOOK_MS)) {
-        /* While an entry is under way there the next commit will tell. */
+        /* Skip the check while the applier is busy. Its next commit reports any error. */
         if (!applier_is_busy(&core->applier) && !state->ops->check(state->state, &error)) {
             damage_or_fail(core, DAMAGE_BY_USE, &error);
             return;
@@ -206,7 +210,7 @@ void disk_watch_upkeep(struct disk_watch *watch)
         watch->ok = false;
         watch->error.text[0] = '\0';
         watch->asked_ms = now;
-        /* A pool that refuses is asked again at the next upkeep. */
+        /* If the pool refuses the job, the next upkeep retries. */
         watch->is_asked = core_work_start(core, &watch->work, &error);
     }
     if (watch->is_low && !PLANTED(LOW_DISK_LEADS_ON)) {
@@ -214,7 +218,7 @@ void disk_watch_upkeep(struct disk_watch *watch)
     }
 }
 
-/* ---- for others ---- */
+/* ---- accessors ---- */
 
 bool disk_watch_free_bytes(const struct disk_watch *watch, uint64_t *free_bytes)
 {

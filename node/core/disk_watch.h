@@ -1,23 +1,25 @@
 /*
- * disk_watch.h - what a node knows of its disk before a write fails: is there room, and has the
- * state's database met something in the background that no call has told yet?
+ * disk_watch.h - monitors free disk space and background errors of the state database, so that the
+ * node can react before a write fails.
  *
- * A disk that is full ends the node (Raft rule 2). Before that, below core_config's
- * disk_reserve_bytes,
- *   - the leader refuses commands, except revocations: each makes the log grow. Reads go on,
- *     and so do the entries that the cluster needs itself (barriers, expiry, members);
- *   - the leader hands over, for another node may have room. Earlier releases do not report it, so
- *     the hand-over goes to the voter with the next id that is heard from: once round it has met
- *     each that has room. One that was handed the leadership and has no room either hands it on.
- *     Where the one that was asked does not take over, or dies, the next is asked. Each node goes
- *     round at most once in DISK_HANDOVER_MS, so that a cluster without any room is quiet;
- *     between rounds it transfers only to a voter that reports enough space;
- *   - a follower goes on: it must follow, or it would stop the cluster for want of a majority;
- *   - a snapshot is due at once (disk_watch_is_low, in snapshots.c): trimming the log makes room.
- * Commands are taken again at an eighth more than the reserve, so that it does not flap.
+ * A full disk is fatal (Raft rule 2). When free space falls below core_config.disk_reserve_bytes:
+ * - The leader refuses all commands except revocations, because commands grow the log. Reads
+ *   continue, and so do the cluster's own entries (barriers, expiry and membership changes).
+ * - The leader transfers leadership, because another node may have space.
+ * - A follower keeps replicating, because the cluster may need it for a majority.
+ * - A snapshot is taken early, because trimming the log frees space (see snapshots.c).
  *
- * The disk is asked in the pool, for statvfs may block. Threads: the loop's. Errors: a disk that
- * can't be asked, or a database that has failed, ends the process (core_fail).
+ * Commands are accepted again once free space exceeds the reserve by an eighth, which prevents
+ * flapping.
+ *
+ * Earlier releases do not report their free space, so leadership goes to the reachable voter with
+ * the next id. If that voter is low on space too, it passes leadership on, so one round tries every
+ * voter. If a target does not take over or dies, the next voter is tried. Each node takes part in
+ * at most one round per DISK_HANDOVER_MS, which keeps leadership stable when all disks are low.
+ * Between rounds, a leader transfers only to a voter that reports enough space.
+ *
+ * All functions run on the event loop. Free space is measured in the thread pool, because statvfs
+ * may block. A failed measurement is fatal (core_fail), and database errors go to damage_or_fail.
  */
 #ifndef NODE_CORE_DISK_WATCH_H
 #define NODE_CORE_DISK_WATCH_H
@@ -32,19 +34,20 @@ struct core;
 struct disk_watch;
 
 struct disk_watch *disk_watch_new(struct core *core);
-/* Nothing of it may run in the pool. */
+/* Frees the watch. No measurement may be running in the pool. */
 void disk_watch_free(struct disk_watch *watch); /* NULL is allowed */
 
-/* Asks, when it is time: core_upkeep. */
+/* Starts a check when one is due, and transfers leadership if the disk is low. Called by
+ * core_upkeep. */
 void disk_watch_upkeep(struct disk_watch *watch);
 
-/* False: nobody has looked yet. */
+/* Gets the last measured free space. Returns false before the first measurement. */
 bool disk_watch_free_bytes(const struct disk_watch *watch, uint64_t *free_bytes);
-/* Below the reserve, and not well above it since. */
+/* Returns true if free space fell below the reserve and has not yet recovered to 9/8 of it. */
 bool disk_watch_is_low(const struct disk_watch *watch);
-/* What this node reports to its leader. */
+/* Returns the disk status that this node reports to its leader. */
 enum peer_disk disk_watch_report(const struct disk_watch *watch);
-/* Must a command be refused, if this node leads? And why. */
+/* Returns true and sets `why` if this node, as the leader, must refuse commands. */
 bool disk_watch_refuses(const struct disk_watch *watch, struct error *why);
 
 #endif

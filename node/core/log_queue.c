@@ -1,16 +1,15 @@
 /*
- * log_queue.c - a ring of writes, the longest run of them that one batch can take, and a list of
- * what is durable.
+ * log_queue.c - a ring buffer of log writes and a list of their completions. See log_queue.h.
  *
- * Invariant: completions of one generation add up, so of those only the highest index is kept; the
- * list is no longer than the ring, for each generation in it had a write.
+ * Completions within a generation are cumulative, so only the highest index of each is kept. The
+ * list is no longer than the ring, because each generation in it had at least one write.
  */
 #include "log_queue.h"
 
 #include <assert.h>
 #include <stdlib.h>
 
-#define RECORD_OVERHEAD_BYTES 32 /* at least what the log adds to an entry */
+#define RECORD_OVERHEAD_BYTES 32 /* upper bound of the log's overhead per entry */
 
 struct log_write log_write_make(uint64_t generation, uint64_t first_index,
                                 struct entry *const *entries, size_t count)
@@ -40,7 +39,8 @@ bool log_queue_push(struct log_queue *queue, struct log_write *write)
     return true;
 }
 
-/* Does the write at `position` continue the run, whose bytes are counted in *bytes? */
+/* Returns true if the write at `position` can be added to the run. *bytes is the run's size, and is
+ * updated if so. */
 static bool continues(const struct log_queue *queue, size_t position, const struct log_run *run,
                       size_t *bytes)
 {

@@ -1,15 +1,15 @@
 /*
- * log_queue.h - the writes that wait for the log's thread, and what has become of them (Raft rule
- * 4): first in, first out, one batch under way at a time.
+ * log_queue.h - the FIFO queue of writes for the log writer thread, and their completions (Raft
+ * rule 4).
  *
- *   push -> (the thread: take a run, append it, without the queue) -> complete -> take what is done
+ * The event loop pushes writes. The writer takes a run of consecutive writes, appends it to the
+ * log, and marks it complete. The event loop then collects the completions. One run is in flight at
+ * a time. Writes that arrive during a sync form the next run, and share one write and one sync.
  *
- * What has queued up while one batch was synced leaves in the next one together, as one write and
- * one sync.
- *
- * Ownership: takes references to the entries; a run owns what it took. Threads: none of its own and
- * no lock: node/log_writer.c guards it with a mutex, a simulation needs none. log_run_append alone
- * touches the disk, and not the queue. Bounds: LIMIT_LOG_WRITES.
+ * The queue holds references to the entries, and a run owns the writes that it has taken. The queue
+ * has no lock: node/log_writer.c guards it with a mutex, and the simulator needs none. Only
+ * log_run_append does I/O, and it does not touch the queue. The queue holds up to LIMIT_LOG_WRITES
+ * writes.
  */
 #ifndef NODE_CORE_LOG_QUEUE_H
 #define NODE_CORE_LOG_QUEUE_H
@@ -25,22 +25,22 @@ struct log_write {
     size_t count;
 };
 
-/* Everything up to last_index of this generation is durable. */
+/* Reports that all entries of this generation up to last_index are durable. */
 struct log_completion {
     uint64_t generation;
     uint64_t last_index;
 };
 
-/* Zero-initialise. */
+/* A zero-initialized queue is empty. */
 struct log_queue {
-    struct log_write writes[LIMIT_LOG_WRITES]; /* a ring */
+    struct log_write writes[LIMIT_LOG_WRITES]; /* ring buffer */
     size_t head;
     size_t length;
     struct log_completion done[LIMIT_LOG_WRITES];
     size_t done_count;
 };
 
-/* Writes that continue each other: one batch. Zero-initialise, and use it again and again. */
+/* Consecutive writes that are appended as one batch. Zero-initialize it once, and reuse it. */
 struct log_run {
     struct log_write *writes;
     size_t count;
@@ -49,25 +49,28 @@ struct log_run {
     size_t record_capacity;
 };
 
-/* With references of its own; made before the lock is taken, for it allocates. */
+/* Creates a write that holds its own references to the entries. Call it before taking the lock,
+ * because it allocates. */
 struct log_write log_write_make(uint64_t generation, uint64_t first_index,
                                 struct entry *const *entries, size_t count);
 void log_write_free(struct log_write *write);
-/* Takes the write over. False, and it is freed: the queue is full. The replica's own bounds make
- * that impossible while it keeps them. */
+/* Appends a write and takes ownership of it. If the queue is full, frees the write and returns
+ * false. The replica's limits normally prevent this. */
 bool log_queue_push(struct log_queue *queue, struct log_write *write);
-/* Takes the longest run at the head; false: nothing waits. */
+/* Moves the longest possible run from the head of the queue into `run`. Returns false if the queue
+ * is empty. */
 bool log_queue_take(struct log_queue *queue, struct log_run *run);
-/* The run is durable. */
+/* Records that the run is durable. */
 void log_queue_complete(struct log_queue *queue, const struct log_run *run);
-/* What has become durable since the last call, in order; `done` has room for LIMIT_LOG_WRITES. */
+/* Moves the completions into `done`, in order, and returns their number. `done` must hold
+ * LIMIT_LOG_WRITES elements. */
 size_t log_queue_take_done(struct log_queue *queue, struct log_completion *done);
-/* Forgets what waits: after a failure, or a simulated crash. */
+/* Discards all queued writes and completions, after a failure or a simulated crash. */
 void log_queue_clear(struct log_queue *queue);
 
-/* Writes and syncs the run; false: the node must stop. */
+/* Writes and syncs the run. Returns false on a fatal error. */
 bool log_run_append(struct log_run *run, struct log_store *log, struct error *error);
-/* Lets the run's entries go; it can be used again. */
+/* Releases the run's entries, so that the run can be reused. */
 void log_run_clear(struct log_run *run);
 void log_run_free(struct log_run *run);
 

@@ -1,4 +1,4 @@
-# What a node does, apart from the loop, the sockets and the threads it does it with: no libuv here (tests/link).
+# A complete node without an event loop, sockets or threads. It must not use libuv; tests/link checks this.
 node_core_sources = files(
   'applier.c',
   'core.c',

@@ -1,8 +1,8 @@
 /*
- * opening.c - a core from its open to its close (core.h).
+ * opening.c - opens, starts and closes a core (core.h).
  *
- * Possible failures: at the open each is one clear line; at the close, what the disk has said since
- * the last turn, or a state that could not be flushed.
+ * A failure to open is reported as a one-line message. Closing fails if a disk error has occurred
+ * since the last event-loop iteration, or if the state cannot be flushed.
  */
 #include "core.h"
 
@@ -45,8 +45,8 @@ static void set_defaults(struct core_config *config)
     if (config->election_timeout_ms == 0) {
         config->election_timeout_ms = DEFAULT_ELECTION_TIMEOUT_MS;
     }
-    /* It is made for an offer that could not be made yet, and must be there when the next is due.
-     */
+    /* A checkpoint is created after a snapshot offer had to be skipped for lack of one. It must be
+     * kept at least until the next offer. */
     uint64_t two_offers_ms =
         UINT64_C(2) * REPLICA_OFFER_ELECTION_TIMEOUTS * config->election_timeout_ms;
     if (config->checkpoint_kept_ms < two_offers_ms) {
@@ -54,7 +54,8 @@ static void set_defaults(struct core_config *config)
     }
 }
 
-/* Between the bounds of the parts, as base/limits.h has them: room for the barrier. */
+/* Asserts that the replica allows more entries in flight than the proposer, which leaves room for
+ * the barrier (base/limits.h). */
 static void assert_limits(const struct core_config *config)
 {
     struct replica_limits replica = replica_limits_complete(&config->replica_limits);
@@ -88,7 +89,7 @@ bool core_open(struct core *core, const struct core_config *config, const struct
     core->found = memory_zalloc(sizeof *core->found);
     if (!core_told_cluster(config, &core->cluster_id, error) ||
         !core_found_open(core, core->found, error)) {
-        struct error ignored; /* nothing was applied: what could not be flushed is not missed */
+        struct error ignored; /* nothing was applied, so a failed flush loses nothing */
         core_close(core, &ignored);
         return false;
     }
@@ -206,7 +207,7 @@ bool core_close(struct core *core, struct error *error)
         data_directory_close(core->directory);
     }
     registrations_free(&core->logged);
-    if (core->failed) { /* the stop had begun before anybody could be told */
+    if (core->failed) { /* an error during shutdown that no call has returned yet */
         *error = core->failure;
         flushed = false;
     }

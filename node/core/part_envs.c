@@ -1,8 +1,8 @@
 /*
- * part_envs.c - what each part of a core asks of the rest, as functions of the core.
+ * part_envs.c - the callbacks that the core gives to the digests, applier, reads and proposer.
  *
- * After a failure nothing is answered any more: what fails here has no call to say so, and the next
- * one does (core_fail).
+ * Most callbacks cannot return an error. They record it with core_fail, and the next event function
+ * returns it. No request is answered after a failure.
  */
 #include "part_envs.h"
 
@@ -10,7 +10,7 @@
 #include "core/time/timekeeping.h"
 #include "state_audit.h"
 
-/* ---- what the digests ask ---- */
+/* ---- callbacks for the digests ---- */
 
 static size_t digests_members(void *context, struct replica_member *members, size_t capacity)
 {
@@ -29,7 +29,8 @@ static void digests_stop(void *context, const struct error *why)
     core_fail(context, why);
 }
 
-/* One generation's digests are noted; the manifest may name the next one already. */
+/* Clears the lineage of the generation that the digests belong to. The manifest may already name
+ * the next generation. */
 static void digests_borne_out(void *context)
 {
     struct core *core = context;
@@ -51,7 +52,7 @@ struct digests_env core_digests_env(struct core *core, const struct replica_env 
     };
 }
 
-/* ---- what the applier asks ---- */
+/* ---- callbacks for the applier ---- */
 
 static bool applier_start_work(void *context, struct pool_work *work, struct error *error)
 {
@@ -75,7 +76,8 @@ static bool applier_has_reads(void *context)
     return reads_has_answers(core->reads, core_applied_index(core));
 }
 
-/* After a failure nothing is acknowledged, whatever was under way. */
+/* Passes a result to the proposer. After a failure, even commands in flight are not
+ * acknowledged. */
 static void applier_result(void *context, const struct entry *entry,
                            const struct ledger_result *result)
 {
@@ -92,7 +94,7 @@ static void applier_applied(void *context, const struct entry *entry)
         return;
     }
     if (entry->type == ENTRY_COMMAND && core_leads(core) && entry->term == core->term) {
-        core_clocks_applied(core); /* it is our barrier, or after it */
+        core_clocks_applied(core); /* the entry is this leader's barrier or a later one */
     }
     if (digests_wants(core->digests, entry->index)) {
         digests_applied(core->digests, entry->index, core->applier.facts.digest);
@@ -131,7 +133,7 @@ struct applier_env core_applier_env(struct core *core)
     };
 }
 
-/* ---- what the reads ask ---- */
+/* ---- callbacks for the reads ---- */
 
 static bool reads_join(void *context, uint64_t *round)
 {
@@ -144,7 +146,7 @@ struct reads_env core_reads_env(struct core *core)
     return (struct reads_env){.context = core, .join = reads_join};
 }
 
-/* ---- what the proposer asks ---- */
+/* ---- callbacks for the proposer ---- */
 
 static bool proposer_can_submit(void *context)
 {

@@ -1,10 +1,8 @@
-/*
- * pool_work.h - a piece of work for the pool. Embedded in whatever needs it done.
- */
+/* pool_work.h - a job for the thread pool. Its owner embeds it in a larger struct. */
 #ifndef NODE_CORE_POOL_WORK_H
 #define NODE_CORE_POOL_WORK_H
 
-/* `run` on some thread, then `done` on the loop's. */
+/* `run` is called on a pool thread, and then `done` on the event loop. */
 struct pool_work {
     void (*run)(struct pool_work *work);
     void (*done)(struct pool_work *work);

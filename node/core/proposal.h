@@ -1,9 +1,9 @@
 /*
- * proposal.h - commands that somebody wants in the log (proposer.h). Embedded in whatever its owner
- * keeps of it.
+ * proposal.h - one or more commands to be appended to the log (proposer.h). The owner embeds the
+ * proposal in its own request struct.
  *
- * Every proposal ends exactly once, with `applied` or `failed`. Ownership: the proposer has it from
- * the moment it takes it until its end. Threads: the loop's.
+ * Every proposal ends exactly once, with a call of `applied` or `failed`. It belongs to the
+ * proposer from proposer_add until that call. All callbacks run on the event loop.
  */
 #ifndef NODE_CORE_PROPOSAL_H
 #define NODE_CORE_PROPOSAL_H
@@ -15,48 +15,49 @@
 struct proposal;
 
 enum proposal_failure {
-    PROPOSAL_NOT_EXECUTED,    /* surely: we do not lead, or do not any more */
-    PROPOSAL_OUTCOME_UNKNOWN, /* leadership was lost after it was submitted; or, of several
-                                 commands, some were executed and others will not be */
-    PROPOSAL_CANCELLED,       /* by its owner, before it was submitted: surely not executed */
+    PROPOSAL_NOT_EXECUTED, /* definitely not executed, because this node is not the leader */
+    /* Leadership was lost after the proposal was submitted, or only some of its commands were
+     * executed. */
+    PROPOSAL_OUTCOME_UNKNOWN,
+    PROPOSAL_CANCELLED, /* cancelled by its owner before submission, and not executed */
 };
 
 enum proposal_stage {
-    PROPOSAL_SUBMITTED, /* it stands in an entry, which is on its way to the logs */
-    PROPOSAL_COMMITTED, /* a majority has that, and it is applied next */
+    PROPOSAL_SUBMITTED, /* its entry is being written and replicated */
+    PROPOSAL_COMMITTED, /* a majority has stored its entry, which is applied next */
 };
 
-/* What its owner hears. None of these may call the proposer. */
+/* Callbacks to the proposal's owner. They must not call the proposer. */
 struct proposal_ops {
-    /* The result of the next of its commands, when it is in the state. Not called for a cancelled
-     * one. */
+    /* Delivers the result of the next command, after it is committed to the state. Not called for a
+     * cancelled proposal. */
     void (*result)(struct proposal *proposal, const struct ledger_result *result);
-    /* The end: all results are given, and are in the state. */
+    /* Ends the proposal successfully. All results have been delivered. */
     void (*applied)(struct proposal *proposal);
-    /* The end. */
+    /* Ends the proposal with a failure. */
     void (*failed)(struct proposal *proposal, enum proposal_failure failure);
-    /* NULL, or for who follows it: it has got so far on its way into the state. May be called again
-     * for the same, where an entry has left some of its commands over. */
+    /* Reports progress, for tracing. May be NULL. A stage can be reported more than once, for
+     * example if some commands move to a later entry. */
     void (*reached)(struct proposal *proposal, enum proposal_stage stage);
 };
 
 struct proposal {
     const struct proposal_ops *ops;
-    /* May be set at any time: the answer is not wanted any more. */
+    /* The owner may set this at any time if it no longer wants the answer. */
     bool cancelled;
     struct buffer data;     /* the commands, encoded for an entry; freed by the proposer */
-    uint32_t command_count; /* these two fall when some of the commands are executed */
+    uint32_t command_count; /* both counts decrease when only some commands are executed */
     uint32_t line_count;
-    /* Whose turn it takes (waiting.h): a number that is the same for all commands of a caller, at
-     * least for a while; 0: the cluster's own. */
+    /* Selects the lane for fair queuing (waiting.h). The number is the same for all of a caller's
+     * commands, at least for a while. It is 0 for the cluster's own commands. */
     uint32_t caller;
-    bool is_revocation; /* it is accepted even below the disk reserve */
+    bool is_revocation; /* if set, accepted even when free space is below the disk reserve */
 
-    /* The proposer's. */
+    /* Private to the proposer. */
     STAILQ_ENTRY(proposal) next;
-    uint64_t turn;    /* those with a lower one leave first */
-    uint32_t results; /* given of the entry that it is in */
-    bool is_begun;    /* some of its commands were executed, by an earlier entry */
+    uint64_t turn;    /* sequence number; within a lane, lower numbers are submitted first */
+    uint32_t results; /* commands completed by the current entry */
+    bool is_begun;    /* an earlier entry executed some of the commands */
 };
 
 #endif

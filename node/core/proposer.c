@@ -1,10 +1,13 @@
 /*
- * proposer.c - two queues. `waiting` holds proposals by whose turn it is; `flights` holds one
- * record per submitted entry, in index order, with its proposals.
+ * proposer.c - batches proposals into log entries and routes the results back. See proposer.h.
  *
- * Invariants: flights are consecutive in submission order and all of one term (leadership lost
- * empties them); a flight's proposals hold as many commands as its entry; a cancelled proposal
- * stays in place, for its commands may have been submitted.
+ * `waiting` holds the proposals that have not been submitted. `flights` holds one record for each
+ * submitted entry, with that entry's proposals.
+ *
+ * Invariants:
+ * - The flights are in index order and belong to one term. Losing leadership removes them all.
+ * - A flight's proposals have as many commands as its entry.
+ * - A cancelled proposal stays in its queue, because its commands may have been submitted.
  */
 #include "proposer.h"
 
@@ -19,8 +22,8 @@ struct flight {
     uint64_t index;
     uint64_t term;
     struct proposal_queue proposals;
-    struct proposal *current; /* whose results come next */
-    bool is_followed;         /* one of them is */
+    struct proposal *current; /* proposal that receives the next result */
+    bool is_followed;         /* at least one proposal has a `reached` callback */
 };
 
 struct proposer {
@@ -28,13 +31,13 @@ struct proposer {
     struct proposer_limits limits;
     struct waiting waiting;
     bool tick_wanted;
-    struct flight flights[LIMIT_INFLIGHT_ENTRIES]; /* a ring */
+    struct flight flights[LIMIT_INFLIGHT_ENTRIES]; /* ring buffer */
     size_t flight_head;
     size_t flight_count;
     struct buffer entry;
 };
 
-/* The proposal is its owner's again, and may be gone when this returns. */
+/* Fails a proposal. Its owner may free it before this function returns. */
 static void end_failed(struct proposal *proposal, enum proposal_failure failure)
 {
     buffer_free(&proposal->data);
@@ -56,7 +59,7 @@ struct proposer_limits proposer_limits_complete(const struct proposer_limits *gi
         .inflight_entries = limit_or(given->inflight_entries, TARGET_INFLIGHT_ENTRIES),
     };
     assert(limits.entry_bytes < LIMIT_ENTRY_BYTES);
-    assert(limits.inflight_entries < LIMIT_INFLIGHT_ENTRIES); /* a place in the ring */
+    assert(limits.inflight_entries < LIMIT_INFLIGHT_ENTRIES); /* must fit in the ring */
     return limits;
 }
 
@@ -105,8 +108,8 @@ bool proposer_add(struct proposer *proposer, struct proposal *proposal)
 
 /* ---- submitting ---- */
 
-/* Moves what fits one entry from waiting into the flight; returns how many commands. What was
- * cancelled while it waited ends here: surely not executed. */
+/* Moves as many waiting proposals as fit in one entry into the flight, and returns the number of
+ * commands. Cancelled proposals fail with PROPOSAL_CANCELLED. */
 static uint32_t gather(struct proposer *proposer, struct flight *flight)
 {
     uint32_t commands = 0;
@@ -143,21 +146,20 @@ static bool submit_one(struct proposer *proposer, struct error *error)
     buffer_clear(&proposer->entry);
     ledger_entry_begin(&proposer->entry, &header);
 
-    /* In its place at once: a queue does not survive being copied. */
+    /* Build the flight in its ring slot, because a STAILQ head cannot be copied. */
     size_t slot = (proposer->flight_head + proposer->flight_count) % LIMIT_INFLIGHT_ENTRIES;
     struct flight *flight = &proposer->flights[slot];
     STAILQ_INIT(&flight->proposals);
     flight->is_followed = false;
     uint32_t commands = gather(proposer, flight);
     if (commands == 0 && !proposer->tick_wanted && header.outage_credit_ms == 0) {
-        return true; /* everything that waited was cancelled, and no credit is lost over it */
+        return true; /* all proposals were cancelled, and there is no outage credit to record */
     }
     proposer->tick_wanted = false;
     ledger_entry_finish(&proposer->entry, commands);
     flight->current = STAILQ_FIRST(&flight->proposals);
     struct entry *entry = entry_new_take(ENTRY_COMMAND, &proposer->entry);
-    /* Nothing is applied inside the submit: an entry must be written first, and that is the log
-     * thread's work. */
+    /* The entry cannot be applied during `submit`, because the log writer must write it first. */
     proposer->flight_count++;
     return proposer->env.submit(proposer->env.context, entry, &flight->index, &flight->term, error);
 }
@@ -214,7 +216,7 @@ void proposer_result(struct proposer *proposer, uint64_t index, uint64_t term,
         return;
     }
     struct proposal *proposal = flight->current;
-    assert(proposal != NULL); /* an entry of ours holds as many commands as its proposals */
+    assert(proposal != NULL); /* the entry has as many commands as its proposals */
     if (!proposal->cancelled) {
         proposal->ops->result(proposal, result);
     }
@@ -223,9 +225,10 @@ void proposer_result(struct proposer *proposer, uint64_t index, uint64_t term,
     }
 }
 
-/* ---- what an entry has left over ---- */
+/* ---- requeuing commands that were not executed ---- */
 
-/* The next `count` commands of the entry; gives their lines, as line_count counts them. */
+/* Reads the entry's next `count` commands and returns their encoded bytes. Stores their total
+ * weight in *lines, in the unit of proposal.line_count. */
 static struct bytes read_commands(struct ledger_entry_reader *reader,
                                   struct ledger_command_lines *room, uint32_t count,
                                   uint32_t *lines)
@@ -236,13 +239,13 @@ static struct bytes read_commands(struct ledger_entry_reader *reader,
     *lines = 0;
     for (uint32_t i = 0; i < count; i++) {
         bool read = ledger_entry_next(reader, &command, room, &error);
-        assert(read); /* it was made here */
+        assert(read); /* this proposer encoded the entry */
         *lines += ledger_command_weight(&command);
     }
     return bytes_of(rest.data, rest.len - reader->rest.len);
 }
 
-/* Takes the commands that were not executed back from the entry. */
+/* Copies the proposal's unexecuted commands from the entry back into the proposal. */
 static void take_back(struct proposal *proposal, struct ledger_entry_reader *reader,
                       struct ledger_command_lines *room)
 {
@@ -254,8 +257,9 @@ static void take_back(struct proposal *proposal, struct ledger_entry_reader *rea
     proposal->line_count = lines;
 }
 
-/* Proposals of which nothing was executed keep their turn. One that was cut gets a new one, after
- * all others: what touches so much must not keep them. */
+/* Ends the flight's completed proposals and requeues the rest. A proposal with no executed command
+ * keeps its position. A partly executed one goes behind all others, so that expensive commands do
+ * not delay them. */
 static void wait_again(struct proposer *proposer, struct flight *flight, const struct entry *entry)
 {
     struct ledger_entry_reader reader;

@@ -1,16 +1,16 @@
 /*
- * proposer.h - the leader's queue: commands wait here, leave together as one log entry (group
- * commit), and are answered when that entry is applied.
+ * proposer.h - the leader's command queue.
  *
- *   proposal -> waiting, its caller's turn -> (proposer_flush: all that waits, within limits)
- *   -> in flight at an index
- *   -> (applied) -> answered, or what was not executed waits again
+ * Proposals wait in a fair queue (waiting.h). proposer_flush submits as many as fit in one log
+ * entry (group commit). When the entry is applied, its proposals are answered, and any commands
+ * that it did not execute are queued again.
  *
- * Every proposal ends exactly once, with `applied` or `failed`. One that was never submitted fails
- * with PROPOSAL_NOT_EXECUTED; one that was submitted when leadership ended, with
+ * Every proposal ends exactly once, with `applied` or `failed`. When leadership ends, a proposal
+ * that was never submitted fails with PROPOSAL_NOT_EXECUTED, and a submitted one fails with
  * PROPOSAL_OUTCOME_UNKNOWN.
  *
- * Threads: the loop's. Bounds: base/limits.h, Admission and Replication.
+ * All functions run on the event loop. The limits are in the Admission and Replication sections of
+ * base/limits.h.
  */
 #ifndef NODE_CORE_PROPOSER_H
 #define NODE_CORE_PROPOSER_H
@@ -23,55 +23,59 @@ struct proposer;
 struct proposer_env {
     void *context;
     bool (*can_submit)(void *context);
-    /* Ledger version, time and credit for an entry that leaves now. */
+    /* Sets the ledger version, time and outage credit in the header of a new entry. */
     void (*stamp)(void *context, struct ledger_entry_header *header);
-    /* Submits; gives index and term. Takes the entry over. False: the node must stop. */
+    /* Submits the entry, takes ownership of it, and stores its index and term. Returns false on a
+     * fatal error. */
     bool (*submit)(void *context, struct entry *entry, uint64_t *index, uint64_t *term,
                    struct error *error);
 };
 
-/* Bounds; 0: that of base/limits.h. The owner sees to it that each of its proposals fits the queue:
- * one that is larger than waiting_bytes is never taken. */
+/* A limit of 0 selects the default in base/limits.h. The owner must keep each proposal within
+ * waiting_bytes, because a larger one is never accepted. */
 struct proposer_limits {
-    size_t waiting_commands; /* LIMIT_WAITING_... */
+    size_t waiting_commands; /* defaults: LIMIT_WAITING_* */
     size_t waiting_bytes;
-    size_t entry_bytes; /* TARGET_ENTRY_... */
+    size_t entry_bytes; /* defaults: TARGET_ENTRY_* */
     size_t entry_lines;
-    size_t inflight_entries; /* TARGET_INFLIGHT_ENTRIES */
+    size_t inflight_entries; /* default: TARGET_INFLIGHT_ENTRIES */
 };
-/* These, with the defaults where there is a 0. */
+/* Returns `given` with each 0 replaced by its default. */
 struct proposer_limits proposer_limits_complete(const struct proposer_limits *given);
 
 struct proposer *proposer_new(const struct proposer_env *env, const struct proposer_limits *limits);
-/* Everything must have ended: proposer_abandon. */
+/* Frees the proposer. All proposals must have ended; see proposer_abandon. */
 void proposer_free(struct proposer *proposer);
 
-/* True while nothing more is taken of this caller (proposal.h): a request of so many bytes need not
- * be read any further. Refusing unread is what keeps a node under overload at its work. */
+/* Returns true if a proposal of `bytes` bytes from this caller would be refused. The request can
+ * then be rejected without decoding it, which keeps an overloaded node productive. */
 bool proposer_is_full(const struct proposer *proposer, uint32_t caller, size_t bytes);
-/* Commands that wait to be submitted. */
+/* Returns the number of commands that are waiting to be submitted. */
 size_t proposer_waiting(const struct proposer *proposer);
-/* False: the queue is full, the proposal is not taken. */
+/* Queues a proposal. Returns false if the queue is full, in which case the caller keeps the
+ * proposal. */
 bool proposer_add(struct proposer *proposer, struct proposal *proposal);
-/* Wants an entry even if nothing waits: what is due must be expired. */
+/* Requests an entry even if no command is waiting, for example so that the ledger can expire holds.
+ * Such an empty entry is called a tick. */
 void proposer_want_tick(struct proposer *proposer);
 
-/* Submits what waits, as far as the replica takes it. Call at the end of each turn of the loop.
- * False: the node must stop. */
+/* Submits waiting proposals for as long as the replica accepts entries. Call it at the end of each
+ * event-loop iteration. Returns false on a fatal error. */
 bool proposer_flush(struct proposer *proposer, struct error *error);
 
-/* The entry is committed, and its turn to be applied has come. Called again while it waits. */
+/* Reports that the entry is committed and is the next to be applied. May be called several times
+ * for one entry. */
 void proposer_committed(struct proposer *proposer, const struct entry *entry);
-/* While the entry at (index, term) is applied: each command's result, in order. Entries that are
- * not ours are ignored. */
+/* Delivers the next command result of the entry at (index, term). Entries that this proposer did
+ * not submit are ignored. */
 void proposer_result(struct proposer *proposer, uint64_t index, uint64_t term,
                      const struct ledger_result *result);
-/* The entry is applied and committed to the state: its commands are answered. Those without a
- * result were not executed, for the entry has touched too much before (ledger_apply): they wait
- * again, and leave with another entry. */
+/* Ends the proposals of an entry that has been applied and committed to the state. Commands without
+ * a result were not executed, because the entry had reached its work limit (ledger_apply). They are
+ * queued again for a later entry. */
 void proposer_applied(struct proposer *proposer, const struct entry *entry);
 
-/* No longer leader, or stopping: everything ends with a failure. */
+/* Fails all proposals. Called when the node loses leadership or stops. */
 void proposer_abandon(struct proposer *proposer);
 
 #endif

@@ -1,10 +1,11 @@
 /*
- * reads.c - a queue and a heap. `asked` holds the linearizable reads whose rounds are not over, in
- * the order in which they came, which is that of their rounds; `due` those that wait for an index
- * to be applied, the lowest first and in the order of their coming among equals.
+ * reads.c - keeps waiting reads in a queue and a heap. See reads.h.
  *
- * Invariants: each read that was taken is in exactly one of the two, and is counted; a round that
- * is over has no reads in `asked`.
+ * The queue `asked` holds linearizable reads whose round has not finished. They are in order of
+ * arrival, which is also the order of their rounds. The heap `due` holds reads that wait for an
+ * index to be applied, ordered by index and then by arrival.
+ *
+ * Every accepted read is in exactly one of the two, and is included in `count` and `bytes`.
  */
 #include "reads.h"
 
@@ -17,11 +18,11 @@
 struct reads {
     struct reads_env env;
     TAILQ_HEAD(asked_reads, state_read) asked;
-    struct state_read **due; /* a binary heap */
+    struct state_read **due; /* binary min-heap */
     size_t due_count;
     size_t due_capacity;
     uint64_t next_number;
-    size_t count; /* of both */
+    size_t count; /* reads in `asked` and `due` together */
     size_t bytes;
 };
 
@@ -41,7 +42,7 @@ void reads_free(struct reads *reads)
     free(reads);
 }
 
-/* The read is its owner's again; it may be gone when it has been told. */
+/* Removes a read from the totals. Call it before the read's callback, which may free the read. */
 static void let_go(struct reads *reads, const struct state_read *read)
 {
     reads->count--;
@@ -61,7 +62,7 @@ static bool is_before(const struct state_read *a, const struct state_read *b)
     return a->index != b->index ? a->index < b->index : a->number < b->number;
 }
 
-/* Puts the read where it belongs on the way from `hole` to the top. */
+/* Inserts the read at its correct position on the path from `hole` to the root. */
 static void sift_up(struct reads *reads, size_t hole, struct state_read *read)
 {
     while (hole > 0 && is_before(read, reads->due[(hole - 1) / 2])) {
@@ -104,7 +105,7 @@ static struct state_read *due_pop(struct reads *reads)
     return top;
 }
 
-/* ---- in ---- */
+/* ---- adding reads ---- */
 
 bool reads_is_full(const struct reads *reads, size_t bytes)
 {
@@ -169,7 +170,7 @@ void reads_failed(struct reads *reads, uint64_t round)
     }
 }
 
-/* ---- out ---- */
+/* ---- answering reads ---- */
 
 bool reads_has_answers(const struct reads *reads, uint64_t applied_index)
 {
@@ -212,7 +213,8 @@ void reads_sweep(struct reads *reads, uint64_t now_ms)
         } else if (read->until_ms != 0 && read->until_ms <= now_ms) {
             end_failed(reads, read, READ_TOO_EARLY);
         } else {
-            sift_up(reads, reads->due_count++, read); /* never beyond i: what was there is placed */
+            sift_up(reads, reads->due_count++,
+                    read); /* writes only to slots up to i, already visited */
         }
     }
 }

@@ -1,21 +1,21 @@
 /*
- * reads.h - the reads that a node answers itself, leader or follower, from the state that it has
- * applied. Nothing is written for them.
+ * reads.h - queues the reads that a leader or follower answers from its own applied state. Reads
+ * write nothing to the log.
  *
- *   linearizable:  reads_add -> in a round -> (confirmed at an index) -> waits for it -> answered
- *   stale:         reads_add -> waits for its min_index -> answered
+ *   linearizable:  reads_add -> ReadIndex round -> wait for the confirmed index -> answer
+ *   stale:         reads_add -> wait for min_index -> answer
  *
- * A round (raft/read_index.c) vouches for an index that holds everything which was acknowledged
- * before the read came; once that is applied here, or more, the read may be answered. Reads need
- * not be answered together: the owner takes them one by one, as much as one turn of its loop has
- * time for. A thousand that came for one round would else keep it from its peers until they elect
- * another.
+ * A round (raft/read_index.c) confirms an index that covers every write acknowledged before the
+ * read arrived. The read can be answered once this node has applied that index.
  *
- * Every read ends exactly once, with `answer` or `failed`. What a round has vouched for stays true
- * when leadership is lost, and such a read is still answered; one whose round fails was surely not
- * executed.
+ * The owner answers reads one at a time, within the time budget of an event-loop iteration.
+ * Otherwise a round with thousands of reads could block the loop until the peers elect another
+ * leader.
  *
- * Threads: the loop's. Bounds: base/limits.h, Admission.
+ * Every read ends exactly once, with `answer` or `failed`. A confirmed index stays valid when
+ * leadership is lost, so such a read is still answered. A read whose round fails is not executed.
+ *
+ * All functions run on the event loop. The limits are in the Admission section of base/limits.h.
  */
 #ifndef NODE_CORE_READS_H
 #define NODE_CORE_READS_H
@@ -28,78 +28,82 @@
 #include "base/error.h"
 
 enum read_consistency {
-    READ_LINEARIZABLE = 0, /* everything that was acknowledged before it came, on any node */
-    READ_STALE = 1,        /* what this node has applied */
+    READ_LINEARIZABLE = 0, /* sees every write that any node acknowledged before the read */
+    READ_STALE = 1,        /* sees the entries that this node has applied */
 };
 
 enum read_failure {
-    READ_UNANSWERED, /* nobody that we follow can vouch for an index, or the node stops */
-    READ_CANCELLED,  /* by its owner */
-    READ_TOO_EARLY,  /* the index that it waits for has not come until until_ms */
+    READ_UNANSWERED, /* no leader confirmed an index, or the node is stopping */
+    READ_CANCELLED,  /* cancelled by its owner */
+    READ_TOO_EARLY,  /* the required index was not applied by until_ms */
 };
 
 struct state_read;
 
-/* What its owner hears. None of these may call the reads. */
+/* Callbacks to the read's owner. They must not call functions of this module. */
 struct state_read_ops {
-    /* The end: to be answered from the state as it is applied now. Not called for a cancelled one.
-     * False: the state can't be read, the node must stop. */
+    /* Answers the read from the current state, and ends it. Not called for a cancelled read.
+     * Returns false if the state cannot be read. */
     bool (*answer)(struct state_read *read, struct error *error);
-    /* The end. */
+    /* Ends the read with a failure. */
     void (*failed)(struct state_read *read, enum read_failure failure);
 };
 
-/* One read. Embedded in whatever its owner keeps of it; the reads have it from the moment they take
- * it until its end. */
+/* One read, which the owner embeds in its own request struct. It belongs to this module from
+ * reads_add until it ends. */
 struct state_read {
     const struct state_read_ops *ops;
-    /* May be set at any time: the answer is not wanted any more. */
+    /* The owner may set this at any time if it no longer wants the answer. */
     bool cancelled;
     enum read_consistency consistency;
-    uint64_t min_index; /* the state must hold it at least */
-    uint64_t until_ms;  /* how long it waits for an index, on the core's clock; 0: for ever */
-    size_t bytes;       /* what it keeps in memory, for the bound */
+    uint64_t min_index; /* lowest applied index at which the read may be answered */
+    uint64_t until_ms;  /* monotonic deadline for reaching the index, or 0 for none */
+    size_t bytes;       /* memory used by the read, counted against max_bytes */
 
-    /* The reads'. */
+    /* Private to reads.c. */
     TAILQ_ENTRY(state_read) next;
-    uint64_t round;  /* nobody has vouched for it yet: the one that it has joined */
-    uint64_t index;  /* it waits for the state: until this is applied */
-    uint64_t number; /* the same: its place among those of the same index */
+    uint64_t round;  /* ReadIndex round that the read has joined */
+    uint64_t index;  /* index that must be applied before the read is answered */
+    uint64_t number; /* sequence number that orders reads with the same index */
 };
 
 struct reads;
 
 struct reads_env {
     void *context;
-    /* Joins the round that is sent next, whose numbers do not fall. False: no leader is known. */
+    /* Joins the next ReadIndex round and stores its number. Round numbers never decrease. Returns
+     * false if no leader is known. */
     bool (*join)(void *context, uint64_t *round);
-    size_t max_bytes; /* of the reads that wait; 0: LIMIT_WAITING_READ_BYTES */
+    size_t max_bytes; /* memory limit for waiting reads; 0 means LIMIT_WAITING_READ_BYTES */
 };
 
 struct reads *reads_new(const struct reads_env *env);
-/* Everything must have ended: reads_abandon. */
+/* Frees the queue. All reads must have ended; see reads_abandon. */
 void reads_free(struct reads *reads);
 
-/* True while nothing more is taken: a request of so many bytes need not be read any further. */
+/* Returns true if a read of `bytes` bytes would be refused. The request can then be rejected
+ * without decoding it. */
 bool reads_is_full(const struct reads *reads, size_t bytes);
-/* Reads that have not ended. */
+/* Returns the number of reads that have not ended. */
 size_t reads_waiting(const struct reads *reads);
-/* False: the queue is full, or no leader is known whom the read could wait for; it is not taken. */
+/* Queues a read. Returns false if the queue is full, or if the read is linearizable and no leader
+ * is known. The caller then keeps the read. */
 bool reads_add(struct reads *reads, struct state_read *read);
 
-/* The ends of a round: whoever joined it, or an earlier one. */
+/* These functions report the outcome of a round. It applies to all reads of that round and of
+ * earlier ones. */
 void reads_confirmed(struct reads *reads, uint64_t round, uint64_t index);
 void reads_failed(struct reads *reads, uint64_t round);
 
-/* Answers one read that the state is fresh enough for, applied_index being what it holds; *answered
- * false: there was none. False: the node must stop. */
+/* Ends one read whose index is at most `applied_index`. Sets *answered to false if there is none.
+ * Returns false if the state cannot be read. */
 bool reads_answer(struct reads *reads, uint64_t applied_index, bool *answered, struct error *error);
 bool reads_has_answers(const struct reads *reads, uint64_t applied_index);
 
-/* Ends those that were cancelled, wherever they wait, and those that have waited for an index for
- * long enough: now and then, for it may never come. */
+/* Fails all cancelled reads, and all reads whose deadline has passed. Call it periodically, because
+ * the index that a read waits for may never be applied. */
 void reads_sweep(struct reads *reads, uint64_t now_ms);
-/* Everything ends with READ_UNANSWERED. */
+/* Fails all reads with READ_UNANSWERED. */
 void reads_abandon(struct reads *reads);
 
 #endif

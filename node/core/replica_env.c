@@ -1,13 +1,13 @@
 /*
- * replica_env.c - what the replica asks of its node (raft/replica.h), answered out of the core's
- * parts: hard state, log and messages; entries that are applied; reads and snapshots.
+ * replica_env.c - the callbacks through which the replica (raft/replica.h) stores its term and
+ * vote, writes the log, sends messages, applies entries, and handles reads and snapshots.
  *
- * The happy path of an entry: replica_write_log, and core_log_written when it is durable; then
- * replica_apply: the applier (applier.h).
+ * An entry first goes to replica_write_log. core_log_written reports when it is durable. Once it is
+ * committed, replica_apply passes it to the applier (applier.h).
  *
- * What can fail: where the replica takes an answer, it is false, and the replica fails. Where it
- * takes none, core_fail, and the call that it came from ends with that (core_checked). Once the
- * core has failed nothing more is written, sent or applied.
+ * A callback with a return value reports an error directly, and the replica fails. Other callbacks
+ * use core_fail, and the current event function returns the error (core_checked). After the core
+ * has failed, nothing more is written, sent or applied.
  */
 #include "replica_env.h"
 
@@ -65,7 +65,7 @@ static void replica_send_to(void *context, uint64_t peer_id, const struct peer_m
         return;
     }
     if (message->type == PEER_APPEND_ENTRIES) {
-        struct peer_message with_time = *message; /* the same entries */
+        struct peer_message with_time = *message; /* shallow copy that shares the entries */
         with_time.append_entries.ledger_time_ms =
             ledger_clock_told(&core->clock, core_now_ms(core));
         core->env.send(core->env.context, peer_id, &with_time);
@@ -95,7 +95,7 @@ static bool prefetches(const struct core *core, const struct entry *entry)
 static enum replica_apply replica_apply(void *context, struct entry *entry, struct error *error)
 {
     struct core *core = context;
-    if (core->failed) { /* in this very turn: nothing is acknowledged any more */
+    if (core->failed) { /* it failed earlier in this iteration, so acknowledge nothing more */
         *error = core->failure;
         return REPLICA_APPLY_FAILED;
     }
@@ -185,7 +185,7 @@ static void replica_fetch_snapshot(void *context, uint64_t peer_id,
 static void replica_install_snapshot(void *context, const struct replica_snapshot *snapshot)
 {
     struct core *core = context;
-    (void)snapshot; /* the one that is staged */
+    (void)snapshot; /* the staged snapshot is the one to install */
     fetching_install(core->fetching);
 }
 

@@ -1,14 +1,14 @@
 /*
- * replica_env.h - the core as the replica sees it (raft/replica.h, struct replica_env).
+ * replica_env.h - the core's implementation of struct replica_env (raft/replica.h).
  *
- * Threads: the loop's.
+ * All callbacks run on the event loop.
  */
 #ifndef NODE_CORE_REPLICA_ENV_H
 #define NODE_CORE_REPLICA_ENV_H
 
 #include "core.h"
 
-/* The core outlives its use. */
+/* Returns the replica's callbacks. `core` must outlive the replica. */
 struct replica_env core_replica_env(struct core *core);
 
 #endif

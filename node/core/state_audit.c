@@ -1,9 +1,11 @@
 /*
- * state_audit.c - view, work in the pool, and back. The view is of the last committed state, so
- * what the node applies meanwhile neither disturbs the audit nor is seen by it.
+ * state_audit.c - runs an audit in the thread pool. See state_audit.h.
  *
- * What can fail: the index is passed already, or is jumped over by a snapshot from another node, or
- * does not come in time; the pool refuses; the view can't be read. Each ends the audit with words.
+ * The view shows the last committed state, so entries that are applied during the audit do not
+ * affect it.
+ *
+ * An audit fails with an error message if its index has already passed, is skipped by a snapshot,
+ * or is not reached in time. It also fails if the pool refuses the job or the view cannot be read.
  */
 #include "core.h"
 
@@ -11,7 +13,7 @@
 
 static void audit_run(struct pool_work *work)
 {
-    struct audit *audit = (struct audit *)work; /* its first member */
+    struct audit *audit = (struct audit *)work; /* `work` is the first member */
     struct ledger_store records = audit->core->applier.state.ops->view_records(audit->view);
     audit->ok = ledger_audit_run_until(records, &audit->core->audits_stopped, &audit->result,
                                        &audit->error);
@@ -24,12 +26,13 @@ static void audit_run_done(struct pool_work *work)
     struct core *core = audit->core;
     core->applier.state.ops->view_close(audit->view);
     core->is_auditing = false;
-    /* Looking for damage never ends the node: any other error only fails the audit. */
+    /* An audit never stops the node. Damage is recorded, and any other error only fails the
+     * audit. */
     if (!audit->ok && audit->error.kind == ERROR_DAMAGED) {
         damage_or_fail(core, DAMAGE_BY_SCAN, &audit->error);
     }
     audit->ended(audit);
-    core_work_ended(core); /* which may close the core */
+    core_work_ended(core); /* may close the core */
 }
 
 static bool begin(struct audit *audit, enum audit_refusal *why, struct error *error)
@@ -49,7 +52,7 @@ static bool begin(struct audit *audit, enum audit_refusal *why, struct error *er
     return core->is_auditing;
 }
 
-/* ---- one that waits for its index ---- */
+/* ---- waiting for the requested index ---- */
 
 static void end_waiting(struct audit *audit, enum audit_refusal why)
 {
@@ -144,7 +147,7 @@ bool audit_start(struct audit *audit, struct core *core, enum audit_refusal *why
                             .core = core,
                             .at_index = audit->at_index,
                             .ended = audit->ended};
-    /* As of now is: as of the entry that is on its way to the state. */
+    /* No view can be opened while the applier is busy, so wait for the next entry to be applied. */
     if (audit->at_index == 0 && applier_is_busy(&core->applier)) {
         audit->at_index = applied_index + 1;
     }

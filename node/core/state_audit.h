@@ -1,16 +1,16 @@
 /*
- * state_audit.h - the whole state is read and every invariant of the ledger checked
- * (ledger_audit_run), in the pool, on a frozen view: the loop goes on. One at a time, for it costs
- * a full read.
+ * state_audit.h - reads the whole state and checks every invariant of the ledger
+ * (ledger_audit_run).
  *
- * An audit may name the index that it wants to see, so that several nodes can be compared: the view
- * is opened right after the application of that entry, neither sooner nor later. On a leader where
- * nothing else is written empty entries are, until the index is there.
+ * An audit runs in the thread pool on a frozen view, so the event loop keeps running. It is
+ * expensive, so only one runs at a time.
  *
- *   audit_start -> (waiting: audit_applied) -> view -> pool -> ended
+ * An audit can request a log index, so that the results of several nodes are comparable. Its view
+ * is then opened right after that entry is applied. An idle leader writes empty entries to reach
+ * the index.
  *
- * Invariant: an audit that was started ends once, with `ended`; if it is ok, its view stood at
- * at_index, where one was asked for.
+ * Every started audit ends with exactly one call of `ended`. If it succeeds and at_index was set,
+ * its view was at exactly that index.
  */
 #ifndef NODE_CORE_STATE_AUDIT_H
 #define NODE_CORE_STATE_AUDIT_H
@@ -21,45 +21,46 @@
 struct core;
 
 enum audit_refusal {
-    AUDIT_BUSY = 1, /* another one runs or waits, or the state is about to be replaced */
-    AUDIT_BEHIND,   /* the state has passed the index that was asked for */
-    AUDIT_GIVEN_UP, /* the index did not come, the node stops, or nobody waits any more */
-    AUDIT_FAILED,   /* the state can't be read, or the pool refuses */
+    AUDIT_BUSY = 1, /* another audit is active, or the state is about to be replaced */
+    AUDIT_BEHIND,   /* the state is already past the requested index */
+    AUDIT_GIVEN_UP, /* timed out waiting for the index, cancelled, or the node is stopping */
+    AUDIT_FAILED,   /* the state cannot be read, or the pool refused the job */
 };
 
 struct audit {
     struct pool_work work;
     struct core *core;
     void *view;
-    uint64_t at_index; /* set by the caller: as of this applied index; 0: as of now */
-    bool ok;           /* else: why, and error */
+    uint64_t at_index; /* log index to audit, set by the caller; 0 for the current state */
+    bool ok;           /* if false, `why` and `error` describe the failure */
     enum audit_refusal why;
     struct error error;
     uint64_t applied_index;
     struct ledger_audit result;
-    void (*ended)(struct audit *audit); /* on the loop's thread; frees it */
-    unsigned upkeeps;                   /* that it has waited */
+    void (*ended)(struct audit *audit); /* called on the event loop; frees the audit */
+    unsigned upkeeps;                   /* calls of audit_upkeep spent waiting for at_index */
 };
 
-/* Fills the rest of the audit, whose `ended` and `at_index` are set, and starts it. False with the
- * reason: it has not begun, and `ended` is not called. */
+/* Starts an audit. The caller sets `ended` and `at_index`, and this function initializes the rest.
+ * Returns false and sets `why` and `error` if the audit cannot start; `ended` is then not
+ * called. */
 bool audit_start(struct audit *audit, struct core *core, enum audit_refusal *why,
                  struct error *error);
-/* Nobody wants it any more: ends it now if it waits for its index; one that runs runs on. */
+/* Ends the audit now if it is still waiting for its index. A running audit is not affected. */
 void audit_cancel(struct audit *audit);
-/* The node stops: one that waits ends now, one that runs soon ends without a finding, and none
- * begins any more. */
+/* Stops auditing for shutdown. A waiting audit ends now, a running one ends soon without a result,
+ * and new ones are refused. */
 void audits_stop(struct core *core);
 
 /* ---- for the core ---- */
 
-/* The state stands at this index. */
+/* Reports that `index` was just applied, and starts the audit that is waiting for it, if any. */
 void audit_applied(struct core *core, uint64_t index);
-/* The one that waits, if any: its index may have been jumped over, or not come in time. */
+/* Fails the waiting audit if a snapshot has skipped its index, or if it has timed out. */
 void audit_upkeep(struct core *core);
-/* A leader is to write an empty entry, where nothing else is written. */
+/* Returns true if an idle leader should write an empty entry to reach the waiting audit's index. */
 bool audit_wants_entry(const struct core *core, uint64_t last_index);
-/* The one that waits, if any, ends. */
+/* Fails the waiting audit, if there is one. */
 void audit_abandon(struct core *core);
 
 #endif

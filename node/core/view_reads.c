@@ -1,8 +1,9 @@
 /*
- * view_reads.c - view, ledger, work in the pool, and back.
+ * view_reads.c - opens a view and a ledger on it, and runs a read in the thread pool. See
+ * view_reads.h.
  *
- * What can fail: the view can't be read, and then the state can't be gone on with either; the read
- * itself refuses what is asked (ERROR_ARGUMENT), or was told to stop.
+ * A read can fail because its arguments are invalid (ERROR_ARGUMENT) or because it was asked to
+ * stop. Any other error means that the state is unusable, and goes to damage_or_fail.
  */
 #include "view_reads.h"
 
@@ -10,7 +11,7 @@
 
 static void read_run(struct pool_work *work)
 {
-    struct view_read *read = (struct view_read *)work; /* its first member */
+    struct view_read *read = (struct view_read *)work; /* `work` is the first member */
     struct ledger_store records = read->core->applier.state.ops->view_records(read->view);
     struct ledger *ledger =
         ledger_open_knowing(records, read->core->config.ledger_version_known, &read->error);
@@ -37,7 +38,7 @@ static void read_run_done(struct pool_work *work)
         damage_or_fail(core, DAMAGE_BY_USE, &read->error);
     }
     read->ended(read);
-    core_work_ended(core); /* which may close the core */
+    core_work_ended(core); /* may close the core */
 }
 
 bool view_read_start(struct view_read *read, struct core *core, struct error *error)

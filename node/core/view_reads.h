@@ -1,10 +1,11 @@
 /*
- * view_reads.h - reads that take long: in the pool, on a frozen view of the state. The loop goes on
- * meanwhile, with all that it writes, which such a read does not see.
+ * view_reads.h - runs long reads in the thread pool, on a frozen view of the state.
  *
- * A few run at once, for they take processor time from those who order; more are refused. Each can
- * be told to stop, and does so soon. Threads: `run` is on the pool's, everything else on the
- * loop's.
+ * The event loop keeps applying entries meanwhile, and the read does not see them. At most
+ * LIMIT_VIEW_READS reads run at once, because they compete with commands for CPU time. A running
+ * read can be asked to stop.
+ *
+ * The `run` callback is called on a pool thread. Everything else runs on the event loop.
  */
 #ifndef NODE_CORE_VIEW_READS_H
 #define NODE_CORE_VIEW_READS_H
@@ -18,20 +19,20 @@ struct view_read {
     struct pool_work work;
     struct core *core;
     void *view;
-    uint64_t applied_index; /* what the view holds */
-    atomic_bool stop;       /* to be looked at now and then by `run`, which fails then */
-    bool ok;                /* else the error; one of the store has failed the core as well */
+    uint64_t applied_index; /* applied index of the view */
+    atomic_bool stop;       /* `run` must poll this flag, and fail when it is set */
+    bool ok; /* if false, see `error`; a storage error also halts or fails the core */
     struct error error;
-    /* Set by the caller. `run` asks the ledger, which is that of the view and no other's; `ended`
+    /* Set by the caller. `run` must query only the given ledger, which reads from the view. `ended`
      * frees the read. */
     bool (*run)(struct view_read *read, struct ledger *ledger);
     void (*ended)(struct view_read *read);
 };
 
-/* Fills the rest and starts it, on the state as it is now. False with the reason: as many as may
- * run already, or the state is about to be replaced; `ended` is not called. */
+/* Initializes the other members and starts the read on the current state. Returns false if too many
+ * reads are running or the state is about to be replaced; `ended` is then not called. */
 bool view_read_start(struct view_read *read, struct core *core, struct error *error);
-/* All of them are to stop. */
+/* Asks all running view reads to stop. */
 void view_reads_stop(struct core *core);
 
 #endif

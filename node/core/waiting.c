@@ -1,14 +1,15 @@
 /*
- * waiting.c - lanes in the order of their turns. A lane where nothing waited begins where the
- * others are: it has saved up nothing. With one caller there is one lane, and all of this is a
- * queue.
+ * waiting.c - fair queuing of proposals. See waiting.h.
  *
- * Invariants: a lane is among the busy ones while something waits in it; the sums are those of the
- * lanes.
+ * When an empty lane receives a proposal, its service total is raised to the current level, so a
+ * caller earns no credit by being idle. With a single caller, this is a plain FIFO queue.
+ *
+ * A lane is in the `busy` list exactly while it is not empty. The totals in struct waiting are the
+ * sums over all lanes.
  */
 #include "waiting.h"
 
-#define SHARE 8 /* of what is left free */
+#define SHARE 8 /* a lane may use this multiple of the free capacity */
 
 void waiting_init(struct waiting *waiting)
 {
@@ -24,7 +25,8 @@ static struct waiting_lane *lane_of(struct waiting *waiting, const struct propos
     return &waiting->lanes[proposal->caller % WAITING_LANES];
 }
 
-/* After those that have had as much. Who has just had a turn belongs near the end, */
+/* Inserts a lane into `busy`, behind all lanes with no more service. Searches from the end, because
+ * the lane has just been served. */
 static void queue_up(struct waiting *waiting, struct waiting_lane *lane)
 {
     struct waiting_lane *before = TAILQ_LAST(&waiting->busy, waiting_lanes);
@@ -38,7 +40,8 @@ static void queue_up(struct waiting *waiting, struct waiting_lane *lane)
     }
 }
 
-/* ... and who has just come near the beginning. */
+/* Inserts a lane into `busy` if it is empty and about to receive a proposal. Searches from the
+ * front, because such a lane has had little service. */
 static void begin_lane(struct waiting *waiting, struct waiting_lane *lane)
 {
     if (!STAILQ_EMPTY(&lane->proposals)) {
@@ -109,7 +112,8 @@ void waiting_take_first(struct waiting *waiting)
     }
 }
 
-/* Entries before theirs may have left over what came earlier. */
+/* Proposals cannot simply go to the front of their lane, because an earlier entry may already have
+ * returned older ones. */
 void waiting_return(struct waiting *waiting, struct proposal_queue *proposals)
 {
     for (size_t i = 0; !STAILQ_EMPTY(proposals) && i < WAITING_LANES; i++) {

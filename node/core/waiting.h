@@ -1,14 +1,15 @@
 /*
- * waiting.h - commands that wait for the log, and whose turn it is. Each caller has a lane, in
- * which what came first leaves first; among the lanes that one is next which has had the least
- * lately, by the lines that its commands name. So one that sends thousands at once waits for
- * itself, and whoever sends one command is in the next entry.
+ * waiting.h - a fair queue for proposals that wait to be submitted to the log.
  *
- * Lanes are fewer than callers may be: two may share one, and then wait for each other. Room is
- * shared, too: a lane may take eight times as much as it leaves free, so that no caller alone fills
- * the queue for all.
+ * Each caller has a FIFO lane. The next proposal comes from the lane that has recently received the
+ * least service, measured in order lines. A caller that sends thousands of commands therefore
+ * delays only itself, and a single command from another caller gets into the next entry.
  *
- * Threads: the loop's. Nothing here can fail.
+ * There can be more callers than lanes. Callers that share a lane wait for each other. The queue's
+ * capacity is shared too. A lane may use at most eight times the remaining free capacity, so one
+ * caller cannot fill the queue.
+ *
+ * All functions run on the event loop, and none can fail.
  */
 #ifndef NODE_CORE_WAITING_H
 #define NODE_CORE_WAITING_H
@@ -17,22 +18,22 @@
 
 #define WAITING_LANES 256
 
-STAILQ_HEAD(proposal_queue, proposal); /* first in, first out */
+STAILQ_HEAD(proposal_queue, proposal); /* FIFO */
 
 struct waiting_lane {
-    struct proposal_queue proposals; /* by turn */
+    struct proposal_queue proposals; /* ordered by proposal.turn */
     size_t commands;
     size_t bytes;
-    uint64_t had;            /* lines; grows for ever, as that of all others */
-    struct proposal *placed; /* the last one that waiting_return has put here */
+    uint64_t had;            /* total service received, in order lines; never decreases */
+    struct proposal *placed; /* last proposal that waiting_return inserted in this lane */
     TAILQ_ENTRY(waiting_lane) next;
 };
 
 struct waiting {
     struct waiting_lane lanes[WAITING_LANES];
     TAILQ_HEAD(waiting_lanes, waiting_lane)
-    busy;         /* lanes where something waits, by what they have had */
-    uint64_t had; /* by the lane whose turn it was last, before that */
+    busy;         /* non-empty lanes, least service first */
+    uint64_t had; /* service total of the last served lane, before it was served */
     uint64_t last_turn;
     size_t commands;
     size_t bytes;
@@ -40,17 +41,18 @@ struct waiting {
 
 void waiting_init(struct waiting *waiting);
 
-/* Would the caller be refused one more, of so many bytes? */
+/* Returns true if a proposal of `bytes` bytes from this caller would be refused. */
 bool waiting_is_full(const struct waiting *waiting, uint32_t caller, size_t most_commands,
                      size_t most_bytes, size_t bytes);
-/* The last of its caller's. */
+/* Appends a proposal to its caller's lane. */
 void waiting_add(struct waiting *waiting, struct proposal *proposal);
-/* Whose turn it is; NULL: nothing waits. */
+/* Returns the next proposal to submit, or NULL if the queue is empty. */
 struct proposal *waiting_first(const struct waiting *waiting);
 void waiting_take_first(struct waiting *waiting);
-/* They have left before, in the order of their turns, and get them again. */
+/* Puts dequeued proposals back at their original positions in their lanes. `proposals` must be in
+ * the order in which they were dequeued. */
 void waiting_return(struct waiting *waiting, struct proposal_queue *proposals);
-/* This one gets a new turn, after all that waits now. */
+/* Queues a dequeued proposal again, behind all proposals that are waiting now. */
 void waiting_put_off(struct waiting *waiting, struct proposal *proposal);
 
 #endif
