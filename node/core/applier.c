@@ -125,7 +125,7 @@ bool applier_open(struct applier *applier, uint16_t version_known, struct error 
 
 void applier_open_halted(struct applier *applier, uint16_t version_known, uint64_t applied_index)
 {
-    struct error ignored; /* nothing was applied, so nothing is lost */
+    struct error ignored; /* nothing was applied, so a failed flush loses nothing */
     uint32_t entry_lines = applier->entry_lines;
     (void)applier_close(applier, &ignored);
     applier->entry_lines = entry_lines;

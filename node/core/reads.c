@@ -214,7 +214,9 @@ void reads_sweep(struct reads *reads, uint64_t now_ms)
             end_failed(reads, read, READ_TOO_EARLY);
         } else {
             sift_up(reads, reads->due_count++,
-                    read); /* writes only to slots up to i, already visited */
+                    /* Rebuild the heap in place. This writes only to slots up to i, which were
+                     * already visited. */
+                    read);
         }
     }
 }

@@ -123,7 +123,9 @@ static void replica_make_barrier(void *context, uint64_t term, struct buffer *ou
 {
     struct core *core = context;
     (void)term;
-    unsigned version = core->applier.facts.version; /* 0 without a state; 1 is always valid */
+    /* The version is 0 if the state could not be opened. Version 1 is always valid, so the barrier
+     * uses that instead. */
+    unsigned version = core->applier.facts.version;
     struct ledger_entry_header header = {
         .format = LEDGER_ENTRY_FORMAT,
         .ledger_version = (uint16_t)(version != 0 ? version : 1),

@@ -14,11 +14,11 @@
 #include "base/limits.h"
 #include "raft/replica.h"
 
-/* What a follower reports about its disk, in the `capacity` field of each AppendEntries result.
+/* The disk status that a follower reports in the `capacity` field of each AppendEntries result.
  * Earlier releases send 0 and ignore the field. */
 enum peer_disk {
     PEER_DISK_UNKNOWN = 0,
-    PEER_DISK_LOW = 1, /* below its reserve: as the leader it would refuse commands */
+    PEER_DISK_LOW = 1, /* free space is below the reserve; a leader would refuse commands */
     PEER_DISK_ENOUGH = 2,
 };
 

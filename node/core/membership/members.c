@@ -209,7 +209,8 @@ static void note_registered(struct core *core, uint64_t id)
 {
     if (core->registered_count == LIMIT_PEERS_KNOWN) {
         core->registered_count =
-            0; /* the list is only a cache, and a duplicate registration is harmless */
+            /* Start over. The state is checked again, and a duplicate registration is harmless. */
+            0;
     }
     core->registered[core->registered_count++] = id;
 }

@@ -28,7 +28,8 @@ const struct damage *damage_find(const struct core *core, enum damage_kind kind)
 
 const char *damage_repair_status(const struct core *core)
 {
-    /* Lost entries come first: without a leader, no other repair may be able to finish. */
+    /* Report lost log entries first. They can prevent an election, and other repairs may need a
+     * leader. */
     return damage_find(core, DAMAGE_LOG_TAIL) != NULL ? core->log_tail.status.text
                                                       : core->damages.status.text;
 }
@@ -206,9 +207,10 @@ void damage_start(struct core *core, const struct error *state_error)
 {
     if (!data_directory_has_state(core->directory)) {
         damage_clear(core,
-                     DAMAGE_STATE); /* the state was moved away, and is rebuilt from the log */
+                     /* The state directory was moved away, so the state is rebuilt from the log. */
+                     DAMAGE_STATE);
     }
-    damage_clear(core, DAMAGE_MANIFEST_SLOT); /* opening has rewritten both slots */
+    damage_clear(core, DAMAGE_MANIFEST_SLOT); /* opening the directory has rewritten both slots */
     for (enum damage_kind kind = 0; kind < DAMAGE_KINDS; kind++) {
         const struct damage *damage = damage_find(core, kind);
         bool is_logged = kind == DAMAGE_LOG_TAIL && core->damages.found[kind] > 0;

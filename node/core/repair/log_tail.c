@@ -74,7 +74,8 @@ bool log_tail_inspect(const struct core *core, struct error *finding, struct err
                        data_directory_incarnation(core->directory), &marked, error)) {
         return false;
     }
-    /* A start since the loss has recorded it, and lowered the mark. */
+    /* The node may have restarted since the loss. It then recorded the loss as damage and lowered
+     * the mark, so check the damage record too. */
     if (!shows_loss(core, marked, finding) && damage != NULL &&
         log_store_end(core->log).term <= damage->number) {
         error_set(finding, "%s", damage->message);

@@ -37,8 +37,9 @@ struct log_tail_watch {
 /* Compares the log with its mark before the replica starts. Stores the value for
  * replica_disk.lost_term in *lost_term. */
 bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error);
-/* For a core that is open but not started; writes nothing. `finding` describes a loss that has not
- * been repaired, or is empty. */
+/* Checks for lost entries without writing anything, on a core that is open but not started. Sets
+ * `finding` to a description of an unrepaired loss, or leaves it empty. Returns false if the mark
+ * cannot be read. */
 bool log_tail_inspect(const struct core *core, struct error *finding, struct error *error);
 /* Implements replica_env's log_lost. */
 bool log_tail_report(struct core *core, uint64_t term, uint64_t index, struct error *error);

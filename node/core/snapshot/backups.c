@@ -279,7 +279,7 @@ struct hash128 backups_name(const struct backups *backups)
 
 const struct backup_description *backups_find(const struct backups *backups, struct hash128 name)
 {
-    /* While a backup is being taken, the pool writes the description. */
+    /* The description must not be read during BACKUPS_TAKING, when a pool thread writes it. */
     bool is_there = backups->phase != BACKUPS_TAKING && backups->progress != NULL &&
                     hash128_equal(backups->name, name);
     return is_there ? &backups->description : NULL;

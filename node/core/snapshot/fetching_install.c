@@ -81,7 +81,9 @@ static void make_switch_done(struct pool_work *work)
     } else if (core_is_working(core)) {
         if (!replace_state(core, &fetching->state, &fetching->old_state, &error)) {
             core_fail(core,
-                      &error); /* `fetching` still owns the new state, and the applier the old */
+                      /* The applier still owns the old state and `fetching` the new one, so both
+                       * are closed later. */
+                      &error);
             core_work_ended(core);
             return;
         }

@@ -49,7 +49,8 @@ struct wall_time clock_steps_filter(const struct clock_steps *steps, uint64_t mo
         return wall;
     }
     int64_t ledger_ms = clock_steps_time(steps, monotonic_ms);
-    /* If the clocks disagree, a single slow one determines the majority's time. */
+    /* A backward step is not followed if a rewind can correct it. Nor is it followed if the clocks
+     * disagree, because a single slow clock can then determine the majority's time. */
     bool is_ignored = wall.ms < ledger_ms && (can_rewind || !wall.is_agreed);
     if (is_ignored || clock_steps_wait_ms(steps, monotonic_ms) > 0) {
         wall.ms = ledger_ms;

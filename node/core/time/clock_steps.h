@@ -23,8 +23,8 @@ struct clock_steps {
     int64_t ledger_offset_ms; /* ledger time minus the monotonic clock */
     bool is_pending;
     bool is_confirmed;
-    uint64_t since_ms;      /* monotonic: when the pending step was first seen */
-    int64_t wall_offset_ms; /* the majority's time minus the monotonic clock, while it is pending */
+    uint64_t since_ms;      /* monotonic time at which the pending step was first seen */
+    int64_t wall_offset_ms; /* the majority's time minus the monotonic clock */
 };
 
 /* Records the current ledger time, which must be positive. */
@@ -39,9 +39,14 @@ void clock_steps_observe(struct clock_steps *steps, uint64_t monotonic_ms,
 /* Returns the remaining wait for the pending step, or 0 if there is no step or it may be
  * followed. */
 uint64_t clock_steps_wait_ms(const struct clock_steps *steps, uint64_t monotonic_ms);
-/* The time that a leader follows: `wall`, or ledger time itself while a step is held back. If
- * ledger time can be set back, a step back is held back until that is done. Slowing down for wrong
- * clocks would make the times of clients with right ones lie in the future. */
+/*
+ * Returns the time that a leader should follow. This is `wall`, with `ms` replaced by ledger time
+ * while a step is being ignored.
+ *
+ * If `can_rewind` is true, a backward step is ignored until ledger time is rewound. Slowing down
+ * instead would be harmful if the voters' clocks are wrong: timestamps from clients with correct
+ * clocks would then appear to be in the future.
+ */
 struct wall_time clock_steps_filter(const struct clock_steps *steps, uint64_t monotonic_ms,
                                     struct wall_time wall, bool can_rewind);
 

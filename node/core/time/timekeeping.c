@@ -138,7 +138,10 @@ void core_stamp_lead(struct core *core, struct ledger_entry_header *header)
     set_stamp(core, ledger_clock_lead(&core->clock, now_ms, &wall, applied_time_ms(core)), header);
 }
 
-/* Only clocks that agree can end a lead that the ledger has accepted. */
+/* Returns the offset of the wall clocks from ledger time, for an entry's header. The ledger may
+ * already have accepted that its time is ahead of the clocks (accepted_lead_ms). The entry then
+ * repeats that offset, unless a majority of the clocks agrees on the time or a rewind is in
+ * progress. */
 static int64_t entry_offset_ms(const struct core *core, const struct wall_time *wall,
                                int64_t stamp_ms)
 {

@@ -25,12 +25,15 @@ bool core_wants_tick(const struct core *core);
  * no majority agrees, uses the clock that is furthest ahead. */
 int64_t core_wall_offset_ms(const struct core *core);
 
-/* Below version 5, the ledger refuses a requested_at that is far ahead of ledger time, although the
- * sender's clock may be the right one. So the leader replaces a requested_at in (after_ms,
- * until_ms] by mean_ms. That field is not part of a request's hash.
+/*
+ * Below version 5, the ledger refuses a requested_at that is far ahead of ledger time, even if the
+ * client's clock is correct. The leader therefore replaces any requested_at in the range (after_ms,
+ * until_ms] with mean_ms. This is safe because requested_at is not part of a request's hash.
  *
- * Following the step purges request ids early. So this applies only to commands whose retries are
- * recognized by their order, and only if the order outlasts the step. */
+ * When ledger time later follows the clock step, request ids are purged early. The replacement is
+ * therefore limited to commands whose retries can be recognized by their order id, and to steps
+ * that are too small to purge the order as well.
+ */
 struct request_times {
     int64_t after_ms;
     int64_t until_ms;
