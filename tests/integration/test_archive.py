@@ -108,13 +108,14 @@ class Survival(ArchiveCase):
         self.archive_one(cluster, archiver)
         archiver.stop()  # so that nothing is in flight
         archiver.start()
-        before = self.archive_one(cluster, archiver)
+        self.archive_one(cluster, archiver)
         away = self.destination.rename(self.destination.with_name("away"))
         self.destination.mkdir()  # as a mount point remains
         index = self.write(cluster)
         archiver.wait_log("check that the destination is mounted")
         wait_until(lambda: archiver.metric("lag_seconds") > 1, "the lag grows")
-        self.assertIn(archiver.metric("durable_index"), range(before, index))
+        wait_until(lambda: archiver.metric("durable_index") == 0, "nothing can be restored from it")
+        self.assertLess(archiver.durable_index(), index)
         self.assertEqual(list(self.destination.iterdir()), [])
         away.rename(self.destination)
         archiver.wait_durable(index)

@@ -228,7 +228,7 @@ class Copies(SafetyCase):
         archiver.wait_durable(index)
         self.assertEqual(self.restored_mugs(), 2)
 
-    def test_an_emptied_bucket_stops_the_durable_index(self) -> None:
+    def test_an_emptied_bucket_has_no_durable_index(self) -> None:
         bucket = S3Mock()
         self.addCleanup(bucket.close)
         cluster = self.open_cluster(1)
@@ -237,13 +237,31 @@ class Copies(SafetyCase):
         archiver.start()
         self.set_mugs(cluster, 1, archiver)
         with bucket.lock:
+            objects = dict(bucket.objects)
             bucket.objects.clear()
         archiver.wait_log("has disappeared")
         index = self.set_mugs(cluster, 2)
         errors = archiver.metric('errors_total{task="log"}')
         wait_until(lambda: archiver.metric('errors_total{task="log"}') > errors + 1, "it keeps failing", 30)
-        self.assertLess(archiver.metric("durable_index"), index)
+        self.assertEqual(archiver.metric("durable_index"), 0)
         self.assertGreater(archiver.metric("damage_total"), 0)
+        with bucket.lock:
+            bucket.objects.update(objects)
+        archiver.wait_durable(index)
+
+    def test_nothing_is_durable_without_a_base_backup(self) -> None:
+        cluster = self.open_cluster(1)
+        archiver = self.archiver(cluster)
+        self.set_mugs(cluster, 1, archiver)
+        bases = self.bases()[0].parent
+        link = bases.with_name("link")
+        link.symlink_to("nowhere")  # so that no new base backup can be stored
+        bases.rename(WORK.new("lost") / "bases")
+        link.rename(bases)
+        wait_until(lambda: archiver.metric("durable_index") == 0, archiver.log, 60)
+        bases.unlink()
+        archiver.wait_durable(self.set_mugs(cluster, 2), 60)
+        self.assertEqual(self.restored_mugs(), 2)
 
 
 class Histories(SafetyCase):

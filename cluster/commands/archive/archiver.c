@@ -50,7 +50,9 @@ static void print_durable(const struct archiver_state *state)
 void archiver_unlock(struct archiver *archiver)
 {
     struct archiver_state *state = &archiver->state;
-    if (archiver_has_base(state)) {
+    if (state->is_lost) {
+        state->durable_index = 0;
+    } else if (archiver_has_base(state)) {
         bool has_advanced = state->run_last_index > state->durable_index;
         state->durable_index = state->run_last_index;
         state->durable_complete_ms = state->run_complete_ms;

@@ -62,6 +62,7 @@ struct archiver_state {
     int64_t base_seen_ms;         /* monotonic; when `base` was taken, not counting downtime */
 
     /* Restorable: the run, once a base backup connects to it. */
+    bool is_lost; /* the timeline has disappeared from the archive */
     uint64_t durable_index;
     int64_t durable_complete_ms; /* monotonic */
 
@@ -105,7 +106,7 @@ int64_t archiver_now_ms(void); /* monotonic */
 void archiver_look(struct archiver *archiver, struct archiver_state *state);
 /* Returns the state for a change, which archiver_unlock ends. */
 struct archiver_state *archiver_lock(struct archiver *archiver);
-/* Advances the durable index if the change allows it. */
+/* Updates the durable index to reflect the change. */
 void archiver_unlock(struct archiver *archiver);
 /* Returns false as soon as the archiver is stopping. */
 bool archiver_sleep_until(struct archiver *archiver, int64_t monotonic_ms);

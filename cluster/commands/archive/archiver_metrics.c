@@ -23,7 +23,7 @@ static void write_metrics(struct archiver *archiver, struct buffer *out)
                     "Everything that was committed this long ago can be restored.",
                     archiver_now_ms() - state.durable_complete_ms);
     metric_gauge(&text, "holdfast_archive_durable_index",
-                 "A restore would include every entry up to this log index; 0 if not known yet.",
+                 "A restore would include every entry up to this log index; 0 if none is known.",
                  state.durable_index);
     metric_gauge(&text, "holdfast_archive_cluster_index",
                  "The highest log index that a node has reported to the archiver.",

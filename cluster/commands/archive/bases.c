@@ -188,6 +188,7 @@ static bool review(struct bases *bases, struct error *error)
     state->checked_ms = checked_ms;
     if (state->identity.timeline == id) {
         state->base = base;
+        state->durable_index = timeline->base_count > 0 ? state->durable_index : 0;
         state->base_seen_ms = bases->aged_ms - age_ms;
         state->run_first_index =
             run_first_index > state->run_first_index ? run_first_index : state->run_first_index;

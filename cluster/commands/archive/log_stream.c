@@ -372,11 +372,22 @@ static bool reattach(struct stream *stream, struct error *error)
     return true;
 }
 
+static bool confirm_timeline(struct stream *stream, struct error *error)
+{
+    struct archiver *archiver = stream->archiver;
+    bool is_present =
+        archive_timeline_confirm(archiver->log_store, &stream->attachment.origin, error);
+    if (is_present || error->kind == ERROR_DAMAGED) {
+        archiver_lock(archiver)->is_lost = !is_present;
+        archiver_unlock(archiver);
+    }
+    return is_present;
+}
+
 static bool copy_once(struct stream *stream, struct error *error)
 {
     struct archiver_state state;
-    if (stream->attachment.identity.timeline != 0 &&
-        !archive_timeline_confirm(stream->archiver->log_store, &stream->attachment.origin, error)) {
+    if (stream->attachment.identity.timeline != 0 && !confirm_timeline(stream, error)) {
         return false;
     }
     if (stream->batch.count > 0 && !store_batch(stream, error)) {
