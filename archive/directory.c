@@ -28,6 +28,15 @@ static bool fail(const char *action, const char *path, struct error *error)
                      is_full ? "; the destination is full: free some space, or lower --keep" : "");
 }
 
+/* A bad sector, or a checksum of the file system, shows as one of these errors. It is damage to one
+ * object, so a reader goes on to another copy. */
+static bool fail_to_read(const char *path, struct error *error)
+{
+    bool is_damaged = errno == EIO || errno == EBADMSG || errno == EUCLEAN;
+    return error_refuse(error, is_damaged ? ERROR_DAMAGED : ERROR_OTHER, "cannot read %s: %s", path,
+                        strerror(errno));
+}
+
 static const char *path_of(const struct archive_store *store, const char *name, char path[PATH_MAX])
 {
     snprintf(path, PATH_MAX, "%s/%s", store->name, name);
@@ -157,7 +166,7 @@ static bool read_all(int fd, const char *path, struct buffer *object, struct err
             break; /* the missing trailer will be noticed */
         }
         if (got < 0 && errno != EINTR) {
-            return fail("read", path, error);
+            return fail_to_read(path, error);
         }
         if (got > 0) {
             object->len += (size_t)got;
@@ -176,7 +185,7 @@ static enum backend_result get(struct archive_store *store, const char *name, st
         return is_reachable(store, error) ? BACKEND_NOT_FOUND : BACKEND_FAILED;
     }
     if (fd < 0) {
-        fail("read", path, error);
+        fail_to_read(path, error);
         return BACKEND_FAILED;
     }
     bool is_read = read_all(fd, path, object, error);

@@ -80,8 +80,11 @@ struct file_copy {
 static bool take_part(void *context, struct bytes data, struct error *error)
 {
     struct file_copy *copy = context;
-    return checkpoint_receiver_take(copy->receiver, data, error) == CHECKPOINT_TAKEN &&
-           restore_progress_add(&copy->progress, data.len, error);
+    enum checkpoint_taken taken = checkpoint_receiver_take(copy->receiver, data, error);
+    if (taken != CHECKPOINT_TAKEN && taken != CHECKPOINT_FAILED) {
+        error->kind = ERROR_DAMAGED;
+    }
+    return taken == CHECKPOINT_TAKEN && restore_progress_add(&copy->progress, data.len, error);
 }
 
 static bool copy_files(struct restore *restore, struct error *error)

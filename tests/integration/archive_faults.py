@@ -7,6 +7,7 @@ import struct
 import harness
 
 CLOCK_OFFSET = harness.BUILD / "tests" / "lib" / "libclock_offset.so"
+DISK_FAULTS = harness.BUILD / "tests" / "lib" / "libdisk_faults.so"
 TRAILER_BYTES = 20
 MASK = 2**64 - 1
 
@@ -24,6 +25,13 @@ class Clock:
         fresh = self.path.with_suffix(".new")
         fresh.write_text(str(int(ahead_seconds * 1000)))
         fresh.rename(self.path)
+
+
+def unreadable(path: pathlib.Path) -> dict[str, str]:
+    """The environment of a process for which the file lies on a bad sector."""
+    control = harness.WORK.new("faults") / "control"
+    control.write_text(f"read {path.name} EIO\n")
+    return {"LD_PRELOAD": str(DISK_FAULTS), "DISK_FAULTS": str(control), "ASAN_OPTIONS": "verify_asan_link_order=0"}
 
 
 def flipped(data: bytes, offset: int) -> bytes:
@@ -65,9 +73,12 @@ def _store(archive: pathlib.Path, name: str, content: bytes) -> None:
     (archive / name).write_bytes(content + trailer)
 
 
-def damage_before_archiving(archive: pathlib.Path, base: pathlib.Path, chunk: pathlib.Path, offset: int) -> None:
+def damage_before_archiving(
+    archive: pathlib.Path, base: pathlib.Path, chunk: pathlib.Path, offset: int, in_transit: bool = False
+) -> None:
     """Rewrites a base backup as if the node had sent a changed byte in a file of one chunk, and an archiver had stored
-    it unverified. All of the archive's own checksums are valid afterwards."""
+    it unverified. All of the archive's own checksums are valid afterwards. If the byte changed in transit, the
+    node's description still has the checksum of the sound file."""
     sound = chunk.read_bytes()[:-TRAILER_BYTES]
     damaged = flipped(sound, offset)
     before, after = _xxh3(sound), _xxh3(damaged)
@@ -77,6 +88,8 @@ def damage_before_archiving(archive: pathlib.Path, base: pathlib.Path, chunk: pa
     manifest = manifest.replace(bytes(before), bytes(after)).replace(_crc32c(sound), _crc32c(damaged))
     # The description follows its length. It ends with its list of files, that list's checksum, and its own.
     end = 4 + struct.unpack_from("<I", manifest)[0]
+    if in_transit:
+        manifest[:end] = base.read_bytes()[:end]
     manifest[end - 8 : end - 4] = _crc32c(manifest[48 : end - 8])
     manifest[end - 4 : end] = _crc32c(manifest[4 : end - 4])
     _store(archive, str(base.relative_to(archive)), bytes(manifest))

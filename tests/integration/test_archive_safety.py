@@ -14,7 +14,7 @@ import harness  # first: it finds grpcio and the stubs
 
 # isort: split
 import grpc
-from archive_faults import Clock, damage_before_archiving, flip
+from archive_faults import Clock, damage_before_archiving, flip, unreadable
 from archives import Archiver, read_archive, timelines
 from harness import HOLDFASTD_NEXT, WORK, seconds, wait_until
 from holdfast.v1 import cluster_pb2
@@ -173,6 +173,25 @@ class Copies(SafetyCase):
         archiver.stop()
         self.assertIn("is damaged, so a new one is taken", archiver.log())
         self.assertEqual(self.restore(self.archive, self.new_cluster(1).nodes[0]).stderr, "")
+
+    def test_a_restore_falls_back_from_whatever_fails_in_copying(self) -> None:
+        cluster = self.open_cluster(1)
+        self.archive_mugs(cluster, 1)
+        index = self.fill_table(cluster)
+        archiver = self.archiver(cluster, "--base-every", "1s")
+        self.wait_base(index)
+        archiver.wait_durable(index)
+        archiver.stop()
+        table = largest(self.archive.glob("chunks/*"))
+        with self.subTest("a bad sector"):
+            restore = self.restore(self.archive, self.new_cluster(1).nodes[0], environment=unreadable(table))
+            self.assertRegex(restore.stderr, "Input/output error.*an earlier base backup")
+            self.assertEqual(facts_of(restore.stdout)["stocks"], "1001")
+        with self.subTest("a file that differs from the node's description"):
+            damage_before_archiving(self.archive, self.bases()[-1], table, 1000, in_transit=True)
+            restore = self.restore(self.archive, self.new_cluster(1).nodes[0])
+            self.assertRegex(restore.stderr, "checksum mismatch in the received file.*an earlier base backup")
+            self.assertEqual(facts_of(restore.stdout)["stocks"], "1001")
 
     def test_a_restore_falls_back_from_a_wrong_record(self) -> None:
         """The checksums are valid, so only the replay or the verification of the records finds it."""
