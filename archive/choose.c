@@ -177,9 +177,17 @@ bool archive_choose(const struct archive_catalog *catalog, const struct archive_
         return choose_in(named, &wanted, point) || refuse(named, &wanted, error);
     }
     for (size_t i = catalog->timeline_count; i-- > 0;) {
-        if (!catalog->timelines[i].is_abandoned &&
-            choose_in(&catalog->timelines[i], &wanted, point)) {
+        const struct archive_timeline *timeline = &catalog->timelines[i];
+        if (timeline->is_abandoned || timeline->range_count == 0) {
+            continue;
+        }
+        if (choose_in(timeline, &wanted, point)) {
             return true;
+        }
+        /* It is in a gap. An earlier timeline with that index has another entry there. */
+        if (wanted.index > timeline->ranges[0].first_index &&
+            wanted.index <= timeline->last_index) {
+            return refuse(timeline, &wanted, error);
         }
     }
     return refuse(nearest(catalog, &wanted), &wanted, error);

@@ -141,9 +141,9 @@ static bool refuse_ambiguous(const struct archive_timeline *timeline, int64_t ti
     return false;
 }
 
-bool archive_choose_time(struct archive_store *store, const struct archive_catalog *catalog,
-                         const struct archive_target *target, struct archive_point *point,
-                         struct error *error)
+static bool choose_time(struct archive_store *store, const struct archive_catalog *catalog,
+                        const struct archive_target *target, struct archive_point *point,
+                        struct error *error)
 {
     char time[ARCHIVE_TIME_TEXT_BYTES];
     bool has_steps = false;
@@ -182,4 +182,26 @@ bool archive_choose_time(struct archive_store *store, const struct archive_catal
                                     "`holdfast archive list` shows what can be restored",
                                     archive_time_text(target->time_ms, time))
                      : archive_choose(catalog, target, point, error);
+}
+
+/* A timeline can contain times after its replacement: its nodes may have run on, or its ledger time
+ * may have run ahead. It then lacks the commands that its successor had taken by that time. */
+bool archive_choose_time(struct archive_store *store, const struct archive_catalog *catalog,
+                         const struct archive_target *target, struct archive_point *point,
+                         struct error *error)
+{
+    char wanted[ARCHIVE_TIME_TEXT_BYTES];
+    char replaced[ARCHIVE_TIME_TEXT_BYTES];
+    if (!choose_time(store, catalog, target, point, error)) {
+        return false;
+    }
+    const struct archive_timeline *timeline = point->timeline;
+    return target->timeline != 0 || timeline->replaced_ms == 0 ||
+           target->time_ms <= timeline->replaced_ms ||
+           error_refuse(error, ERROR_ARGUMENT,
+                        "%s can be restored only from timeline %016" PRIx64
+                        ", which had been replaced at %s. Choose another time with `holdfast "
+                        "archive list`, or name that timeline with --timeline",
+                        archive_time_text(target->time_ms, wanted), timeline->id,
+                        archive_time_text(timeline->replaced_ms, replaced));
 }

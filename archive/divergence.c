@@ -122,7 +122,11 @@ static bool compare(struct archive_store *store, struct archive_timeline *earlie
                     const struct archive_timeline *later, struct error *error)
 {
     struct search search = {0};
-    if (load_fork(store, earlier, later, &search.fork, error) &&
+    bool is_loaded = load_fork(store, earlier, later, &search.fork, error);
+    if (earlier->replaced_ms == 0 || search.fork.time_ms < earlier->replaced_ms) {
+        earlier->replaced_ms = search.fork.time_ms;
+    }
+    if (is_loaded &&
         archive_log_read_range(store, earlier, last_early_index(earlier, &search.fork) + 1,
                                earlier->last_index, stop_at_late_command, &search, error)) {
         return true;
@@ -131,21 +135,29 @@ static bool compare(struct archive_store *store, struct archive_timeline *earlie
     return earlier->diverges_from != 0;
 }
 
+/* Timelines need not be added in the order of their creation, so each is compared with the current
+ * one as well as with the next. */
 bool archive_divergence_find(struct archive_store *store, struct archive_catalog *catalog,
                              struct error *error)
 {
-    struct archive_timeline *earlier = NULL;
-    for (size_t i = 0; i < catalog->timeline_count; i++) {
+    const struct archive_timeline *current = archive_current_timeline(catalog);
+    const struct archive_timeline *next = NULL;
+    for (size_t i = catalog->timeline_count; i-- > 0;) {
         struct archive_timeline *timeline = &catalog->timelines[i];
         timeline->diverges_from = 0;
+        timeline->replaced_ms = 0;
         /* One that has lost its origin has no place in the order. */
         if (timeline->is_abandoned || timeline->sequence == 0) {
             continue;
         }
-        if (earlier != NULL && !compare(store, earlier, timeline, error)) {
+        if (next != NULL && !compare(store, timeline, next, error)) {
             return false;
         }
-        earlier = timeline;
+        if (next != NULL && next != current && timeline->diverges_from == 0 &&
+            !compare(store, timeline, current, error)) {
+            return false;
+        }
+        next = timeline;
     }
     return true;
 }

@@ -62,6 +62,7 @@ struct archive_timeline {
     /* The later timeline after whose creation it took commands; 0: none. Set only by
      * archive_divergence_find. */
     uint64_t diverges_from;
+    int64_t replaced_ms; /* when a later timeline was created; 0: none. Set likewise. */
 
     struct archive_base *bases; /* by index */
     size_t base_count;

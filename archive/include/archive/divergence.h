@@ -1,7 +1,7 @@
 /*
  * divergence.h - whether an archive holds two histories that both claim to be current.
  *
- * A timeline diverges from the next one if it took commands after that one was created. Abandoned
+ * A timeline diverges from a later one if it took commands after that one was created. Abandoned
  * timelines do not count. Errors: as in store.h.
  */
 #ifndef ARCHIVE_DIVERGENCE_H
@@ -22,8 +22,8 @@ bool archive_fork_store(struct archive_store *store, const struct archive_catalo
                         uint64_t id, int64_t created_ms, const struct archive_ancestor *ancestors,
                         size_t ancestor_count, struct error *error);
 
-/* Sets diverges_from in each timeline. If a lost object leaves it in doubt, the timeline diverges.
- */
+/* Sets diverges_from and replaced_ms in each timeline. If a lost object leaves it in doubt, the
+ * timeline diverges. */
 bool archive_divergence_find(struct archive_store *store, struct archive_catalog *catalog,
                              struct error *error);
 

@@ -615,6 +615,39 @@ static void finds_times_after_ledger_time_was_set_back(void **state)
     }
 }
 
+static void a_replaced_timeline_does_not_stand_in_for_its_successor(void **state)
+{
+    (void)state;
+    put_origin(OLD, 1);
+    put_base(OLD, 10);
+    put_log(11, 300); /* its ledger time had run ahead */
+    put_successor(NEW, 2, (struct archive_ancestor){OLD, 300, 150000});
+    put_log_of(NEW, 201, 210, false, "entry");
+    put_log_of(NEW, 221, 230, false, "entry");
+    assert_int_not_equal(index_at(150000), 0);
+    assert_int_equal(point.timeline->id, OLD);
+    const int64_t refused[] = {150001, 215000, 250000}; /* pruned, in a gap, and after the end */
+    for (size_t i = 0; i < sizeof refused / sizeof refused[0]; i++) {
+        const struct archive_target named = {.timeline = OLD, .time_ms = refused[i]};
+        assert_int_equal(index_at(refused[i]), 0);
+        expect_error(ERROR_ARGUMENT, "had been replaced at 1970-01-01T00:02:30.000Z");
+        assert_true(archive_choose_time(store, &catalog, &named, &point, &error));
+    }
+    assert_false(choose((struct archive_target){.index = 215}));
+    expect_error(ERROR_DAMAGED, "a log segment is missing");
+}
+
+static void an_older_copy_that_is_added_last_diverges(void **state)
+{
+    (void)state;
+    put_two_bases();
+    put_successor(NEW, 2, (struct archive_ancestor){OLD, 20, 20000});
+    expect_restore((struct archive_target){0}, 200, 200);
+    put_successor(NEW + 1, 3, (struct archive_ancestor){OLD, 15, 15000});
+    expect_divergence();
+    assert_int_equal(catalog.timelines[0].diverges_from, NEW + 1);
+}
+
 static void refuses_other_directories(void **state)
 {
     (void)state;
@@ -662,6 +695,8 @@ int main(void)
         TEST(a_late_command_makes_timelines_diverge),
         TEST(timelines_of_an_earlier_release_diverge_by_time),
         TEST(finds_times_after_ledger_time_was_set_back),
+        TEST(a_replaced_timeline_does_not_stand_in_for_its_successor),
+        TEST(an_older_copy_that_is_added_last_diverges),
         TEST(refuses_other_directories),
         TEST(refuses_invalid_destinations),
     };
