@@ -202,6 +202,36 @@ static bool has_step(const struct archive_timeline *timeline, uint64_t after, ui
     return false;
 }
 
+static int compare_segment_ends(const void *left, const void *right)
+{
+    return compare_u64(((const struct archive_segment *)left)->last_index,
+                       ((const struct archive_segment *)right)->last_index);
+}
+
+/* The archiver stores a step's entry as a segment of its own, so the names of the segments repeat
+ * the step. If the time drops within a longer segment, only the step's object said where. */
+static void recover_lost_steps(struct archive_timeline *timeline)
+{
+    array_sort(timeline->segments, timeline->segment_count, sizeof *timeline->segments,
+               compare_segment_ends);
+    for (size_t i = 1; i < timeline->segment_count; i++) {
+        const struct archive_segment *before = &timeline->segments[i - 1];
+        const struct archive_segment *after = &timeline->segments[i];
+        if (after->last_ms >= before->last_ms || after->last_index == before->last_index ||
+            has_step(timeline, before->last_index, after->last_index)) {
+            continue;
+        }
+        if (after->last_index > before->last_index + 1) {
+            timeline->lost_step_index = after->last_index;
+            continue;
+        }
+        timeline->steps =
+            array_grow(timeline->steps, timeline->step_count, sizeof *timeline->steps);
+        timeline->steps[timeline->step_count++] =
+            (struct archive_step){after->last_index, before->last_ms, after->last_ms};
+    }
+}
+
 /* Includes an entry in the range. The range's end has the latest time since the last step. */
 static void advance(const struct archive_timeline *timeline, struct archive_range *range,
                     uint64_t index, int64_t time_ms)
@@ -301,6 +331,7 @@ static bool load(struct archive_store *store, const struct archive_catalog *earl
     for (size_t i = 0; i < catalog->timeline_count; i++) {
         struct archive_timeline *timeline = &catalog->timelines[i];
         array_sort(timeline->bases, timeline->base_count, sizeof *timeline->bases, compare_bases);
+        recover_lost_steps(timeline);
         array_sort(timeline->segments, timeline->segment_count, sizeof *timeline->segments,
                    compare_segments);
         array_sort(timeline->steps, timeline->step_count, sizeof *timeline->steps, compare_steps);

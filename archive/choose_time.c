@@ -158,6 +158,14 @@ static bool choose_time(struct archive_store *store, const struct archive_catalo
         if (target->timeline != 0 ? timeline->id != target->timeline : timeline->is_abandoned) {
             continue;
         }
+        if (timeline->lost_step_index != 0) {
+            return error_refuse(error, ERROR_DAMAGED,
+                                "the ledger time of timeline %016" PRIx64
+                                " was set back at or before index %" PRIu64
+                                ", and the record of that is missing, so a time does not identify "
+                                "an entry. Give --until a log index instead",
+                                timeline->id, timeline->lost_step_index);
+        }
         if (timeline->step_count == 0) {
             if (archive_choose(catalog, &named, point, error)) {
                 return true;

@@ -523,6 +523,28 @@ class Clocks(SafetyCase):
         self.assertEqual([self.restored_mugs("--until", index) for index in candidates], [2, 3])
         self.assertEqual(self.restored_mugs("--read-only", "on"), 5)
 
+    def test_a_lost_step_changes_no_answer(self) -> None:
+        """The archiver is down meanwhile, so it reads the jump and the step in one reply."""
+        clock = Clock()
+        cluster = self.new_cluster(1, program=HOLDFASTD_NEXT)
+        node = cluster.nodes[0]
+        node.environment = clock.node_env
+        cluster.start()
+        self.archive_mugs(cluster, 1)
+        for ahead, on_hand in ((YEAR, 2), (0, 3)):
+            self.assertEqual(node.terminate(), 0)
+            clock.set(ahead)
+            cluster.start()
+            self.set_mugs(cluster, on_hand)
+        self.holdfast(cluster, "cluster", "confirm-time")
+        self.set_mugs(cluster, 4)
+        after = harness.instant()
+        self.set_mugs(cluster, 5)
+        self.archive_mugs(cluster, 6)
+        (step,) = self.archive.glob("timelines/*/step-*")
+        step.unlink()
+        self.assertEqual(self.restored_mugs("--until", after), 4)
+
     def test_ages_outlast_a_restart(self) -> None:
         cluster = self.open_cluster(1)
         archiver = self.archiver(cluster, "--base-every", "1s")

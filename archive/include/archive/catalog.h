@@ -72,6 +72,8 @@ struct archive_timeline {
     size_t range_count;
     struct archive_step *steps; /* by index; only those within the ranges */
     size_t step_count;
+    /* Ledger time was set back at this entry or before it, and it is unknown where. 0: no. */
+    uint64_t lost_step_index;
 };
 
 struct archive_catalog {

@@ -20,6 +20,12 @@ static int64_t time_after(const struct entry_times *times, const hf_log *log,
                                                                              : times->last_ms;
 }
 
+bool entry_times_is_step(const struct entry_times *times, const hf_log *log,
+                         const hf_log_entry *entry, uint64_t index, bool follows)
+{
+    return time_after(times, log, entry, index, follows) < times->last_ms;
+}
+
 int64_t entry_times_next(struct entry_times *times, const hf_log *log, const hf_log_entry *entry,
                          uint64_t index, bool follows)
 {

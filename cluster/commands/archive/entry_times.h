@@ -18,6 +18,9 @@ struct entry_times {
     struct buffer steps; /* of struct archive_step; the owner stores and clears them */
 };
 
+/* Would entry_times_next, with the same arguments, find a step? */
+bool entry_times_is_step(const struct entry_times *times, const hf_log *log,
+                         const hf_log_entry *entry, uint64_t index, bool follows);
 /* Advances to an entry of the reply, and returns the ledger time after it. `follows` is false if
  * the entry before it was not read. */
 int64_t entry_times_next(struct entry_times *times, const hf_log *log, const hf_log_entry *entry,

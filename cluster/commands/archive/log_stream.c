@@ -44,6 +44,7 @@ struct stream {
     int64_t trimmed_since_ms;             /* 0: the log can be continued */
 
     struct archive_batch batch; /* read, but not stored yet */
+    bool ends_at_step;          /* before a step's entry, or with it; nothing more is added */
     struct entry_times times;
     int64_t complete_ms; /* monotonic: everything committed before this has been read */
     bool is_caught_up;
@@ -115,16 +116,23 @@ static struct hash128 digest_of(const char *text)
                             .low = strtoull(text + strlen(high), NULL, 16)};
 }
 
+/* The entry that sets ledger time back gets a segment of its own, which is never merged. The names
+ * of the segments then show the step even if its object is lost. */
 static void add_entries(struct stream *stream, uint64_t from_index, const hf_log *log)
 {
-    for (size_t i = 0; i < log->entry_count; i++) {
+    for (size_t i = 0; i < log->entry_count && !stream->ends_at_step; i++) {
         const hf_log_entry *read = &log->entries[i];
+        bool follows = stream->batch.last.index != 0;
+        stream->ends_at_step =
+            entry_times_is_step(&stream->times, log, read, from_index + i, follows);
+        if (stream->ends_at_step && stream->batch.count > 0) {
+            break;
+        }
         const struct archive_entry entry = {
             .index = from_index + i,
             .term = read->term,
             .type = (uint8_t)read->type,
-            .time_ms = entry_times_next(&stream->times, log, read, from_index + i,
-                                        stream->batch.last.index != 0),
+            .time_ms = entry_times_next(&stream->times, log, read, from_index + i, follows),
             .has_digest = from_index + i == log->applied_index,
             .digest = digest_of(log->digest),
             .data = bytes_of(read->data, read->size),
@@ -277,7 +285,7 @@ static void store_merged(struct stream *stream)
 static void merge(struct stream *stream)
 {
     const struct archive_batch *batch = &stream->batch;
-    bool is_small = batch->entries.len < SMALL_BATCH_BYTES;
+    bool is_small = batch->entries.len < SMALL_BATCH_BYTES && !stream->ends_at_step;
     if (!is_small || !archive_link_equal(stream->merged.last, batch->previous)) {
         store_merged(stream);
     }
@@ -330,6 +338,7 @@ static bool store_batch(struct stream *stream, struct error *error)
     if (batch->count > 0) {
         merge(stream);
         archive_batch_reset(batch, batch->last);
+        stream->ends_at_step = false;
     }
     return true;
 }
@@ -406,7 +415,8 @@ static bool copy_once(struct stream *stream, struct error *error)
     bool is_read;
     do {
         is_read = read_from_any(stream, error);
-    } while (is_read && !stream->is_caught_up && stream->batch.entries.len < FULL_BATCH_BYTES &&
+    } while (is_read && !stream->is_caught_up && !stream->ends_at_step &&
+             stream->batch.entries.len < FULL_BATCH_BYTES &&
              !atomic_load(&stream->archiver->is_cancelled));
     archiver_lock(stream->archiver)->is_following = is_read && stream->batch.last.index != 0;
     archiver_unlock(stream->archiver);

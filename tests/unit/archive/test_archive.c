@@ -648,6 +648,31 @@ static void an_older_copy_that_is_added_last_diverges(void **state)
     assert_int_equal(catalog.timelines[0].diverges_from, NEW + 1);
 }
 
+static void recovers_a_lost_step_from_the_names_of_segments(void **state)
+{
+    (void)state;
+    const int64_t times[] = {11000, 12000, 90000, 91000, 15000, 16000, 92000};
+    put_base(OLD, 10);
+    put_times(times, 7, 1);
+    assert_int_equal(unlink(only_file("timelines/*/step-*")), 0);
+    assert_int_equal(index_at(16500), 16);
+    assert_int_equal(index_at(13000), 0);
+    expect_error(ERROR_ARGUMENT, "--until 12 or --until 14");
+}
+
+static void refuses_times_if_a_lost_step_cannot_be_placed(void **state)
+{
+    (void)state;
+    const int64_t times[] = {11000, 12000, 90000, 91000, 15000, 16000, 92000};
+    put_base(OLD, 10);
+    put_times(times, 7, 2);
+    assert_int_equal(unlink(only_file("timelines/*/step-*")), 0);
+    assert_int_equal(index_at(16500), 0);
+    expect_error(ERROR_DAMAGED, "set back at or before index 16");
+    assert_true(choose((struct archive_target){.index = 16}));
+    assert_true(choose((struct archive_target){0}));
+}
+
 static void refuses_other_directories(void **state)
 {
     (void)state;
@@ -697,6 +722,8 @@ int main(void)
         TEST(finds_times_after_ledger_time_was_set_back),
         TEST(a_replaced_timeline_does_not_stand_in_for_its_successor),
         TEST(an_older_copy_that_is_added_last_diverges),
+        TEST(recovers_a_lost_step_from_the_names_of_segments),
+        TEST(refuses_times_if_a_lost_step_cannot_be_placed),
         TEST(refuses_other_directories),
         TEST(refuses_invalid_destinations),
     };
