@@ -38,6 +38,7 @@ struct plan {
     const struct archive_timeline *timeline;
     bool is_pruned;
     const struct archive_base *anchor; /* replaces the other expired base backups; NULL: none */
+    struct archive_point trial;        /* if it has an anchor: what is restored to verify it */
 };
 
 /* ---- ages ---- */
@@ -117,20 +118,43 @@ static bool may_prune(const struct pruning *pruning, const struct archive_timeli
            !archive_has_diverged(pruning->catalog) && quiet >= SUPERSEDED_QUIET_MS;
 }
 
+/* The end of the segment after the base backup, because that has a digest to compare. A restore
+ * uses the last base backup before that point, which may be another one. */
+static struct archive_point trial_for(const struct archive_timeline *timeline,
+                                      const struct archive_base *base)
+{
+    struct archive_point point = {.timeline = timeline, .base = base, .last_index = base->index};
+    for (size_t i = 0; i < timeline->segment_count && point.last_index == base->index; i++) {
+        const struct archive_segment *segment = &timeline->segments[i];
+        if (segment->first_index <= base->index + 1 && segment->last_index > base->index) {
+            point.last_index = segment->last_index;
+        }
+    }
+    while (point.base < &timeline->bases[timeline->base_count - 1] &&
+           point.base[1].index <= point.last_index) {
+        point.base++;
+    }
+    return point;
+}
+
 /* The latest expired base backup is needed to restore the start of the period that is kept. */
 static struct plan plan_for(const struct pruning *pruning, const struct archive_timeline *timeline)
 {
     int64_t keep_ms = pruning->retention->keep_ms;
     int64_t age_ms;
     const struct archive_base *anchor = latest_base(pruning->retention, timeline, keep_ms, &age_ms);
-    bool is_pruned = may_prune(pruning, timeline);
-    return (struct plan){timeline, is_pruned, is_pruned && keep_ms != 0 ? anchor : NULL};
+    struct plan plan = {.timeline = timeline, .is_pruned = may_prune(pruning, timeline)};
+    if (plan.is_pruned && keep_ms != 0 && anchor != NULL) {
+        plan.anchor = anchor;
+        plan.trial = trial_for(timeline, anchor);
+    }
+    return plan;
 }
 
 static bool removes(const struct pruning *pruning, const struct plan *plan,
                     const struct archive_base *base)
 {
-    return plan->anchor != NULL && base != plan->anchor &&
+    return plan->anchor != NULL && base != plan->anchor && base != plan->trial.base &&
            age_of_base(pruning->retention, plan->timeline->id, base) >= pruning->retention->keep_ms;
 }
 
@@ -185,7 +209,9 @@ static bool keep_bases(struct pruning *pruning, const struct plan *plan, struct 
             return false;
         }
     }
-    return true;
+    const struct archive_retention *retention = pruning->retention;
+    return !removes_any || retention->try_restore == NULL ||
+           retention->try_restore(retention->context, &plan->trial, error);
 }
 
 /* ---- what goes ---- */

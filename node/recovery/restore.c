@@ -277,6 +277,9 @@ static void tell_done(const struct restore *restore, const struct backup_finding
     char time[TIME_TEXT_BYTES];
     char passed[64];
     print_duration(build_wall_ms() - point_ms, passed, sizeof passed);
+    if (source->skipped_bases > 0) {
+        printf("skipped_bases   %zu\n", source->skipped_bases);
+    }
     backup_tell(&source->copy, findings);
     printf("ledger_time     %s\n", new_cluster_time_text(findings->ledger_time_ms, time));
     printf("new_timeline    %016" PRIx64 "\n", restore->timeline.id);

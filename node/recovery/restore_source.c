@@ -146,6 +146,7 @@ bool restore_source_fall_back(struct restore_source *source, struct error *error
     if (!archive_point_use_earlier_base(&source->point)) {
         return false;
     }
+    source->skipped_bases++;
     log_warning("restore", LOG_TEXT("message", error->text),
                 LOG_TEXT("next", "the restore continues from an earlier base backup"),
                 LOG_NUMBER("index", source->point.base->index));

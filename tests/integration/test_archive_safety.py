@@ -193,7 +193,7 @@ class Copies(SafetyCase):
             self.assertRegex(restore.stderr, "checksum mismatch in the received file.*an earlier base backup")
             self.assertEqual(facts_of(restore.stdout)["stocks"], "1001")
 
-    def test_a_restore_falls_back_from_a_wrong_record(self) -> None:
+    def archive_a_wrong_record(self) -> tuple[Cluster, int]:
         """The checksums are valid, so only the replay or the verification of the records finds it."""
         cluster = self.open_cluster(1)
         node = cluster.leader()
@@ -207,8 +207,64 @@ class Copies(SafetyCase):
         self.wait_base(index)
         archiver.wait_durable(index)
         archiver.stop()
+        return cluster, index
+
+    def test_a_restore_falls_back_from_a_wrong_record(self) -> None:
+        self.archive_a_wrong_record()
         self.assertRegex(self.restore(self.archive, self.new_cluster(1).nodes[0]).stderr, "inconsistent.*earlier base")
         self.assertEqual(self.restored_mugs(), 2)
+        check = self.command("check", status=1)
+        self.assertRegex(check.stderr, r"(?s)although an earlier one can.*but its latest point was restored")
+        self.assertFalse(self.archive.joinpath("checks").exists())
+
+    def test_nothing_is_pruned_behind_a_wrong_record(self) -> None:
+        cluster, index = self.archive_a_wrong_record()
+        archiver = self.archiver(cluster, *PRUNING)
+        archiver.wait_log("although an earlier one can")
+        self.assertGreater(archiver.metric("damage_total"), 0)
+        archiver.stop()
+        clock = Clock()
+        clock.set(DAY)
+        prune = self.expect(read_archive("prune", self.archive, "--keep", "1s", env=clock.env), 1)
+        self.assertIn("although an earlier one can", prune.stderr)
+        self.assertLess(index_of(self.bases()[0]), index)
+        self.assertEqual(self.restored_mugs(), 2)
+
+    def test_pruning_without_a_trial_restore_must_be_asked_for(self) -> None:
+        cluster = self.open_cluster(1)
+        self.archive_mugs(cluster, 1)
+        first = self.bases()[0]
+        missing = ("--holdfastd", WORK.new("empty") / "holdfastd")
+        archiver = self.archiver(cluster, *PRUNING, *missing)
+        archiver.wait_log("warning: no base backup will be pruned")
+        archiver.wait_log("pruning failed and will be retried: cannot try a restore")
+        self.set_mugs(cluster, 2, archiver)
+        archiver.stop()
+        self.assertTrue(first.exists())
+        archiver = self.archiver(cluster, *PRUNING, *missing, "--no-restore")
+        wait_until(lambda: not first.exists(), archiver.log, 60)
+
+    def test_a_trial_restore_does_not_delay_a_stop(self) -> None:
+        scratch = WORK.new("scratch")
+        program = WORK.new("program") / "holdfastd"
+        program.write_text("#!/bin/sh\necho the trial has begun >&2\nexec sleep 600\n")
+        program.chmod(0o755)
+        archiver = self.archiver(self.open_cluster(1), *PRUNING, "--holdfastd", program, "--scratch", scratch)
+        archiver.wait_log("the trial has begun")
+        archiver.stop()
+        self.assertEqual(list(scratch.iterdir()), [])
+
+    def test_a_trial_restore_removes_what_a_killed_one_has_left(self) -> None:
+        self.archive_mugs(self.open_cluster(1), 1)
+        scratch = WORK.new("scratch")
+        for name in ("holdfast-trial-killed", "holdfast-trial-in-use", "other"):
+            (scratch / name).mkdir()
+            (scratch / name / "lock").touch()
+        in_use = os.open(scratch / "holdfast-trial-in-use", os.O_RDONLY)
+        self.addCleanup(os.close, in_use)
+        fcntl.flock(in_use, fcntl.LOCK_EX)
+        self.command("check", "--scratch", scratch)
+        self.assertEqual({path.name for path in scratch.iterdir()}, {"holdfast-trial-in-use", "other"})
 
     def test_check_reports_an_old_loss_and_restores_the_latest_point(self) -> None:
         cluster = self.open_cluster(1)
@@ -558,7 +614,7 @@ class Clocks(SafetyCase):
         archiver.stop()
         first = self.bases()[0]
         # This archiver reviews the archive once, at its start.
-        slow = self.archiver(cluster, "--keep", "2s", "--interval", "10m")
+        slow = self.archiver(cluster, "--keep", "2s", "--interval", "10m", "--no-restore")
         wait_until(lambda: not first.exists(), slow.log, 4)
 
 

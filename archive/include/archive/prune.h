@@ -22,6 +22,11 @@ struct archive_retention {
     /* If `ages` is NULL, an operator has confirmed this time. Ages then follow from the times that
      * the objects carry, and every timeline is pruned. */
     int64_t now_ms;
+
+    /* Restores a point before base backups are removed behind it. Fails unless the point's own base
+     * backup gives a sound ledger. NULL: checksums must suffice. */
+    bool (*try_restore)(void *context, const struct archive_point *point, struct error *error);
+    void *context;
 };
 
 struct archive_pruned {
@@ -32,7 +37,8 @@ struct archive_pruned {
 
 /* Keeps what is needed to restore the last keep_ms, and the last point of every timeline. Removes
  * nothing if a base backup that it would keep is incomplete, or if the one that replaces earlier
- * ones is damaged. An archiver's catalog must have passed archive_divergence_find. */
+ * ones is damaged or fails try_restore. An archiver's catalog must have passed
+ * archive_divergence_find. */
 bool archive_prune(struct archive_store *store, const struct archive_catalog *catalog,
                    const struct archive_retention *retention, struct archive_pruned *pruned,
                    struct error *error);

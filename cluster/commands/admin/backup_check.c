@@ -6,6 +6,8 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
 #include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,6 +15,8 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
+
+#define POLL_MS 100
 
 /* What is said there of a node is not meant for this. */
 static char **environment_without_options(void)
@@ -54,10 +58,24 @@ static const char *value_of(char *line, const char *name)
     return is_named ? line + len + strspn(line + len, " ") : "";
 }
 
-static void read_facts(FILE *output, struct backup_facts *facts, struct error *finding)
+/* False if it was cancelled first. */
+static bool wait_for_output(FILE *output, const atomic_bool *cancelled)
+{
+    struct pollfd readable = {.fd = fileno(output), .events = POLLIN};
+    while (cancelled != NULL && !atomic_load(cancelled)) {
+        if (poll(&readable, 1, POLL_MS) > 0) {
+            return true;
+        }
+    }
+    return cancelled == NULL;
+}
+
+static void read_facts(FILE *output, const atomic_bool *cancelled, struct backup_facts *facts,
+                       struct error *finding)
 {
     char line[1024];
-    while (fgets(line, sizeof line, output) != NULL) {
+    setvbuf(output, NULL, _IONBF, 0); /* poll does not see a buffer */
+    while (wait_for_output(output, cancelled) && fgets(line, sizeof line, output) != NULL) {
         const char *value;
         if (*(value = value_of(line, "stocks")) != '\0') {
             facts->stocks = strtoull(value, NULL, 10);
@@ -65,6 +83,8 @@ static void read_facts(FILE *output, struct backup_facts *facts, struct error *f
             facts->orders = strtoull(value, NULL, 10);
         } else if (*(value = value_of(line, "history_rows")) != '\0') {
             facts->history_rows = strtoull(value, NULL, 10);
+        } else if (*(value = value_of(line, "skipped_bases")) != '\0') {
+            facts->skipped_bases = strtoull(value, NULL, 10);
         } else if (*(value = value_of(line, "digest")) != '\0') {
             snprintf(facts->digest, sizeof facts->digest, "%.32s", value);
         } else if (strncmp(value = value_of(line, "sound"), "no: ", 4) == 0) {
@@ -73,7 +93,8 @@ static void read_facts(FILE *output, struct backup_facts *facts, struct error *f
     }
 }
 
-bool backup_run_holdfastd(char *const *argv, struct backup_facts *facts, struct error *error)
+bool backup_run_holdfastd(char *const *argv, const atomic_bool *cancelled,
+                          struct backup_facts *facts, struct error *error)
 {
     const char *program = argv[0];
     struct error finding = {0};
@@ -91,7 +112,10 @@ bool backup_run_holdfastd(char *const *argv, struct backup_facts *facts, struct 
         close(ends[0]);
         return started ? error_set(error, "cannot open a pipe: out of memory") : false;
     }
-    read_facts(output, facts, &finding);
+    read_facts(output, cancelled, facts, &finding);
+    if (cancelled != NULL && atomic_load(cancelled)) {
+        kill(pid, SIGKILL);
+    }
     fclose(output);
     while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
     }
@@ -109,5 +133,5 @@ bool backup_check(const char *program, const char *directory, struct backup_fact
                   struct error *error)
 {
     char *const argv[] = {(char *)program, (char *)"--check-backup", (char *)directory, NULL};
-    return backup_run_holdfastd(argv, facts, error);
+    return backup_run_holdfastd(argv, NULL, facts, error);
 }

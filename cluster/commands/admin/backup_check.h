@@ -5,6 +5,7 @@
 #ifndef CLUSTER_BACKUP_CHECK_H
 #define CLUSTER_BACKUP_CHECK_H
 
+#include <stdatomic.h>
 #include <stdint.h>
 
 #include "base/error.h"
@@ -13,6 +14,7 @@ struct backup_facts {
     uint64_t stocks;
     uint64_t orders;
     uint64_t history_rows;
+    uint64_t skipped_bases; /* of an archive, because they could not be restored */
     char digest[33];
 };
 
@@ -20,7 +22,9 @@ struct backup_facts {
  * tell. */
 bool backup_check(const char *program, const char *directory, struct backup_facts *facts,
                   struct error *error);
-/* The same for any arguments with which holdfastd prints those facts, such as --restore. */
-bool backup_run_holdfastd(char *const *argv, struct backup_facts *facts, struct error *error);
+/* The same for any arguments with which holdfastd prints those facts, such as --restore. Kills it
+ * once *cancelled is set; that may be NULL. */
+bool backup_run_holdfastd(char *const *argv, const atomic_bool *cancelled,
+                          struct backup_facts *facts, struct error *error);
 
 #endif

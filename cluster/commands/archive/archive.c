@@ -129,7 +129,8 @@ static void run_archive(struct verb *verb)
 {
     struct listening listening = {0};
     struct error error;
-    archiver.verb = verb;
+    archiver.verb = archiver.trial.verb = verb;
+    archiver.trial.cancelled = &archiver.is_stopping;
     int signals = catch_signals(&error);
     if (signals < 0 || !open_stores(verb->arguments.operands[0], &error) ||
         (metrics_address != NULL && !listening_open(&listening, metrics_address, &error))) {
@@ -137,6 +138,9 @@ static void run_archive(struct verb *verb)
     } else if (verb_open(verb) && verb_split_endpoints(verb, &archiver.endpoints)) {
         if (listening.count > 0) {
             verb_note(verb, "serving /metrics on port %u", listening.port);
+        }
+        if (archiver.keep_ms != 0 && !trial_restore_is_possible(&archiver.trial, &error)) {
+            verb_note(verb, "warning: no base backup will be pruned: %s", error.text);
         }
         initialize_state();
         run_threads(signals, &listening);
@@ -177,6 +181,8 @@ const struct subcommand archive_subcommand = {
                 DURATION_OPTION("interval", &archiver.interval_ms, 10, 600000,
                                 "Time between log uploads (default: 1s, or 5s for a bucket)"),
                 TEXT_OPTION("metrics-address", &metrics_address, "HOST:PORT", LIMIT_ADDRESS_BYTES,
-                            "Serve /metrics and /healthz at this address")),
+                            "Serve /metrics and /healthz at this address"),
+                TRIAL_RESTORE_OPTIONS(archiver.trial,
+                                      "Prune without a trial restore, relying on checksums")),
     .run = run_archive,
 };

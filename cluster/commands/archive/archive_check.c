@@ -3,25 +3,18 @@
  * restore the end of the current timeline into a temporary directory. Damage in older objects does
  * not prevent that attempt, and both results are reported.
  */
-#include <errno.h>
-#include <ftw.h>
 #include <inttypes.h>
-#include <signal.h>
-#include <stdlib.h>
 
 #include "archive/maintain.h"
 #include "cli/subcommand.h"
-#include "commands/admin/backup_check.h"
 #include "open_archive.h"
 #include "output/readable.h"
 #include "output/table.h"
-#include "playground/playground_program.h"
+#include "trial_restore.h"
 
 #define MAX_REPORTED 100
 
-static const char *program_option;
-static const char *scratch;
-static bool skips_restore;
+static struct trial_restore trial;
 static const char *timeline_option;
 static struct archive_target target;
 
@@ -29,7 +22,6 @@ struct check {
     struct verb *verb;
     struct archive_findings findings;
     struct archive_point point;
-    struct backup_facts facts;
 };
 
 /* ---- the objects ---- */
@@ -63,57 +55,19 @@ static bool verify_objects(struct check *check, struct archive_store *store,
 
 /* ---- the trial restore ---- */
 
-static int remove_one(const char *path, const struct stat *status, int kind, struct FTW *place)
+static bool try_restore(struct check *check, struct error *error)
 {
-    (void)status;
-    (void)kind;
-    (void)place;
-    return remove(path);
-}
-
-static void outlast_signal(int number)
-{
-    (void)number;
-}
-
-static bool restore_into(struct check *check, char *program, char *destination, char *directory,
-                         struct error *error)
-{
-    char timeline[17];
-    char until[24];
-    snprintf(timeline, sizeof timeline, "%016" PRIx64, check->point.timeline->id);
-    snprintf(until, sizeof until, "%" PRIu64, check->point.last_index);
-    /* The node is never started, so nothing listens at its address. */
-    char *const argv[] = {
-        program,  "--restore", destination, "--timeline", timeline,         "--until",        until,
-        "--data", directory,   "--id",      "1",          "--peer-address", "127.0.0.1:7071", NULL};
-    /* Ctrl-C reaches holdfastd too. This process stays to remove the copy of the ledger. */
-    void (*before)(int) = signal(SIGINT, outlast_signal);
-    bool restored = backup_run_holdfastd(argv, &check->facts, error);
-    signal(SIGINT, before);
-    return restored;
-}
-
-/* Fails with ERROR_ARGUMENT if it could not be tried. */
-static bool try_restore(struct check *check, char *program, struct error *error)
-{
-    struct verb *verb = check->verb;
-    const char *temporary = getenv("TMPDIR");
-    const char *parent = scratch != NULL                             ? scratch
-                         : temporary != NULL && temporary[0] != '\0' ? temporary
-                                                                     : "/var/tmp";
-    char directory[PATH_MAX];
-    snprintf(directory, sizeof directory, "%s/holdfast-check-XXXXXX", parent);
-    if (mkdtemp(directory) == NULL) {
-        return error_refuse(error, ERROR_ARGUMENT,
-                            "cannot create a directory in %s: %s; choose another with --scratch",
-                            parent, strerror(errno));
+    struct error damage;
+    if (!trial_restore_run(&trial, &check->point, error)) {
+        return false;
     }
-    bool restored = restore_into(check, program, verb->arguments.operands[0], directory, error);
-    if (nftw(directory, remove_one, 16, FTW_DEPTH | FTW_PHYS) != 0) {
-        verb_note(verb, "warning: cannot remove %s: %s", directory, strerror(errno));
+    /* A base backup with damaged objects has been reported already. */
+    if (check->findings.damage_count == 0 &&
+        !trial_restore_used_base(&trial, &check->point, &damage)) {
+        check->findings.damage_count++;
+        report_damage(check, damage.text);
     }
-    return restored || error_wrap(error, "the trial restore failed");
+    return true;
 }
 
 /* ---- the result ---- */
@@ -124,9 +78,9 @@ static void put_result(struct json *json, const struct check *check, const char 
     json_field_text(json, "timeline", timeline);
     json_field_uint(json, "log_index", check->point.last_index);
     json_field_uint(json, "bytes", check->findings.bytes_read);
-    json_field_bool(json, "restored", !skips_restore);
+    json_field_bool(json, "restored", !trial.is_skipped);
     json_field_uint(json, "problems", check->findings.damage_count);
-    json_field_text(json, "digest", check->facts.digest);
+    json_field_text(json, "digest", trial.facts.digest);
     json_object_end(json);
 }
 
@@ -145,7 +99,7 @@ static void print_result(const struct check *check)
         printf("All objects are intact (%s).\n", readable_size(check->findings.bytes_read, size));
     }
     printf("Timeline %s %s index %" PRIu64 " (%s).\n", id,
-           skips_restore ? "is complete up to" : "was restored and verified up to",
+           trial.is_skipped ? "is complete up to" : "was restored and verified up to",
            check->point.last_index,
            archive_time_text(timeline->ranges[timeline->range_count - 1].last_ms, time));
 }
@@ -158,7 +112,7 @@ static void fail_damaged(const struct check *check, const struct error *failure)
     if (failure != NULL) {
         verb_note(check->verb, "%s", failure->text);
         latest = ", and its latest point was not restored";
-    } else if (!skips_restore) {
+    } else if (!trial.is_skipped) {
         print_result(check);
         stdout_flush();
         latest = ", but its latest point was restored and verified";
@@ -174,12 +128,10 @@ static void check_archive(struct verb *verb, struct archive_store *store,
                           const struct archive_catalog *catalog)
 {
     struct check check = {.verb = verb};
-    char program[PATH_MAX];
     struct error error;
-    if (!skips_restore &&
-        !playground_find_program(PLAYGROUND_HOLDFASTD, program_option, program, &error)) {
-        verb_fail(verb, EXIT_CODE_USAGE, "cannot try a restore: %s; or use --no-restore",
-                  error.text);
+    trial.verb = verb;
+    if (!trial_restore_is_possible(&trial, &error)) {
+        fail_with_archive_error(verb, &error);
         return;
     }
     if (target.timeline != 0 && !archive_require_timeline(catalog, target.timeline, &error)) {
@@ -190,7 +142,7 @@ static void check_archive(struct verb *verb, struct archive_store *store,
         return;
     }
     bool is_chosen = archive_choose(catalog, &target, &check.point, &error);
-    bool has_passed = is_chosen && (skips_restore || try_restore(&check, program, &error));
+    bool has_passed = is_chosen && (trial.is_skipped || try_restore(&check, &error));
     if (check.findings.damage_count > 0) {
         fail_damaged(&check, has_passed ? NULL : &error);
         return;
@@ -225,13 +177,8 @@ const struct subcommand archive_check_subcommand = {
                "archive is damaged, its timelines have diverged or it cannot be restored, and 3 if "
                "it cannot be read. The latest point is tried even if objects are damaged.",
     .examples = "holdfast archive check /mnt/backup/holdfast\n",
-    .options =
-        OPTIONS(FLAG_OPTION("no-restore", &skips_restore, "Verify the objects only"),
-                TEXT_OPTION("timeline", &timeline_option, "HEX", LIMIT_ID_BYTES,
-                            "The timeline to restore (default: the current one)"),
-                TEXT_OPTION("scratch", &scratch, "DIR", PATH_MAX / 2,
-                            "Where to restore (default: $TMPDIR, then /var/tmp)"),
-                TEXT_OPTION("holdfastd", &program_option, "PROGRAM", PATH_MAX,
-                            "Path to holdfastd (default: next to this program, then $PATH)")),
+    .options = OPTIONS(TEXT_OPTION("timeline", &timeline_option, "HEX", LIMIT_ID_BYTES,
+                                   "The timeline to restore (default: the current one)"),
+                       TRIAL_RESTORE_OPTIONS(trial, "Verify the objects only")),
     .run = run_check,
 };

@@ -7,10 +7,12 @@
 #include "open_archive.h"
 #include "output/readable.h"
 #include "output/table.h"
+#include "trial_restore.h"
 
 #define MAX_KEEP_MS (36500 * INT64_C(86400000))
 
 static int64_t keep_ms;
+static struct trial_restore trial;
 
 static void put_result(struct json *json, const struct archive_pruned *pruned)
 {
@@ -21,13 +23,24 @@ static void put_result(struct json *json, const struct archive_pruned *pruned)
     json_object_end(json);
 }
 
+static bool try_restore(void *context, const struct archive_point *point, struct error *error)
+{
+    return trial_restore_run(context, point, error) &&
+           trial_restore_used_base(context, point, error);
+}
+
 static void prune(struct verb *verb, struct archive_store *store,
                   const struct archive_catalog *catalog)
 {
-    const struct archive_retention retention = {.keep_ms = keep_ms, .now_ms = clock_wall_ms()};
+    const struct archive_retention retention = {.keep_ms = keep_ms,
+                                                .now_ms = clock_wall_ms(),
+                                                .try_restore =
+                                                    trial.is_skipped ? NULL : try_restore,
+                                                .context = &trial};
     struct archive_pruned pruned;
     struct error error;
     char time[ARCHIVE_TIME_TEXT_BYTES];
+    trial.verb = verb;
     if (!archive_prune(store, catalog, &retention, &pruned, &error)) {
         fail_with_archive_error(verb, &error);
     } else if (verb->output == OUTPUT_JSON) {
@@ -56,13 +69,15 @@ const struct subcommand archive_prune_subcommand = {
     .operands = "DEST",
     .summary = "Remove what is not needed to restore the last --keep, as this machine's clock "
                "measures it. Check that clock first. No cluster is needed.",
-    .details = "The archiver counts only the time during which it runs, so it keeps more after an "
-               "outage. This command prunes every timeline at once, but never its last point. It "
-               "first verifies the oldest base backup that stays, and exits with status 1 if that "
-               "is damaged.",
+    .details =
+        "The archiver counts only the time during which it runs, so it keeps more after an "
+        "outage. This command prunes every timeline at once, but never its last point. It "
+        "first verifies and restores the oldest base backup that stays, and prunes nothing if that "
+        "fails.",
     .examples = "holdfast archive prune /mnt/backup/holdfast --keep 30d\n",
-    .options = OPTIONS(DURATION_OPTION("keep", &keep_ms, 1000, MAX_KEEP_MS,
-                                       "How far back a restore must reach (required)",
-                                       .needs_unit = true)),
+    .options = OPTIONS(
+        DURATION_OPTION("keep", &keep_ms, 1000, MAX_KEEP_MS,
+                        "How far back a restore must reach (required)", .needs_unit = true),
+        TRIAL_RESTORE_OPTIONS(trial, "Prune without a trial restore, relying on checksums")),
     .run = run_prune,
 };

@@ -19,6 +19,7 @@
 #include "archive/catalog.h"
 #include "cli/verb.h"
 #include "commands/admin/every_node.h"
+#include "trial_restore.h"
 
 #define NODE_TIMEOUT_MS 5000
 
@@ -85,6 +86,7 @@ struct archiver {
     uint64_t destination_hash;
     struct archive_store *log_store;
     struct archive_store *base_store;
+    struct trial_restore trial; /* for pruning */
 
     atomic_bool is_stopping;
     atomic_bool is_cancelled; /* the last log segment has had its time, too */

@@ -20,6 +20,7 @@
 #define FIRST_REVIEW_MS  30000 /* notices a second archiver soon after the start */
 #define FIRST_RETRY_MS   500
 #define MAX_RETRY_MS     30000
+#define TRIAL_RETRY_MS   (INT64_C(60) * 60 * 1000)
 /* Only the node of the previous base backup shares its files, so it is worth waiting for. */
 #define SAME_NODE_PATIENCE_MS 90000
 
@@ -37,6 +38,9 @@ struct bases {
     int64_t aged_ms;             /* monotonic; when the ages last advanced */
     bool has_checked_inherited;  /* the base backup that this process found at its start */
     struct archive_base damaged; /* that one, if it failed the check */
+
+    struct error trial_failure;
+    int64_t trial_retry_ms; /* monotonic; until then, that failure stands */
 };
 
 /* ---- ages ---- */
@@ -279,11 +283,34 @@ static bool take_base(struct bases *bases, struct error *error)
 
 /* ---- the thread ---- */
 
+/* A restore costs too much to be repeated at every review. */
+static bool try_restore(void *context, const struct archive_point *point, struct error *error)
+{
+    struct bases *bases = context;
+    struct archiver *archiver = bases->archiver;
+    struct error *failure = &bases->trial_failure;
+    if (archiver_now_ms() >= bases->trial_retry_ms) {
+        if (trial_restore_run(&archiver->trial, point, failure) &&
+            trial_restore_used_base(&archiver->trial, point, failure)) {
+            return true;
+        }
+        bases->trial_retry_ms =
+            archiver_now_ms() +
+            (archiver->base_every_ms < TRIAL_RETRY_MS ? archiver->base_every_ms : TRIAL_RETRY_MS);
+    }
+    *error = *failure;
+    return false;
+}
+
 static void prune(struct bases *bases, bool has_new_base)
 {
     struct archiver *archiver = bases->archiver;
-    const struct archive_retention retention = {
-        .keep_ms = archiver->keep_ms, .ages = &bases->ages, .timeline = bases->timeline};
+    const struct archive_retention retention = {.keep_ms = archiver->keep_ms,
+                                                .ages = &bases->ages,
+                                                .timeline = bases->timeline,
+                                                .try_restore =
+                                                    archiver->trial.is_skipped ? NULL : try_restore,
+                                                .context = bases};
     struct archive_pruned pruned;
     struct error error;
     if (has_new_base) {
@@ -294,7 +321,9 @@ static void prune(struct bases *bases, bool has_new_base)
          !(archive_catalog_load(archiver->base_store, &bases->catalog, &error) &&
            archive_divergence_find(archiver->base_store, &bases->catalog, &error))) ||
         !archive_prune(archiver->base_store, &bases->catalog, &retention, &pruned, &error)) {
-        archiver_task_failed(archiver, TASK_PRUNE, &error);
+        if (!atomic_load(&archiver->is_stopping)) {
+            archiver_task_failed(archiver, TASK_PRUNE, &error);
+        }
         return;
     }
     archiver_task_succeeded(archiver, TASK_PRUNE);

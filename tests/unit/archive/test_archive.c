@@ -673,6 +673,37 @@ static void refuses_times_if_a_lost_step_cannot_be_placed(void **state)
     assert_true(choose((struct archive_target){0}));
 }
 
+static bool fail_first_restore(void *context, const struct archive_point *tried, struct error *out)
+{
+    point = *tried;
+    return ++*(int *)context > 1 || error_refuse(out, ERROR_DAMAGED, "a wrong record");
+}
+
+static void prunes_only_behind_a_point_that_was_restored(void **state)
+{
+    (void)state;
+    int restores = 0;
+    const struct archive_retention retention = {.keep_ms = FUTURE - 25000,
+                                                .now_ms = FUTURE,
+                                                .try_restore = fail_first_restore,
+                                                .context = &restores};
+    put_base(OLD, 10);
+    put_log(11, 22);
+    put_base(OLD, 20);
+    put_log(23, 30);
+    put_base(OLD, 30);
+    load();
+    assert_false(archive_prune(store, &catalog, &retention, &pruned, &error));
+    assert_int_equal(point.base->index, 20);
+    assert_int_equal(point.last_index, 22);
+    expect_restore((struct archive_target){.index = 19}, 10, 19);
+    assert_true(archive_prune(store, &catalog, &retention, &pruned, &error));
+    assert_int_equal(pruned.bases, 1);
+    load();
+    assert_true(archive_prune(store, &catalog, &retention, &pruned, &error));
+    assert_int_equal(restores, 2); /* none if there is nothing to remove */
+}
+
 static void refuses_other_directories(void **state)
 {
     (void)state;
@@ -724,6 +755,7 @@ int main(void)
         TEST(an_older_copy_that_is_added_last_diverges),
         TEST(recovers_a_lost_step_from_the_names_of_segments),
         TEST(refuses_times_if_a_lost_step_cannot_be_placed),
+        TEST(prunes_only_behind_a_point_that_was_restored),
         TEST(refuses_other_directories),
         TEST(refuses_invalid_destinations),
     };
