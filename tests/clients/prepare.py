@@ -16,6 +16,7 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "console"))
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "interop"))
+import browser
 import medusa_package
 import user
 from medusa_package import run
@@ -139,6 +140,7 @@ STEPS = {
     "Node.js client": node_client,
     "Medusa module": medusa_package.built_module,
     "OpenAPI validator": lambda: tools.python_with(tools.OPENAPI_VALIDATOR),
+    "Playwright": browser.install,
     "axe-core": user.axe_source,
 }
 

@@ -213,7 +213,7 @@ def picture(page: browser.Page, directory: pathlib.Path, name: str) -> None:
             page.resize(*size)
             page.set_colours(colours)
             page.settled("null")
-            page.screenshot(directory / f"{name}-{screen}-{colours}.png")
+            page.tab.screenshot(path=directory / f"{name}-{screen}-{colours}.png")
 
 
 def take_screenshots(address: str, directory: pathlib.Path, names: list[str]) -> None:

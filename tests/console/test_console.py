@@ -135,7 +135,7 @@ class Pages(Console):
         self.call("Execute", execute(*(set_stock(sku, 1, str(uuid.uuid4()), warehouse=8) for sku in skus)))
         page = self.open("#/stocks?warehouse=8")
         page.wait("document.querySelectorAll('main tbody tr').length === 100")
-        page.run("{ const real = URL.createObjectURL; URL.createObjectURL = (blob) => { blob.text().then((text) => (window.saved = text)); return real(blob) } }")
+        page.run("{ const real = URL.createObjectURL; URL.createObjectURL = (blob) => { blob.text().then((text) => (window.saved = text)); return real(blob) } }; 0")
         page.click("button", "CSV")
         lines = page.wait("window.saved").removeprefix("\ufeff").splitlines()
         self.assertEqual([line.split(",")[0] for line in lines], ["sku", *skus])
@@ -275,15 +275,11 @@ class Changes(Console):
         """The next answers to AdjustStock don't arrive, though the node has given them. Returns the list of requests."""
         requests = []
 
-        def on_answer(params):
-            requests.append(json.loads(params["request"]["postData"]))
-            if len(requests) <= count:
-                page.send("Fetch.failRequest", requestId=params["requestId"], errorReason="ConnectionReset")
-            else:
-                page.send("Fetch.continueRequest", requestId=params["requestId"])
+        def is_lost(request):
+            requests.append(request)
+            return len(requests) <= count
 
-        page.on["Fetch.requestPaused"] = on_answer
-        page.call("Fetch.enable", patterns=[{"urlPattern": "*/AdjustStock", "requestStage": "Response"}])
+        page.lose_replies(["AdjustStock"], is_lost)
         return requests
 
     def add_five(self, page):
@@ -312,7 +308,7 @@ class Changes(Console):
         page.wait_text("could not be confirmed", "dialog")
         page.press("Escape")
         page.wait_text("could not be confirmed", "#notices")
-        page.call("Fetch.disable")
+        page.tab.unroute_all(behavior="wait")
         page.reload()
         page.wait_text("kept: Add 5", "#notices")
         page.click("#notices button", "Retry")
@@ -429,7 +425,7 @@ class Live(Console):
             page.wait("document.querySelector('#health.good')")
         self.call("AdjustStock", adjust_stock("live", 7, "live-1", reason="SEEN_AT_ONCE"))
         for page in (first, second):
-            page.call("Page.bringToFront")  # what nobody sees is not read anew
+            page.tab.bring_to_front()  # what nobody sees is not read anew
             page.wait_text("SEEN_AT_ONCE", "main")
             streams = page.run("performance.getEntriesByType('resource').filter((each) => each.name.endsWith('/Watch')).length")
             self.assertEqual(streams, 0, "the shared worker has the stream")

@@ -625,9 +625,14 @@ class Guards(Case):
         self.user.press("Adjust")
         self.user.fill(units=5, reason="FOUND")
         self.preview("20 25")
-        self.page.call("Input.dispatchKeyEvent", type="keyDown", key="Enter", text="\r", autoRepeat=True)
-        self.page.call("Input.dispatchKeyEvent", type="keyUp", key="Enter")
-        self.page.click("dialog .preview button", "Add 5", count=2)
+        tab = self.page.tab
+        # Playwright's keyboard cannot repeat a key without pressing it first.
+        devtools = tab.context.new_cdp_session(tab)
+        devtools.send("Input.dispatchKeyEvent", {"type": "keyDown", "key": "Enter", "text": "\r", "autoRepeat": True})
+        tab.keyboard.up("Enter")
+        self.page.locate("dialog .preview button", "Add 5").hover()
+        tab.mouse.down(click_count=2)  # only the second click of a double click
+        tab.mouse.up(click_count=2)
         self.assertIs(self.page.settled("document.querySelector('dialog .preview .first').disabled"), False)
         self.assertEqual(self.user.sent, [])
         self.apply("Add 5", "25 on hand now")

@@ -43,17 +43,11 @@ class User:
     def lose_first_replies(self) -> None:
         """From now on the node executes each command, but its reply arrives only when the console retries."""
 
-        def on_reply(params: dict[str, Any]) -> None:
-            request = json.loads(params["request"]["postData"])
+        def is_lost(request: dict[str, Any]) -> bool:
             self.sent.append(request)
-            if request.get("resent"):
-                self.page.send("Fetch.continueRequest", requestId=params["requestId"])
-            else:
-                self.page.send("Fetch.failRequest", requestId=params["requestId"], errorReason="ConnectionReset")
+            return not request.get("resent")
 
-        patterns = [{"urlPattern": f"*.Ledger/{name}", "requestStage": "Response"} for name in COMMANDS.split()]
-        self.page.on["Fetch.requestPaused"] = on_reply
-        self.page.call("Fetch.enable", patterns=patterns)
+        self.page.lose_replies(COMMANDS.split(), is_lost)
 
     def visit(self, address: str, text: str) -> None:
         """Opens a page anew, and waits until it shows this text."""
@@ -91,7 +85,7 @@ class User:
             where = self.page.wait(direction)
             if where == "here":
                 return
-            self.page.press("Tab", browser.SHIFT if where == "behind" else 0)
+            self.page.press("Shift+Tab" if where == "behind" else "Tab")
         raise AssertionError(f"the keyboard does not reach {target}")
 
     def activate(self, selector: str, text: str = "", key: str = "Enter") -> None:
@@ -154,12 +148,9 @@ class User:
                 self.page.press("ArrowDown")
 
     def choose_file(self, button: str, path: pathlib.Path) -> None:
-        opened: list[dict[str, Any]] = []
-        self.page.on["Page.fileChooserOpened"] = opened.append
-        self.page.call("Page.setInterceptFileChooserDialog", enabled=True)
-        self.press(button)
-        self.page.wait_for(lambda: opened, "the file chooser opens")
-        self.page.call("DOM.setFileInputFiles", files=[str(path)], backendNodeId=opened[0]["backendNodeId"])
+        with self.page.tab.expect_file_chooser() as chooser:
+            self.press(button)
+        chooser.value.set_files(path)
 
     def problems(self) -> list[str]:
         """The serious findings of axe-core in the open dialog or else the page, and whether either is too wide."""

@@ -205,6 +205,12 @@ def python_package(name, version):
     sys.path.append(str(cached(f"{name}-{version}", install)))
 
 
+def python_packages(*requirements):
+    """Makes these packages and their dependencies importable, in preference to the system's."""
+    environment = python_with(*requirements).parents[1]
+    sys.path.insert(0, str(next(environment.glob("lib/python*/site-packages"))))
+
+
 def python_with(*requirements):
     """Returns the interpreter of a virtual environment that has these packages and their dependencies."""
 
