@@ -85,8 +85,11 @@ struct file_copy {
 static bool take_part(void *context, struct bytes data, struct error *error)
 {
     struct file_copy *copy = context;
-    return checkpoint_receiver_take(copy->receiver, data, error) == CHECKPOINT_TAKEN &&
-           restore_progress_add(&copy->progress, data.len, error);
+    enum checkpoint_taken taken = checkpoint_receiver_take(copy->receiver, data, error);
+    if (taken != CHECKPOINT_TAKEN && taken != CHECKPOINT_FAILED) {
+        error->kind = ERROR_DAMAGED;
+    }
+    return taken == CHECKPOINT_TAKEN && restore_progress_add(&copy->progress, data.len, error);
 }
 
 static bool copy_files(struct restore *restore, struct error *error)
@@ -284,6 +287,9 @@ static void tell_done(const struct restore *restore, const struct backup_finding
     char time[TIME_TEXT_BYTES];
     char passed[64];
     print_duration(build_wall_ms() - point_ms, passed, sizeof passed);
+    if (source->skipped_bases > 0) {
+        printf("skipped_bases   %zu\n", source->skipped_bases);
+    }
     backup_tell(&source->copy, findings);
     printf("ledger_time     %s\n", new_cluster_time_text(findings->ledger_time_ms, time));
     printf("new_timeline    %016" PRIx64 "\n", restore->timeline.id);

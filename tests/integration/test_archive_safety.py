@@ -14,7 +14,7 @@ import harness  # first: it finds grpcio and the stubs
 
 # isort: split
 import grpc
-from archive_faults import Clock, damage_before_archiving, flip
+from archive_faults import Clock, damage_before_archiving, flip, unreadable
 from archives import Archiver, read_archive, timelines
 from harness import HOLDFASTD_NEXT, WORK, seconds, wait_until
 from holdfast.v1 import cluster_pb2
@@ -174,7 +174,26 @@ class Copies(SafetyCase):
         self.assertIn("is damaged, so a new one is taken", archiver.log())
         self.assertEqual(self.restore(self.archive, self.new_cluster(1).nodes[0]).stderr, "")
 
-    def test_a_restore_falls_back_from_a_wrong_record(self) -> None:
+    def test_a_restore_falls_back_from_whatever_fails_in_copying(self) -> None:
+        cluster = self.open_cluster(1)
+        self.archive_mugs(cluster, 1)
+        index = self.fill_table(cluster)
+        archiver = self.archiver(cluster, "--base-every", "1s")
+        self.wait_base(index)
+        archiver.wait_durable(index)
+        archiver.stop()
+        table = largest(self.archive.glob("chunks/*"))
+        with self.subTest("a bad sector"):
+            restore = self.restore(self.archive, self.new_cluster(1).nodes[0], environment=unreadable(table))
+            self.assertRegex(restore.stderr, "Input/output error.*an earlier base backup")
+            self.assertEqual(facts_of(restore.stdout)["stocks"], "1001")
+        with self.subTest("a file that differs from the node's description"):
+            damage_before_archiving(self.archive, self.bases()[-1], table, 1000, in_transit=True)
+            restore = self.restore(self.archive, self.new_cluster(1).nodes[0])
+            self.assertRegex(restore.stderr, "checksum mismatch in the received file.*an earlier base backup")
+            self.assertEqual(facts_of(restore.stdout)["stocks"], "1001")
+
+    def archive_a_wrong_record(self) -> tuple[Cluster, int]:
         """The checksums are valid, so only the replay or the verification of the records finds it."""
         cluster = self.open_cluster(1)
         node = cluster.leader()
@@ -188,8 +207,64 @@ class Copies(SafetyCase):
         self.wait_base(index)
         archiver.wait_durable(index)
         archiver.stop()
+        return cluster, index
+
+    def test_a_restore_falls_back_from_a_wrong_record(self) -> None:
+        self.archive_a_wrong_record()
         self.assertRegex(self.restore(self.archive, self.new_cluster(1).nodes[0]).stderr, "inconsistent.*earlier base")
         self.assertEqual(self.restored_mugs(), 2)
+        check = self.command("check", status=1)
+        self.assertRegex(check.stderr, r"(?s)although an earlier one can.*but its latest point was restored")
+        self.assertFalse(self.archive.joinpath("checks").exists())
+
+    def test_nothing_is_pruned_behind_a_wrong_record(self) -> None:
+        cluster, index = self.archive_a_wrong_record()
+        archiver = self.archiver(cluster, *PRUNING)
+        archiver.wait_log("although an earlier one can")
+        self.assertGreater(archiver.metric("damage_total"), 0)
+        archiver.stop()
+        clock = Clock()
+        clock.set(DAY)
+        prune = self.expect(read_archive("prune", self.archive, "--keep", "1s", env=clock.env), 1)
+        self.assertIn("although an earlier one can", prune.stderr)
+        self.assertLess(index_of(self.bases()[0]), index)
+        self.assertEqual(self.restored_mugs(), 2)
+
+    def test_pruning_without_a_trial_restore_must_be_asked_for(self) -> None:
+        cluster = self.open_cluster(1)
+        self.archive_mugs(cluster, 1)
+        first = self.bases()[0]
+        missing = ("--holdfastd", WORK.new("empty") / "holdfastd")
+        archiver = self.archiver(cluster, *PRUNING, *missing)
+        archiver.wait_log("warning: no base backup will be pruned")
+        archiver.wait_log("pruning failed and will be retried: cannot try a restore")
+        self.set_mugs(cluster, 2, archiver)
+        archiver.stop()
+        self.assertTrue(first.exists())
+        archiver = self.archiver(cluster, *PRUNING, *missing, "--no-restore")
+        wait_until(lambda: not first.exists(), archiver.log, 60)
+
+    def test_a_trial_restore_does_not_delay_a_stop(self) -> None:
+        scratch = WORK.new("scratch")
+        program = WORK.new("program") / "holdfastd"
+        program.write_text("#!/bin/sh\necho the trial has begun >&2\nexec sleep 600\n")
+        program.chmod(0o755)
+        archiver = self.archiver(self.open_cluster(1), *PRUNING, "--holdfastd", program, "--scratch", scratch)
+        archiver.wait_log("the trial has begun")
+        archiver.stop()
+        self.assertEqual(list(scratch.iterdir()), [])
+
+    def test_a_trial_restore_removes_what_a_killed_one_has_left(self) -> None:
+        self.archive_mugs(self.open_cluster(1), 1)
+        scratch = WORK.new("scratch")
+        for name in ("holdfast-trial-killed", "holdfast-trial-in-use", "other"):
+            (scratch / name).mkdir()
+            (scratch / name / "lock").touch()
+        in_use = os.open(scratch / "holdfast-trial-in-use", os.O_RDONLY)
+        self.addCleanup(os.close, in_use)
+        fcntl.flock(in_use, fcntl.LOCK_EX)
+        self.command("check", "--scratch", scratch)
+        self.assertEqual({path.name for path in scratch.iterdir()}, {"holdfast-trial-in-use", "other"})
 
     def test_check_reports_an_old_loss_and_restores_the_latest_point(self) -> None:
         cluster = self.open_cluster(1)
@@ -228,7 +303,7 @@ class Copies(SafetyCase):
         archiver.wait_durable(index)
         self.assertEqual(self.restored_mugs(), 2)
 
-    def test_an_emptied_bucket_stops_the_durable_index(self) -> None:
+    def test_an_emptied_bucket_has_no_durable_index(self) -> None:
         bucket = S3Mock()
         self.addCleanup(bucket.close)
         cluster = self.open_cluster(1)
@@ -237,13 +312,31 @@ class Copies(SafetyCase):
         archiver.start()
         self.set_mugs(cluster, 1, archiver)
         with bucket.lock:
+            objects = dict(bucket.objects)
             bucket.objects.clear()
         archiver.wait_log("has disappeared")
         index = self.set_mugs(cluster, 2)
         errors = archiver.metric('errors_total{task="log"}')
         wait_until(lambda: archiver.metric('errors_total{task="log"}') > errors + 1, "it keeps failing", 30)
-        self.assertLess(archiver.metric("durable_index"), index)
+        self.assertEqual(archiver.metric("durable_index"), 0)
         self.assertGreater(archiver.metric("damage_total"), 0)
+        with bucket.lock:
+            bucket.objects.update(objects)
+        archiver.wait_durable(index)
+
+    def test_nothing_is_durable_without_a_base_backup(self) -> None:
+        cluster = self.open_cluster(1)
+        archiver = self.archiver(cluster)
+        self.set_mugs(cluster, 1, archiver)
+        bases = self.bases()[0].parent
+        link = bases.with_name("link")
+        link.symlink_to("nowhere")  # so that no new base backup can be stored
+        bases.rename(WORK.new("lost") / "bases")
+        link.rename(bases)
+        wait_until(lambda: archiver.metric("durable_index") == 0, archiver.log, 60)
+        bases.unlink()
+        archiver.wait_durable(self.set_mugs(cluster, 2), 60)
+        self.assertEqual(self.restored_mugs(), 2)
 
 
 class Histories(SafetyCase):
@@ -486,6 +579,28 @@ class Clocks(SafetyCase):
         self.assertEqual([self.restored_mugs("--until", index) for index in candidates], [2, 3])
         self.assertEqual(self.restored_mugs("--read-only", "on"), 5)
 
+    def test_a_lost_step_changes_no_answer(self) -> None:
+        """The archiver is down meanwhile, so it reads the jump and the step in one reply."""
+        clock = Clock()
+        cluster = self.new_cluster(1, program=HOLDFASTD_NEXT)
+        node = cluster.nodes[0]
+        node.environment = clock.node_env
+        cluster.start()
+        self.archive_mugs(cluster, 1)
+        for ahead, on_hand in ((YEAR, 2), (0, 3)):
+            self.assertEqual(node.terminate(), 0)
+            clock.set(ahead)
+            cluster.start()
+            self.set_mugs(cluster, on_hand)
+        self.holdfast(cluster, "cluster", "confirm-time")
+        self.set_mugs(cluster, 4)
+        after = harness.instant()
+        self.set_mugs(cluster, 5)
+        self.archive_mugs(cluster, 6)
+        (step,) = self.archive.glob("timelines/*/step-*")
+        step.unlink()
+        self.assertEqual(self.restored_mugs("--until", after), 4)
+
     def test_ages_outlast_a_restart(self) -> None:
         cluster = self.open_cluster(1)
         archiver = self.archiver(cluster, "--base-every", "1s")
@@ -499,7 +614,7 @@ class Clocks(SafetyCase):
         archiver.stop()
         first = self.bases()[0]
         # This archiver reviews the archive once, at its start.
-        slow = self.archiver(cluster, "--keep", "2s", "--interval", "10m")
+        slow = self.archiver(cluster, "--keep", "2s", "--interval", "10m", "--no-restore")
         wait_until(lambda: not first.exists(), slow.log, 4)
 
 

@@ -62,6 +62,7 @@ struct archive_timeline {
     /* The later timeline after whose creation it took commands; 0: none. Set only by
      * archive_divergence_find. */
     uint64_t diverges_from;
+    int64_t replaced_ms; /* when a later timeline was created; 0: none. Set likewise. */
 
     struct archive_base *bases; /* by index */
     size_t base_count;
@@ -71,6 +72,8 @@ struct archive_timeline {
     size_t range_count;
     struct archive_step *steps; /* by index; only those within the ranges */
     size_t step_count;
+    /* Ledger time was set back at this entry or before it, and it is unknown where. 0: no. */
+    uint64_t lost_step_index;
 };
 
 struct archive_catalog {

@@ -19,6 +19,7 @@
 #include "archive/catalog.h"
 #include "cli/verb.h"
 #include "commands/admin/every_node.h"
+#include "trial_restore.h"
 
 #define NODE_TIMEOUT_MS 5000
 
@@ -62,6 +63,7 @@ struct archiver_state {
     int64_t base_seen_ms;         /* monotonic; when `base` was taken, not counting downtime */
 
     /* Restorable: the run, once a base backup connects to it. */
+    bool is_lost; /* the timeline has disappeared from the archive */
     uint64_t durable_index;
     int64_t durable_complete_ms; /* monotonic */
 
@@ -84,6 +86,7 @@ struct archiver {
     uint64_t destination_hash;
     struct archive_store *log_store;
     struct archive_store *base_store;
+    struct trial_restore trial; /* for pruning */
 
     atomic_bool is_stopping;
     atomic_bool is_cancelled; /* the last log segment has had its time, too */
@@ -105,7 +108,7 @@ int64_t archiver_now_ms(void); /* monotonic */
 void archiver_look(struct archiver *archiver, struct archiver_state *state);
 /* Returns the state for a change, which archiver_unlock ends. */
 struct archiver_state *archiver_lock(struct archiver *archiver);
-/* Advances the durable index if the change allows it. */
+/* Updates the durable index to reflect the change. */
 void archiver_unlock(struct archiver *archiver);
 /* Returns false as soon as the archiver is stopping. */
 bool archiver_sleep_until(struct archiver *archiver, int64_t monotonic_ms);
