@@ -1,8 +1,8 @@
 /*
- * ages.c - see archive/ages.h.
+ * ages.c - the table of object ages, and its stored form. See archive/ages.h.
  *
- * The object's name has the clock. Its content, little-endian: for each thing, the XXH3-64 of its
- * name u64, and the clock when it was first seen i64.
+ * The name of the stored table contains clock_ms. The content has one little-endian record for each
+ * tracked name: the XXH3-64 of the name (u64), and the clock when the name was first seen (i64).
  */
 #include "archive/ages.h"
 
@@ -10,7 +10,7 @@
 #include "base/codec.h"
 #include "names.h"
 
-/* Further names stay at age 0 until pruning has made room. */
+/* Once the table is full, new names stay at age 0 until pruning frees some entries. */
 #define MAX_SIGHTINGS (1u << 20)
 
 struct sighting {
@@ -32,7 +32,8 @@ static void add(struct archive_ages *ages, struct sighting sighting)
     }
 }
 
-/* Sorts the items, and removes duplicates. */
+/* Sorts the items and removes duplicates. Also removes unused items, unless `keeps_unused` is
+ * set. */
 static void settle(struct archive_ages *ages, bool keeps_unused)
 {
     size_t kept = 0;
@@ -83,12 +84,12 @@ void archive_ages_free(struct archive_ages *ages)
     *ages = (struct archive_ages){0};
 }
 
-/* ---- the object ---- */
+/* ---- loading and storing ---- */
 
 struct tables {
     struct archive_store *store;
     struct archive_ages *ages;
-    const char *current; /* the one that was just stored */
+    const char *current; /* the name of the table that was just stored */
 };
 
 static void decode(struct bytes content, int64_t clock_ms, struct archive_ages *ages)
@@ -132,7 +133,8 @@ bool archive_ages_load(struct archive_store *store, uint64_t timeline, struct ar
                               error);
 }
 
-/* A table with a later clock is another archiver's, and as valid as this one's. */
+/* Removes an outdated table. A table with a later clock is kept, because it belongs to another
+ * archiver and is equally valid. */
 static bool remove_if_earlier(void *context, const struct archive_object *object,
                               struct error *error)
 {

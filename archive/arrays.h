@@ -1,6 +1,4 @@
-/*
- * arrays.h - arrays that grow as a listing arrives.
- */
+/* arrays.h - helpers for the growable arrays that hold the results of a listing. */
 #ifndef ARCHIVE_ARRAYS_H
 #define ARCHIVE_ARRAYS_H
 
@@ -8,10 +6,11 @@
 
 #include "base/bytes.h"
 
-/* Bounds the memory that a listing takes. */
+/* Limits the memory used by a listing. */
 #define MAX_LISTED_OBJECTS (8u << 20)
 
-/* Makes room for one more item. The capacity is the next power of two, so it is not stored. */
+/* Grows the array, if necessary, to hold one more item, and returns it. The capacity is always
+ * `count` rounded up to a power of two, so it need not be stored. */
 static inline void *array_grow(void *items, size_t count, size_t item_size)
 {
     bool is_full = (count & (count - 1)) == 0;

@@ -1,5 +1,6 @@
 /*
- * backend.h - what each kind of destination provides to store.c. Objects are plain bytes here.
+ * backend.h - the interface between store.c and each kind of destination (directory or bucket). A
+ * backend treats objects as opaque bytes, and store.c handles their checksums.
  */
 #ifndef ARCHIVE_BACKEND_H
 #define ARCHIVE_BACKEND_H
@@ -8,22 +9,22 @@
 
 enum backend_result {
     BACKEND_OK,
-    BACKEND_FAILED,    /* with an error */
-    BACKEND_NOT_FOUND, /* get */
-    BACKEND_EXISTS,    /* put */
+    BACKEND_FAILED,    /* the error is set */
+    BACKEND_NOT_FOUND, /* returned only by get */
+    BACKEND_EXISTS,    /* returned only by put */
 };
 
 struct backend_ops {
-    /* Durable when it returns BACKEND_OK or BACKEND_EXISTS. */
+    /* Creates an object. The object is durable if the result is BACKEND_OK or BACKEND_EXISTS. */
     enum backend_result (*put)(struct archive_store *store, const char *name, struct bytes object,
                                struct error *error);
-    /* `object` is empty. */
+    /* Reads an object into `object`, which must be empty. */
     enum backend_result (*get)(struct archive_store *store, const char *name, struct buffer *object,
                                struct error *error);
     bool (*remove)(struct archive_store *store, const char *name, struct error *error);
     bool (*list)(struct archive_store *store, const char *folder, archive_visit_object visit,
                  void *context, struct error *error);
-    /* Creates the place for the objects, if it can. May be NULL. */
+    /* Creates the destination itself, such as the directory. May be NULL. */
     bool (*prepare)(struct archive_store *store, struct error *error);
     /* May be NULL. */
     void (*close)(struct archive_store *store);
@@ -33,7 +34,7 @@ struct archive_store {
     const struct backend_ops *ops;
     char *name;
     const atomic_bool *cancelled;      /* may be NULL */
-    archive_report_retry report_retry; /* NULL: requests are retried only briefly */
+    archive_report_retry report_retry; /* NULL unless extended retries are enabled */
     void *retry_context;
     struct s3 *s3; /* NULL for a directory */
 };
@@ -41,7 +42,7 @@ struct archive_store {
 extern const struct backend_ops directory_backend;
 extern const struct backend_ops s3_backend;
 
-/* Sets store->s3 from store->name and the environment. */
+/* Initializes store->s3 from store->name and the environment. */
 bool s3_open(struct archive_store *store, struct error *error);
 
 #endif

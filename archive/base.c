@@ -1,8 +1,9 @@
 /*
- * base.c - manifests and chunks.
+ * base.c - the manifests and chunks of base backups.
  *
- * A manifest, little-endian: the description (u32 length), the number of files u32, and for each
- * file its name (u16 length), size u64, CRC u32, identity, and the hash of each chunk.
+ * Manifest format (little-endian): the description (u32 length, then bytes) and the number of files
+ * (u32). Then, for each file: its name (u16 length, then bytes), size (u64), CRC (u32), identity,
+ * and the hash of each chunk.
  */
 #include "archive/base.h"
 

@@ -1,10 +1,11 @@
 /*
- * base_verify.c - reads a base backup back, and verifies it at both levels: the archive's checksums
- * show that the objects are as they were written, and the database's own show that what was written
- * was sound.
+ * base_verify.c - reads a base backup from the archive and verifies it at two levels. The archive's
+ * checksums show that the objects have not changed since they were written. The database's own
+ * checksums show that the files were intact when they were copied.
  *
- * It needs no disk space, and holds one chunk at a time. A table is checked from its end and then
- * in order, so about one chunk of each is downloaded twice.
+ * Verification needs no disk space, and holds one chunk in memory at a time. The check of a table
+ * file reads its end first and then the rest in order, so about one chunk per table is downloaded
+ * twice.
  */
 #include "archive/base.h"
 #include "backend.h"
@@ -14,7 +15,7 @@ struct file_reader {
     struct archive_store *store;
     const struct archive_file *file;
     struct buffer data;
-    size_t loaded; /* the chunk in `data`; SIZE_MAX: none */
+    size_t loaded; /* index of the chunk in `data`, or SIZE_MAX */
     size_t summed; /* how many chunks `crc` covers */
     uint32_t crc;
 };
@@ -67,7 +68,8 @@ static bool read_range(void *context, uint64_t offset, uint8_t *out, size_t len,
     return true;
 }
 
-/* CURRENT has no checksum. It holds the name of the MANIFEST, and a newline. */
+/* Verifies the database's CURRENT file, which has no checksum. It must contain the name of the
+ * MANIFEST and a newline. */
 static bool check_current(const struct archive_manifest *manifest, struct bytes content,
                           struct error *error)
 {
@@ -109,7 +111,8 @@ bool archive_base_verify(struct archive_store *store, struct archive_manifest *m
     struct copy_check check = {0};
     bool is_sound = true;
     bool is_readable = true;
-    /* Two passes: the database's MANIFEST, which describes the tables, and then all others. */
+    /* The loop makes two passes over the files. The first checks the database's MANIFEST, which
+     * describes the tables. The second checks all other files. */
     for (size_t i = 0; is_readable && i < 2 * manifest->file_count; i++) {
         struct archive_file *file = &manifest->files[i % manifest->file_count];
         bool is_manifest = copy_check_is_manifest(file->name);

@@ -1,5 +1,6 @@
 /*
- * catalog.c - builds the catalog from a listing. Objects with other names are ignored.
+ * catalog.c - builds the catalog from a listing of the archive. Objects with unknown names are
+ * ignored.
  */
 #include "archive/catalog.h"
 
@@ -70,7 +71,7 @@ const struct archive_timeline *archive_current_timeline(const struct archive_cat
 struct loading {
     struct archive_store *store;
     struct archive_catalog *catalog;
-    const struct archive_catalog *earlier; /* of a first listing; NULL: this is the first */
+    const struct archive_catalog *earlier; /* the result of the first listing; NULL during it */
     size_t object_count;
 };
 
@@ -100,7 +101,8 @@ static bool is_too_new(const struct loading *loading, uint64_t id, uint64_t firs
     return timeline == NULL || first_index > timeline->last_index;
 }
 
-/* Two archivers that start together both store an origin. */
+/* Copies an origin into the timeline. Two archivers that start at the same time each store an
+ * origin, so the one with the highest sequence, and then the highest creator, is used. */
 static void add_origin(struct archive_timeline *timeline, const struct archive_timeline *origin)
 {
     if (origin->sequence > timeline->sequence ||
@@ -174,7 +176,8 @@ static int compare_segments(const void *left, const void *right)
                                           : compare_u64(a->writer, b->writer);
 }
 
-/* Indexes only break ties: a restored cluster can start below a timeline that was abandoned. */
+/* Orders timelines by sequence. The last index only breaks ties, because a restored cluster can
+ * start at a lower index than an abandoned timeline. */
 static int compare_timelines(const void *left, const void *right)
 {
     const struct archive_timeline *a = left;
@@ -208,8 +211,9 @@ static int compare_segment_ends(const void *left, const void *right)
                        ((const struct archive_segment *)right)->last_index);
 }
 
-/* The archiver stores a step's entry as a segment of its own, so the names of the segments repeat
- * the step. If the time drops within a longer segment, only the step's object said where. */
+/* Reconstructs lost step objects from the segment names. The archiver stores a step's entry in a
+ * segment of its own, so the step appears as a drop in time between consecutive indexes. If the
+ * time drops within a longer segment, the step's position is unknown and lost_step_index is set. */
 static void recover_lost_steps(struct archive_timeline *timeline)
 {
     array_sort(timeline->segments, timeline->segment_count, sizeof *timeline->segments,
@@ -232,7 +236,8 @@ static void recover_lost_steps(struct archive_timeline *timeline)
     }
 }
 
-/* Includes an entry in the range. The range's end has the latest time since the last step. */
+/* Extends the range to include an entry. range->last_ms stays the latest time since the last
+ * step. */
 static void advance(const struct archive_timeline *timeline, struct archive_range *range,
                     uint64_t index, int64_t time_ms)
 {
@@ -243,7 +248,8 @@ static void advance(const struct archive_timeline *timeline, struct archive_rang
     raise_to(&range->last_index, index);
 }
 
-/* Steps are not pruned, and each is stored before its entry. */
+/* Drops duplicate steps and steps outside the ranges. The latter occur because step objects are
+ * never pruned, and because each is stored before its entry. */
 static void drop_steps_outside_ranges(struct archive_timeline *timeline)
 {
     size_t kept = 0;
@@ -258,7 +264,8 @@ static void drop_steps_outside_ranges(struct archive_timeline *timeline)
     timeline->step_count = kept;
 }
 
-/* Extends the range by the segments from `next` on. Returns the first that does not connect. */
+/* Extends the range with consecutive segments, starting at position `next`. Returns the position of
+ * the first segment that does not connect to the range. */
 static size_t extend(const struct archive_timeline *timeline, size_t next,
                      struct archive_range *range)
 {
@@ -302,7 +309,8 @@ static void find_ranges(struct archive_timeline *timeline)
     }
 }
 
-/* The marker is not needed to restore, so losing it must not make an archive unreadable. */
+/* Checks the archive's format marker. A restore does not need the marker, so a missing or damaged
+ * one is tolerated if the archive has timelines. */
 static bool check_marker(struct archive_store *store, bool has_timelines, struct error *error)
 {
     struct buffer content = {0};
@@ -360,8 +368,9 @@ static bool lacks_segments(const struct archive_catalog *catalog)
     return false;
 }
 
-/* A listing can miss a segment that is written meanwhile, and still show the next one. A second
- * listing, cut off where the first one ended, has only the holes that are real. */
+/* A listing can miss a segment that is written concurrently and still include the next one, which
+ * looks like a hole in the log. If there is a hole, the archive is therefore listed again, ignoring
+ * segments beyond the end of the first listing. Any hole that remains is real. */
 bool archive_catalog_load(struct archive_store *store, struct archive_catalog *catalog,
                           struct error *error)
 {

@@ -1,17 +1,19 @@
 /*
- * choose.c - finds the base backup and the entries that reach a target.
+ * choose.c - finds the base backup and the log entries needed to restore a target.
  *
- * Without a target, the point is the very end of the current timeline. If that cannot be reached,
- * choosing fails rather than settle for less: the operator must decide to lose the rest.
+ * The default target is the end of the current timeline. If the end cannot be restored,
+ * archive_choose fails instead of choosing an earlier point, because only the operator may decide
+ * to lose data.
  */
 #include <inttypes.h>
 #include <stdio.h>
 
 #include "archive/catalog.h"
 
-#define MAX_NAMED_DIVERGENCES 4 /* as many as fit into an error */
+#define MAX_NAMED_DIVERGENCES 4 /* as many as fit in an error message */
 
-/* Negative if the target is before the range, 0 if it is inside, positive if it is after. */
+/* Returns a negative number if the target is before the range, 0 if it is inside, and a positive
+ * number if it is after. */
 static int locate(const struct archive_target *target, const struct archive_range *range)
 {
     if (target->time_ms != 0) {
@@ -34,7 +36,7 @@ static bool choose_in(const struct archive_timeline *timeline, const struct arch
             .last_index = target->time_ms != 0 ? range->last_index : target->index,
             .until_ms = target->time_ms,
         };
-        /* The range's own first base backup ends this loop at the latest. */
+        /* The loop terminates, because the range's first base backup is at or before the target. */
         while (point->base->index > point->last_index ||
                (target->time_ms != 0 && point->base->time_ms > target->time_ms)) {
             point->base--;
@@ -88,7 +90,7 @@ static bool refuse(const struct archive_timeline *timeline, const struct archive
         range->last_index);
 }
 
-/* The latest timeline that begins at or before the target, or else the oldest. */
+/* Returns the latest timeline that begins at or before the target, or else the oldest timeline. */
 static const struct archive_timeline *nearest(const struct archive_catalog *catalog,
                                               const struct archive_target *target)
 {
@@ -184,7 +186,8 @@ bool archive_choose(const struct archive_catalog *catalog, const struct archive_
         if (choose_in(timeline, &wanted, point)) {
             return true;
         }
-        /* It is in a gap. An earlier timeline with that index has another entry there. */
+        /* The index is in a gap of this timeline. Do not fall back to an earlier timeline, which
+         * would have a different entry at that index. */
         if (wanted.index > timeline->ranges[0].first_index &&
             wanted.index <= timeline->last_index) {
             return refuse(timeline, &wanted, error);

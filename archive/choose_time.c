@@ -1,9 +1,12 @@
 /*
- * choose_time.c - finds the entry for a time in a timeline whose ledger time was set back.
+ * choose_time.c - maps a time to a log entry in a timeline whose ledger time was set back.
  *
- * The steps divide the log into passes, and within a pass the time only grows. A step also shows
- * that the entries before it with a later time than it returned to were stamped too late, by an
- * unknown amount. A time is ambiguous if those entries could lie on either side of it.
+ * Each entry at which the time was set back is a step. The steps divide the log into passes, and
+ * within a pass the time never decreases.
+ *
+ * If a step sets the time back to T, earlier entries with timestamps after T were stamped too late
+ * by an unknown amount. A requested time is ambiguous if those entries could have been written
+ * either before or after that time.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -17,15 +20,16 @@ struct pass {
     uint64_t last_index;
     int64_t first_ms;
     int64_t last_ms;
-    int64_t returned_ms; /* the earliest time that a later step returned to; INT64_MAX: none */
+    /* The earliest time that any later step went back to, or INT64_MAX in the last pass. */
+    int64_t returned_ms;
 };
 
-/* The last entry of a pass that is not after the wanted time. */
+/* The last entry of a pass whose time is at or before wanted_ms. */
 struct place {
     int64_t wanted_ms;
     uint64_t index;
     int64_t time_ms;
-    int64_t next_ms; /* of the entry after it; 0: the pass has none */
+    int64_t next_ms; /* time of the next entry, or 0 if the pass has none */
 };
 
 struct candidates {
@@ -54,7 +58,8 @@ static bool note_entry(void *context, const struct archive_entry *entry, struct 
     return true;
 }
 
-/* Reads one segment: the first that ends after the wanted time, or after the pass. */
+/* Fills in `place` for one pass. Reads only the first segment that ends after the wanted time or
+ * extends beyond the pass. */
 static bool locate(struct archive_store *store, const struct archive_timeline *timeline,
                    const struct pass *pass, struct place *place, struct error *error)
 {
@@ -104,7 +109,8 @@ static bool find_candidates(struct archive_store *store, const struct archive_ti
         const struct pass pass = pass_of(timeline, number);
         struct place place = {.wanted_ms = time_ms};
         if (time_ms > pass.last_ms && candidates->count > 0) {
-            add(candidates, pass.last_index); /* the time may still be to come in this pass */
+            /* The time also matched an earlier pass, but may instead mean the end of this pass. */
+            add(candidates, pass.last_index);
         }
         if (time_ms < pass.first_ms || time_ms > pass.last_ms) {
             continue;
@@ -117,7 +123,9 @@ static bool find_candidates(struct archive_store *store, const struct archive_ti
             if (place.next_ms > pass.returned_ms) {
                 add(candidates, pass.last_index);
             }
-        } else if (place.time_ms > pass.returned_ms) { /* otherwise the pass jumped over the time */
+        } else if (place.time_ms > pass.returned_ms) {
+            /* The entry is one of those that were stamped too late. If it were not, the clock
+             * would have jumped over the wanted time, and this pass would have no candidate. */
             add(candidates, place.index);
         }
     }
@@ -192,8 +200,9 @@ static bool choose_time(struct archive_store *store, const struct archive_catalo
                      : archive_choose(catalog, target, point, error);
 }
 
-/* A timeline can contain times after its replacement: its nodes may have run on, or its ledger time
- * may have run ahead. It then lacks the commands that its successor had taken by that time. */
+/* A replaced timeline can contain entries with times after its replacement, because its nodes kept
+ * running or its ledger time ran ahead. Restoring such a time would omit the commands that the
+ * successor had accepted by then, so it is refused unless the target names the timeline. */
 bool archive_choose_time(struct archive_store *store, const struct archive_catalog *catalog,
                          const struct archive_target *target, struct archive_point *point,
                          struct error *error)

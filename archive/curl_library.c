@@ -1,6 +1,4 @@
-/*
- * curl_library.c - see curl_library.h. The library is never unloaded.
- */
+/* curl_library.c - loads libcurl with dlopen. The library is never unloaded. */
 #include "curl_library.h"
 
 #include <dlfcn.h>
@@ -15,7 +13,9 @@
 static struct curl_library library;
 static struct error failure;
 
-/* ISO C does not convert object pointers to function pointers, but POSIX guarantees this. */
+/* Looks up a symbol and stores its address in the function pointer at `function`. It uses memcpy
+ * because ISO C has no conversion from void * to a function pointer, although POSIX guarantees that
+ * they are compatible. */
 static bool find(void *handle, const char *name, void *function)
 {
     void *address = dlsym(handle, name);

@@ -1,6 +1,6 @@
 /*
- * curl_library.h - libcurl, loaded on first use. It brings about thirty other libraries, which
- * would otherwise slow down the start of every `holdfast` command and be mapped into every node.
+ * curl_library.h - loads libcurl on first use. libcurl depends on about thirty other libraries.
+ * Linking it would slow down the start of every `holdfast` command, and map them into every node.
  */
 #ifndef ARCHIVE_CURL_LIBRARY_H
 #define ARCHIVE_CURL_LIBRARY_H
@@ -21,7 +21,8 @@ struct curl_library {
     void (*list_free)(struct curl_slist *list);
 };
 
-/* Thread-safe. NULL if the library is not installed or is too old. */
+/* Returns libcurl's functions, or NULL if the library is not installed or is too old.
+ * Thread-safe. */
 const struct curl_library *curl_library_load(struct error *error);
 
 #endif

@@ -1,8 +1,8 @@
 /*
- * directory.c - an archive in a directory, local or on a network file system.
+ * directory.c - the backend for an archive in a directory, local or on a network file system.
  *
  * An object is written under tmp/, synced, and renamed. Nothing is written unless the archive's
- * marker is present, so the mount point of a volume that was unmounted is never filled.
+ * marker file is present. This prevents writing into the empty mount point of an unmounted volume.
  */
 #include <dirent.h>
 #include <errno.h>
@@ -17,7 +17,8 @@
 #include "backend.h"
 #include "names.h"
 
-/* An archive holds the whole ledger. The group may read it, so that another user can restore it. */
+/* An archive holds the whole ledger, so it is not world-readable. The group may read it, so that
+ * another user can restore it. */
 #define FILE_MODE      0640
 #define DIRECTORY_MODE 0750
 
@@ -28,8 +29,9 @@ static bool fail(const char *action, const char *path, struct error *error)
                      is_full ? "; the destination is full: free some space, or lower --keep" : "");
 }
 
-/* A bad sector, or a checksum of the file system, shows as one of these errors. It is damage to one
- * object, so a reader goes on to another copy. */
+/* Sets the error for a failed read, and returns false. EIO, EBADMSG and EUCLEAN indicate a bad
+ * sector or a file system checksum failure. They are reported as ERROR_DAMAGED, so that the reader
+ * tries another copy of the data. */
 static bool fail_to_read(const char *path, struct error *error)
 {
     bool is_damaged = errno == EIO || errno == EBADMSG || errno == EUCLEAN;
@@ -163,7 +165,7 @@ static bool read_all(int fd, const char *path, struct buffer *object, struct err
     for (size_t left = (size_t)status.st_size; left > 0;) {
         ssize_t got = read(fd, buffer_reserve(object, left), left);
         if (got == 0) {
-            break; /* the missing trailer will be noticed */
+            break; /* store.c will detect the truncation */
         }
         if (got < 0 && errno != EINTR) {
             return fail_to_read(path, error);
@@ -221,7 +223,7 @@ static bool list_entry(struct archive_store *store, DIR *directory, const char *
     if (fstatat(dirfd(directory), entry, &status, 0) != 0) {
         return errno == ENOENT || fail("list", path_of(store, folder, path), error);
     }
-    /* The limit on the name also ends the recursion in a loop of symbolic links. */
+    /* The limit on the name's length also stops the recursion in a cycle of symbolic links. */
     if (S_ISDIR(status.st_mode) && len + 1 < ARCHIVE_NAME_BYTES) {
         memcpy(name + len, "/", 2);
         return list(store, name, visit, context, error);

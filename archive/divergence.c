@@ -1,12 +1,15 @@
 /*
- * divergence.c - see archive/divergence.h.
+ * divergence.c - detects diverged timelines. See archive/divergence.h.
  *
- * Indexes decide wherever they can, because clocks may be wrong. An entry is early if the recovery
- * knew of it, and late if it was archived after the new timeline's origin. Only the entries in
- * between are judged by their time.
+ * Each entry of an earlier timeline is either early or late relative to the recovery that created a
+ * later timeline. A late entry with commands means that the timelines have diverged. Indexes are
+ * used where possible, because clocks may be wrong. An entry is early if the recovery knew of it,
+ * and late if it was archived after the later timeline was added. Only the entries in between are
+ * classified by their time.
  *
- * A fork object, little-endian, for each earlier timeline: its id u64, the index that the recovery
- * knew u64, the last index that was archived u64, and the time of the recovery i64.
+ * A fork object has one little-endian record for each earlier timeline: its id (u64), the last
+ * index known to the recovery (u64), the last archived index (u64), and the time of the recovery
+ * (i64).
  */
 #include "archive/divergence.h"
 
@@ -45,7 +48,8 @@ bool archive_fork_store(struct archive_store *store, const struct archive_catalo
     return stored;
 }
 
-/* For a timeline that an earlier release has added: it was created before its first entry. */
+/* Estimates the fork of a timeline without a fork object, such as one added by an earlier release.
+ * The timeline was created before its first base backup or segment, so their time is used. */
 static struct fork estimate_fork(const struct archive_timeline *later)
 {
     struct fork fork = {.archived_index = UINT64_MAX, .time_ms = INT64_MAX};
@@ -85,7 +89,7 @@ static bool is_late(const struct fork *fork, uint64_t index, int64_t time_ms)
     return index > fork->known_index && (index > fork->archived_index || time_ms > fork->time_ms);
 }
 
-/* The highest index that the names alone show to be early. */
+/* Returns the highest index that is known to be early from the object names alone. */
 static uint64_t last_early_index(const struct archive_timeline *timeline, const struct fork *fork)
 {
     uint64_t last = fork->known_index;
@@ -135,8 +139,8 @@ static bool compare(struct archive_store *store, struct archive_timeline *earlie
     return earlier->diverges_from != 0;
 }
 
-/* Timelines need not be added in the order of their creation, so each is compared with the current
- * one as well as with the next. */
+/* Timelines are not always added in the order of their creation, so each one is compared with the
+ * current timeline as well as with the next one. */
 bool archive_divergence_find(struct archive_store *store, struct archive_catalog *catalog,
                              struct error *error)
 {
@@ -146,7 +150,7 @@ bool archive_divergence_find(struct archive_store *store, struct archive_catalog
         struct archive_timeline *timeline = &catalog->timelines[i];
         timeline->diverges_from = 0;
         timeline->replaced_ms = 0;
-        /* One that has lost its origin has no place in the order. */
+        /* A timeline that has lost its origin has no sequence, so it cannot be ordered. */
         if (timeline->is_abandoned || timeline->sequence == 0) {
             continue;
         }

@@ -1,10 +1,11 @@
 /*
- * log.c - segments, and reading a timeline's log across them.
+ * log.c - writes and reads log segments, and reads a timeline's log across segments.
  *
- * A segment, little-endian: the link to the previous entry (index u64, term u64, CRC u32), the
- * length of the entries u32, and the entries as one LZ4 block. An entry: term u64, time i64, type
- * u8, has-digest u8, the digest if it has one, and the data (u32 length). The segment's name gives
- * the indexes.
+ * Segment format (little-endian): the link to the previous entry (index u64, term u64, CRC u32),
+ * the uncompressed length of the entries (u32), and the entries as one LZ4 block.
+ *
+ * Entry format: term (u64), time (i64), type (u8), has_digest (u8), the digest if present, and the
+ * data (u32 length, then bytes). Indexes are not stored, because the segment's name contains them.
  */
 #include "archive/log.h"
 
@@ -15,7 +16,7 @@
 #include "base/codec.h"
 #include "names.h"
 
-/* Of the ledger's entries (raft/entry.h, ledger/entry_codec.c). These are stored formats. */
+/* These constants repeat the stored format of log entries (raft/entry.h, ledger/entry_codec.c). */
 #define TYPE_COMMANDS        1
 #define COMMAND_COUNT_OFFSET 20
 
@@ -192,16 +193,16 @@ bool archive_segment_read(struct archive_store *store, uint64_t timeline,
 struct replay {
     uint64_t timeline;
     uint64_t last_index;
-    int64_t until_ms; /* 0: no limit */
+    int64_t until_ms; /* 0 for no limit */
     archive_visit_entry visit;
     void *context;
     uint64_t next_index;
     struct archive_link last;     /* the last entry of the previous segment */
-    struct archive_link previous; /* what the current segment says it follows */
+    struct archive_link previous; /* the link stored at the start of the current segment */
     struct archive_segment segment;
-    bool has_visited; /* an entry of the current segment */
+    bool has_visited; /* true once an entry of the current segment has been read */
     bool is_done;
-    struct archive_segment *unreadable; /* those that contain next_index */
+    struct archive_segment *unreadable; /* segments with next_index that could not be read */
     size_t unreadable_count;
 };
 
@@ -244,8 +245,8 @@ static bool is_unreadable(const struct replay *replay, const struct archive_segm
     return false;
 }
 
-/* The untried segment that contains the next index and reaches furthest, or NULL. Searches from
- * *cursor on, and advances it past the segments that end before that index. */
+/* Returns the untried segment that contains next_index and has the highest last index, or NULL. The
+ * search starts at *cursor, which is advanced past the segments that end before next_index. */
 static const struct archive_segment *find_segment(const struct archive_timeline *timeline,
                                                   const struct replay *replay, size_t *cursor)
 {
@@ -268,7 +269,8 @@ static const struct archive_segment *find_segment(const struct archive_timeline 
     return best;
 }
 
-/* Returns false for a failure that another copy would not avoid. */
+/* Replays one segment. Returns true on success, and also if the segment is damaged and another copy
+ * should be tried. Returns false on any other failure. */
 static bool try_segment(struct archive_store *store, struct replay *replay,
                         const struct archive_segment *segment, struct error *error)
 {

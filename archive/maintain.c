@@ -1,6 +1,4 @@
-/*
- * maintain.c - creating an archive and its timelines, and the record of its last check.
- */
+/* maintain.c - creates an archive and its timelines, and records the time of the last check. */
 #include "archive/maintain.h"
 
 #include <inttypes.h>
@@ -87,7 +85,8 @@ struct checks {
     int64_t time_ms;
 };
 
-/* Also those with a later time, which a wrong clock has given them. */
+/* Removes the record of any other check, even one with a later time, which can only come from a
+ * wrong clock. */
 static bool remove_others(void *context, const struct archive_object *object, struct error *error)
 {
     const struct checks *checks = context;

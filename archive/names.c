@@ -1,7 +1,7 @@
 /*
- * names.c - each kind of name is a pattern, used both to format and to parse. In a pattern, 'X' is
- * a number of 16 hexadecimal digits, 'I' a log index padded so that names sort, and 'D' any other
- * decimal number.
+ * names.c - formats and parses object names. Each kind of name has one pattern, used in both
+ * directions. In a pattern, 'X' is a number of 16 hexadecimal digits, 'I' is a log index that is
+ * zero-padded so that names sort, and 'D' is any other decimal number.
  */
 #include "names.h"
 
@@ -21,7 +21,8 @@
 #define CHECK       FOLDER_CHECKS "D"
 
 #define INDEX_DIGITS 17
-/* Larger numbers are not ours, and sums of smaller ones cannot overflow. */
+/* The archiver never writes longer numbers. The limit ensures that sums of parsed numbers cannot
+ * overflow. */
 #define MAX_DECIMAL_DIGITS 18
 
 static const char *format(const char *pattern, const uint64_t *numbers, object_name name)
@@ -44,7 +45,8 @@ static const char *format(const char *pattern, const uint64_t *numbers, object_n
     return name;
 }
 
-/* Returns the rest of the text, or NULL. */
+/* Parses a number of the given kind ('X', 'I' or 'D'). Returns the text after the number, or NULL
+ * if the number is invalid. */
 static const char *parse_number(const char *text, char kind, uint64_t *number)
 {
     static const char digits[] = "0123456789abcdef";

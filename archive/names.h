@@ -1,8 +1,9 @@
 /*
- * names.h - the names of an archive's objects. They carry everything that the catalog needs, so
- * loading it takes one listing and no downloads.
+ * names.h - formats and parses the names of an archive's objects. The names contain everything that
+ * the catalog needs, so it is loaded from a listing, without downloading the objects.
  *
- * Each name_of function returns `name`. Each parse function accepts only what name_of produces.
+ * Each name_of_* function writes to `name` and returns it. Each parse_* function returns true only
+ * for a name that the matching name_of_* function can produce.
  */
 #ifndef ARCHIVE_NAMES_H
 #define ARCHIVE_NAMES_H

@@ -1,5 +1,5 @@
 /*
- * prune.c - see archive/prune.h.
+ * prune.c - removes expired and duplicate objects. See archive/prune.h.
  *
  * Pruning removes manifests first, then segments, then chunks, so that an interruption never leaves
  * a base backup that is listed but incomplete.
@@ -16,12 +16,14 @@
 #include "names.h"
 
 #define DAY_MS INT64_C(86400000)
-/* A listing is not atomic. One that overlaps both the writing of a merged segment and the removal
- * of its parts could miss them all, so the parts stay this long. */
+/* How long small segments are kept after they were merged into one. A listing is not atomic, so if
+ * they were removed at once, a concurrent listing could miss both them and the merged segment. */
 #define MERGED_PARTS_KEPT_MS (INT64_C(10) * 60 * 1000)
-/* Chunks without a manifest may belong to a base backup that another archiver is uploading. */
+/* How long a chunk without a manifest is kept. It may belong to a base backup that another archiver
+ * is still uploading. */
 #define UNFINISHED_KEPT_MS DAY_MS
-/* A cluster that takes no commands writes only its base backups, by default one a day. */
+/* How long a superseded timeline must go without writes before it is pruned. The period is long
+ * because an idle cluster writes only base backups, by default one a day. */
 #define SUPERSEDED_QUIET_MS (7 * DAY_MS)
 
 struct pruning {
@@ -30,15 +32,19 @@ struct pruning {
     const struct archive_retention *retention;
     struct archive_chunks chunks;
     struct archive_pruned *pruned;
-    struct error damage; /* that has kept some duplicates, but stops nothing else */
+    /* Set if a damaged segment forced its duplicates to be kept. Pruning continues, and reports
+     * this error at the end. */
+    struct error damage;
 };
 
-/* What pruning does to one timeline. */
+/* The pruning plan for one timeline. */
 struct plan {
     const struct archive_timeline *timeline;
     bool is_pruned;
-    const struct archive_base *anchor; /* replaces the other expired base backups; NULL: none */
-    struct archive_point trial;        /* if it has an anchor: what is restored to verify it */
+    /* The latest expired base backup, which is kept and replaces the other expired ones. NULL if
+     * there is none. */
+    const struct archive_base *anchor;
+    struct archive_point trial; /* the point for the trial restore; valid if anchor is set */
 };
 
 /* ---- ages ---- */
@@ -57,8 +63,9 @@ static int64_t age_of_base(const struct archive_retention *retention, uint64_t t
                   base->taken_ms > base->time_ms ? base->taken_ms : base->time_ms);
 }
 
-/* The latest of those that have at least this age, or NULL. The base backups of an idle cluster
- * have the same index, and the times in their names may be wrong. */
+/* Returns the latest base backup that is at least min_age_ms old, or NULL. An idle cluster's base
+ * backups all have the same index. Such ties are broken by age, because the times in their names
+ * may be wrong. */
 static const struct archive_base *latest_base(const struct archive_retention *retention,
                                               const struct archive_timeline *timeline,
                                               int64_t min_age_ms, int64_t *age_ms)
@@ -83,7 +90,7 @@ const struct archive_base *archive_latest_base(const struct archive_timeline *ti
     return latest_base(&(struct archive_retention){.ages = ages}, timeline, 0, age_ms);
 }
 
-/* How long ago a segment or a base backup was last added. */
+/* Returns the time since a segment or a base backup was last added to the timeline. */
 static int64_t quiet_ms(struct archive_ages *ages, const struct archive_timeline *timeline)
 {
     object_name end;
@@ -118,8 +125,9 @@ static bool may_prune(const struct pruning *pruning, const struct archive_timeli
            !archive_has_diverged(pruning->catalog) && quiet >= SUPERSEDED_QUIET_MS;
 }
 
-/* The end of the segment after the base backup, because that has a digest to compare. A restore
- * uses the last base backup before that point, which may be another one. */
+/* Returns the point for a trial restore of `base`. It is the end of the following segment, which
+ * has a digest to compare. A restore starts from the last base backup at or before the point, so
+ * the result may refer to a later base backup than `base`. */
 static struct archive_point trial_for(const struct archive_timeline *timeline,
                                       const struct archive_base *base)
 {
@@ -137,7 +145,8 @@ static struct archive_point trial_for(const struct archive_timeline *timeline,
     return point;
 }
 
-/* The latest expired base backup is needed to restore the start of the period that is kept. */
+/* Plans the pruning of a timeline. The latest expired base backup is kept, because it is needed to
+ * restore the start of the retention period. */
 static struct plan plan_for(const struct pruning *pruning, const struct archive_timeline *timeline)
 {
     int64_t keep_ms = pruning->retention->keep_ms;
@@ -158,7 +167,7 @@ static bool removes(const struct pruning *pruning, const struct plan *plan,
            age_of_base(pruning->retention, plan->timeline->id, base) >= pruning->retention->keep_ms;
 }
 
-/* ---- what stays ---- */
+/* ---- verifying the base backups to keep ---- */
 
 static bool keep_base(struct pruning *pruning, uint64_t timeline, const struct archive_base *base,
                       bool verifies, struct error *error)
@@ -179,12 +188,13 @@ static bool keep_base(struct pruning *pruning, uint64_t timeline, const struct a
     return is_sound || error_wrap(error, "base backup %s", name_of_base(timeline, base, name));
 }
 
-/* A base backup that another archiver has pruned meanwhile is not damaged. */
+/* Replaces an ERROR_DAMAGED by an ordinary error if the base backup is missing only because another
+ * process has just pruned it. */
 static void reclassify_if_pruned(struct archive_store *store, uint64_t id,
                                  const struct archive_base *base, struct error *error)
 {
     struct archive_catalog fresh = {0};
-    struct error ignored; /* the first error stands */
+    struct error ignored; /* the original error is reported instead */
     if (error->kind == ERROR_DAMAGED && archive_catalog_load(store, &fresh, &ignored)) {
         const struct archive_timeline *timeline = archive_catalog_find(&fresh, id);
         if (timeline != NULL && timeline->base_count > 0 && !archive_lists_base(timeline, base)) {
@@ -214,9 +224,10 @@ static bool keep_bases(struct pruning *pruning, const struct plan *plan, struct 
            retention->try_restore(retention->context, &plan->trial, error);
 }
 
-/* ---- what goes ---- */
+/* ---- removing objects ---- */
 
-/* If the manifest is damaged, its chunks go later, like those of an interrupted upload. */
+/* Removes a base backup's manifest and marks its chunks as released. If the manifest is damaged,
+ * its chunks are unknown, and are removed later like those of an interrupted upload. */
 static bool remove_base(struct pruning *pruning, uint64_t timeline, const struct archive_base *base,
                         struct error *error)
 {
@@ -240,7 +251,8 @@ static bool remove_base(struct pruning *pruning, uint64_t timeline, const struct
     return is_removed;
 }
 
-/* The segment that reaches furthest among those passed so far. */
+/* The segment with the highest last index seen so far. The segments that it contains entirely are
+ * duplicates, and can be removed once it is old enough and has been verified. */
 struct cover {
     const struct archive_segment *segment;
     bool is_judged;
@@ -318,7 +330,7 @@ static bool prune_timeline(struct pruning *pruning, const struct plan *plan, str
         uint64_t last = timeline->segments[i].last_index;
         log_end = last > log_end ? last : log_end;
     }
-    /* The last entry in the log is kept, because the archiver continues from it. */
+    /* Always keep the log's last entry, because the archiver resumes from it. */
     return prune_segments(pruning, timeline,
                           first_base_index < log_end ? first_base_index : log_end, error);
 }

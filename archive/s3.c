@@ -1,7 +1,7 @@
 /*
- * s3.c - an archive in an S3-compatible bucket. It uses PutObject, GetObject, DeleteObject and
- * ListObjectsV2; libcurl signs the requests. Every request is safe to retry. Redirects are not
- * followed, so credentials are used with the configured endpoint only.
+ * s3.c - the backend for an archive in an S3-compatible bucket. It uses PutObject, GetObject,
+ * DeleteObject and ListObjectsV2, and libcurl signs the requests. Every request is safe to retry.
+ * Redirects are not followed, so credentials are used only with the configured endpoint.
  */
 #include <openssl/evp.h>
 #include <openssl/sha.h>
@@ -15,12 +15,12 @@
 #include "s3_xml.h"
 
 #define CONNECT_SECONDS  10L
-#define STALL_SECONDS    30L /* with less than a kilobyte per second */
+#define STALL_SECONDS    30L /* abort a transfer that stays below 1 KiB/s for this long */
 #define ATTEMPTS         4
 #define FIRST_PAUSE_MS   100L /* doubles with each attempt */
 #define MAX_PAUSE_MS     5000L
-#define PATIENT_ATTEMPTS 128 /* their pauses add up to ten minutes */
-#define REPORT_EVERY     6   /* attempts of a patient read */
+#define PATIENT_ATTEMPTS 128 /* with extended retries; the pauses total ten minutes */
+#define REPORT_EVERY     6   /* extended retries report one failure in this many */
 
 enum {
     HTTP_UNAUTHORIZED = 401,
@@ -37,18 +37,18 @@ enum {
 
 struct s3 {
     const struct curl_library *curl;
-    CURL *handle; /* keeps the connection open */
+    CURL *handle; /* reused, to keep the connection open */
     struct s3_config config;
     bool lacks_conditional_put;
-    bool has_answered;  /* the address is right */
-    bool has_succeeded; /* and so were the credentials */
+    bool has_answered;  /* a response has arrived, so the address is correct */
+    bool has_succeeded; /* a request has succeeded, so the credentials were valid */
 };
 
 struct request {
     const char *method;
-    const char *action; /* for messages */
+    const char *action; /* the verb for error messages, such as "read" */
     const char *name;
-    const char *query; /* of a listing; NULL for an object */
+    const char *query; /* the query string of a listing; NULL for other requests */
     struct bytes body;
     bool is_conditional;
 
@@ -56,7 +56,7 @@ struct request {
     CURLcode code;
     long status;
     char failure[CURL_ERROR_SIZE];
-    struct s3_document document; /* if the status is an error */
+    struct s3_document document; /* the parsed body of an error response */
 };
 
 /* ---- one request ---- */
@@ -96,8 +96,8 @@ static struct curl_slist *add_header(const struct s3 *s3, struct curl_slist *lis
     return memory_require(s3->curl->list_append(list, text), strlen(text));
 }
 
-/* A bucket with Object Lock refuses a write without a checksum. Content-MD5 is the one that all
- * services know. */
+/* Adds a Content-MD5 header. A bucket with Object Lock refuses a write without a checksum, and
+ * Content-MD5 is the checksum that all S3 services support. */
 static struct curl_slist *add_checksum(const struct s3 *s3, struct curl_slist *list,
                                        struct bytes body)
 {
@@ -105,7 +105,7 @@ static struct curl_slist *add_checksum(const struct s3 *s3, struct curl_slist *l
     char line[sizeof "Content-MD5: " + 2 * sizeof hash] = "Content-MD5: ";
     size_t len;
     if (EVP_Q_digest(NULL, "MD5", "-fips", body.data, body.len, hash, &len) != 1) {
-        return list; /* this system forbids MD5; a bucket that needs it says so */
+        return list; /* MD5 is disabled here; a bucket that requires it returns an error */
     }
     EVP_EncodeBlock((unsigned char *)line + strlen(line), hash, (int)len);
     return add_header(s3, list, line);
@@ -213,7 +213,8 @@ static bool has_code(const struct request *request, const char *code)
     return strcmp(request->document.code, code) == 0;
 }
 
-/* Amazon S3 reports ExpiredToken and InvalidToken with status 400. */
+/* Returns true if the credentials were rejected. Amazon S3 reports ExpiredToken and InvalidToken
+ * with status 400, so the error code is checked too. */
 static bool is_denied(const struct request *request)
 {
     return request->status == HTTP_UNAUTHORIZED || request->status == HTTP_FORBIDDEN ||
@@ -224,7 +225,7 @@ static bool is_transient(const struct request *request)
 {
     long status = request->status;
     if (request->code != CURLE_OK) {
-        return request->code != CURLE_WRITE_ERROR; /* the object is too large */
+        return request->code != CURLE_WRITE_ERROR; /* a write error means an oversized response */
     }
     return status == HTTP_TIMEOUT || status == HTTP_CONFLICT || status == HTTP_TOO_MANY_REQUESTS ||
            has_code(request, "RequestTimeout") || has_code(request, "BadDigest") ||
@@ -251,7 +252,7 @@ static const char *advice(const struct request *request)
     return request->status / 100 == 3 ? "; check AWS_REGION and AWS_ENDPOINT_URL" : "";
 }
 
-/* Returns false, with an error, unless the response has a 2xx status. */
+/* Returns true if the response has a 2xx status. Otherwise sets `error` and returns false. */
 static bool check_response(const struct archive_store *store, const struct request *request,
                            struct error *error)
 {
@@ -270,14 +271,16 @@ static bool check_response(const struct archive_store *store, const struct reque
 
 /* ---- retries ---- */
 
-/* An address that has never answered is more likely wrong than unavailable. */
+/* Returns true if the request gets extended retries (see archive_store_retry_reads). If the
+ * endpoint has never responded, its address is probably wrong, so only a timeout qualifies. */
 static bool is_patient(const struct archive_store *store, const struct request *request)
 {
     return store->report_retry != NULL && strcmp(request->method, "GET") == 0 &&
            (store->s3->has_answered || request->code == CURLE_OPERATION_TIMEDOUT);
 }
 
-/* Credentials can expire shortly before their file is replaced. */
+/* Returns true if the request may succeed once the credentials file is updated. Credentials can
+ * expire shortly before their file is replaced. */
 static bool awaits_credentials(const struct s3 *s3, const struct request *request)
 {
     return s3->config.has_credentials_file && s3->has_succeeded && is_denied(request) &&
@@ -292,7 +295,7 @@ static bool should_retry(const struct archive_store *store, const struct request
         unsigned limit = s3->config.max_attempts != 0 ? s3->config.max_attempts : PATIENT_ATTEMPTS;
         return attempts < limit && (is_transient(request) || awaits_credentials(s3, request));
     }
-    /* A timeout has taken long enough. */
+    /* Do not retry a timeout, because the caller has already waited a long time. */
     return attempts < ATTEMPTS && is_transient(request) &&
            request->code != CURLE_OPERATION_TIMEDOUT;
 }
@@ -313,7 +316,8 @@ static void attempt_with_current_credentials(struct archive_store *store, struct
     }
 }
 
-/* Returns false, with an error, unless a response has a 2xx status. */
+/* Sends the request, with retries. Returns true on a 2xx status. Otherwise sets `error` and returns
+ * false. */
 static bool perform(struct archive_store *store, struct request *request, struct error *error)
 {
     long pause_ms = FIRST_PAUSE_MS;
@@ -334,7 +338,8 @@ static bool perform(struct archive_store *store, struct request *request, struct
 
 /* ---- objects ---- */
 
-/* A 404 from something other than S3, or for the bucket, says nothing about the object. */
+/* Returns true if the object does not exist. Status 404 alone is not enough, because it can also
+ * mean a missing bucket or a server that is not S3. */
 static bool is_absent(const struct request *request)
 {
     return request->status == HTTP_NOT_FOUND && has_code(request, "NoSuchKey");
@@ -349,7 +354,8 @@ static enum backend_result put(struct archive_store *store, const char *name, st
                               .body = object,
                               .is_conditional = !store->s3->lacks_conditional_put};
     bool stored = perform(store, &request, error);
-    /* Objects with the same name are interchangeable, so the condition is only a precaution. */
+    /* Retry without If-None-Match if the service does not support it. That is safe, because objects
+     * with the same name are interchangeable. */
     if (request.is_conditional &&
         (request.status == HTTP_NOT_IMPLEMENTED || has_code(&request, "NotImplemented"))) {
         store->s3->lacks_conditional_put = true;
@@ -396,7 +402,7 @@ static bool visit_key(void *context, const struct archive_object *key, struct er
     const struct listing *listing = context;
     size_t prefix_len = strlen(listing->prefix);
     size_t len = strlen(key->name);
-    /* Consoles create an empty object for each "folder". */
+    /* Skip keys outside the prefix, and the empty objects that web consoles create as folders. */
     if (len <= prefix_len || strncmp(key->name, listing->prefix, prefix_len) != 0 ||
         key->name[len - 1] == '/') {
         return true;
@@ -419,7 +425,8 @@ static void append_encoded(struct buffer *out, const char *text)
     }
 }
 
-/* The parameters are sorted and encoded, because libcurl before 8.3 signs the query as it is. */
+/* Builds the query string of a listing. The parameters must be sorted and percent-encoded, because
+ * libcurl before 8.3 signs the query without canonicalizing it. */
 static const char *make_query(struct buffer *query, const char *token, const char *prefix,
                               const char *folder)
 {

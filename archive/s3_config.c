@@ -1,6 +1,7 @@
 /*
- * s3_config.c - as with the AWS tools, a variable takes precedence over the file. The file is read
- * only if the environment has no key, and the three parts of a key always come from one source.
+ * s3_config.c - reads a bucket's configuration. As with the AWS tools, an environment variable
+ * takes precedence over the credentials file. The file is read only if the environment has no
+ * access key. The key id, secret and session token always come from the same source.
  */
 #include "s3_config.h"
 
@@ -32,7 +33,7 @@ static char *copy_text(struct bytes text)
     return copy;
 }
 
-/* The first value wins. */
+/* Sets *field to a copy of `value`, unless the field is already set or the value is empty. */
 static void set(char **field, struct bytes value)
 {
     if (*field == NULL && value.len > 0) {
@@ -112,7 +113,7 @@ static bool read_credentials_file(struct s3_config *config, struct error *error)
                    error_refuse(error, ERROR_ARGUMENT, "cannot read the credentials in %s: %s",
                                 shown_path(path), strerror(errno));
     if (file != NULL) {
-        struct stat status; /* a pipe can be read only once */
+        struct stat status; /* only a regular file can be reread; a pipe cannot */
         config->has_credentials_file = fstat(fileno(file), &status) == 0 && S_ISREG(status.st_mode);
         fclose(file);
     }
@@ -192,7 +193,7 @@ static bool has_style(const struct s3_config *config, const char *style)
     return strcmp(config->addressing_style, style) == 0;
 }
 
-/* What follows the scheme of a valid endpoint. */
+/* Returns the part of a valid endpoint URL after "://". */
 static const char *host_of(const char *endpoint)
 {
     return strstr(endpoint, "://") + strlen("://");
@@ -221,7 +222,7 @@ static bool check_style(const struct s3_config *config, struct error *error)
 
 static bool is_virtual_hosted(const struct s3_config *config, struct bytes bucket)
 {
-    /* Amazon's certificate covers one label. */
+    /* Amazon's wildcard certificate does not match a bucket name that contains a dot. */
     bool by_default = config->endpoint == NULL && memchr(bucket.data, '.', bucket.len) == NULL;
     return has_style(config, "auto") ? by_default : has_style(config, "virtual");
 }
@@ -249,7 +250,7 @@ static char *make_bucket_url(const struct s3_config *config, struct bytes bucket
     return (char *)url.data;
 }
 
-/* ---- all of it ---- */
+/* ---- loading and freeing ---- */
 
 static bool load_max_attempts(struct s3_config *config, struct error *error)
 {
@@ -296,7 +297,7 @@ bool s3_config_load(const char *destination, struct s3_config *config, struct er
     return true;
 }
 
-/* Returns true if the texts differ. */
+/* Swaps two strings. Returns true if they differ. */
 static bool swap(char **a, char **b)
 {
     char *first = *a;
@@ -308,7 +309,7 @@ static bool swap(char **a, char **b)
 bool s3_config_reload_credentials(struct s3_config *config)
 {
     struct s3_config fresh = {0};
-    struct error ignored; /* the caller reports the denial that led here */
+    struct error ignored; /* the caller reports the failed request instead */
     bool has_changed = false;
     if (config->has_credentials_file && read_credentials_file(&fresh, &ignored) &&
         has_valid_key(&fresh)) {

@@ -1,5 +1,6 @@
 /*
- * s3_xml.c - collects the text of each element, and uses it when the element ends.
+ * s3_xml.c - parses S3's XML responses with Expat. The parser collects the text of each element,
+ * and stores it when the element ends.
  */
 #include "s3_xml.h"
 
@@ -28,7 +29,7 @@ static void on_start(void *context, const char *element, const char **attributes
     parsing->document->is_listing |= strcmp(element, "ListBucketResult") == 0;
     if (strcmp(element, "Contents") == 0) {
         parsing->key[0] = '\0';
-        /* An object of unknown age is never pruned for its age. */
+        /* Without a LastModified element, pruning by wall clock must treat the object as new. */
         parsing->object = (struct archive_object){.name = parsing->key, .written_ms = INT64_MAX};
     }
 }

@@ -1,5 +1,6 @@
 /*
- * s3_xml.h - the two XML documents that S3 returns: a page of a listing, and an error.
+ * s3_xml.h - parses the two kinds of XML document that S3 returns: a page of a listing, and an
+ * error.
  */
 #ifndef ARCHIVE_S3_XML_H
 #define ARCHIVE_S3_XML_H
@@ -16,8 +17,8 @@ struct s3_document {
     char message[200];
 };
 
-/* Calls `visit`, which may be NULL, for each object of a listing, with its whole key as the name.
- */
+/* Parses a response into `document`. For a listing, calls `visit` for each object, with the full S3
+ * key as the name. `visit` may be NULL. */
 bool s3_xml_parse(struct bytes xml, struct s3_document *document, archive_visit_object visit,
                   void *context, struct error *error);
 

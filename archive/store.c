@@ -1,6 +1,8 @@
 /*
- * store.c - the trailer of every object, on top of a backend: "HFA1" and the XXH3-128 of the
- * object's name and content. Including the name detects an object that was put in another's place.
+ * store.c - adds and verifies the trailer of every object, and leaves the I/O to a backend.
+ *
+ * The trailer is "HFA1" followed by the XXH3-128 of the object's name and content. Hashing the name
+ * detects an object that is stored under the wrong name.
  */
 #include <limits.h>
 #include <stdlib.h>

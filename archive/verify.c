@@ -1,8 +1,8 @@
 /*
- * verify.c - reads a whole archive. A shared file is read once.
+ * verify.c - verifies a whole archive. A file that several base backups share is read only once.
  *
- * An archiver may prune meanwhile, so an object that has disappeared counts as damage only if a
- * fresh catalog still needs it.
+ * An archiver may prune concurrently, so a missing object counts as damage only if a reloaded
+ * catalog still needs it.
  */
 #include <inttypes.h>
 
@@ -14,7 +14,7 @@
 struct verification {
     struct archive_store *store;
     struct archive_findings *findings;
-    struct archive_chunks chunks; /* marked once their file is verified */
+    struct archive_chunks chunks; /* a chunk is marked once its file is verified */
     struct archive_catalog fresh;
 };
 
@@ -31,7 +31,8 @@ static void report(struct verification *run, const struct error *damage)
     run->findings->damage(run->findings->context, damage->text);
 }
 
-/* True if the segment was removed because it is too old, or was merged into a longer one. */
+/* Returns true if the segment is no longer listed, either because it expired or because it was
+ * merged into a longer one. */
 static bool is_superseded(const struct archive_timeline *timeline,
                           const struct archive_segment *segment)
 {
@@ -59,8 +60,8 @@ static bool is_pruned(const struct archive_catalog *catalog, uint64_t id,
                         : is_superseded(timeline, segment);
 }
 
-/* Reading a base backup or a segment has failed with `error`. Returns false if that says nothing
- * about the archive. */
+/* Handles a failure to read `base` or `segment`. Reports it as damage unless the object was pruned
+ * concurrently. Returns false if verification must stop because the destination cannot be read. */
 static bool note_failure(struct verification *run, uint64_t id, const struct archive_base *base,
                          const struct archive_segment *segment, struct error *error)
 {
@@ -83,7 +84,7 @@ static bool note_failure(struct verification *run, uint64_t id, const struct arc
 
 /* ---- base backups ---- */
 
-/* Returns whether all chunks of the file were marked before. */
+/* Marks the file's chunks if `marks` is set. Returns true if all of them were already marked. */
 static bool mark_chunks(struct verification *run, const struct archive_file *file, bool marks)
 {
     bool were_marked = true;
@@ -128,7 +129,7 @@ static bool verify_base(struct verification *run, uint64_t id, const struct arch
 /* ---- the log ---- */
 
 struct chain {
-    struct archive_link last; /* the furthest entry read so far */
+    struct archive_link last; /* the entry with the highest index read so far */
     struct archive_link previous;
     uint64_t segment_last_index;
 };

@@ -1,8 +1,8 @@
 /*
  * base.h - base backups in an archive. A manifest lists the files of a node's state. The files are
- * stored in chunks that are named by their hash, so base backups share whatever is unchanged.
+ * stored in chunks that are named by their hash, so base backups share unchanged data.
  *
- * Errors: as in store.h.
+ * Errors are reported as described in store.h.
  */
 #ifndef ARCHIVE_BASE_H
 #define ARCHIVE_BASE_H
@@ -11,20 +11,22 @@
 #include "base/hash.h"
 #include "base/limits.h"
 
-#define ARCHIVE_CHUNK_BYTES (8u << 20) /* of every chunk of a file but the last */
+#define ARCHIVE_CHUNK_BYTES (8u << 20) /* only a file's last chunk can be smaller */
 
 struct archive_file {
     char name[LIMIT_CHECKPOINT_NAME_BYTES + 1];
     uint64_t size;
-    uint32_t crc;            /* CRC-32C of the whole file */
-    struct hash128 identity; /* from the node; equal for the same immutable file. 0: none */
-    struct hash128 *chunks;  /* archive_chunk_count(size) of them */
-    bool is_verified;        /* by archive_base_verify; not stored */
+    uint32_t crc; /* CRC-32C of the whole file */
+    /* The node's fingerprint of an immutable file, or 0 if the file has none. Two files with the
+     * same identity are treated as the same file. */
+    struct hash128 identity;
+    struct hash128 *chunks; /* the hashes of its archive_chunk_count(size) chunks */
+    bool is_verified;       /* set by archive_base_verify; not stored in the manifest */
 };
 
 struct archive_manifest {
-    struct buffer description;  /* the node's, as in a plain backup (storage/backup.h) */
-    struct archive_file *files; /* in the description's order */
+    struct buffer description;  /* the node's backup description (storage/backup.h) */
+    struct archive_file *files; /* in the same order as in the description */
     size_t file_count;
 };
 
@@ -39,7 +41,7 @@ static inline size_t archive_chunk_size(uint64_t file_size, size_t chunk)
     return left < ARCHIVE_CHUNK_BYTES ? (size_t)left : ARCHIVE_CHUNK_BYTES;
 }
 
-/* The caller frees the manifest, also after a failure. */
+/* Downloads and decodes a base backup's manifest. The caller frees it, even after a failure. */
 bool archive_manifest_load(struct archive_store *store, uint64_t timeline,
                            const struct archive_base *base, struct archive_manifest *manifest,
                            struct error *error);
@@ -47,19 +49,21 @@ void archive_manifest_free(struct archive_manifest *manifest);
 
 /* Receives the bytes of all files in order. A piece is never empty, and never spans two files. */
 typedef bool (*archive_take_bytes)(void *context, struct bytes data, struct error *error);
-/* Downloads every file, and verifies that it is as it was stored. */
+/* Downloads every file, verifies its size and CRC against the manifest, and passes its bytes to
+ * `take`. */
 bool archive_base_read(struct archive_store *store, const struct archive_manifest *manifest,
                        archive_take_bytes take, void *context, struct error *error);
 
 typedef void (*archive_count_bytes)(void *context, uint64_t bytes);
-/* Downloads each file that is not verified yet, and also verifies the database's own checksums in
- * it. Continues after damage, and reports the first. `count` may be NULL. */
+/* Downloads each file that is not yet verified, and verifies both the archive's checksums and the
+ * database's own. If a file is damaged, continues with the other files and then fails with the
+ * first error. `count` receives the size of each file that was checked, and may be NULL. */
 bool archive_base_verify(struct archive_store *store, struct archive_manifest *manifest,
                          archive_count_bytes count, void *context, struct error *error);
 
 /* ---- chunks ---- */
 
-/* Replaces the contents of `data`. */
+/* Downloads a chunk, replacing the contents of `data`. */
 bool archive_chunk_get(struct archive_store *store, struct hash128 hash, struct buffer *data,
                        struct error *error);
 bool archive_chunk_put(struct archive_store *store, struct hash128 hash, struct bytes data,
@@ -67,18 +71,18 @@ bool archive_chunk_put(struct archive_store *store, struct hash128 hash, struct 
 
 struct archive_chunk {
     struct hash128 hash;
-    uint64_t size; /* of the object */
+    uint64_t size; /* object size, including the trailer */
     int64_t written_ms;
-    bool is_marked; /* for the caller's use, as the next */
+    bool is_marked; /* this flag and is_released are for the caller's use */
     bool is_released;
 };
 
 struct archive_chunks {
-    struct archive_chunk *items; /* by hash */
+    struct archive_chunk *items; /* sorted by hash */
     size_t count;
 };
 
-/* The caller frees the list, also after a failure. */
+/* Lists all chunks in the archive. The caller frees the list, even after a failure. */
 bool archive_chunks_list(struct archive_store *store, struct archive_chunks *chunks,
                          struct error *error);
 void archive_chunks_free(struct archive_chunks *chunks);

@@ -1,11 +1,12 @@
 /*
- * catalog.h - what an archive contains, and which points of it can be restored.
+ * catalog.h - the contents of an archive, and the points that can be restored from it.
  *
  * A timeline is the history of one cluster, and has that cluster's id. A point can be restored if
  * the timeline has a base backup at or before it, and every log entry in between. Segments may
  * overlap. docs/internals/archive.md describes the objects.
  *
- * Times are ledger times in Unix milliseconds, unless noted. Errors: as in store.h.
+ * Times are ledger times in Unix milliseconds, unless noted. Errors are reported as described in
+ * store.h.
  */
 #ifndef ARCHIVE_CATALOG_H
 #define ARCHIVE_CATALOG_H
@@ -13,11 +14,11 @@
 #include "archive/store.h"
 
 struct archive_base {
-    uint64_t index;   /* the last entry that it contains */
-    int64_t time_ms;  /* it contains no later entry */
-    int64_t taken_ms; /* by the archiver's clock */
-    uint64_t node_id; /* whose state it is */
-    uint64_t bytes;   /* of its files, shared or not */
+    uint64_t index;   /* the last log entry in the backup */
+    int64_t time_ms;  /* an upper bound on the time of that entry */
+    int64_t taken_ms; /* when the backup was taken, by the archiver's wall clock */
+    uint64_t node_id; /* the node that the backup was copied from */
+    uint64_t bytes;   /* total size of the files, including shared ones */
 };
 
 struct archive_segment {
@@ -25,12 +26,12 @@ struct archive_segment {
     uint64_t last_index;
     uint64_t last_term;
     int64_t last_ms;
-    uint64_t writer; /* random; identifies the archiver process */
-    bool is_start;   /* the archiver did not have the entry before it */
-    uint64_t bytes;  /* of the object */
+    uint64_t writer; /* random id of the archiver process that wrote the segment */
+    bool is_start;   /* true if the archiver did not have the preceding entry */
+    uint64_t bytes;  /* size of the stored object */
 };
 
-/* An operator has set ledger time back. */
+/* A step is a place in the log where an operator set ledger time back. */
 struct archive_step {
     uint64_t index; /* the first entry with the new time */
     int64_t from_ms;
@@ -43,57 +44,65 @@ struct archive_range {
     uint64_t last_index;
     int64_t first_ms;
     int64_t last_ms;
-    /* The indexes after last_index, up to this one, cannot be restored: a gap. 0: no gap. */
+    /* The last index of the gap that follows this range, or 0 if no gap follows. The indexes in a
+     * gap cannot be restored. */
     uint64_t gap_last_index;
-    bool is_log_missing; /* the gap is due to a lost object, not to an archiver that fell behind */
+    /* True if a lost segment caused the gap, false if the archiver fell behind. */
+    bool is_log_missing;
 };
 
 struct archive_timeline {
     uint64_t id;
-    uint64_t sequence;    /* from 1, in the order in which timelines were added; 0: origin lost */
-    uint64_t predecessor; /* the timeline that it was restored or forced from; 0: none */
-    /* A registration in the ledger, which tells this cluster from another with the same id. */
+    /* The order in which the timeline was added to the archive, starting at 1. It is 0 if the
+     * timeline's origin object is lost. */
+    uint64_t sequence;
+    /* The timeline that this one was created from by a restore or a forced recovery, or 0. */
+    uint64_t predecessor;
+    /* The witness is one node's registration in the ledger. Its random incarnation distinguishes
+     * this cluster from a re-created cluster with the same id. */
     uint64_t witness_node_id;
     uint64_t witness_incarnation;
-    uint64_t creator;    /* random; the archiver process that stored the origin */
-    uint64_t last_index; /* the highest in any base backup or segment; 0: it has none */
-    bool is_abandoned;   /* it is restored only if it is named */
-    bool has_fork;       /* the object that divergence.c reads */
-    /* The later timeline after whose creation it took commands; 0: none. Set only by
-     * archive_divergence_find. */
+    uint64_t creator;    /* random id of the archiver process that stored the origin */
+    uint64_t last_index; /* highest index in any base backup or segment, or 0 */
+    bool is_abandoned;   /* if true, a restore uses this timeline only on request */
+    bool has_fork;       /* true if the timeline has a fork object (see divergence.c) */
+    /* The id of a later timeline that this one diverges from, or 0. This timeline diverges if it
+     * accepted commands after the later one was created. Set only by archive_divergence_find. */
     uint64_t diverges_from;
-    int64_t replaced_ms; /* when a later timeline was created; 0: none. Set likewise. */
+    /* The time when a later timeline was created, or 0. Set only by archive_divergence_find. */
+    int64_t replaced_ms;
 
-    struct archive_base *bases; /* by index */
+    struct archive_base *bases; /* sorted by index */
     size_t base_count;
-    struct archive_segment *segments; /* by first index; the longer one first */
+    struct archive_segment *segments; /* sorted by first index, then longest first */
     size_t segment_count;
-    struct archive_range *ranges; /* by index */
+    struct archive_range *ranges; /* sorted by index */
     size_t range_count;
-    struct archive_step *steps; /* by index; only those within the ranges */
+    struct archive_step *steps; /* sorted by index; excludes steps outside the ranges */
     size_t step_count;
-    /* Ledger time was set back at this entry or before it, and it is unknown where. 0: no. */
+    /* Nonzero if a step object is lost and the step's position is unknown. Ledger time was set back
+     * at or before this index. */
     uint64_t lost_step_index;
 };
 
 struct archive_catalog {
-    struct archive_timeline *timelines; /* by sequence */
+    struct archive_timeline *timelines; /* sorted by sequence */
     size_t timeline_count;
-    uint64_t last_index; /* the highest of any timeline */
+    uint64_t last_index; /* the highest index in any timeline */
 };
 
-/* Lists the archive. Fails with ERROR_PRECONDITION if the destination is not an archive. The caller
- * frees the catalog, also after a failure. */
+/* Builds the catalog by listing the archive. Fails with ERROR_PRECONDITION if the destination is
+ * not an archive. The caller frees the catalog, even after a failure. */
 bool archive_catalog_load(struct archive_store *store, struct archive_catalog *catalog,
                           struct error *error);
 void archive_catalog_free(struct archive_catalog *catalog);
-/* NULL if there is none. */
+/* Returns the timeline with this id, or NULL. */
 const struct archive_timeline *archive_catalog_find(const struct archive_catalog *catalog,
                                                     uint64_t id);
 
 bool archive_lists_base(const struct archive_timeline *timeline, const struct archive_base *base);
 bool archive_has_diverged(const struct archive_catalog *catalog);
-/* The latest timeline that is not abandoned; NULL if there is none. */
+/* Returns the latest timeline that is not abandoned, or NULL if there is none. */
 const struct archive_timeline *archive_current_timeline(const struct archive_catalog *catalog);
 
 /* ---- restore points ---- */
@@ -101,36 +110,43 @@ const struct archive_timeline *archive_current_timeline(const struct archive_cat
 /* Fails with ERROR_ARGUMENT if the archive has no such timeline. */
 bool archive_require_timeline(const struct archive_catalog *catalog, uint64_t id,
                               struct error *error);
-/* Fails if a restore must name its timeline, because the current one is in doubt. */
+/* Fails if a restore cannot choose a timeline by default. That is the case if the archive is empty,
+ * all timelines are abandoned, timelines have diverged, or a lost origin leaves their order
+ * unknown. */
 bool archive_require_default(const struct archive_catalog *catalog, struct error *error);
 
-/* Zero-initialized: the end of the current timeline. At most one of index and time_ms is set. */
+/* The point that a restore asks for. At most one of index and time_ms is set. A zero-initialized
+ * target means the end of the current timeline. */
 struct archive_target {
-    uint64_t timeline; /* 0: the latest one that can restore the index or time */
-    uint64_t index;    /* up to and including this entry */
-    int64_t time_ms;   /* up to and including the last entry with this time or an earlier one */
+    uint64_t timeline; /* 0 selects the latest timeline that can restore the target */
+    uint64_t index;    /* restore up to and including this entry */
+    int64_t time_ms;   /* restore all entries up to and including this time */
 };
 
-/* Points into the catalog. */
+/* A resolved target: the base backup to load and the entries to replay. The pointers refer to the
+ * catalog. */
 struct archive_point {
     const struct archive_timeline *timeline;
     const struct archive_base *base;
-    uint64_t last_index; /* to replay; for a time, an upper bound */
-    int64_t until_ms;    /* 0: no limit */
+    uint64_t last_index; /* the last entry to replay; only an upper bound if until_ms is set */
+    int64_t until_ms;    /* replay stops before any entry with a later time; 0 for no limit */
 };
 
-/* Fails with ERROR_ARGUMENT if the target is outside the archive or in a gap, and with
- * ERROR_DAMAGED if a missing object is the reason. The message says what can be restored.
- * A target without a timeline requires archive_divergence_find first. */
+/* Resolves a target to a restore point. Fails with ERROR_ARGUMENT if the target is outside the
+ * archive or in a gap, and with ERROR_DAMAGED if a missing object is the reason. The error message
+ * says what can be restored. If the target names no timeline, call archive_divergence_find
+ * first. */
 bool archive_choose(const struct archive_catalog *catalog, const struct archive_target *target,
                     struct archive_point *point, struct error *error);
-/* The same for a target with a time, in any timeline. If ledger time was set back, names do not
- * suffice, and this reads segments. An ambiguous time fails with ERROR_ARGUMENT. */
+/* Like archive_choose, for a target with a time, but also handles timelines whose ledger time was
+ * set back. For those, it has to download segments. Fails with ERROR_ARGUMENT if the time is
+ * ambiguous. */
 bool archive_choose_time(struct archive_store *store, const struct archive_catalog *catalog,
                          const struct archive_target *target, struct archive_point *point,
                          struct error *error);
-/* Moves to the previous base backup from which the point can be reached, for use if its own is
- * damaged. False if there is none. */
+/* Switches the point to the previous base backup, as a fallback if the current one is damaged.
+ * Returns false if there is no previous base backup, or if the log between the two is
+ * incomplete. */
 bool archive_point_use_earlier_base(struct archive_point *point);
 
 #define ARCHIVE_TIME_TEXT_BYTES 40

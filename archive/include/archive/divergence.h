@@ -1,34 +1,36 @@
 /*
- * divergence.h - whether an archive holds two histories that both claim to be current.
+ * divergence.h - detects timelines that have diverged, as they do if two clusters with a common
+ * history both accept commands.
  *
- * A timeline diverges from a later one if it took commands after that one was created. Abandoned
- * timelines do not count. Errors: as in store.h.
+ * A timeline diverges from a later one if it accepted commands after the later one was created.
+ * Abandoned timelines are ignored. Errors are reported as described in store.h.
  */
 #ifndef ARCHIVE_DIVERGENCE_H
 #define ARCHIVE_DIVERGENCE_H
 
 #include "archive/catalog.h"
 
-/* A cluster that a new one descends from, as the recovery that left it has recorded it. */
+/* An ancestor of a cluster, as recorded by the recovery that created the ancestor's successor. */
 struct archive_ancestor {
     uint64_t id;
-    uint64_t known_index; /* its entries up to here existed before that recovery */
-    int64_t left_ms;      /* Unix time of that recovery */
+    uint64_t known_index; /* the ancestor's last entry that the recovery knew of */
+    int64_t left_ms;      /* Unix time of the recovery */
 };
 
-/* Records how far every timeline of the catalog had come when the new timeline `id` was created.
- * Call it before the origin is stored. `created_ms` applies to those that are not its ancestors. */
+/* Stores the fork object of the new timeline `id`, which records how far every other timeline had
+ * advanced when the new one was created. Call this before storing the origin. `created_ms` is the
+ * fork time for timelines that are not in `ancestors`. */
 bool archive_fork_store(struct archive_store *store, const struct archive_catalog *catalog,
                         uint64_t id, int64_t created_ms, const struct archive_ancestor *ancestors,
                         size_t ancestor_count, struct error *error);
 
-/* Sets diverges_from and replaced_ms in each timeline. If a lost object leaves it in doubt, the
- * timeline diverges. */
+/* Sets diverges_from and replaced_ms in each timeline. If a lost or damaged object prevents the
+ * comparison, the timeline is treated as diverged. */
 bool archive_divergence_find(struct archive_store *store, struct archive_catalog *catalog,
                              struct error *error);
 
 /* Marks a timeline as abandoned, or removes the mark. Fails with ERROR_ARGUMENT if there is no such
- * timeline, or if no other one could be restored by default. */
+ * timeline, or if abandoning it would leave no timeline to restore by default. */
 bool archive_abandon(struct archive_store *store, const struct archive_catalog *catalog,
                      uint64_t id, bool is_abandoned, struct error *error);
 

@@ -1,25 +1,26 @@
 /*
- * maintain.h - creating an archive and its timelines, and verifying it.
+ * maintain.h - creates an archive and its timelines, and verifies an archive.
  *
- * Nothing here needs a lock. Objects with the same name are interchangeable, and an interrupted
- * call leaves a valid archive. Errors: as in store.h.
+ * No function here needs a lock, because objects with the same name are interchangeable. An
+ * interrupted call leaves a valid archive. Errors are reported as described in store.h.
  */
 #ifndef ARCHIVE_MAINTAIN_H
 #define ARCHIVE_MAINTAIN_H
 
 #include "archive/catalog.h"
 
-/* Makes an empty destination an archive; has no effect on an archive. Fails with
+/* Initializes an empty destination as an archive. Does nothing if it already is one. Fails with
  * ERROR_PRECONDITION if the destination contains anything else. */
 bool archive_create(struct archive_store *store, struct error *error);
 /* Stores the timeline's origin: its id, sequence, predecessor, witness and creator. */
 bool archive_timeline_create(struct archive_store *store, const struct archive_timeline *timeline,
                              struct error *error);
-/* Confirms with one read that the timeline is still in the archive. Stores the origin again if it
- * alone is lost. Fails with ERROR_DAMAGED if the timeline is gone. */
+/* Confirms that the timeline is still in the archive, normally with a single read. If the origin is
+ * lost but a base backup remains, stores the origin again. Fails with ERROR_DAMAGED if the timeline
+ * is gone. */
 bool archive_timeline_confirm(struct archive_store *store, const struct archive_timeline *timeline,
                               struct error *error);
-/* Call it before the step's entry is stored. */
+/* Records that ledger time was set back. Call this before storing the step's entry. */
 bool archive_step_store(struct archive_store *store, uint64_t timeline,
                         const struct archive_step *step, struct error *error);
 
@@ -31,14 +32,14 @@ struct archive_findings {
     uint64_t bytes_read;
 };
 
-/* Reads every object that a restore could need, and reports each that is missing or damaged.
- * Returns false only if the destination cannot be read. */
+/* Reads every object that a restore could need, and reports each missing or damaged one to
+ * `findings`. Returns false only if the destination cannot be read. */
 bool archive_verify(struct archive_store *store, const struct archive_catalog *catalog,
                     struct archive_findings *findings, struct error *error);
 
-/* Records a successful check, in place of all others. */
+/* Records the time of a successful check, and removes the records of all other checks. */
 bool archive_check_record(struct archive_store *store, int64_t now_ms, struct error *error);
-/* *time_ms is 0 if no check has been recorded. */
+/* Sets *time_ms to the time of the last successful check, or to 0 if none is recorded. */
 bool archive_check_time(struct archive_store *store, int64_t *time_ms, struct error *error);
 
 #endif

@@ -1,9 +1,9 @@
 /*
- * prune.h - removes what an archive no longer needs.
+ * prune.h - removes the objects that an archive no longer needs.
  *
- * Nothing is removed until the copy that replaces it has been read and verified: a base backup for
- * the earlier ones, and a merged segment for its parts. An interrupted call leaves a valid archive.
- * Errors: as in store.h.
+ * An object is removed only after its replacement has been read and verified. A base backup
+ * replaces earlier base backups, and a merged segment replaces the segments that it was made from.
+ * An interrupted call leaves a valid archive. Errors are reported as described in store.h.
  */
 #ifndef ARCHIVE_PRUNE_H
 #define ARCHIVE_PRUNE_H
@@ -12,19 +12,23 @@
 #include "archive/catalog.h"
 
 struct archive_retention {
-    int64_t keep_ms; /* 0: remove only duplicates and the remains of interrupted uploads */
+    /* The retention period. If it is 0, only duplicate segments and the remains of interrupted
+     * uploads are removed. */
+    int64_t keep_ms;
 
-    /* An archiver measures ages itself, and prunes its own timeline. It prunes another only if that
-     * is abandoned or superseded, and has not been written for keep_ms. */
+    /* An archiver passes the ages that it has measured and the id of its own timeline, which is
+     * always pruned. Another timeline is pruned only if it is abandoned or superseded, and has not
+     * been written for keep_ms. */
     struct archive_ages *ages;
     uint64_t timeline;
 
-    /* If `ages` is NULL, an operator has confirmed this time. Ages then follow from the times that
-     * the objects carry, and every timeline is pruned. */
+    /* The current time, used if `ages` is NULL (`holdfast archive prune`). Ages are then computed
+     * from the objects' timestamps, and every timeline is pruned. */
     int64_t now_ms;
 
-    /* Restores a point before base backups are removed behind it. Fails unless the point's own base
-     * backup gives a sound ledger. NULL: checksums must suffice. */
+    /* Runs a trial restore of `point` before earlier base backups are removed. It must fail unless
+     * the point's own base backup restores to a valid ledger. If NULL, pruning relies on checksums
+     * alone. */
     bool (*try_restore)(void *context, const struct archive_point *point, struct error *error);
     void *context;
 };
@@ -35,15 +39,16 @@ struct archive_pruned {
     size_t chunks;
 };
 
-/* Keeps what is needed to restore the last keep_ms, and the last point of every timeline. Removes
- * nothing if a base backup that it would keep is incomplete, or if the one that replaces earlier
- * ones is damaged or fails try_restore. An archiver's catalog must have passed
- * archive_divergence_find. */
+/* Removes everything that is not needed to restore the last keep_ms or the last point of each
+ * timeline. Removes nothing if a base backup that would be kept is incomplete, or if the base
+ * backup that replaces earlier ones is damaged or fails try_restore. An archiver must first call
+ * archive_divergence_find on the catalog. */
 bool archive_prune(struct archive_store *store, const struct archive_catalog *catalog,
                    const struct archive_retention *retention, struct archive_pruned *pruned,
                    struct error *error);
 
-/* The base backup that was taken last, and its age. The timeline must have one. */
+/* Returns the most recent base backup, and sets *age_ms to its age. The timeline must have at least
+ * one base backup. */
 const struct archive_base *archive_latest_base(const struct archive_timeline *timeline,
                                                struct archive_ages *ages, int64_t *age_ms);
 
