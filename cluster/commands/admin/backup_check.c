@@ -61,7 +61,8 @@ static const char *value_of(char *line, const char *name)
     return is_named ? line + len + strspn(line + len, " ") : "";
 }
 
-/* False if it was cancelled first. */
+/* Waits until `output` is readable. Returns false if *cancelled is set first. If `cancelled` is
+ * NULL, returns true immediately. */
 static bool wait_for_output(FILE *output, const atomic_bool *cancelled)
 {
     struct pollfd readable = {.fd = fileno(output), .events = POLLIN};
@@ -77,7 +78,7 @@ static void read_facts(FILE *output, const atomic_bool *cancelled, struct backup
                        struct error *finding)
 {
     char line[1024];
-    setvbuf(output, NULL, _IONBF, 0); /* poll does not see a buffer */
+    setvbuf(output, NULL, _IONBF, 0); /* poll cannot see data in a stdio buffer */
     while (wait_for_output(output, cancelled) && fgets(line, sizeof line, output) != NULL) {
         const char *value;
         if (*(value = value_of(line, "stocks")) != '\0') {

@@ -14,7 +14,7 @@ struct backup_facts {
     uint64_t stocks;
     uint64_t orders;
     uint64_t history_rows;
-    uint64_t skipped_bases; /* of an archive, because they could not be restored */
+    uint64_t skipped_bases; /* base backups that a restore from an archive could not use */
     char digest[33];
 };
 
@@ -23,8 +23,8 @@ struct backup_facts {
  * means that holdfastd produced no result. */
 bool backup_check(const char *program, const char *directory, struct backup_facts *facts,
                   struct error *error);
-/* The same for any arguments with which holdfastd prints those facts, such as --restore. Kills it
- * once *cancelled is set; that may be NULL. */
+/* Like backup_check, for any holdfastd command line that prints the same summary, such as
+ * --restore. Kills holdfastd once *cancelled is set. `cancelled` may be NULL. */
 bool backup_run_holdfastd(char *const *argv, const atomic_bool *cancelled,
                           struct backup_facts *facts, struct error *error);
 

@@ -1,6 +1,6 @@
 /*
- * archive.c - `holdfast archive DEST`: starts the archiver's threads, serves metrics, and stops
- * them on SIGTERM or SIGINT.
+ * archive.c - `holdfast archive DEST`: starts the archiver's threads, serves metrics, and stops the
+ * threads on SIGTERM or SIGINT.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -17,10 +17,10 @@
 #include "cli/subcommand.h"
 
 #define DAY_MS INT64_C(86400000)
-/* A bucket charges for each request. */
+/* The default upload intervals. A bucket's is longer, because providers charge for each request. */
 #define DIRECTORY_INTERVAL_MS 1000
 #define BUCKET_INTERVAL_MS    5000
-#define LAST_SEGMENT_MS       5000 /* after the signal to stop */
+#define LAST_SEGMENT_MS       5000 /* grace period at shutdown for storing the last segment */
 #define POLL_MS               100
 
 static struct archiver archiver = {.base_every_ms = DAY_MS, .lock = PTHREAD_MUTEX_INITIALIZER};
@@ -109,7 +109,8 @@ static void run_threads(int signals, const struct listening *listening)
     }
 }
 
-/* Before any thread starts, so that all inherit the mask. */
+/* Blocks SIGTERM and SIGINT, and returns a signalfd for them, or -1. Must be called before any
+ * thread starts, so that all threads inherit the signal mask. */
 static int catch_signals(struct error *error)
 {
     sigset_t set;
@@ -117,7 +118,7 @@ static int catch_signals(struct error *error)
     sigaddset(&set, SIGTERM);
     sigaddset(&set, SIGINT);
     pthread_sigmask(SIG_BLOCK, &set, NULL);
-    signal(SIGXFSZ, SIG_IGN); /* a file size limit is a full destination */
+    signal(SIGXFSZ, SIG_IGN); /* treat a file size limit like a full disk */
     int fd = signalfd(-1, &set, SFD_CLOEXEC);
     if (fd < 0) {
         error_set(error, "cannot wait for signals: %s", strerror(errno));

@@ -1,6 +1,6 @@
 /*
- * archive_abandon.c - `holdfast archive abandon DEST TIMELINE`: says which of two histories is out
- * of service.
+ * archive_abandon.c - `holdfast archive abandon DEST TIMELINE`: marks a timeline as out of service,
+ * so that a restore does not use it by default.
  */
 #include <inttypes.h>
 

@@ -1,7 +1,7 @@
 /*
- * archive_check.c - `holdfast archive check DEST`: verifies every object, then has holdfastd
- * restore the end of the current timeline into a temporary directory. Damage in older objects does
- * not prevent that attempt, and both results are reported.
+ * archive_check.c - `holdfast archive check DEST`: verifies every object, and then runs holdfastd
+ * to restore the end of the current timeline into a temporary directory. The restore is tried even
+ * if objects are damaged, and both results are reported.
  */
 #include <inttypes.h>
 
@@ -61,7 +61,7 @@ static bool try_restore(struct check *check, struct error *error)
     if (!trial_restore_run(&trial, &check->point, error)) {
         return false;
     }
-    /* A base backup with damaged objects has been reported already. */
+    /* Report a fallback to an earlier base backup, unless damage was already reported. */
     if (check->findings.damage_count == 0 &&
         !trial_restore_used_base(&trial, &check->point, &damage)) {
         check->findings.damage_count++;
@@ -104,7 +104,8 @@ static void print_result(const struct check *check)
            archive_time_text(timeline->ranges[timeline->range_count - 1].last_ms, time));
 }
 
-/* `failure` is why the latest point was not restored; NULL if it was, or was not to be. */
+/* Reports that the archive is damaged. `failure` is the reason why the latest point could not be
+ * restored. It is NULL if the restore succeeded or was skipped. */
 static void fail_damaged(const struct check *check, const struct error *failure)
 {
     size_t count = check->findings.damage_count;

@@ -1,6 +1,6 @@
 /*
- * archive_list.c - `holdfast archive list DEST`: the ranges that can be restored. A table has a row
- * for each range; JSON has a line for each timeline.
+ * archive_list.c - `holdfast archive list DEST`: lists the ranges that can be restored. Table
+ * output has one row per range, and JSON output has one line per timeline.
  */
 #include <inttypes.h>
 

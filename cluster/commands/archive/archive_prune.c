@@ -1,6 +1,7 @@
 /*
- * archive_prune.c - `holdfast archive prune DEST --keep TIME`: prunes once, by this machine's
- * clock. It is how an operator confirms time that the archiver has not measured itself.
+ * archive_prune.c - `holdfast archive prune DEST --keep TIME`: prunes once, using this machine's
+ * wall clock. The archiver counts only the time during which it runs, so an operator uses this
+ * command to prune data that expired while the archiver was down.
  */
 #include "archive/prune.h"
 #include "cli/subcommand.h"

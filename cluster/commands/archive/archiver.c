@@ -1,13 +1,12 @@
-/*
- * archiver.c - see archiver.h.
- */
+/* archiver.c - the helpers shared by the archiver's threads. See archiver.h. */
 #include "archiver.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <time.h>
 
-/* A failure that lasts is logged again after this long; sooner if its message changes. */
+/* A persistent failure is logged again after REPEAT_MS, or after REPEAT_CHANGED_MS if its message
+ * has changed. */
 #define REPEAT_MS         60000
 #define REPEAT_CHANGED_MS 5000
 

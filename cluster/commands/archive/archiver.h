@@ -1,13 +1,14 @@
 /*
- * archiver.h - what the threads of `holdfast archive` share. None of them waits for another's I/O:
+ * archiver.h - the state and helpers shared by the threads of `holdfast archive`. No thread waits
+ * for another thread's requests to the nodes or the archive. The threads are:
  *
- *   sources.c     finds the nodes, and asks each to retain the log that is not archived yet
+ *   sources.c     discovers the nodes, and asks each to retain the entries not yet archived
  *   log_stream.c  chooses the timeline, and copies its log
  *   bases.c       reviews the archive, takes base backups, and prunes
- *   archive.c     the main thread: signals and metrics
+ *   archive.c     the main thread, which handles signals and serves metrics
  *
- * The archiver has no state of its own. It derives everything from the archive when it starts, so
- * it can crash at any point, and two archivers cannot corrupt an archive.
+ * The archiver keeps no local state on disk. It derives everything from the archive when it starts,
+ * so it can crash at any point, and two archivers cannot corrupt an archive.
  */
 #ifndef CLUSTER_ARCHIVER_H
 #define CLUSTER_ARCHIVER_H
@@ -25,23 +26,25 @@
 
 struct source {
     char endpoint[LIMIT_ADDRESS_BYTES + 1];
-    bool is_configured; /* only these may lead the archiver to another cluster */
-    uint64_t node_id;   /* 0: it did not answer */
+    /* True if the user gave this endpoint, false if it was discovered. Only a configured endpoint
+     * can make the archiver switch to another cluster. */
+    bool is_configured;
+    uint64_t node_id; /* 0 if the node did not respond or is in another cluster */
     bool is_leader;
 };
 
-/* The most suitable node first. */
+/* The nodes to read from, in order of preference. */
 struct sources {
     struct source items[NODES_MOST];
     size_t count;
 };
 
-/* What identifies the cluster that is being archived. */
+/* Identifies the cluster that is being archived. See struct archive_timeline for the members. */
 struct identity {
-    uint64_t timeline; /* 0: none yet */
+    uint64_t timeline; /* 0 until a timeline is chosen */
     uint64_t witness_node_id;
     uint64_t witness_incarnation;
-    uint64_t creator; /* of the timeline in this archive */
+    uint64_t creator; /* random id of the archiver process that created the timeline */
 };
 
 enum task { TASK_LOG, TASK_BASE, TASK_PRUNE, TASKS };
@@ -49,30 +52,36 @@ enum task { TASK_LOG, TASK_BASE, TASK_PRUNE, TASKS };
 struct archiver_state {
     struct identity identity;
     struct sources sources;
-    bool is_following;  /* the last read showed that the cluster's log continues the archive's */
-    bool has_successor; /* a configured endpoint leads to a cluster restored from this one */
-    uint64_t cluster_index; /* the highest that a node has applied */
+    /* True if the last read showed that the cluster's log continues the archived log. */
+    bool is_following;
+    /* True if a configured endpoint belongs to a cluster that was restored from this one. */
+    bool has_successor;
+    uint64_t cluster_index; /* the highest applied index that any node has reported */
 
-    /* The last unbroken run of archived entries. 0: there is none. */
+    /* The current run, which is the latest gapless sequence of archived entries. The indexes are 0
+     * if there is no run. */
     uint64_t run_first_index;
     uint64_t run_last_index;
-    int64_t run_last_ms;          /* ledger time */
-    int64_t run_complete_ms;      /* monotonic; the run has everything committed before this */
-    uint64_t first_written_index; /* by this process; 0: none */
-    struct archive_base base;     /* the latest, if it is complete; index 0: none */
-    int64_t base_seen_ms;         /* monotonic; when `base` was taken, not counting downtime */
+    int64_t run_last_ms; /* ledger time of the run's last entry */
+    /* A monotonic time. The run includes every entry that was committed before it. */
+    int64_t run_complete_ms;
+    uint64_t first_written_index; /* the first entry that this process archived, or 0 */
+    /* The latest base backup. Its index is 0 if there is none, or if it is incomplete. */
+    struct archive_base base;
+    int64_t base_seen_ms; /* monotonic time when `base` was taken, ignoring downtime */
 
-    /* Restorable: the run, once a base backup connects to it. */
+    /* The durable_* members describe how far the archive can be restored. They track the end of the
+     * run once a base backup connects to the run. */
     bool is_lost; /* the timeline has disappeared from the archive */
     uint64_t durable_index;
-    int64_t durable_complete_ms; /* monotonic */
+    int64_t durable_complete_ms; /* like run_complete_ms, for durable_index */
 
-    int64_t checked_ms; /* Unix time */
+    int64_t checked_ms; /* Unix time of the last successful `archive check` */
     uint64_t log_bytes;
     uint64_t base_bytes;
     uint64_t gaps;
     uint64_t damage_count;
-    bool has_diverged; /* a restore would not use this timeline by default */
+    bool has_diverged; /* true if a restore would not use this timeline by default */
     uint64_t errors[TASKS];
 };
 
@@ -81,75 +90,79 @@ struct archiver {
     struct endpoints endpoints;
     int64_t interval_ms;
     int64_t base_every_ms;
-    int64_t keep_ms; /* 0: forever */
-    uint64_t writer; /* random */
+    int64_t keep_ms; /* the retention period; 0 keeps everything */
+    uint64_t writer; /* random id of this process */
     uint64_t destination_hash;
     struct archive_store *log_store;
     struct archive_store *base_store;
-    struct trial_restore trial; /* for pruning */
+    struct trial_restore trial; /* used before base backups are pruned */
 
     atomic_bool is_stopping;
-    atomic_bool is_cancelled; /* the last log segment has had its time, too */
+    atomic_bool is_cancelled; /* set at shutdown, after the grace period for the last segment */
     atomic_bool has_stream_ended;
 
     pthread_mutex_t lock;
     pthread_cond_t changed;
-    struct archiver_state state; /* under the lock */
+    struct archiver_state state; /* protected by `lock` */
 
-    /* Each belongs to the thread of its task. */
+    /* The last logged failure of each task. Only the task's own thread accesses its element. */
     struct {
-        struct error last; /* empty: the task works */
+        struct error last; /* empty while the task succeeds */
         int64_t logged_ms;
     } failures[TASKS];
 };
 
-int64_t archiver_now_ms(void); /* monotonic */
-/* A copy of the state. */
+int64_t archiver_now_ms(void); /* reads the monotonic clock */
+/* Copies the shared state into `state`, under the lock. */
 void archiver_look(struct archiver *archiver, struct archiver_state *state);
-/* Returns the state for a change, which archiver_unlock ends. */
+/* Takes the lock and returns the shared state for modification. Call archiver_unlock afterwards. */
 struct archiver_state *archiver_lock(struct archiver *archiver);
-/* Updates the durable index to reflect the change. */
+/* Recomputes the durable index from the modified state, and releases the lock. */
 void archiver_unlock(struct archiver *archiver);
-/* Returns false as soon as the archiver is stopping. */
+/* Sleeps until the given time and returns true. Returns false as soon as the archiver is
+ * stopping. */
 bool archiver_sleep_until(struct archiver *archiver, int64_t monotonic_ms);
 void archiver_stop(struct archiver *archiver);
 
-/* Counts the failure, and logs it unless a similar one was logged recently. */
+/* Counts the failure, and logs it unless the task has logged a failure recently. */
 void archiver_task_failed(struct archiver *archiver, enum task task, const struct error *error);
-/* Logs and counts damage that the archiver works around. `next` says how. */
+/* Logs and counts damage that the archiver can work around. `next` is appended to the message, and
+ * describes the remedy. */
 void archiver_found_damage(struct archiver *archiver, const struct error *damage, const char *next);
 void archiver_task_succeeded(struct archiver *archiver, enum task task);
 
-/* Can the end of the log be restored from the latest base backup? */
+/* Returns true if the end of the log can be restored from the latest base backup. */
 static inline bool archiver_has_base(const struct archiver_state *state)
 {
     return state->run_first_index != 0 && state->base.index != 0 &&
            state->base.index + 1 >= state->run_first_index;
 }
 
-/* The id of its log holds. It is the same after a restart, also on another host, and differs
- * between archives that have the same path. */
+/* Returns the id under which the archiver asks the nodes to retain their logs. The id is the same
+ * after a restart, even on another host. It differs between separate archives that have the same
+ * path. */
 static inline uint64_t archiver_reader_id(const struct archiver *archiver,
                                           const struct identity *identity)
 {
     return (archiver->destination_hash ^ identity->creator) | 1;
 }
 
-/* The first index of the unbroken run that the timeline's log ends with; 0 if it has no log. */
+/* Returns the first index of the timeline's last gapless run of entries, or 0 if it has no log. */
 uint64_t timeline_run_first_index(const struct archive_timeline *timeline);
 
-/* 16 hexadecimal digits; 0 for "". */
+/* Parses a cluster id of 16 hexadecimal digits. Returns 0 for "". */
 uint64_t cluster_id_of(const char *text);
-/* Is the node's cluster a later timeline of this one, after any number of recoveries? */
+/* Returns true if the node's cluster descends from `timeline` through one or more recoveries. */
 bool descends_from(const hf_log *log, uint64_t timeline);
-/* Does the reply come from another cluster? A node that has not applied `known_index` may lack the
- * witness. */
+/* Returns true if the reply comes from a cluster other than `identity`. A missing witness
+ * registration counts as a mismatch only if the node has applied `known_index`, because a lagging
+ * node may not have the registration yet. */
 bool is_other_cluster(const struct identity *identity, uint64_t known_index, const hf_log *log);
-/* Describes a call to one node that has failed. Returns false. */
+/* Sets `error` for a failed call to a node. Always returns false. */
 bool node_call_failed(const char *endpoint, hf_verdict verdict, const char *message,
                       struct error *error);
 
-/* The threads. Each takes the archiver. */
+/* The threads' entry points. The argument is the struct archiver. */
 void *sources_run(void *argument);
 void *log_stream_run(void *argument);
 void *bases_run(void *argument);

@@ -1,6 +1,7 @@
 /*
- * archiver_metrics.c - see archiver_metrics.h. Only a scraper and a probe call, so one request at a
- * time is enough, and only the request line matters.
+ * archiver_metrics.c - a minimal HTTP server for the archiver's /metrics and /healthz. Its only
+ * clients are a metrics scraper and a health probe, so it serves one request at a time and parses
+ * only the request line.
  */
 #include "archiver_metrics.h"
 
@@ -66,7 +67,8 @@ static bool wait_for(int fd, short event, int64_t until_ms)
     return left_ms > 0 && poll(&(struct pollfd){.fd = fd, .events = event}, 1, (int)left_ms) == 1;
 }
 
-/* Reads all headers: closing a socket with unread data would reset the connection. */
+/* Reads the request line and all headers, because closing a socket with unread data would reset the
+ * connection. Returns false on a timeout, an error or an oversized request. */
 static bool read_request(int fd, char request[REQUEST_BYTES], int64_t until_ms)
 {
     size_t len = 0;

@@ -1,6 +1,4 @@
-/*
- * archiver_metrics.h - the archiver's /metrics and /healthz, over plain HTTP.
- */
+/* archiver_metrics.h - serves the archiver's /metrics and /healthz over plain HTTP. */
 #ifndef CLUSTER_ARCHIVER_METRICS_H
 #define CLUSTER_ARCHIVER_METRICS_H
 

@@ -1,5 +1,6 @@
 /*
- * attach.c - see attach.h. Only the configured endpoints are asked.
+ * attach.c - chooses the timeline to archive to. See attach.h. Only the configured endpoints are
+ * queried, not discovered nodes.
  */
 #include "attach.h"
 
@@ -21,7 +22,7 @@ static void ask(void *item)
     const hf_call_options options = {.timeout_ms = NODE_TIMEOUT_MS};
     hf_verdict verdict =
         hf_read_log(question->client, question->endpoint, 0, NULL, &options, &question->log);
-    (void)verdict; /* it is in the reply */
+    (void)verdict; /* the reply contains the verdict too */
 }
 
 bool refuse_other_cluster(const struct archiver *archiver, const char *endpoint, const hf_log *log,
@@ -59,7 +60,8 @@ static bool is_acceptable(const struct archiver *archiver, const struct archive_
         return !is_other_cluster(&identity, timeline->last_index + 1, log) ||
                refuse_other_cluster(archiver, question->endpoint, log, true, error);
     }
-    /* A node that has just joined learns the predecessor with its first entries. */
+    /* A node that has just joined does not know the cluster's predecessor until it has applied its
+     * first entries. */
     if (log->registration_count == 0) {
         return error_set(error, "%s: the cluster has not elected its first leader yet",
                          question->endpoint);
@@ -71,7 +73,8 @@ static bool is_acceptable(const struct archiver *archiver, const struct archive_
     return is_related || refuse_other_cluster(archiver, question->endpoint, log, false, error);
 }
 
-/* A restored cluster has higher indexes than its predecessor, so it is preferred. */
+/* Returns the reply of the acceptable node with the highest applied index, or NULL if no node is
+ * acceptable. This prefers a restored cluster, which has higher indexes than its predecessor. */
 static const hf_log *choose_node(const struct archiver *archiver,
                                  const struct archive_catalog *catalog,
                                  const struct question *questions, struct error *error)
@@ -95,8 +98,8 @@ static const hf_log *choose_node(const struct archiver *archiver,
     return best;
 }
 
-/* A node of an earlier release does not know when its cluster was created, only that it was before
- * its ledger time. */
+/* Stores the fork object of a new timeline. A node of an earlier release does not report when its
+ * cluster was created, so its ledger time is used as an upper bound. */
 static bool store_fork(struct archiver *archiver, const struct archive_catalog *catalog,
                        const hf_log *log, struct error *error)
 {
@@ -116,7 +119,8 @@ static bool store_fork(struct archiver *archiver, const struct archive_catalog *
     return stored;
 }
 
-/* Makes the timeline the latest one. */
+/* Stores the timeline's origin with the next sequence number, which makes it the latest
+ * timeline. */
 static bool store_origin(struct archiver *archiver, const struct archive_catalog *catalog,
                          const hf_log *log, struct archive_timeline *timeline, struct error *error)
 {

@@ -1,6 +1,4 @@
-/*
- * base_copy.c - see base_copy.h.
- */
+/* base_copy.c - copies a base backup from a node into the archive. See base_copy.h. */
 #include "base_copy.h"
 
 #include <inttypes.h>
@@ -21,7 +19,7 @@ struct copying {
     hf_skipped_file *skipped;
     size_t skipped_count;
     bool has_shared_damage;
-    struct buffer pending; /* read from the node, and not yet part of a chunk */
+    struct buffer pending; /* bytes read from the node but not yet stored as a chunk */
 };
 
 static bool pause_briefly(const struct copying *copying)
@@ -29,8 +27,9 @@ static bool pause_briefly(const struct copying *copying)
     return archiver_sleep_until(copying->copy->archiver, archiver_now_ms() + PAUSE_MS);
 }
 
-/* The node's ledger time, once it has applied the backup's last entry, bounds that entry's time.
- * The same reply shows whether the node belongs to the right cluster. */
+/* Sets base.time_ms, an upper bound on the time of the backup's last entry. It is the node's ledger
+ * time once the node has applied that entry. Also checks that the node belongs to the archived
+ * cluster. */
 static bool find_time(struct copying *copying, struct error *error)
 {
     struct base_copy *copy = copying->copy;
@@ -94,7 +93,8 @@ static bool store_chunk(struct base_copy *copy, struct bytes data, struct hash12
         bool is_intact = archive_chunk_get(copy->archiver->base_store, *hash, &stored, error);
         buffer_free(&stored);
         if (is_intact) {
-            return true; /* otherwise storing it replaces it, or fails in the same way */
+            /* The chunk is already stored. A damaged one is replaced by the upload below. */
+            return true;
         }
     }
     if (!archive_chunk_put(copy->archiver->base_store, *hash, data, error)) {
@@ -200,7 +200,8 @@ static void mark_shared_files(struct copying *copying, bool is_verified)
     }
 }
 
-/* Keeps later attempts from sharing the files that have failed. */
+/* Clears the identities of unverified files in the previous manifest, so that the next attempt
+ * copies those files from the node instead of sharing them. */
 static void disown_damaged_files(const struct copying *copying)
 {
     struct archive_manifest *previous = copying->copy->previous;
@@ -214,7 +215,8 @@ static void disown_damaged_files(const struct copying *copying)
     }
 }
 
-/* The copied files come first, so that a damaged node does not cost a download of all others. */
+/* Reads the backup back from the archive and verifies it. Newly copied files are verified first, so
+ * that a node with damaged files is detected before the shared files are downloaded. */
 static bool verify(struct copying *copying, struct error *error)
 {
     struct base_copy *copy = copying->copy;
@@ -279,7 +281,8 @@ static bool attempt_copy(struct base_copy *copy, bool *has_shared_damage, struct
     return copied;
 }
 
-/* The loop ends, because each attempt leaves fewer files to share. */
+/* Retries the copy while shared files turn out to be damaged. The loop terminates, because each
+ * attempt leaves fewer files to share. */
 bool base_copy_run(struct base_copy *copy, struct error *error)
 {
     bool has_shared_damage;

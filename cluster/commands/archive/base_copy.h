@@ -15,15 +15,18 @@
 struct base_copy {
     struct archiver *archiver;
     struct identity identity;
-    uint64_t min_index; /* archived before the copy began, so the backup must contain it */
+    /* The last index that was archived before the copy began. The backup must include it. */
+    uint64_t min_index;
     const char *endpoint;
-    struct archive_manifest *previous;   /* may have no files; damaged ones lose their identity */
-    const struct archive_chunks *chunks; /* that the archive has */
+    /* The manifest of the previous base backup, which may be empty. The copy clears the identity of
+     * any file in it that turns out to be damaged. */
+    struct archive_manifest *previous;
+    const struct archive_chunks *chunks; /* the chunks already in the archive */
 
-    /* Results. */
+    /* Set by base_copy_run. */
     struct archive_base base;
     uint64_t bytes_read;
-    bool has_store_failed;   /* another node would not help */
+    bool has_store_failed;   /* the destination failed, so another node would not help */
     bool has_damaged_source; /* the node sent a damaged file */
 };
 

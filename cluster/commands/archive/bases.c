@@ -1,10 +1,13 @@
 /*
- * bases.c - reviews the archive at intervals, takes a base backup if one is due, and prunes.
+ * bases.c - the thread that periodically reviews the archive, takes a base backup if one is due,
+ * and prunes.
  *
- * A base backup is due when the latest is older than --base-every, is damaged, or does not
- * connect to the end of the log. That one rule covers a new timeline, a gap, and lost objects.
+ * A base backup is due if the latest one is older than --base-every, is damaged, or is not
+ * connected to the end of the log. This rule also covers a new timeline, a gap in the log, and lost
+ * objects.
  *
- * Ages are those of archive/ages.h. The wall clock can only bring a base backup forward.
+ * Ages are measured as described in archive/ages.h. The wall clock can make a base backup due
+ * earlier, but never later.
  */
 #include <inttypes.h>
 
@@ -15,32 +18,33 @@
 #include "output/readable.h"
 
 #define POLL_MS          100
-#define REVIEW_INTERVALS 120 /* log uploads from one review to the next */
+#define REVIEW_INTERVALS 120 /* the time between reviews, in log upload intervals */
 #define MAX_REVIEW_MS    (INT64_C(10) * 60 * 1000)
-#define FIRST_REVIEW_MS  30000 /* notices a second archiver soon after the start */
+#define FIRST_REVIEW_MS  30000 /* the first review is early, to detect a second archiver */
 #define FIRST_RETRY_MS   500
 #define MAX_RETRY_MS     30000
 #define TRIAL_RETRY_MS   (INT64_C(60) * 60 * 1000)
-/* Only the node of the previous base backup shares its files, so it is worth waiting for. */
+/* How long to retry the node of the previous base backup before trying other nodes. It is worth
+ * waiting for, because only its files can be shared with that backup. */
 #define SAME_NODE_PATIENCE_MS 90000
 
 struct bases {
     struct archiver *archiver;
-    struct archiver_state state; /* as of the start of the review */
+    struct archiver_state state; /* a copy taken at the start of the review */
     struct archive_catalog catalog;
     struct archive_manifest previous;
     struct archive_chunks chunks;
     uint64_t previous_node_id;
-    int64_t failing_since_ms; /* 0: the last review succeeded */
+    int64_t failing_since_ms; /* 0 if the last review succeeded */
 
-    uint64_t timeline; /* that the rest belongs to; 0: none yet */
+    uint64_t timeline; /* the timeline that the members below refer to, or 0 */
     struct archive_ages ages;
-    int64_t aged_ms;             /* monotonic; when the ages last advanced */
-    bool has_checked_inherited;  /* the base backup that this process found at its start */
-    struct archive_base damaged; /* that one, if it failed the check */
+    int64_t aged_ms;             /* monotonic time when the ages were last advanced */
+    bool has_checked_inherited;  /* true once the base backup found at startup was checked */
+    struct archive_base damaged; /* that base backup, if the check found damage */
 
     struct error trial_failure;
-    int64_t trial_retry_ms; /* monotonic; until then, that failure stands */
+    int64_t trial_retry_ms; /* monotonic time of the next trial after a failed one */
 };
 
 /* ---- ages ---- */
@@ -67,7 +71,8 @@ static bool update_ages(struct bases *bases, uint64_t id, struct error *error)
         return true;
     }
     advance_ages(bases);
-    /* A full destination must still be pruned, and the ages in memory suffice for that. */
+    /* Continue if the ages cannot be stored. A full destination must still be pruned, and the ages
+     * in memory are enough for that. */
     if (!archive_ages_store(archiver->base_store, id, archiver->writer, &bases->ages, &failure) &&
         !atomic_load(&archiver->is_stopping)) {
         archiver_task_failed(archiver, TASK_PRUNE, &failure);
@@ -95,7 +100,8 @@ static void warn_of_other_archiver(const struct bases *bases,
     }
 }
 
-/* Would a restore without --timeline fail, or give another cluster's history? */
+/* Sets has_diverged if a restore without --timeline would fail or would use another cluster's
+ * timeline. Logs each change of the flag. */
 static void note_divergence(const struct bases *bases, const struct archive_timeline *timeline)
 {
     struct archiver *archiver = bases->archiver;
@@ -130,7 +136,8 @@ static void report_damaged_base(const struct bases *bases, const struct archive_
     archiver_found_damage(bases->archiver, damage, next);
 }
 
-/* Leaves `base` empty if the latest base backup is damaged. */
+/* Loads the manifest of the latest base backup into bases->previous, and sets *base. If that backup
+ * is damaged, leaves *base unchanged and still returns true. */
 static bool load_latest_base(struct bases *bases, const struct archive_timeline *timeline,
                              struct archive_base *base, int64_t *age_ms, struct error *error)
 {
@@ -160,7 +167,8 @@ static bool review(struct bases *bases, struct error *error)
     struct archive_base base = {0};
     int64_t age_ms = 0;
     int64_t checked_ms;
-    /* Chunks are written before their manifest, so they are listed after it. */
+    /* List the chunks after loading the catalog. Chunks are written before their manifest, so the
+     * list then includes the chunks of every base backup in the catalog. */
     if (!archive_catalog_load(store, &bases->catalog, error) ||
         !archive_divergence_find(store, &bases->catalog, error) ||
         !archive_chunks_list(store, &bases->chunks, error) ||
@@ -168,7 +176,8 @@ static bool review(struct bases *bases, struct error *error)
         return false;
     }
     const struct archive_timeline *timeline = archive_catalog_find(&bases->catalog, id);
-    /* A segment that was in flight can outlive the rest of its timeline. */
+    /* If the timeline was deleted during an upload, that one segment may remain. A timeline with
+     * neither an origin nor a base backup therefore counts as deleted. */
     if (timeline == NULL || (timeline->sequence == 0 && timeline->base_count == 0)) {
         return error_refuse(error, ERROR_DAMAGED,
                             "timeline %016" PRIx64 " has disappeared from %s; restart the archiver",
@@ -202,8 +211,8 @@ static bool review(struct bases *bases, struct error *error)
     return true;
 }
 
-/* A base backup from before this process may have been stored without verification. Reading it can
- * take long, so it counts as sound meanwhile. */
+/* Verifies the base backup found at startup, which an earlier archiver may have stored without
+ * verification. This can take a long time, so the backup is assumed to be intact meanwhile. */
 static bool check_inherited_base(struct bases *bases, struct error *error)
 {
     struct archiver *archiver = bases->archiver;
@@ -247,7 +256,7 @@ static void note_base(struct bases *bases, const struct base_copy *copy)
               readable_size(copy->bytes_read, copied));
 }
 
-/* Tries the node of the previous base backup first. */
+/* Takes a base backup, trying the node of the previous base backup first. */
 static bool take_base(struct bases *bases, struct error *error)
 {
     const struct sources *sources = &bases->state.sources;
@@ -283,7 +292,8 @@ static bool take_base(struct bases *bases, struct error *error)
 
 /* ---- the thread ---- */
 
-/* A restore costs too much to be repeated at every review. */
+/* Runs the trial restore for pruning. A restore is too expensive to repeat at every review, so a
+ * failure is cached until trial_retry_ms. */
 static bool try_restore(void *context, const struct archive_point *point, struct error *error)
 {
     struct bases *bases = context;
@@ -334,7 +344,8 @@ static void prune(struct bases *bases, bool has_new_base)
     }
 }
 
-/* Prunes even if the base backup fails: a full destination may need the space. */
+/* Reviews the archive, takes a base backup if one is due, and prunes. Pruning runs even if the base
+ * backup fails, because a full destination may need the space. */
 static bool maintain(struct bases *bases, struct error *error)
 {
     bool ok = review(bases, error) && check_inherited_base(bases, error);

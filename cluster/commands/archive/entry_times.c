@@ -1,6 +1,4 @@
-/*
- * entry_times.c - see entry_times.h.
- */
+/* entry_times.c - computes the ledger time after each log entry. See entry_times.h. */
 #include "entry_times.h"
 
 static int64_t time_after(const struct entry_times *times, const hf_log *log,

@@ -1,9 +1,10 @@
 /*
- * entry_times.h - follows ledger time along the log, and notices where an operator has set it back.
+ * entry_times.h - computes the ledger time after each log entry, and detects steps. A step is an
+ * entry at which an operator set ledger time back.
  *
- * An entry's stamp is not always its time. A new leader may stamp entries below those of the
- * previous term, and the ledger then keeps its time. Only a step lowers the stamps within a term,
- * or lowers the ledger time that a node reports.
+ * Ledger time is not always the entry's timestamp. A new leader may write lower timestamps than the
+ * previous leader, and ledger time then stays unchanged. A drop is a step only if it occurs within
+ * one term, or if the ledger time that the node reports has dropped too.
  */
 #ifndef CLUSTER_ENTRY_TIMES_H
 #define CLUSTER_ENTRY_TIMES_H
@@ -12,17 +13,17 @@
 #include "holdfast/holdfast.h"
 
 struct entry_times {
-    int64_t last_ms;  /* ledger time after the last entry; 0: not known */
-    int64_t stamp_ms; /* the last stamp that was read; 0: none */
+    int64_t last_ms;  /* ledger time after the last entry, or 0 if unknown */
+    int64_t stamp_ms; /* the last timestamp that was read, or 0 */
     uint64_t stamp_term;
-    struct buffer steps; /* of struct archive_step; the owner stores and clears them */
+    struct buffer steps; /* array of struct archive_step; the caller stores and clears it */
 };
 
-/* Would entry_times_next, with the same arguments, find a step? */
+/* Returns true if entry_times_next would record a step for these arguments. Changes nothing. */
 bool entry_times_is_step(const struct entry_times *times, const hf_log *log,
                          const hf_log_entry *entry, uint64_t index, bool follows);
-/* Advances to an entry of the reply, and returns the ledger time after it. `follows` is false if
- * the entry before it was not read. */
+/* Advances to `entry`, which is part of the reply `log`, and returns the ledger time after it.
+ * `follows` is true if the preceding entry was read too. */
 int64_t entry_times_next(struct entry_times *times, const hf_log *log, const hf_log_entry *entry,
                          uint64_t index, bool follows);
 

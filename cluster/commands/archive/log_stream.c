@@ -1,17 +1,17 @@
 /*
- * log_stream.c - copies the log: at each interval, reads what is new from one node and stores it as
- * a segment.
+ * log_stream.c - the thread that copies the log. At each interval, it reads the new entries from
+ * one node and stores them as a segment.
  *
  * Every reply must come from the same cluster, and must continue the last entry by index, term and
- * checksum. While the destination fails, the same segment is retried and nothing more is read: the
- * nodes retain the log. If they have all trimmed it, a new run starts at their current index, and
- * bases.c takes a base backup for it.
+ * checksum. While the destination is failing, the thread retries the same segment and reads nothing
+ * more, and the nodes retain the log. If all nodes have trimmed the next entry anyway, the thread
+ * starts a new run of entries at their current index, and bases.c takes a base backup for that run.
  *
  * Each round first confirms that the timeline is still in the archive. Otherwise segments could be
  * stored, and reported as durable, in a destination that was emptied.
  *
- * Small segments are stored a second time, merged, and pruning later removes the parts. A quiet
- * cluster would otherwise leave one object per second.
+ * Small segments are later stored again as one merged segment, and pruning removes the originals. A
+ * lightly loaded cluster would otherwise leave one object per second.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -41,18 +41,22 @@ struct stream {
     bool has_streamed;
     int64_t attached_ms;
     char source[LIMIT_ADDRESS_BYTES + 1]; /* the last node that was up to date */
-    int64_t trimmed_since_ms;             /* 0: the log can be continued */
+    int64_t trimmed_since_ms; /* when a node first reported trimming the next entry, or 0 */
 
-    struct archive_batch batch; /* read, but not stored yet */
-    bool ends_at_step;          /* before a step's entry, or with it; nothing more is added */
+    struct archive_batch batch; /* entries that have been read but not yet stored */
+    /* True if the batch ends just before a step's entry, or consists of that entry. No more entries
+     * are added to such a batch. */
+    bool ends_at_step;
     struct entry_times times;
-    int64_t complete_ms; /* monotonic: everything committed before this has been read */
+    /* A monotonic time. Every entry that was committed before it has been read. */
+    int64_t complete_ms;
     bool is_caught_up;
-    struct archive_batch merged; /* the small segments since the last merged one */
+    struct archive_batch merged; /* the small segments stored since the last merge */
     size_t merged_parts;
 };
 
-/* In ascending order of what they say about the cluster: the highest is reported. */
+/* The result of reading from one node, from least to most informative. If all nodes fail, the error
+ * of the highest outcome is reported. */
 enum outcome { READ_FAILED, READ_STALE, READ_TRIMMED, READ_OTHER_CLUSTER, READ_OK };
 
 /* ---- reading from one node ---- */
@@ -116,8 +120,9 @@ static struct hash128 digest_of(const char *text)
                             .low = strtoull(text + strlen(high), NULL, 16)};
 }
 
-/* The entry that sets ledger time back gets a segment of its own, which is never merged. The names
- * of the segments then show the step even if its object is lost. */
+/* Adds the reply's entries to the batch. An entry that sets ledger time back (a step) gets a
+ * segment of its own, which is never merged. The segment names then reveal the step even if the
+ * step object is lost. */
 static void add_entries(struct stream *stream, uint64_t from_index, const hf_log *log)
 {
     for (size_t i = 0; i < log->entry_count && !stream->ends_at_step; i++) {
@@ -161,7 +166,7 @@ static enum outcome take_reply(struct stream *stream, const char *endpoint, uint
     return log->entry_count > 0 ? READ_OK : READ_STALE;
 }
 
-/* A new run starts with the last entry that the node has applied. */
+/* Sets *from_index to the start of a new run, which is the last entry that the node has applied. */
 static enum outcome find_start(struct stream *stream, const char *endpoint, uint64_t *from_index,
                                struct error *error)
 {
@@ -222,7 +227,7 @@ static bool read_from_any(struct stream *stream, struct error *error)
 {
     struct archiver_state state;
     char tried[sizeof stream->source];
-    unsigned seen = 0; /* a bit for each enum outcome */
+    unsigned seen = 0; /* bit mask of the outcomes seen */
     archiver_look(stream->archiver, &state);
     memcpy(tried, stream->source, sizeof tried);
     for (size_t i = 0; i <= state.sources.count; i++) {
@@ -247,7 +252,8 @@ static bool read_from_any(struct stream *stream, struct error *error)
     }
     stream->source[0] = '\0';
     stream->needs_attach |= (seen & 1u << READ_OTHER_CLUSTER) != 0;
-    /* Until a node has answered the first round, the other members are not known. */
+    /* The list of nodes may be incomplete until a node has responded to sources.c, which discovers
+     * the other members. */
     bool have_all_answered = seen == 1u << READ_TRIMMED && state.sources.items[0].node_id != 0;
     if ((seen & 1u << READ_TRIMMED) != 0 && has_lost_entries(stream, have_all_answered)) {
         start_new_run(stream);
@@ -272,7 +278,8 @@ static bool put(struct stream *stream, const struct archive_batch *batch, struct
     return true;
 }
 
-/* If this fails, the parts simply stay. */
+/* Stores the merged segment. A failure is only logged, because the small segments remain in the
+ * archive. */
 static void store_merged(struct stream *stream)
 {
     struct error error;
@@ -362,7 +369,7 @@ static bool reattach(struct stream *stream, struct error *error)
     stream->times = (struct entry_times){.last_ms = found.last_ms, .steps = stream->times.steps};
     stream->source[0] = '\0';
     archive_batch_reset(&stream->batch, found.last);
-    /* Until a node says otherwise, the archive lags by the age of its last entry. */
+    /* Until a node responds, estimate the archive's lag as the age of its last entry. */
     int64_t age_ms = found.last.index != 0 ? clock_wall_ms() - found.last_ms : 0;
     stream->complete_ms = archiver_now_ms() - (age_ms > 0 ? age_ms : 0);
 
@@ -409,7 +416,8 @@ static bool copy_once(struct stream *stream, struct error *error)
         }
     } else if ((stream->needs_attach || state.has_successor) &&
                archiver_now_ms() - stream->attached_ms >= REATTACH_MS) {
-        /* If this fails, the current timeline goes on, or its nodes fail below. */
+        /* If this fails, archiving continues on the current timeline. The read below reports any
+         * problem with its nodes. */
         (void)reattach(stream, error);
     }
     bool is_read;
@@ -423,7 +431,8 @@ static bool copy_once(struct stream *stream, struct error *error)
     return store_batch(stream, error) && is_read;
 }
 
-/* A mistake in the setup ends the program. Later on it is retried, so that alerts keep working. */
+/* Returns true if the error should end the program. A configuration error is fatal only before the
+ * first successful read. After that it is retried, so that metrics and alerts keep working. */
 static bool is_fatal(const struct stream *stream, const struct error *error)
 {
     return !stream->has_streamed &&
@@ -434,7 +443,7 @@ void *log_stream_run(void *argument)
 {
     struct archiver *archiver = argument;
     struct stream stream = {.archiver = archiver};
-    /* One more round follows the signal to stop. */
+    /* After the signal to stop, run one more round to store the latest entries. */
     for (bool is_last = false; !is_last;) {
         struct error error = {0};
         int64_t next_ms = archiver_now_ms() + archiver->interval_ms;

@@ -1,5 +1,5 @@
 /*
- * open_archive.c - see open_archive.h.
+ * open_archive.c - opens an archive for a subcommand, and reports its errors. See open_archive.h.
  */
 #include "open_archive.h"
 

@@ -1,5 +1,6 @@
 /*
- * open_archive.h - the archive that the subcommands of `holdfast archive` work on.
+ * open_archive.h - helpers for the subcommands of `holdfast archive` that work on an existing
+ * archive.
  */
 #ifndef CLUSTER_OPEN_ARCHIVE_H
 #define CLUSTER_OPEN_ARCHIVE_H
@@ -7,17 +8,18 @@
 #include "archive/catalog.h"
 #include "cli/verb.h"
 
-/* Opens the first operand and loads its catalog with its divergences, then calls `use`. Reports a
- * failure. */
+/* Opens the archive named by the first operand, loads its catalog, checks for diverged timelines,
+ * and calls `use`. If any step fails, reports the error instead. */
 void with_archive(struct verb *verb, void (*use)(struct verb *verb, struct archive_store *store,
                                                  const struct archive_catalog *catalog));
-/* Reports an error of the archive library with its exit code. Returns false. */
+/* Reports an error from the archive library, and sets the matching exit code. Always returns
+ * false. */
 bool fail_with_archive_error(struct verb *verb, const struct error *error);
 
 #define TIMELINE_TEXT_BYTES 17
-/* Returns `text`, which is empty for the id 0. */
+/* Formats a timeline id in hexadecimal, or as "" if it is 0. Returns `text`. */
 const char *timeline_text(uint64_t id, char text[TIMELINE_TEXT_BYTES]);
-/* Reports an invalid id. */
+/* Parses a timeline id. Reports a usage error and returns false if it is invalid. */
 bool parse_timeline(struct verb *verb, const char *text, uint64_t *id);
 
 #endif

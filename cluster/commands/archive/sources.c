@@ -1,9 +1,10 @@
 /*
- * sources.c - asks every node for its position, in parallel and at intervals. The same call renews
- * the log hold, on all nodes, so that any of them can take over as the source.
+ * sources.c - the thread that periodically asks all nodes, in parallel, for their log position. The
+ * same call renews the archiver's request to retain the log (the log hold). Every node receives it,
+ * so that any node can take over as the source.
  *
- * Members are learned only from nodes of the cluster that is being archived, and are remembered
- * while no node answers.
+ * The thread discovers members only from nodes of the archived cluster. If no node responds, it
+ * keeps the previous list of members.
  */
 #include <stdlib.h>
 
@@ -16,8 +17,8 @@ struct probe {
     struct archiver *archiver;
     struct source source;
     hf_log_hold hold;
-    hf_log *log;       /* NULL unless the node has answered */
-    hf_status *status; /* likewise */
+    hf_log *log;       /* NULL if the node did not respond */
+    hf_status *status; /* NULL if the node did not respond */
     bool is_denied;
 };
 
@@ -75,7 +76,8 @@ static void add_members(struct sources *sources, const hf_status *authority)
     }
 }
 
-/* Followers first, because the leader has the most work; nodes that did not answer last. */
+/* Returns a node's rank as a source, where lower is better. Followers come first, then the leader,
+ * which has the most work, and then nodes that did not respond. */
 static int rank_of(const struct source *source)
 {
     return source->node_id == 0 ? 2 : source->is_leader;

@@ -1,7 +1,8 @@
 /*
- * trial_restore.c - see trial_restore.h.
+ * trial_restore.c - runs a trial restore in a temporary directory. See trial_restore.h.
  *
- * A process locks its directory. If it is killed, the next trial removes that copy of the ledger.
+ * The process holds a lock on its temporary directory. If the process is killed, the next trial
+ * finds the directory unlocked and removes the leftover copy of the ledger.
  */
 #include "trial_restore.h"
 
@@ -42,8 +43,9 @@ static int open_directory(const char *path)
     return open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
 }
 
-/* A directory without the file "lock" holds no data yet, and its process may be about to lock it.
- */
+/* Removes a trial directory that belongs to this user and that no process has locked. A directory
+ * without holdfastd's "lock" file is skipped, because it holds no data yet and its creator may be
+ * about to lock it. */
 static void remove_if_abandoned(const struct trial_restore *trial, const char *path)
 {
     struct stat status;
@@ -63,7 +65,7 @@ static void remove_abandoned(const struct trial_restore *trial, const char *pare
     char path[PATH_MAX];
     DIR *listing = opendir(parent);
     if (listing == NULL) {
-        return; /* creating the new directory reports the cause */
+        return; /* make_directory will fail and report the cause */
     }
     for (const struct dirent *entry; (entry = readdir(listing)) != NULL;) {
         if (strncmp(entry->d_name, DIRECTORY_PREFIX, strlen(DIRECTORY_PREFIX)) == 0) {
@@ -74,7 +76,8 @@ static void remove_abandoned(const struct trial_restore *trial, const char *pare
     closedir(listing);
 }
 
-/* Returns the descriptor that holds the lock, or -1. */
+/* Creates and locks a temporary directory, and writes its name to `path`. Returns the descriptor
+ * that holds the lock, or -1 on failure. */
 static int make_directory(const struct trial_restore *trial, char path[PATH_MAX],
                           struct error *error)
 {
@@ -91,7 +94,8 @@ static int make_directory(const struct trial_restore *trial, char path[PATH_MAX]
                      strerror(errno));
         return -1;
     }
-    /* If the file system has no such locks, no other process can lock and remove it either. */
+    /* A failure is harmless. If the file system does not support flock, no other process can lock
+     * the directory, so none will remove it. */
     (void)flock(fd, LOCK_EX | LOCK_NB);
     return fd;
 }
@@ -126,11 +130,12 @@ static bool restore_into(struct trial_restore *trial, const struct archive_point
     char until[24];
     snprintf(timeline, sizeof timeline, "%016" PRIx64, point->timeline->id);
     snprintf(until, sizeof until, "%" PRIu64, point->last_index);
-    /* The node is never started, so nothing listens at its address. */
+    /* The restored node is never started, so the peer address is only a placeholder. */
     char *const argv[] = {
         program,  "--restore", destination, "--timeline", timeline,         "--until",        until,
         "--data", directory,   "--id",      "1",          "--peer-address", "127.0.0.1:7071", NULL};
-    /* Ctrl-C reaches holdfastd too. This process stays to remove the copy of the ledger. */
+    /* Ctrl-C also reaches holdfastd. This process must survive it, to remove the copy of the
+     * ledger. */
     void (*before)(int) = signal(SIGINT, outlast_signal);
     bool restored = backup_run_holdfastd(argv, trial->cancelled, &trial->facts, error);
     signal(SIGINT, before);

@@ -1,6 +1,7 @@
 /*
- * trial_restore.h - has holdfastd restore a point of an archive into a temporary directory. That
- * finds what checksums cannot: a wrong record, or a state that differs from the log's digests.
+ * trial_restore.h - runs holdfastd to restore a point of an archive into a temporary directory. A
+ * trial restore finds errors that checksums cannot, such as a wrong record or a state that does not
+ * match the digests in the log.
  */
 #ifndef CLUSTER_TRIAL_RESTORE_H
 #define CLUSTER_TRIAL_RESTORE_H
@@ -12,14 +13,14 @@
 #include "commands/admin/backup_check.h"
 
 struct trial_restore {
-    /* Options; NULL: the default. */
+    /* Command-line options. A NULL string selects the default. */
     const char *program;
     const char *scratch;
     bool is_skipped;
 
-    struct verb *verb;            /* its first operand is the archive */
+    struct verb *verb;            /* the subcommand, whose first operand is the archive */
     const atomic_bool *cancelled; /* may be NULL */
-    struct backup_facts facts;    /* of the last restore */
+    struct backup_facts facts;    /* the result of the last restore */
 };
 
 #define TRIAL_RESTORE_OPTIONS(trial, skip_help)                                                    \
@@ -31,11 +32,12 @@ struct trial_restore {
 
 /* Fails with ERROR_ARGUMENT if holdfastd is needed and cannot be found. */
 bool trial_restore_is_possible(const struct trial_restore *trial, struct error *error);
-/* Succeeds even if the restore had to use an earlier base backup. Fails with ERROR_ARGUMENT if it
- * could not be tried. */
+/* Restores the point, and then deletes the temporary directory. Succeeds even if holdfastd had to
+ * fall back to an earlier base backup. Fails with ERROR_ARGUMENT if holdfastd cannot be found or
+ * the directory cannot be created. */
 bool trial_restore_run(struct trial_restore *trial, const struct archive_point *point,
                        struct error *error);
-/* After trial_restore_run: fails with ERROR_DAMAGED if it used an earlier base backup. */
+/* Fails with ERROR_DAMAGED if the last trial_restore_run fell back to an earlier base backup. */
 bool trial_restore_used_base(const struct trial_restore *trial, const struct archive_point *point,
                              struct error *error);
 
