@@ -1,5 +1,5 @@
-# libholdfast. client_dep is for the project's own programs. What is installed is one shared and one static library that hold
-# everything of ours they need, and show nothing but hf_*.
+# libholdfast, the C client library. The project's own programs link it through client_dep. The installed shared and static
+# libraries each include all the project code that they need, and export only the hf_* symbols.
 client_headers = files(
   'include/holdfast/backup.h',
   'include/holdfast/base.h',
@@ -97,7 +97,7 @@ import('pkgconfig').generate(holdfast_shared,
   description: 'Client library of Holdfast, a replicated ledger of stock: reserve, deduct, release',
   libraries_private: holdfast_needs)
 
-# As a program outside of the project is built: the public header and one library.
+# The example is built like a third-party program, with only the public headers and one library.
 order_example = executable('order', 'examples/order.c', include_directories: 'include', link_with: holdfast_shared)
 order_example_static = executable('order-static', 'examples/order.c', include_directories: 'include',
   link_with: holdfast_static, dependencies: holdfast_needs)
