@@ -124,8 +124,8 @@ static bool find_candidates(struct archive_store *store, const struct archive_ti
                 add(candidates, pass.last_index);
             }
         } else if (place.time_ms > pass.returned_ms) {
-            /* The entry is one of those that were stamped too late. If it were not, the clock
-             * would have jumped over the wanted time, and this pass would have no candidate. */
+            /* This entry was itself stamped too late. Otherwise the clock would have jumped over
+             * the wanted time, and this pass would have no candidate. */
             add(candidates, place.index);
         }
     }

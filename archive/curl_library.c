@@ -6,7 +6,7 @@
 #include <string.h>
 
 #define LIBRARY "libcurl.so.4"
-/* Earlier versions sign some S3 requests incorrectly. */
+/* Earlier versions of libcurl sign some S3 requests incorrectly. */
 #define MIN_VERSION      0x075800
 #define MIN_VERSION_TEXT "7.88"
 

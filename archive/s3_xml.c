@@ -29,7 +29,7 @@ static void on_start(void *context, const char *element, const char **attributes
     parsing->document->is_listing |= strcmp(element, "ListBucketResult") == 0;
     if (strcmp(element, "Contents") == 0) {
         parsing->key[0] = '\0';
-        /* Without a LastModified element, pruning by wall clock must treat the object as new. */
+        /* If LastModified is missing, this default keeps the object from looking expired. */
         parsing->object = (struct archive_object){.name = parsing->key, .written_ms = INT64_MAX};
     }
 }

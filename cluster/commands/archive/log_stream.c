@@ -152,7 +152,8 @@ static enum outcome take_reply(struct stream *stream, const char *endpoint, uint
     add_entries(stream, from_index, log);
     stream->is_caught_up = stream->batch.last.index >= log->applied_index;
     if (log->age_known) {
-        /* Negative if ledger time was set back among the unread entries. */
+        /* The span of ledger time that is still unread. It is negative if ledger time was set back
+         * among the unread entries. */
         int64_t unread_ms = stream->is_caught_up ? 0 : log->ledger_time_ms - stream->times.last_ms;
         int64_t complete_ms = asked_ms - (int64_t)log->age_ms - llabs(unread_ms);
         stream->complete_ms = complete_ms > stream->complete_ms ? complete_ms : stream->complete_ms;
