@@ -56,6 +56,7 @@ node_sources = files(
   'recovery/backup_copy.c',
   'recovery/fence.c',
   'recovery/new_cluster.c',
+  'recovery/peer_marks.c',
   'recovery/recovery.c',
   'recovery/restore.c',
   'recovery/restore_directory.c',

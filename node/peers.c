@@ -105,6 +105,28 @@ static void on_told_wiped(void *context, uint64_t peer_id, const char *reason)
     rejection_received(peers->core, peer_id, reason);
 }
 
+static void on_mark_announced(void *context, uint64_t peer_id, const struct peer_mark *mark)
+{
+    struct peers *peers = context;
+    peer_marks_set(&peers->marks, peer_id, mark);
+}
+
+static struct peer_mark on_recall_mark(void *context, uint64_t peer_id)
+{
+    const struct peers *peers = context;
+    return peer_marks_get(&peers->marks, peer_id);
+}
+
+static void on_reminded(void *context, uint64_t peer_id, const struct peer_mark *mark)
+{
+    struct core *core = ((struct peers *)context)->core;
+    struct error error;
+    if (!core->is_abandoned) {
+        node_must("replication", log_tail_remind(core, peer_id, mark->sequence, mark->term, &error),
+                  &error);
+    }
+}
+
 static struct fence_sighting sighting_of(const struct peers *peers,
                                          const struct transport_relative *node, bool is_successor)
 {
@@ -161,7 +183,8 @@ bool peers_lift_fence(struct peers *peers)
 
 bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
 {
-    if (!fence_open(&peers->fence, peers->core->directory, error)) {
+    if (!fence_open(&peers->fence, peers->core->directory, error) ||
+        !peer_marks_open(&peers->marks, peers->core, error)) {
         return false;
     }
     const char *peer_address = peers->options->advertise_peer != NULL
@@ -196,6 +219,9 @@ bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
         .told_wiped = on_told_wiped,
         .refused = on_refused,
         .turned_away = on_turned_away,
+        .mark_announced = on_mark_announced,
+        .recall_mark = on_recall_mark,
+        .reminded = on_reminded,
         .is_ancestor = on_is_ancestor,
         .met_predecessor = on_met_predecessor,
         .met_successor = on_met_successor,
@@ -361,6 +387,9 @@ void peers_follow(struct peers *peers)
     if (transport_replaces_predecessor(peers->transport)) {
         fence_learn_replacement(&peers->fence);
     }
+    transport_announce_mark(peers->transport, peers->core->log_tail.stored_sequence,
+                            peers->core->term);
+    peer_marks_upkeep(&peers->marks);
     note_removal(peers);
     note_unreached(peers, members, replica_members(replica, members, LIMIT_NODES));
     if (peers->is_following && now.version == peers->followed.version &&

@@ -12,6 +12,7 @@
 #include "core/core.h"
 #include "raft/transport.h"
 #include "recovery/fence.h"
+#include "recovery/peer_marks.h"
 #include "refusals.h"
 #include "requests/forwarder.h"
 
@@ -25,6 +26,7 @@ struct peers {
 
     /* The rest is private. */
     struct refusals refusals;
+    struct peer_marks marks;
     struct followed { /* the members that the transport was last given */
         uint64_t version;
         uint64_t committed_index;

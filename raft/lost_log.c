@@ -11,7 +11,8 @@
  * of a later term therefore proves that the log is complete again, however much was lost.
  *
  * The owner finds most losses at startup. It cannot if the whole directory was replaced by an older
- * copy. Then only the leader's behavior shows the loss: it ignores rejections of entries that were
+ * copy. A peer may remember a later state of it (replica_note_reverted). If none does, only the
+ * leader's behavior shows the loss: it ignores rejections of entries that were
  * acknowledged to it (rule 5), and repeats the same append with the same clock echo. A leader that
  * does not receive the rejections behaves alike, so each one is followed by a request for a read
  * index, whose answer shows that messages arrive.
@@ -28,15 +29,49 @@ bool replica_has_lost_entries(const struct replica *replica)
     return replica->lost_term != 0 && !PLANTED(LOST_TAIL_VOTES);
 }
 
+static uint64_t durable_term(const struct replica *replica)
+{
+    const struct entry *durable = tail_get(&replica->tail, replica->durable_index);
+    return durable != NULL ? durable->term : replica->snapshot.term;
+}
+
 void replica_check_caught_up(struct replica *replica)
 {
-    if (replica->lost_term == 0) {
-        return;
-    }
-    const struct entry *durable = tail_get(&replica->tail, replica->durable_index);
-    if ((durable != NULL ? durable->term : replica->snapshot.term) > replica->lost_term) {
+    if (replica->lost_term != 0 && durable_term(replica) > replica->lost_term) {
         replica->lost_term = 0;
     }
+}
+
+/* Like leave_term, but in any state and without a leader: the request of a candidate with an empty
+ * log makes a follower of this replica. The answer is not sent. */
+static bool step_down(struct replica *replica, uint64_t peer_id, struct error *error)
+{
+    struct raft_message message = {
+        .type = RAFT_REQUEST_VOTE,
+        .request_vote = {.version = 2,
+                         .term = replica->lost_term + 1,
+                         .candidate_id = peer_id,
+                         .disrupt_leader = true},
+    };
+    replica->is_silent = true;
+    bool fed = replica_feed_message(replica, peer_id, &message, NULL, 0, error);
+    replica->is_silent = false;
+    return fed;
+}
+
+bool replica_note_reverted(struct replica *replica, uint64_t peer_id, uint64_t term,
+                           uint64_t now_ms, struct error *error)
+{
+    if (term <= replica->lost_term || term < durable_term(replica) || term >= LIMIT_RAFT_NUMBER) {
+        return true;
+    }
+    if (!replica_turn_begin(replica, now_ms, error)) {
+        return false;
+    }
+    replica->lost_term = term > replica->term ? term : replica->term;
+    bool noted = replica->env.log_lost(replica->env.context, replica->lost_term, 0, error) &&
+                 step_down(replica, peer_id, error);
+    return replica_turn_end(replica, noted, error);
 }
 
 /* libraft takes a new term only from a message. This one is rejected, and changes nothing else. */

@@ -73,6 +73,10 @@ static bool member_on_frame(struct connection *connection, struct frame_content 
         node_hosts_learn(peer->transport, &content->members);
         return true;
     }
+    if (content->kind == FRAME_MARK) {
+        marks_learn(peer, &content->mark);
+        return true;
+    }
     if (content->kind != FRAME_MESSAGE) {
         return error_set(error, "node %" PRIu64 " sent a second handshake", peer->id);
     }
@@ -144,6 +148,9 @@ static struct frame *answer(const struct connection *connection, const struct he
         ours.to_node_id = theirs->node_id;
         ours.succeeds_caller = is_of_ancestor(connection->transport, theirs);
     }
+    if (refusal[0] == '\0') {
+        ours.seen_mark = marks_recall(connection->transport, theirs->node_id);
+    }
     return frame_of_removal(&ours, refusal, removed_index);
 }
 
@@ -206,6 +213,7 @@ static void welcome(struct connection *connection, struct peer *peer, const stru
     connection->owner = peer;
     say_welcome(connection, peer, theirs);
     dial_hurry(peer);
+    marks_remind(peer, theirs);
 }
 
 static void welcome_bulk(struct connection *connection, struct peer *peer,

@@ -161,6 +161,7 @@ bool dial_greet(struct connection *connection, enum hello_purpose purpose)
     hello.to_node_id = peer->id;
     hello.connection = ++transport->connections_made;
     hello.purpose = purpose;
+    hello.seen_mark = marks_recall(transport, peer->id);
     bool queued = connection_send(connection, frame_of_hello(&hello));
     assert(queued); /* the first frame of its connection */
     return true;
@@ -259,11 +260,14 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
     if (connection->ended || !acceptable) {
         return acceptable; /* ended: the owner closed the transport when asked */
     }
+    marks_remind(peer, &content->hello);
     enter(peer, DIAL_CONNECTED, NO_DEADLINE);
     peer->connected_ms = now_ms(peer);
     peer->told[0] = '\0';
     peer->checks_hosts = content->hello.checks_hosts;
     node_hosts_announce(peer); /* cannot fail: the queue holds the hello at most */
+    peer->keeps_marks = content->hello.keeps_marks;
+    marks_announce(peer);
     transport_keep_client_address(peer, &content->hello);
     transport->events.connected(transport->events.context, peer->id, content->hello.incarnation,
                                 peer->client_address);

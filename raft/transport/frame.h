@@ -50,6 +50,7 @@ struct frame *frame_of_removal(const struct hello *hello, const char *refusal,
 /* A refusal that the receiver does not count against itself. */
 struct frame *frame_of_temporary_refusal(const struct hello *hello, const char *refusal);
 struct frame *frame_of_member_hosts(const struct member_hosts *members);
+struct frame *frame_of_mark(const struct peer_mark *mark);
 void frame_free(struct frame *frame);
 
 /* What is to be written, in order: the head, then each entry's bytes (which may be empty). */
@@ -71,7 +72,13 @@ static inline struct bytes frame_part(const struct frame *frame, size_t i)
 bool frame_measure(struct bytes input, size_t limit_bytes, size_t *total_bytes,
                    struct error *error);
 
-enum frame_kind { FRAME_HELLO = 1, FRAME_ANSWER = 2, FRAME_MESSAGE = 3, FRAME_MEMBER_HOSTS = 4 };
+enum frame_kind {
+    FRAME_HELLO = 1,
+    FRAME_ANSWER = 2,
+    FRAME_MESSAGE = 3,
+    FRAME_MEMBER_HOSTS = 4,
+    FRAME_MARK = 5
+};
 
 struct frame_content {
     enum frame_kind kind;
@@ -84,6 +91,7 @@ struct frame_content {
         };
         struct peer_message message; /* MESSAGE */
         struct member_hosts members; /* MEMBER_HOSTS */
+        struct peer_mark mark;       /* MARK */
     };
 };
 

@@ -60,6 +60,17 @@ static void copy_text(char *out, size_t size, const char *text)
     out[i] = '\0';
 }
 
+static struct peer_mark decode_mark(const Holdfast__Peer__V1__Mark *proto)
+{
+    if (proto == NULL || proto->sequence == 0) {
+        return (struct peer_mark){0};
+    }
+    return (struct peer_mark){.incarnation = proto->incarnation,
+                              .session = proto->session,
+                              .sequence = proto->sequence,
+                              .term = proto->term};
+}
+
 /* Fields we don't know are let pass here: newer releases may add some, and must still be told why
  * they are refused. */
 static bool decode_hello(const Hello *proto, struct hello *hello, struct error *error)
@@ -86,6 +97,8 @@ static bool decode_hello(const Hello *proto, struct hello *hello, struct error *
         .replaces_predecessor = proto->replaces_predecessor,
         .is_fenced = proto->is_fenced,
         .succeeds_caller = proto->succeeds_caller,
+        .keeps_marks = proto->keeps_marks,
+        .seen_mark = decode_mark(proto->seen_mark),
     };
     copy_text(hello->client_address, sizeof hello->client_address, proto->client_address);
     copy_text(hello->peer_address, sizeof hello->peer_address, proto->peer_address);
@@ -454,6 +467,10 @@ static bool decode_header(const Header *header, struct bytes body, struct frame_
     case HOLDFAST__PEER__V1__HEADER__BODY_MEMBER_HOSTS:
         content->kind = FRAME_MEMBER_HOSTS;
         return decode_member_hosts(header->member_hosts, &content->members, error);
+    case HOLDFAST__PEER__V1__HEADER__BODY_MARK:
+        content->kind = FRAME_MARK;
+        content->mark = decode_mark(header->mark);
+        return true;
     default:
         content->kind = FRAME_MESSAGE;
         return decode_message(header, body, &content->message, error);

@@ -50,7 +50,18 @@ static struct frame *build(const Header *header, struct entry *const *entries, s
     return frame;
 }
 
-static Hello hello_to_proto(const struct hello *hello)
+static Holdfast__Peer__V1__Mark mark_to_proto(const struct peer_mark *mark)
+{
+    Holdfast__Peer__V1__Mark proto = HOLDFAST__PEER__V1__MARK__INIT;
+    proto.incarnation = mark->incarnation;
+    proto.session = mark->session;
+    proto.sequence = mark->sequence;
+    proto.term = mark->term;
+    return proto;
+}
+
+/* The result may point to `seen_mark`. */
+static Hello hello_to_proto(const struct hello *hello, Holdfast__Peer__V1__Mark *seen_mark)
 {
     Hello proto = HOLDFAST__PEER__V1__HELLO__INIT;
     proto.protocol_version = hello->protocol_version;
@@ -68,12 +79,16 @@ static Hello hello_to_proto(const struct hello *hello)
     proto.replaces_predecessor = hello->replaces_predecessor;
     proto.is_fenced = hello->is_fenced;
     proto.succeeds_caller = hello->succeeds_caller;
+    proto.keeps_marks = hello->keeps_marks;
+    *seen_mark = mark_to_proto(&hello->seen_mark);
+    proto.seen_mark = seen_mark->sequence != 0 ? seen_mark : NULL;
     return proto;
 }
 
 struct frame *frame_of_hello(const struct hello *hello)
 {
-    Hello proto = hello_to_proto(hello);
+    Holdfast__Peer__V1__Mark seen_mark;
+    Hello proto = hello_to_proto(hello, &seen_mark);
     Header header = HOLDFAST__PEER__V1__HEADER__INIT;
     header.body_case = HOLDFAST__PEER__V1__HEADER__BODY_HELLO;
     header.hello = &proto;
@@ -90,7 +105,8 @@ static struct frame *build_answer(const struct hello *hello, const char *refusal
 {
     char text[LIMIT_PEER_REASON_BYTES + 1];
     snprintf(text, sizeof text, "%s", refusal);
-    Hello proto = hello_to_proto(hello);
+    Holdfast__Peer__V1__Mark seen_mark;
+    Hello proto = hello_to_proto(hello, &seen_mark);
     Answer answer = HOLDFAST__PEER__V1__ANSWER__INIT;
     answer.hello = &proto;
     answer.refusal = text;
@@ -121,6 +137,15 @@ struct frame *frame_of_member_hosts(const struct member_hosts *members)
     Header header = HOLDFAST__PEER__V1__HEADER__INIT;
     header.body_case = HOLDFAST__PEER__V1__HEADER__BODY_MEMBER_HOSTS;
     header.member_hosts = &proto;
+    return build(&header, NULL, 0);
+}
+
+struct frame *frame_of_mark(const struct peer_mark *mark)
+{
+    Holdfast__Peer__V1__Mark proto = mark_to_proto(mark);
+    Header header = HOLDFAST__PEER__V1__HEADER__INIT;
+    header.body_case = HOLDFAST__PEER__V1__HEADER__BODY_MARK;
+    header.mark = &proto;
     return build(&header, NULL, 0);
 }
 

@@ -11,6 +11,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "raft/peer_mark.h"
 
 /* What the caller will use its connection for; others are refused. */
 enum hello_purpose {
@@ -34,6 +35,8 @@ struct hello {
     bool replaces_predecessor; /* the predecessor's nodes must fence themselves */
     bool is_fenced;
     bool succeeds_caller; /* in an answer: the caller's cluster is an ancestor of the sender's */
+    bool keeps_marks;     /* the sender understands announced marks */
+    struct peer_mark seen_mark; /* the last one that the receiver announced to the sender */
 };
 
 #define MEMBER_HOSTS_BYTES ((size_t)LIMIT_NODES * (LIMIT_HOST_BYTES + 1))

@@ -150,6 +150,7 @@ static bool copy_identity(struct transport *transport, const struct transport_co
         .node_id = config->node_id,
         .incarnation = config->incarnation,
         .checks_hosts = true,
+        .keeps_marks = true,
     };
     struct address address;
     if (config->client_address[0] != '\0' &&

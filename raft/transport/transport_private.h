@@ -78,6 +78,7 @@ struct peer {
     unsigned failures;
     uint64_t connected_ms;
     bool checks_hosts;                      /* from its answer to our hello */
+    bool keeps_marks;                       /* likewise */
     char told[LIMIT_PEER_REASON_BYTES + 1]; /* the last reason why it is not connected */
 
     /* accept.c: the peer's connection to us */
@@ -104,7 +105,8 @@ struct report {
 struct transport {
     uv_loop_t *loop;
     struct transport_events events;
-    struct hello self; /* to_node_id and connection are filled in for each hello */
+    struct hello self;     /* to_node_id and connection are filled in for each hello */
+    struct peer_mark mark; /* this node's, as last announced */
     size_t send_bytes;
 
     uv_tcp_t listeners[LIMIT_LISTEN_ADDRESSES];
@@ -189,6 +191,13 @@ bool dial_greet(struct connection *connection, enum hello_purpose purpose);
 bool dial_accepts(struct peer *peer, const struct hello *theirs, struct error *why);
 /* Where the peer was reached; NULL while it is not connected. */
 const struct sockaddr *dial_reached(const struct peer *peer);
+
+/* marks.c */
+struct peer_mark marks_recall(const struct transport *transport, uint64_t peer_id);
+/* Reports the mark in an accepted hello or answer to the owner, if it is from an earlier run. */
+void marks_remind(const struct peer *peer, const struct hello *theirs);
+void marks_learn(const struct peer *peer, const struct peer_mark *mark);
+void marks_announce(struct peer *peer);
 
 /* bulk.c */
 void bulk_begin(struct peer *peer);

@@ -133,6 +133,11 @@ bool log_mark_store(struct log_mark *mark, struct log_end end, struct error *err
     return stored;
 }
 
+uint64_t log_mark_sequence(const struct log_mark *mark)
+{
+    return mark->sequence;
+}
+
 /* Both tests are needed. A truncation can shorten the log before the mark follows, but it adds a
  * batch. Batch numbers restart in an empty log, which an earlier release may have continued without
  * updating the mark. An empty log follows a snapshot that replaced the marked entries; if it had

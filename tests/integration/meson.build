@@ -81,6 +81,7 @@ foreach each : [
     ['snapshots', 300, 3],
     ['repair', 240, 2],
     ['log_loss', 300, 2],
+    ['reverted_directory', 300, 2],
     ['verification', 240, 1],
     ['released_upgrade', 600, 3],
     ['released_programs', 600, 2],

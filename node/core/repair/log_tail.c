@@ -34,12 +34,29 @@ static void describe_repair(struct core *core, const struct damage *damage)
 bool log_tail_report(struct core *core, uint64_t term, uint64_t index, struct error *error)
 {
     struct error finding;
+    if (index == 0) {
+        error_set(&finding,
+                  "%s may have lost entries: a peer has seen this node with a later log mark; the "
+                  "data directory was replaced by an older copy, or its file log-mark was lost",
+                  data_directory_log_path(core->directory));
+        return report(core, term, &finding, error);
+    }
     error_set(&finding,
               "%s has lost entries: this node acknowledged entry %" PRIu64
               " to the leader, but no longer has it; the data directory may have been replaced by "
               "an older copy",
               data_directory_log_path(core->directory), index);
     return report(core, term, &finding, error);
+}
+
+bool log_tail_remind(struct core *core, uint64_t peer_id, uint64_t sequence, uint64_t term,
+                     struct error *error)
+{
+    if (sequence <= core->log_tail.found_sequence || term <= core->config.accepted_loss_term) {
+        return true;
+    }
+    return core_checked(
+        core, replica_note_reverted(core->replica, peer_id, term, core_now_ms(core), error), error);
 }
 
 /* ---- startup ---- */
@@ -101,14 +118,18 @@ bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error)
     watch->marked = log_store_end(core->log);
     watch->mark = log_mark_open(core->config.files, core->config.data,
                                 data_directory_incarnation(core->directory), &found, error);
+    if (watch->mark == NULL) {
+        return false;
+    }
+    watch->found_sequence = log_mark_sequence(watch->mark);
     /* The damage is recorded before the mark is lowered. Both slots are written, so that the old
      * mark cannot return. */
-    if (watch->mark == NULL || !compare(core, found, error) ||
-        !log_mark_store(watch->mark, watch->marked, error) ||
+    if (!compare(core, found, error) || !log_mark_store(watch->mark, watch->marked, error) ||
         !log_mark_store(watch->mark, watch->marked, error)) {
         return false;
     }
     watch->ok = true;
+    watch->stored_sequence = log_mark_sequence(watch->mark);
     apply_override(core);
     const struct damage *damage = damage_find(core, DAMAGE_LOG_TAIL);
     *lost_term = damage != NULL ? damage->number : 0;
@@ -131,7 +152,9 @@ static void store_mark_done(struct pool_work *work)
 {
     struct log_tail_watch *watch = (struct log_tail_watch *)work;
     watch->is_marking = false;
-    if (!watch->ok) {
+    if (watch->ok) {
+        watch->stored_sequence = log_mark_sequence(watch->mark);
+    } else {
         core_fail(watch->core, &watch->error);
     }
     core_work_ended(watch->core);

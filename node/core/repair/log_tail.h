@@ -26,6 +26,8 @@ struct log_tail_watch {
     struct log_mark *mark;
     struct log_end marked; /* what is stored, or being stored */
     uint64_t marked_ms;
+    uint64_t found_sequence;  /* of the mark that the node started with */
+    uint64_t stored_sequence; /* of the latest durable mark */
     bool is_marking;
     bool ok; /* the outcome of the work */
     struct error error;
@@ -39,6 +41,10 @@ bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error)
 bool log_tail_inspect(const struct core *core, struct error *finding, struct error *error);
 /* Implements replica_env's log_lost. */
 bool log_tail_report(struct core *core, uint64_t term, uint64_t index, struct error *error);
+/* A peer remembers this mark sequence and term from an earlier run of this node. If the node did
+ * not start with at least that sequence, its directory is an older copy, and it abstains. */
+bool log_tail_remind(struct core *core, uint64_t peer_id, uint64_t sequence, uint64_t term,
+                     struct error *error);
 /* Updates the mark, and clears the damage when the replica has caught up. */
 void log_tail_upkeep(struct core *core);
 /* Stores the final mark. Nothing may be appended any more. */

@@ -261,6 +261,12 @@ void replica_snapshot_forget(struct replica *replica);
  * log, which is empty. */
 bool replica_snapshot_installed(struct replica *replica, uint64_t now_ms, struct error *error);
 
+/* A peer has shown that this node's directory is an older copy, and that the node had reached this
+ * term (rule 16). Unless the log has an entry of a later term, the replica calls env.log_lost with
+ * index 0, and abstains. */
+bool replica_note_reverted(struct replica *replica, uint64_t peer_id, uint64_t term,
+                           uint64_t now_ms, struct error *error);
+
 /* ---- a damaged state (halt.c) ---- */
 
 /* A halted replica campaigns only after so many election timeouts without a leader. */

@@ -35,6 +35,7 @@
 
 #include "base/error.h"
 #include "raft/message.h"
+#include "raft/peer_mark.h"
 #include "raft/replica.h"
 
 struct transport;
@@ -111,6 +112,13 @@ struct transport_events {
      * talked rubbish, or a member that talked rubbish. For the log; repetitions are left out. May
      * be NULL. */
     void (*turned_away)(void *context, const char *who, const char *reason);
+    /* A peer has announced its mark, which recall_mark returns for later handshakes. These two and
+     * `reminded` may be NULL, and must not close the transport. */
+    void (*mark_announced)(void *context, uint64_t peer_id, const struct peer_mark *mark);
+    struct peer_mark (*recall_mark)(void *context, uint64_t peer_id);
+    /* A peer remembers this mark from an earlier run of this node. It is called before any message
+     * of that peer is received. */
+    void (*reminded)(void *context, uint64_t peer_id, const struct peer_mark *mark);
     /* Does this cluster descend from that one, through any number of recoveries? May be NULL: only
      * the predecessor is known. */
     bool (*is_ancestor)(void *context, uint64_t cluster_id);
@@ -175,6 +183,8 @@ uint64_t transport_learn_predecessor(struct transport *transport);
 bool transport_replaces_predecessor(const struct transport *transport);
 /* Replaces transport_config.is_fenced. */
 void transport_set_fenced(struct transport *transport, bool is_fenced);
+/* Sends this node's mark to the peers if it has changed, and to those that connect later. */
+void transport_announce_mark(struct transport *transport, uint64_t sequence, uint64_t term);
 /* The port that is listened on. */
 uint16_t transport_port(const struct transport *transport);
 

@@ -35,6 +35,9 @@ void log_mark_close(struct log_mark *mark); /* NULL is allowed */
 /* Replaces the mark, also by a lower one. It is synced when this returns true. */
 bool log_mark_store(struct log_mark *mark, struct log_end end, struct error *error);
 
+/* Counts the marks that this incarnation has stored; 0 if no slot was valid. */
+uint64_t log_mark_sequence(const struct log_mark *mark);
+
 /* True if a log that ends at `end` has lost entries since it reached `marked`. */
 bool log_mark_shows_loss(struct log_end marked, struct log_end end);
 

@@ -1,0 +1,153 @@
+/*
+ * peer_marks.c - see peer_marks.h.
+ *
+ * The note is, little-endian: format u32 (1), then for each peer its id, incarnation, session,
+ * sequence and term, each u64.
+ */
+#include "peer_marks.h"
+
+#include "base/codec.h"
+#include "daemon/log.h"
+
+#define NOTE_NAME "peer-marks"
+#define FORMAT    1
+/* A peer's restart or new term is stored at once. Its other marks change twice a second. */
+#define STORE_INTERVAL_MS 5000
+
+/* Returns LIMIT_PEERS_KNOWN if no place has this id. */
+static size_t find(const struct peer_marks *marks, uint64_t id)
+{
+    size_t place = 0;
+    while (place < LIMIT_PEERS_KNOWN && marks->peers[place].id != id) {
+        place++;
+    }
+    return place;
+}
+
+static bool is_member(const struct core *core, uint64_t id)
+{
+    struct replica_member members[LIMIT_NODES];
+    size_t count = replica_members(core->replica, members, LIMIT_NODES);
+    for (size_t i = 0; i < count; i++) {
+        if (members[i].id == id) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* There are more places than members, so a full table has a place of a non-member. */
+static size_t find_or_make_place(const struct peer_marks *marks, uint64_t id)
+{
+    size_t place = find(marks, id);
+    if (place == LIMIT_PEERS_KNOWN) {
+        place = find(marks, 0);
+    }
+    if (place == LIMIT_PEERS_KNOWN) {
+        place = 0;
+        while (is_member(marks->core, marks->peers[place].id)) {
+            place++;
+        }
+    }
+    return place;
+}
+
+void peer_marks_set(struct peer_marks *marks, uint64_t peer_id, const struct peer_mark *mark)
+{
+    size_t place = find_or_make_place(marks, peer_id);
+    const struct peer_mark *known = &marks->peers[place].mark;
+    if (mark->session != known->session || mark->term != known->term) {
+        marks->due_ms = 0;
+    }
+    marks->peers[place].id = peer_id;
+    marks->peers[place].mark = *mark;
+    marks->is_changed = true;
+}
+
+struct peer_mark peer_marks_get(const struct peer_marks *marks, uint64_t peer_id)
+{
+    size_t place = find(marks, peer_id);
+    return place < LIMIT_PEERS_KNOWN ? marks->peers[place].mark : (struct peer_mark){0};
+}
+
+/* ---- the note ---- */
+
+bool peer_marks_open(struct peer_marks *marks, struct core *core, struct error *error)
+{
+    struct buffer note = {0};
+    bool is_found;
+    *marks = (struct peer_marks){.core = core};
+    bool loaded = data_directory_load_note(core->directory, NOTE_NAME, &note, &is_found, error);
+    struct reader in = reader_of(note.len > 0 ? buffer_bytes(&note) : BYTES_LITERAL(""));
+    bool is_readable = loaded && is_found && read_u32(&in) == FORMAT;
+    for (size_t i = 0; is_readable && i < LIMIT_PEERS_KNOWN; i++) {
+        struct peer_mark mark;
+        uint64_t id = read_u64(&in);
+        mark.incarnation = read_u64(&in);
+        mark.session = read_u64(&in);
+        mark.sequence = read_u64(&in);
+        mark.term = read_u64(&in);
+        is_readable = !in.failed;
+        if (is_readable) {
+            marks->peers[i].id = id;
+            marks->peers[i].mark = mark;
+        }
+    }
+    buffer_free(&note);
+    return loaded;
+}
+
+static void encode(struct peer_marks *marks)
+{
+    write_u32(&marks->note, FORMAT);
+    for (size_t i = 0; i < LIMIT_PEERS_KNOWN && marks->peers[i].id != 0; i++) {
+        const struct peer_mark *mark = &marks->peers[i].mark;
+        write_u64(&marks->note, marks->peers[i].id);
+        write_u64(&marks->note, mark->incarnation);
+        write_u64(&marks->note, mark->session);
+        write_u64(&marks->note, mark->sequence);
+        write_u64(&marks->note, mark->term);
+    }
+}
+
+static void store(struct pool_work *work)
+{
+    struct peer_marks *marks = (struct peer_marks *)work;
+    marks->ok = data_directory_store_note(marks->core->directory, NOTE_NAME,
+                                          buffer_bytes(&marks->note), &marks->error);
+}
+
+static void end_store(struct peer_marks *marks)
+{
+    marks->is_storing = false;
+    buffer_free(&marks->note);
+    if (!marks->ok) {
+        marks->is_changed = true;
+        log_warning("peer-marks", LOG_TEXT("message", marks->error.text));
+    }
+}
+
+static void store_done(struct pool_work *work)
+{
+    struct peer_marks *marks = (struct peer_marks *)work;
+    end_store(marks);
+    core_work_ended(marks->core);
+}
+
+void peer_marks_upkeep(struct peer_marks *marks)
+{
+    uint64_t now_ms = core_now_ms(marks->core);
+    if (!marks->is_changed || marks->is_storing || now_ms < marks->due_ms ||
+        !core_is_working(marks->core)) {
+        return;
+    }
+    encode(marks);
+    marks->work = (struct pool_work){store, store_done};
+    marks->due_ms = now_ms + STORE_INTERVAL_MS;
+    marks->is_changed = false;
+    marks->is_storing = true;
+    marks->ok = false;
+    if (!core_work_start(marks->core, &marks->work, &marks->error)) {
+        end_store(marks);
+    }
+}

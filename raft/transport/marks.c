@@ -1,0 +1,60 @@
+/*
+ * marks.c - nodes announce their marks to each other, and each handshake returns the last one to
+ * the node that announced it (rule 16 in docs/internals/replication.md).
+ *
+ * Both connections between two nodes begin with a handshake. So the owner learns what a peer
+ * remembers before it receives any message from that peer, and before a new announcement replaces
+ * that memory.
+ */
+#include "transport_private.h"
+
+struct peer_mark marks_recall(const struct transport *transport, uint64_t peer_id)
+{
+    const struct transport_events *events = &transport->events;
+    return events->recall_mark != NULL ? events->recall_mark(events->context, peer_id)
+                                       : (struct peer_mark){0};
+}
+
+void marks_remind(const struct peer *peer, const struct hello *theirs)
+{
+    const struct transport *transport = peer->transport;
+    const struct peer_mark *seen = &theirs->seen_mark;
+    if (transport->events.reminded != NULL && seen->sequence != 0 &&
+        seen->incarnation == transport->self.incarnation &&
+        seen->session != transport->self.session) {
+        transport->events.reminded(transport->events.context, peer->id, seen);
+    }
+}
+
+void marks_learn(const struct peer *peer, const struct peer_mark *mark)
+{
+    const struct transport_events *events = &peer->transport->events;
+    if (events->mark_announced != NULL) {
+        events->mark_announced(events->context, peer->id, mark);
+    }
+}
+
+/* A full queue drops the frame. The peer then keeps an earlier mark, which raises no false alarm.
+ */
+void marks_announce(struct peer *peer)
+{
+    struct transport *transport = peer->transport;
+    if (peer->state == DIAL_CONNECTED && peer->keeps_marks && transport->mark.sequence != 0 &&
+        !connection_send(peer->outgoing, frame_of_mark(&transport->mark))) {
+        transport->statistics.frames_dropped++;
+    }
+}
+
+void transport_announce_mark(struct transport *transport, uint64_t sequence, uint64_t term)
+{
+    if (sequence == transport->mark.sequence && term == transport->mark.term) {
+        return;
+    }
+    transport->mark = (struct peer_mark){.incarnation = transport->self.incarnation,
+                                         .session = transport->self.session,
+                                         .sequence = sequence,
+                                         .term = term};
+    for (size_t i = 0; i < transport->peer_count; i++) {
+        marks_announce(&transport->peers[i]);
+    }
+}
