@@ -22,8 +22,9 @@ import harness
 
 FIRST = "124d93f619a9c6a61b150c6b63a10801a26e4e10"
 SECOND = "71cdb369404d136074198e8d9f3e9444687abafe"
+THIRD = "5a1dc35398c9985f8ab18aff8017f55fa6e74c36"
 COMMITS = (FIRST, SECOND)
-LEDGER_VERSIONS = {FIRST: 1, SECOND: 3}
+LEDGER_VERSIONS = {FIRST: 1, SECOND: 3, THIRD: 4}
 DIRECTORY = pathlib.Path(os.environ.get("HOLDFAST_RELEASED") or harness.SOURCES / "build" / "deps" / "released").resolve()
 TARGETS = ("node/holdfastd", "cluster/holdfast", "client/order", "tests/integration/stubs.stamp")
 JOBS = len(os.sched_getaffinity(0))
@@ -41,6 +42,7 @@ class Release:
         self.directory = DIRECTORY / commit[:7]
         self.sources = self.directory / "sources"
         self.build = self.directory / "build"
+        self.base = "base" if commit in (FIRST, SECOND) else "support/base"
         self.holdfastd = self.build / "node" / "holdfastd"
         self.holdfast = self.build / "cluster" / "holdfast"
         self.shared_library = self.build / "client" / "libholdfast.so.0"
@@ -109,7 +111,7 @@ def _unpack(release):
     partial.rename(release.sources)
 
 
-def _build(release):
+def _build(release, targets=TARGETS):
     if not release.sources.exists():
         _unpack(release)
     if not all((release.build / each).exists() for each in ("build.ninja", "meson-info/meson-info.json")):  # the second is meson's last
@@ -117,7 +119,7 @@ def _build(release):
         # Later compilers warn of more. Nobody debugs it or measures it: so it needs neither debug information nor optimization.
         options = (f"-Draft_prefix={_raft_prefix()}", "-Dwerror=false", "-Ddebug=false", "-Doptimization=0")
         _run("meson", "setup", release.build, release.sources, *options)
-    _run("ninja", "-C", release.build, "-j", JOBS, *TARGETS)
+    _run("ninja", "-C", release.build, "-j", JOBS, *targets)
 
 
 def find(commit=FIRST):
@@ -145,20 +147,26 @@ def gateway_of(release):
     return program
 
 
-def transcript_of(release):
-    """Returns today's transcript program, compiled with the ledger and the generator of the second release."""
+def transcript_of(commit):
+    """Returns today's transcript program, compiled with the ledger and the generator of a release. Builds nothing else of that release."""
+    release = Release(commit)
+    release.directory.mkdir(parents=True, exist_ok=True)
     text = TRANSCRIPT.read_bytes()
     program = release.directory / f"ledger-transcript-{hashlib.sha256(text).hexdigest()[:12]}"
     with (release.directory / "lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not program.exists():
+            if missing := _missing(commit):
+                raise unittest.SkipTest(missing)
+            archives = ["ledger/libledger.a", f"{release.base}/libbase.a"]
+            _build(release, archives)
             model = release.sources / "tests" / "model"
             lib = release.sources / "tests" / "lib"
             source = release.directory / TRANSCRIPT.name  # beside the original, the compiler would find today's headers
             source.write_bytes(text)
-            includes = [model, lib, release.sources / "ledger" / "include", release.sources / "base" / "include"]
+            includes = [model, lib, release.sources / "ledger" / "include", release.build / "ledger" / "include", release.sources / release.base / "include"]
             sources = [source, *sorted(model.glob("generate*.c")), model / "sequence.c", lib / "memory_store.c"]
-            libraries = [release.build / "ledger" / "libledger.a", release.build / "base" / "libbase.a", "-lxxhash", "-lisal"]
+            libraries = [*(release.build / each for each in archives), "-lxxhash", "-lisal", "-lm"]
             partial = program.with_suffix(".partial")
             _run("cc", "-std=c17", "-D_GNU_SOURCE", *(f"-I{each}" for each in includes), "-o", partial, *sources, *libraries)
             partial.rename(program)
@@ -195,7 +203,8 @@ if __name__ == "__main__":
     try:
         for each in COMMITS:
             print(find(each).directory)
-        transcript_of(find(SECOND))
+        transcript_of(SECOND)
+        transcript_of(THIRD)
         gateway_of(find(SECOND))
     except unittest.SkipTest as missing:
         print(f"The tests of earlier releases will be skipped: {missing}")

@@ -3,10 +3,15 @@
  * that two builds can be compared (tests/integration/test_released_digests.py).
  *
  *   ledger-transcript generate FIRST_SEED SEEDS COMMANDS > ENTRIES
- *   ledger-transcript apply < ENTRIES > TRANSCRIPT
+ *   ledger-transcript apply RELEASED_VERSION < ENTRIES > TRANSCRIPT
+ *   ledger-transcript unused < ENTRIES
  *
- * This file is also compiled against the sources of release 71cdb36, so it may use only what both
- * have. Message texts are left out, because they are not an interface.
+ * The transcript has the fields that ledger version RELEASED_VERSION had. Message texts are left out,
+ * because they are not an interface. `unused` lists the commands and fields that never succeed at
+ * the newest ledger version.
+ *
+ * This file is also compiled against the sources of releases 71cdb36 and 5a1dc35, in which
+ * LEDGER_VERSION is 3 and 4.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -16,7 +21,7 @@
 #include "ledger/ledger.h"
 #include "memory_store.h"
 
-enum { RELEASED_LEDGER_VERSION = 3 };
+
 
 /* Precedes each entry in ENTRIES. Both programs run on the same machine. */
 struct frame {
@@ -29,13 +34,10 @@ struct frame {
 
 /* ---- generate ---- */
 
-/* Every fifth ledger stays at version 2; the generator itself leaves some at version 1. */
+/* Some ledgers stay at version 2 or 3; the generator itself leaves some at version 1. */
 static void cap_versions(struct sequence_entry *entry, struct command_pool *pool, uint64_t seed)
 {
-    uint16_t cap = seed % 5 == 1 ? 2 : RELEASED_LEDGER_VERSION;
-#if LEDGER_VERSION >= 5 /* this file is also compiled with a released ledger */
-    entry->clocks = (struct ledger_entry_clocks){0};
-#endif
+    uint16_t cap = seed % 10 == 1 ? 2 : seed % 10 == 8 ? 3 : LEDGER_VERSION;
     for (uint32_t i = 0; i < entry->count; i++) {
         if (entry->commands[i]->kind == LEDGER_RAISE_VERSION && entry->commands[i]->version > cap) {
             struct ledger_command *capped = command_pool_add(pool, entry->commands[i]);
@@ -137,6 +139,15 @@ static void generate(uint64_t seed, uint32_t commands)
     command_pool_free(pool);
 }
 
+struct replica {
+    unsigned long released_version;
+    bool (*apply)(struct replica *replica, const struct frame *frame, struct bytes entry,
+                  struct error *error);
+    uint64_t seed;
+    struct memory_store *store;
+    struct ledger *ledger;
+};
+
 /* ---- apply ---- */
 
 static void print_stock_key(const char *label, struct bytes sku, uint32_t warehouse)
@@ -168,9 +179,28 @@ static void print_stock(const struct ledger_result *result)
            stock->version, stock->created_ms, stock->updated_ms, stock->last_index);
 }
 
+static void print_version_4_fields(const struct ledger_result *result)
+{
+#if LEDGER_VERSION >= 4
+    const struct stock_record *stock = &result->stock;
+    if (result->has_stock) {
+        printf(" confirmed=%" PRId64 " damaged=%" PRId64 " inspection=%" PRId64 " observed=%" PRId64
+               " shortfall=%" PRId64 " disabled=%d correction=%" PRId64,
+               stock->confirmed, stock->damaged, stock->inspection, stock_observed_ms(stock),
+               stock->observed.shortfall, stock->disabled, result->correction);
+    }
+    if (result->has_undo) {
+        printf(" undo=%" PRIu64 ",%" PRIu64 ",%d", result->undo.restored, result->undo.skipped,
+               result->undo.done);
+    }
+#else
+    (void)result;
+#endif
+}
+
 static void print_result(void *context, uint32_t position, const struct ledger_result *result)
 {
-    (void)context;
+    const struct replica *replica = context;
     printf("command %" PRIu32 " %s more=%d refused=%" PRIu32 " replayed=%d at=%" PRIu64 ".%" PRIu32
            " state=%d existed=%d expires=%" PRId64 " adjustment=%" PRIu64,
            position, ledger_verdict_name(result->verdict), result->more, result->refused,
@@ -191,14 +221,83 @@ static void print_result(void *context, uint32_t position, const struct ledger_r
     if (result->has_stock) {
         print_stock(result);
     }
+    if (replica->released_version >= 4) {
+        print_version_4_fields(result);
+    }
     printf("\n");
 }
 
-struct replica {
-    uint64_t seed;
-    struct memory_store *store;
-    struct ledger *ledger;
+static bool print_entry(struct replica *replica, const struct frame *frame, struct bytes entry,
+                        struct error *error)
+{
+    printf("seed %" PRIu64 " entry %" PRIu64 "\n", frame->seed, frame->index);
+    if (!ledger_apply(replica->ledger, frame->index, entry, print_result, replica, error)) {
+        return false;
+    }
+    struct hash128 digest = ledger_digest(replica->ledger);
+    printf("digest %016" PRIx64 "%016" PRIx64 " version %u\n", digest.high, digest.low,
+           ledger_version(replica->ledger));
+    return true;
+}
+
+/* ---- unused ---- */
+
+#if LEDGER_VERSION >= 4
+
+enum { COMMAND_KINDS = 256 };
+
+/* By command kind. */
+static bool has_succeeded[COMMAND_KINDS];
+static ledger_field_set used_fields[COMMAND_KINDS];
+
+/* Reads the entry's commands in step with their results. */
+struct usage {
+    const struct ledger *ledger;
+    struct ledger_entry_reader reader;
+    struct ledger_command command;
+    struct ledger_command_lines lines;
 };
+
+static void note_result(void *context, uint32_t position, const struct ledger_result *result)
+{
+    struct usage *usage = context;
+    const struct ledger_command *command = &usage->command;
+    struct error damage;
+    while (usage->reader.read <= position &&
+           ledger_entry_next(&usage->reader, &usage->command, &usage->lines, &damage)) {
+    }
+    if (result->verdict == LEDGER_OK && !result->replayed &&
+        ledger_version(usage->ledger) == LEDGER_VERSION) {
+        has_succeeded[command->kind] = true;
+        used_fields[command->kind] |=
+            ledger_command_fields(command, ledger_command_row(command->kind)->fields);
+    }
+}
+
+static bool note_entry(struct replica *replica, const struct frame *frame, struct bytes entry,
+                       struct error *error)
+{
+    struct usage usage = {.ledger = replica->ledger};
+    bool ok = ledger_entry_open(&usage.reader, entry, error) &&
+              ledger_apply(replica->ledger, frame->index, entry, note_result, &usage, error);
+    ledger_command_lines_free(&usage.lines);
+    return ok;
+}
+
+static void print_unused(enum ledger_command_kind kind, const char *name)
+{
+    if (!has_succeeded[kind]) {
+        printf("%s\n", name);
+    }
+    for (ledger_field_set left = ledger_command_row(kind)->fields & ~used_fields[kind]; left != 0;
+         left &= left - 1) {
+        printf("%s %s\n", name, ledger_fields[ledger_first_field(left)].name);
+    }
+}
+
+#endif
+
+/* ---- reading entries ---- */
 
 static bool apply_entry(struct replica *replica, const struct frame *frame, struct bytes entry,
                         struct error *error)
@@ -219,19 +318,11 @@ static bool apply_entry(struct replica *replica, const struct frame *frame, stru
             ledger_bound_entries(replica->ledger, (uint32_t)frame->entry_lines);
         }
     }
-    printf("seed %" PRIu64 " entry %" PRIu64 "\n", frame->seed, frame->index);
-    if (!ledger_apply(replica->ledger, frame->index, entry, print_result, NULL, error)) {
-        return false;
-    }
-    struct hash128 digest = ledger_digest(replica->ledger);
-    printf("digest %016" PRIx64 "%016" PRIx64 " version %u\n", digest.high, digest.low,
-           ledger_version(replica->ledger));
-    return true;
+    return replica->apply(replica, frame, entry, error);
 }
 
-static bool apply_all(struct error *error)
+static bool apply_all(struct replica replica, struct error *error)
 {
-    struct replica replica = {0};
     struct buffer entry = {0};
     struct frame frame;
     bool ok = true;
@@ -250,17 +341,31 @@ static bool apply_all(struct error *error)
 int main(int argc, char **argv)
 {
     struct error error = {0};
+    bool ok = true;
     if (argc == 5 && strcmp(argv[1], "generate") == 0) {
         uint64_t first = strtoull(argv[2], NULL, 10);
         uint64_t seeds = strtoull(argv[3], NULL, 10);
         for (uint64_t i = 0; i < seeds; i++) {
             generate(first + i, (uint32_t)strtoul(argv[4], NULL, 10));
         }
-    } else if (argc != 2 || strcmp(argv[1], "apply") != 0) {
+    } else if (argc == 3 && strcmp(argv[1], "apply") == 0) {
+        ok = apply_all(
+            (struct replica){.released_version = strtoul(argv[2], NULL, 10), .apply = print_entry},
+            &error);
+#if LEDGER_VERSION >= 4
+    } else if (argc == 2 && strcmp(argv[1], "unused") == 0) {
+        ok = apply_all((struct replica){.apply = note_entry}, &error);
+#define X(number, NAME, name, ...) print_unused(LEDGER_##NAME, #name);
+        LEDGER_COMMANDS(X)
+#undef X
+#endif
+    } else {
         fprintf(stderr, "usage: ledger-transcript generate FIRST_SEED SEEDS COMMANDS > ENTRIES\n"
-                        "       ledger-transcript apply < ENTRIES\n");
+                        "       ledger-transcript apply RELEASED_VERSION < ENTRIES\n"
+                        "       ledger-transcript unused < ENTRIES\n");
         return 2;
-    } else if (!apply_all(&error)) {
+    }
+    if (!ok) {
         fprintf(stderr, "ledger-transcript: %s\n", error.text);
         return 1;
     }
