@@ -236,7 +236,7 @@ static enum ledger_verdict judge_form(const struct ledger *ledger,
     /* From version 2 on that is a setting: it may be another one when the command is repeated, and
      * so is asked after that. */
     if (command->has_ttl && command->ttl_ms > ledger->settings.longest_ttl &&
-        ledger_version(ledger) < 2) {
+        !ledger_has(ledger, FEATURE_SETTINGS)) {
         return LEDGER_LIMIT_EXCEEDED;
     }
     return form.verdict == LEDGER_OK ? LEDGER_VERDICT_UNSPECIFIED : form.verdict;
@@ -283,7 +283,7 @@ static bool apply_commands(struct ledger *ledger, struct ledger_entry_reader *re
 {
     struct ledger_command command;
     uint32_t swept = ledger->touched;
-    bool is_bounded = ledger->clock.ledger_version >= 2;
+    bool is_bounded = ledger_has(ledger, FEATURE_BOUNDED_ENTRIES);
     uint32_t log_position = 0;
     struct ledger_entry_reader ahead = *reader;
     for (uint32_t position = 0; ledger_entry_next(reader, &command, &ledger->command_lines, error);
@@ -340,7 +340,7 @@ static void sweep(struct ledger *ledger, const struct ledger_entry_reader *reade
 {
     const size_t most_bytes = (size_t)LIMIT_LINES * LEDGER_LINE_LEAST_BYTES;
     uint32_t command_count = reader->header.count;
-    if (ledger->clock.ledger_version >= 2) {
+    if (ledger_has(ledger, FEATURE_BOUNDED_ENTRIES)) {
         size_t room = reader->rest.len / LEDGER_COMMAND_LEAST_BYTES;
         command_count = room < LIMIT_BATCH_COMMANDS ? (uint32_t)room : LIMIT_BATCH_COMMANDS;
         entry_bytes = entry_bytes < most_bytes ? entry_bytes : most_bytes;

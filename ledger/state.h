@@ -17,6 +17,7 @@
 #include "records/key_cache.h"
 #include "records/stored_times.h"
 #include "slots.h"
+#include "versions.h"
 
 /* The META record "history". */
 struct trimmed_record {
@@ -160,6 +161,11 @@ struct ledger {
 
     struct time_record times;
 };
+
+static inline bool ledger_has(const struct ledger *ledger, enum ledger_feature feature)
+{
+    return version_has(ledger->clock.ledger_version, feature);
+}
 
 static inline int64_t ledger_now_ms(const struct ledger *ledger)
 {

@@ -234,7 +234,7 @@ static bool check_warehouse(struct audit_run *run, struct bytes key, struct byte
         audit_violation(run, "warehouse %" PRIu32 ": %s", number, why.text);
         return true;
     }
-    if (run->has_clock && run->clock.ledger_version < 2) {
+    if (run->has_clock && !version_has(run->clock.ledger_version, FEATURE_WAREHOUSES)) {
         audit_violation(
             run, "warehouse %" PRIu32 ": ledger version 1 does not support warehouse records",
             number);

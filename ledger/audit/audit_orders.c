@@ -111,13 +111,14 @@ static void check_past(struct audit_run *run, struct bytes id, const struct orde
                         "order %.*s: closed in state %d, but no line has a quantity in that state",
                         (int)id.len, (const char *)id.data, (int)order->state);
     }
-    if (is_of_2 && (order->tombstone || (run->has_clock && run->clock.ledger_version < 2))) {
+    if (is_of_2 && (order->tombstone || (run->has_clock && !version_has(run->clock.ledger_version,
+                                                                        FEATURE_ORDER_REQUESTS)))) {
         audit_violation(run, "order %.*s: %s has fields of ledger version 2", (int)id.len,
                         (const char *)id.data,
                         order->tombstone ? "a tombstone" : "a version 1 record");
     }
     if ((order->confirmed_ms != 0 || order->replaced_by.len != 0) && run->has_clock &&
-        (run->clock.ledger_version < LEDGER_VERSION_SHELF ||
+        (!version_has(run->clock.ledger_version, FEATURE_CONFIRMED_ORDERS) ||
          (order->confirmed_ms != 0 && order->state == ORDER_EXPIRED))) {
         audit_violation(run,
                         "order %.*s: is confirmed and expired, or has fields of a later version",

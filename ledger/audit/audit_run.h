@@ -9,6 +9,7 @@
 
 #include "records/time_record.h"
 #include "state.h"
+#include "versions.h"
 
 /* What a stock's alarms of one kind say. */
 struct alarm {

@@ -149,7 +149,7 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
     }
     if ((stock->safety_stock != 0 || stock->incoming != 0 || stock->retired ||
          stock->counted_version != 0 || stock->backorder_limit != 0 || stock->backordered != 0) &&
-        run->has_clock && run->clock.ledger_version < 2) {
+        run->has_clock && !version_has(run->clock.ledger_version, FEATURE_EXTENDED_STOCK)) {
         audit_violation(run,
                         "stock %.*s@%" PRIu32 ": a version 1 record has fields of ledger version 2",
                         (int)sku.len, (const char *)sku.data, warehouse);
@@ -350,7 +350,7 @@ bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, 
     }
     struct ledger_position at = {index, sub};
     audit_summarized_row(run, at, value);
-    bool has_place = run->clock.ledger_version >= 2 &&
+    bool has_place = version_has(run->clock.ledger_version, FEATURE_CHANGE_FEED) &&
                      (!ledger_position_is_before(at, run->old_end) ||
                       bytes_compare(key, ledger_key_bytes(&run->old_from)) < 0);
     if (has_place && !ledger_position_is_before(at, run->named_from)) {

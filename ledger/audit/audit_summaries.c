@@ -12,7 +12,7 @@
 
 static bool has_summaries(const struct audit_run *run)
 {
-    return run->clock.ledger_version >= LEDGER_VERSION_SHELF;
+    return version_has(run->clock.ledger_version, FEATURE_PURGE_SUMMARIES);
 }
 
 static struct hash128 hash_at_hand(const struct audit_run *run, struct bytes value)

@@ -191,7 +191,8 @@ struct order_request ledger_order_request(const struct order_context *context)
     struct ledger *ledger = context->ledger;
     const struct ledger_command *command = ledger_as_sent(ledger, context->command);
     /* A batch has its own record, and may hold more than one command for an order. */
-    if (command->request_id.len == 0 || ledger_version(ledger) < 2 || ledger->keeps_undo) {
+    if (command->request_id.len == 0 || !ledger_has(ledger, FEATURE_ORDER_REQUESTS) ||
+        ledger->keeps_undo) {
         return (struct order_request){0};
     }
     return (struct order_request){.id = hash128_of(command->request_id).low,

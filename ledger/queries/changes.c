@@ -85,7 +85,7 @@ static void write_summary(struct ledger *ledger)
 static void store_changes(struct ledger *ledger)
 {
     struct ledger_key key;
-    if (ledger->clock.ledger_version >= LEDGER_VERSION_SHELF) {
+    if (ledger_has(ledger, FEATURE_PURGE_SUMMARIES)) {
         write_summary(ledger);
     }
     ledger_key_changes(&key, ledger->index, ledger->sub - 1);
@@ -103,7 +103,7 @@ void ledger_note_change(struct ledger *ledger, struct bytes sku, uint32_t wareho
                         struct hash128 row_hash)
 {
     uint32_t sub = ledger->sub++;
-    if (ledger->clock.ledger_version < 2) {
+    if (!ledger_has(ledger, FEATURE_CHANGE_FEED)) {
         return;
     }
     bool is_first = ledger->changes.len == 0 || ledger->changes_index != ledger->index;
@@ -422,7 +422,7 @@ bool ledger_find_other_end(struct ledger *ledger, struct ledger_position at, str
 
 struct ledger_position ledger_oldest_change(const struct ledger *ledger)
 {
-    if (ledger_version(ledger) < 2) { /* none is in order */
+    if (!ledger_has(ledger, FEATURE_CHANGE_FEED)) { /* none is in order */
         return (struct ledger_position){ledger->clock.last_index + 1, 0};
     }
     return first_place(ledger);

@@ -56,7 +56,7 @@ static enum ledger_verdict check(const struct ledger *ledger, uint16_t version,
 
 static void apply(struct ledger *ledger, uint16_t version)
 {
-    if (ledger->clock.ledger_version < 2 && version >= 2) {
+    if (!ledger_has(ledger, FEATURE_CHANGE_FEED) && version_has(version, FEATURE_CHANGE_FEED)) {
         ledger_note_old_changes(ledger);
     }
     bool had_times = ledger->clock.ledger_version >= LEDGER_VERSION_CLOCKS;

@@ -72,7 +72,7 @@ static void set_enabled(struct ledger *ledger, const struct ledger_command *comm
     (enabled ? ledger_remove_row : ledger_put_row)(ledger, &row);
     key_cache_invalidate(&ledger->disabled_keys);
     ledger->has_disabled_warehouse = !enabled || ledger_has_any(ledger, LEDGER_KIND_DISABLED);
-    if (ledger_version(ledger) >= LEDGER_VERSION_SHELF) {
+    if (ledger_has(ledger, FEATURE_AVAILABILITY_HISTORY)) {
         ledger_record_warehouse(ledger, warehouse, enabled, command);
     }
 }

@@ -145,7 +145,7 @@ static enum ledger_verdict check_open(struct count_command *open)
         .state = COUNT_OPEN,
         .strict = command->strict,
         .whole = command->line_count == 0,
-        .observes = ledger_version(ledger) >= LEDGER_VERSION_SHELF,
+        .observes = ledger_has(ledger, FEATURE_OBSERVATIONS),
         .opened_ms = ledger_now_ms(ledger),
         .opened_index = ledger->index,
         .opened_sub = ledger->counts_opened++, /* a refused count uses up a number too */

@@ -67,7 +67,7 @@ void ledger_judge_stocks(struct order_context *context, struct order_slot *edite
         if (may_wait) {
             ledger_judge_wait(line, stock, own);
         } else if (kept.waiting > 0 && !context->command->allow_backorder &&
-                   ledger_version(context->ledger) >= LEDGER_VERSION_SHELF) {
+                   ledger_has(context->ledger, FEATURE_EDITS_KEEP_BACKORDERS)) {
             ledger_keep_waiting(line, kept.waiting);
         }
         if (context->confirmed_ms != 0) {
@@ -96,13 +96,12 @@ enum ledger_verdict ledger_check_confirmable(struct order_context *context)
     return verdict;
 }
 
-/* Units of the line that are the order's: held, or sold by now. Ledger version 1 went by what was
- * ordered, and said OK to those who asked again for what had been given back. */
+/* Units of the line that are the order's: held, or sold by now. */
 static int64_t units_left(const struct ledger *ledger, const struct order_line *line)
 {
-    return ledger_version(ledger) < 2
-               ? line->reserved
-               : line->reserved - line->released - line->expired - line->returned;
+    return ledger_has(ledger, FEATURE_EXACT_RESERVE)
+               ? line->reserved - line->released - line->expired - line->returned
+               : line->reserved;
 }
 
 bool ledger_order_has_lines(const struct order_context *context, bool whole)
@@ -163,7 +162,7 @@ bool ledger_changes_hold(const struct order_context *context)
 
 bool ledger_is_prolonged(const struct order_context *context)
 {
-    return ledger_version(context->ledger) >= 2 && context->command->has_ttl &&
+    return ledger_has(context->ledger, FEATURE_RESERVE_PROLONGS) && context->command->has_ttl &&
            context->confirmed_ms == 0 &&
            requested_expiry(context) > context->order->record.expires_hold_ms;
 }

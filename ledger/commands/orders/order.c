@@ -136,7 +136,7 @@ static void remove_purge_row(struct ledger *ledger, const struct order_slot *ord
     struct ledger_key row;
     struct bytes value;
     ledger_key_purge(&row, order->record.purge_ms, LEDGER_KIND_ORDER, order->id);
-    if (ledger->clock.ledger_version < LEDGER_VERSION_SHELF) {
+    if (!ledger_has(ledger, FEATURE_PURGE_SUMMARIES)) {
         ledger_remove_row(ledger, &row);
     } else if (ledger_get(ledger, &row, &value)) {
         ledger_remove(ledger, &row, ledger_record_hash(&row, value));
@@ -152,7 +152,7 @@ static uint32_t store_order(struct ledger *ledger, struct order_slot *order)
     /* History rows from the time of creation or closing are found without a note. */
     int64_t now_ms = ledger_now_ms(ledger);
     if (now_ms != order->record.created_ms && now_ms != order->record.closed_ms &&
-        ledger->sub != order->sub && ledger_version(ledger) >= 2) {
+        ledger->sub != order->sub && ledger_has(ledger, FEATURE_ORDER_TIMES)) {
         note_time(ledger, order, now_ms);
     }
     struct ledger_key key;
@@ -176,7 +176,7 @@ static struct bytes summary_of(struct ledger *ledger, const struct order_slot *o
 void ledger_save_order(struct ledger *ledger, struct order_slot *order)
 {
     uint32_t bytes = store_order(ledger, order);
-    if (order->record.purge_ms != 0 && ledger->clock.ledger_version >= LEDGER_VERSION_SHELF) {
+    if (order->record.purge_ms != 0 && ledger_has(ledger, FEATURE_PURGE_SUMMARIES)) {
         struct ledger_key row;
         ledger_key_purge(&row, order->record.purge_ms, LEDGER_KIND_ORDER, order->id);
         ledger_overwrite(ledger, &row, summary_of(ledger, order, bytes));
@@ -186,7 +186,7 @@ void ledger_save_order(struct ledger *ledger, struct order_slot *order)
 void ledger_save_closed_order(struct ledger *ledger, struct order_slot *order)
 {
     uint32_t bytes = store_order(ledger, order);
-    struct bytes row = ledger->clock.ledger_version >= LEDGER_VERSION_SHELF
+    struct bytes row = ledger_has(ledger, FEATURE_PURGE_SUMMARIES)
                            ? summary_of(ledger, order, bytes)
                            : bytes_of(ledger_row_mark, sizeof ledger_row_mark);
     ledger_schedule_purge_with(ledger, LEDGER_KIND_ORDER, order->id, order->record.purge_ms, row);
@@ -315,7 +315,8 @@ static void close_order(struct ledger *ledger, struct order_slot *order, enum or
 {
     struct order_record *record = &order->record;
     assert(act == ORDER_DEDUCTED || act == ORDER_RELEASED || act == ORDER_EXPIRED);
-    if (record->state == ORDER_ACTIVE && (act != ORDER_RELEASED || ledger_version(ledger) < 2)) {
+    if (record->state == ORDER_ACTIVE &&
+        (act != ORDER_RELEASED || !ledger_has(ledger, FEATURE_REACQUIRE_RELEASED))) {
         forget_releases(order);
     }
     /* An order that is closed already closes again when expired units are reacquired. */
@@ -329,11 +330,11 @@ static void close_order(struct ledger *ledger, struct order_slot *order, enum or
     if (record->state == ORDER_ACTIVE && record->confirmed_ms != 0) {
         note_confirmed_row(ledger, record->expires_hold_ms);
     }
-    if (record->state == ORDER_ACTIVE && ledger_version(ledger) >= 2) {
+    if (record->state == ORDER_ACTIVE && ledger_has(ledger, FEATURE_FIXED_EXPIRY)) {
         record->expires_ms = ledger_shown_expiry_ms(ledger, record);
         record->expires_hold_ms = 0;
     }
-    if (record->closed_ms != 0 && ledger_version(ledger) >= 2) {
+    if (record->closed_ms != 0 && ledger_has(ledger, FEATURE_ORDER_TIMES)) {
         note_time(ledger, order, record->closed_ms); /* which is about to be overwritten */
     }
     record->state = act;
@@ -376,7 +377,7 @@ enum ledger_verdict ledger_check_hold_age(const struct order_context *context, i
 
 enum order_state ledger_shown_state(const struct ledger *ledger, const struct order_record *order)
 {
-    return ledger_version(ledger) < 2 ? order->state : order_outcome(order);
+    return ledger_has(ledger, FEATURE_ORDER_OUTCOME) ? order_outcome(order) : order->state;
 }
 
 /* What was closed under version 1 has its end in hold time only, and credits of then are not known
@@ -386,7 +387,7 @@ int64_t ledger_shown_expiry_ms(const struct ledger *ledger, const struct order_r
     if (order->confirmed_ms != 0) {
         return ORDER_NEVER_EXPIRES_MS;
     }
-    if (order->closed_ms == 0 || (ledger_version(ledger) < 2 && !order->tombstone)) {
+    if (order->closed_ms == 0 || (!ledger_has(ledger, FEATURE_FIXED_EXPIRY) && !order->tombstone)) {
         return order->expires_hold_ms + ledger->clock.credits_ms;
     }
     return order->expires_ms != 0 ? order->expires_ms : order->expires_hold_ms;
@@ -427,7 +428,7 @@ void ledger_show_hold(const struct order_context *context)
     }
     bool may_keep_backorders = context->command->kind == LEDGER_CONFIRM ||
                                (context->command->mode == LEDGER_RESERVE_SET_LINES &&
-                                ledger_version(ledger) >= LEDGER_VERSION_SHELF);
+                                ledger_has(ledger, FEATURE_EDITS_KEEP_BACKORDERS));
     if ((context->command->allow_backorder || may_keep_backorders) &&
         result->verdict == LEDGER_OK) {
         result->backordered_line_count =

@@ -17,12 +17,11 @@ static int64_t released_units(const struct order_line *line)
     return line->released_last;
 }
 
-/* Lines can be reacquired one delivery after the other, and the first makes the order DEDUCTED.
- * Ledger version 1 took a whole Deduct after that for a retry. */
+/* Lines can be reacquired one delivery after the other, and the first makes the order DEDUCTED. */
 static bool has_rest(const struct order_context *context)
 {
     const struct order_record *order = &context->order->record;
-    if (ledger_version(context->ledger) < 2 && order->state == ORDER_DEDUCTED &&
+    if (!ledger_has(context->ledger, FEATURE_REACQUIRE_REST) && order->state == ORDER_DEDUCTED &&
         context->command->line_count == 0) {
         return false;
     }
@@ -33,7 +32,7 @@ static bool has_rest(const struct order_context *context)
 static bool is_final(const struct order_context *context)
 {
     const struct order_record *order = &context->order->record;
-    return ledger_version(context->ledger) >= LEDGER_VERSION_SHELF &&
+    return ledger_has(context->ledger, FEATURE_FINAL_ORDERS) &&
            (order->replaced_by.len != 0 || order_outcome(order) == ORDER_RETURNED);
 }
 
@@ -53,7 +52,8 @@ enum ledger_verdict ledger_check_closed(const struct order_context *context, boo
     if (context->command->reacquire && is_final(context)) {
         return verdict;
     }
-    if (ledger_version(context->ledger) >= 2 && ledger_order_has_units(order, expired_units)) {
+    if (ledger_has(context->ledger, FEATURE_REACQUIRE_REST) &&
+        ledger_order_has_units(order, expired_units)) {
         return LEDGER_ORDER_EXPIRED;
     }
     return ledger_order_has_units(order, released_units) ? LEDGER_ORDER_RELEASED : verdict;

@@ -38,7 +38,7 @@ enum ledger_verdict ledger_check_replaced(const struct order_context *context)
 /* A closed order needs one too: otherwise a late payment could reacquire it. */
 static bool needs_successor(const struct order_context *context)
 {
-    return ledger_version(context->ledger) >= LEDGER_VERSION_SHELF &&
+    return ledger_has(context->ledger, FEATURE_FINAL_ORDERS) &&
            context->replaced->record.replaced_by.len == 0;
 }
 

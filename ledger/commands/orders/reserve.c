@@ -40,8 +40,7 @@ static enum ledger_verdict check_existing(struct order_context *reserve)
         return verdict;
     }
     if (!ledger_order_has_lines(reserve, reserve->command->mode == LEDGER_RESERVE_WHOLE)) {
-        /* Ledger version 1 listed no lines. */
-        if (ledger_version(ledger) >= 2 &&
+        if (ledger_has(ledger, FEATURE_EXACT_RESERVE) &&
             ledger_lines_verdict(ledger, reserve->lines, result) != LEDGER_OK) {
             result->words = "the order already exists with smaller quantities of these lines; see "
                             "\"available\"";

@@ -61,7 +61,7 @@ static struct reader without_spaces(struct bytes name)
 bool ledger_is_same_person(const struct ledger *ledger, const struct ledger_command *command,
                            struct bytes actor)
 {
-    if (command->authenticated || ledger_version(ledger) < LEDGER_VERSION_SHELF) {
+    if (command->authenticated || !ledger_has(ledger, FEATURE_NORMALIZED_ACTORS)) {
         return bytes_equal(command->actor, actor);
     }
     struct reader a = without_spaces(command->actor);
@@ -170,7 +170,7 @@ void ledger_add_pending(struct ledger *ledger, const struct ledger_command *comm
     result->adjustment = ++totals.record.last;
     ledger_explain_adjustment(ledger, &(struct request_record){0}, result);
     struct ledger_key key;
-    if (ledger_version(ledger) >= LEDGER_VERSION_SHELF) {
+    if (ledger_has(ledger, FEATURE_OBSERVATIONS)) {
         record.from = ledger_next_row(ledger);
         record.given_ms = record.is_set ? command->as_of_ms : command->occurred_at_ms;
         record.quantity = record.is_set ? command->quantity : 0;

@@ -92,7 +92,7 @@ void ledger_observe(struct ledger *ledger, struct level level,
     correction_fit_marks(&row, stock);
     bool has_row = row.on_hand != 0 || !slot->found;
     bool is_weak = observation->is_feed && !has_row;
-    if (ledger_version(ledger) >= LEDGER_VERSION_SHELF) {
+    if (ledger_has(ledger, FEATURE_OBSERVATIONS)) {
         stock->observed = remember(ledger, stock, observation, is_weak);
         row.occurred_ms = observation->time_ms;
     }
@@ -113,10 +113,10 @@ void ledger_observe(struct ledger *ledger, struct level level,
         ledger_change_stock(ledger, level.sku, level.warehouse, slot, &row);
     } else if (row.op == HISTORY_COUNT) {
         ledger_save_stock(ledger, level.sku, level.warehouse, slot);
-    } else if (ledger_version(ledger) >= LEDGER_VERSION_SHELF) {
+    } else if (ledger_has(ledger, FEATURE_OBSERVATIONS)) {
         ledger_store_stock(ledger, level.sku, level.warehouse, slot);
     }
-    if (ledger_version(ledger) >= LEDGER_VERSION_SHELF) {
+    if (ledger_has(ledger, FEATURE_OBSERVATIONS)) {
         ledger_supersede_pending(ledger, level, observation->time_ms, is_weak, row.command);
     }
 }

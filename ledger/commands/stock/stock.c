@@ -92,7 +92,7 @@ static inline void write_history(struct ledger *ledger, struct bytes sku, uint32
 
 void ledger_note_counted(const struct ledger *ledger, struct stock_slot *slot, bool changes)
 {
-    if (ledger_version(ledger) >= 2) {
+    if (ledger_has(ledger, FEATURE_EXTENDED_STOCK)) {
         slot->record.counted_ms = ledger_now_ms(ledger);
         slot->record.counted_version = slot->record.version + changes;
     }
@@ -165,7 +165,7 @@ static inline void fill_row(struct history_record *row, const struct ledger *led
         .inspection_before = stock->inspection,
         .inspection_after = stock->inspection + change->inspection,
     };
-    if (ledger->clock.ledger_version >= LEDGER_VERSION_SHELF) {
+    if (ledger_has(ledger, FEATURE_AVAILABILITY_HISTORY)) {
         row->has_available = true;
         row->retired = stock->retired;
         row->warehouse_disabled = stock->disabled;

@@ -161,7 +161,7 @@ static void apply_set(struct stock_command *set)
     }
     ledger_observe(ledger, level_of(set), &set->observation,
                    (struct stock_change){.op = HISTORY_SET, .command = set->command});
-    set->result->correction = ledger_version(ledger) >= LEDGER_VERSION_SHELF ? set->change : 0;
+    set->result->correction = ledger_has(ledger, FEATURE_OBSERVATIONS) ? set->change : 0;
     if (set->change != set->observation.difference) {
         snprintf(ledger->words, sizeof ledger->words,
                  "more units have left since the observation than it found, so on_hand is 0 "

@@ -71,7 +71,7 @@ static void save_transfer(struct ledger *ledger, struct bytes id, struct transfe
     struct ledger_key key;
     bool in_transit = false;
     uint32_t kept = 0;
-    record->has_progress = ledger_version(ledger) >= LEDGER_VERSION_SHELF;
+    record->has_progress = ledger_has(ledger, FEATURE_TRANSFER_PROGRESS);
     for (uint32_t i = 0; i < record->line_count; i++) {
         in_transit = in_transit || transfer->lines.items[i].quantity > 0;
         if (record->has_progress || transfer->lines.items[i].quantity > 0) {
@@ -156,7 +156,7 @@ static void change_incoming(struct shipment *shipment, struct bytes sku, int64_t
     uint32_t to = shipment->transfer->record.to_warehouse;
     const struct stock_change creation = movement(
         shipment,
-        ledger_version(ledger) < LEDGER_VERSION_SHELF ? HISTORY_TRANSFER_IN : HISTORY_CREATE, 0);
+        ledger_has(ledger, FEATURE_AVAILABILITY_HISTORY) ? HISTORY_CREATE : HISTORY_TRANSFER_IN, 0);
     struct stock_slot target;
     load_target(shipment, sku, incoming, &target);
     if (target.found) {

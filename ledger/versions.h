@@ -1,0 +1,70 @@
+/*
+ * versions.h - what each ledger version added to the rules.
+ *
+ * A replica must evaluate a log entry as the release that wrote it did. A rule therefore asks
+ * whether the ledger has a feature (ledger_has in state.h), and never compares version numbers.
+ * Each comment says what the versions before the feature did instead.
+ *
+ * Commands and fields need no entry here: proto/methods.toml gives their versions, and an older
+ * ledger treats them as malformed.
+ */
+#ifndef LEDGER_VERSIONS_H
+#define LEDGER_VERSIONS_H
+
+#include "ledger/record.h"
+
+/* The value is the first ledger version that has the feature. */
+enum ledger_feature {
+    /* An entry executed all its commands, and its sweep grew with their number. */
+    FEATURE_BOUNDED_ENTRIES = 2,
+    /* The longest ttl was a fixed limit, checked before duplicate detection. */
+    FEATURE_SETTINGS = 2,
+    /* History rows could be read only by stock level. */
+    FEATURE_CHANGE_FEED = 2,
+    /* Warehouses had no records. */
+    FEATURE_WAREHOUSES = 2,
+    /* A stock record had no safety stock, backorders, incoming units, retirement or count time. */
+    FEATURE_EXTENDED_STOCK = 2,
+    /* An order did not record the request that created it. */
+    FEATURE_ORDER_REQUESTS = 2,
+    /* An order did not record when its lines changed. */
+    FEATURE_ORDER_TIMES = 2,
+    /* Replies showed the act that closed an order, even if another act had sold a part of it. */
+    FEATURE_ORDER_OUTCOME = 2,
+    /* A closed order kept its expiry in hold time, so later outages still moved it. */
+    FEATURE_FIXED_EXPIRY = 2,
+    /* A repeated Reserve was compared with the units ordered, including those given back since,
+     * and a conflict listed no lines. */
+    FEATURE_EXACT_RESERVE = 2,
+    /* A Reserve never moved the expiry of an existing order. */
+    FEATURE_RESERVE_PROLONGS = 2,
+    /* Only expired units could be reacquired. */
+    FEATURE_REACQUIRE_RELEASED = 2,
+    /* After a partial reacquisition, a Deduct of the whole order counted as a retry. */
+    FEATURE_REACQUIRE_REST = 2,
+
+    /* SetStock, counts and approvals took effect when they were booked. */
+    FEATURE_OBSERVATIONS = LEDGER_VERSION_SHELF,
+    /* History rows had no `available`. Policies, retirement and warehouses wrote no rows, and a
+     * shipment created its destination with a TRANSFER_IN row. */
+    FEATURE_AVAILABILITY_HISTORY = LEDGER_VERSION_SHELF,
+    /* Purging had to read each order and history row to learn its hash. */
+    FEATURE_PURGE_SUMMARIES = LEDGER_VERSION_SHELF,
+    /* Orders could not be confirmed. */
+    FEATURE_CONFIRMED_ORDERS = LEDGER_VERSION_SHELF,
+    /* A replaced order did not name its successor. It could be reacquired, like a returned one. */
+    FEATURE_FINAL_ORDERS = LEDGER_VERSION_SHELF,
+    /* SET_LINES without allow_backorder needed all units in stock, even those already promised. */
+    FEATURE_EDITS_KEEP_BACKORDERS = LEDGER_VERSION_SHELF,
+    /* A transfer kept only its units in transit, and was removed when it closed. */
+    FEATURE_TRANSFER_PROGRESS = LEDGER_VERSION_SHELF,
+    /* The names of unauthenticated actors were compared byte by byte. */
+    FEATURE_NORMALIZED_ACTORS = LEDGER_VERSION_SHELF,
+};
+
+static inline bool version_has(unsigned version, enum ledger_feature feature)
+{
+    return version >= (unsigned)feature;
+}
+
+#endif
