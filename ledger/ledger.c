@@ -67,7 +67,7 @@ static bool load_digest(struct ledger *ledger, struct error *error)
     if (found != ledger->clock_stored) {
         return ledger_contradiction(error, "only one of the clock and digest records exists");
     }
-    return !found || digest_record_decode(value, &ledger->digest, error);
+    return !found || digest_record_decode(value, &ledger->state.digest, error);
 }
 
 struct ledger *ledger_open(struct ledger_store store, struct error *error)
@@ -126,26 +126,13 @@ void ledger_close(struct ledger *ledger)
     ledger_command_lines_free(&ledger->command_lines);
     ledger_command_lines_free(&ledger->foreseen_lines);
     line_set_free(&ledger->lines);
-    free(ledger->stocks.items);
-    order_lines_free(&ledger->order.lines);
-    transfer_lines_free(&ledger->transfer.lines);
-    buffer_free(&ledger->transfer.bytes);
-    buffer_free(&ledger->order.bytes);
-    buffer_free(&ledger->adjustment.bytes);
-    buffer_free(&ledger->user.bytes);
-    buffer_free(&ledger->count.bytes);
-    buffer_free(&ledger->count.line);
-    buffer_free(&ledger->count.skus);
-    buffer_free(&ledger->order.changed);
+    record_cache_free(&ledger->cache);
     ledger_command_lines_free(&ledger->placed);
     ledger_command_lines_free(&ledger->waiting);
-    order_lines_free(&ledger->second_order.lines);
-    buffer_free(&ledger->second_order.bytes);
-    buffer_free(&ledger->second_order.changed);
     failed_lines_free(&ledger->failed);
     results_free(&ledger->batch);
-    buffer_free(&ledger->undo);
-    buffer_free(&ledger->before.changes);
+    buffer_free(&ledger->undo.records);
+    buffer_free(&ledger->undo.changes);
     buffer_free(&ledger->value);
     buffer_free(&ledger->changes);
     buffer_free(&ledger->due);
@@ -153,8 +140,8 @@ void ledger_close(struct ledger *ledger)
     key_cache_free(&ledger->disabled_keys);
     key_cache_free(&ledger->pending_keys);
     buffer_free(&ledger->cached_import.value);
-    order_lines_free(&ledger->query_lines);
-    transfer_lines_free(&ledger->query_transfer_lines);
+    order_lines_free(&ledger->decoded_order_lines);
+    transfer_lines_free(&ledger->decoded_transfer_lines);
     free(ledger->places.items);
     free(ledger->arrivals.items);
     free(ledger);
@@ -177,12 +164,12 @@ int64_t ledger_credits_ms(const struct ledger *ledger)
 
 struct hash128 ledger_digest(const struct ledger *ledger)
 {
-    return ledger->digest;
+    return ledger->state.digest;
 }
 
 const struct ledger_moves *ledger_last_moves(const struct ledger *ledger)
 {
-    return &ledger->moves;
+    return &ledger->state.moves;
 }
 
 /* ---- one command ---- */
@@ -235,7 +222,7 @@ static enum ledger_verdict judge_form(const struct ledger *ledger,
     }
     /* From version 2 on that is a setting: it may be another one when the command is repeated, and
      * so is asked after that. */
-    if (command->has_ttl && command->ttl_ms > ledger->settings.longest_ttl &&
+    if (command->has_ttl && command->ttl_ms > ledger->state.settings.longest_ttl &&
         !ledger_has(ledger, FEATURE_SETTINGS)) {
         return LEDGER_LIMIT_EXCEEDED;
     }
@@ -294,6 +281,7 @@ static bool apply_commands(struct ledger *ledger, struct ledger_entry_reader *re
         ledger_foresee(ledger, &ahead, reader->read + LEDGER_COMMANDS_FORESEEN);
         struct ledger_result result = {.log_index = ledger->index, .log_position = log_position};
         ledger_touch(ledger, 1 + command.line_count);
+        record_cache_clear(&ledger->cache);
         execute_once(ledger, &command, &result);
         if (result.failed_line_count != 0) {
             ledger_tell_refusal(ledger, &command, &result);
@@ -302,6 +290,7 @@ static bool apply_commands(struct ledger *ledger, struct ledger_entry_reader *re
             return error_wrap(error, "command %" PRIu32, position);
         }
         assert(result.verdict != LEDGER_VERDICT_UNSPECIFIED);
+        assert(!ledger->undo.is_open && ledger->sent == NULL);
         if (result.verdict == LEDGER_REQUEST_EXPIRED && !result.replayed) {
             ledger_explain_untimely(ledger, &command, ledger_now_ms(ledger), &result);
         }
@@ -373,11 +362,12 @@ bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
     }
     ledger_look_for_shared_ids(ledger);
     ledger->index = index;
-    ledger->sub = 0;
+    ledger->state.sub = 0;
     ledger->counts_opened = 0;
     ledger->touched = 0;
-    ledger->moves = (struct ledger_moves){0};
+    ledger->state.moves = (struct ledger_moves){0};
     ledger->clock.last_index = index;
+    record_cache_clear(&ledger->cache);
     ledger_advance_time(ledger, &reader.header);
     sweep(ledger, &reader, entry.len);
     if (!ledger_failed(ledger) && apply_commands(ledger, &reader, visit, context, &ledger->error) &&

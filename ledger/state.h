@@ -15,6 +15,7 @@
 #include "ledger/results.h"
 #include "ledger/settings.h"
 #include "records/key_cache.h"
+#include "records/record_cache.h"
 #include "records/stored_times.h"
 #include "slots.h"
 #include "versions.h"
@@ -30,15 +31,40 @@ struct trimmed_record {
     struct bytes old_from; /* the key from which on they have none */
 };
 
+/* What a command can change in memory. A refused batch restores it as a whole, so a member that is
+ * added here needs no code of its own for that. It must not own memory. */
+struct ledger_state {
+    struct hash128 digest;
+    struct ledger_settings settings;
+    struct ledger_request_floor request_floor;
+    struct users_record users;
+    bool has_disabled_warehouse; /* exact, so that orders need no lookup if there is none */
+    uint32_t sub;                /* the position of the entry's next history row */
+    struct ledger_moves moves;   /* of the entry so far */
+    /* The rows in ledger->changes: */
+    uint32_t changes_count;
+    uint32_t changes_loaded;     /* how many are from before the ledger was opened */
+    struct hash128 changes_hash; /* the sum of the hashes of the others */
+    uint64_t changes_index;      /* the entry of the last one, if that is the current entry */
+};
+
+/* What is needed to revert a batch (store_access.c). */
+struct undo_log {
+    bool is_open;
+    struct buffer records; /* the previous value of each record written, the latest last */
+    struct ledger_state state;
+    struct buffer changes;
+};
+
 struct ledger {
     struct ledger_store store;
     struct error error; /* the first storage error; empty if there is none */
-    struct ledger_settings settings;
-    struct ledger_request_floor request_floor;
+    struct ledger_state state;
+    struct undo_log undo;
+    struct record_cache cache;
     bool has_looked_for_shared_ids; /* commands/shared_ids.h */
     bool may_have_shared_ids;
     bool is_id_taken; /* another user's request has the id of the command that is being executed */
-    struct users_record users;
     /* From version 2 on: no further command of an entry is executed once it has touched so many
      * lines (ledger_apply). */
     uint32_t entry_lines;
@@ -46,7 +72,6 @@ struct ledger {
     struct clock_record clock; /* in ledger time, although it is stored in stored time */
     bool clock_stored;
     struct hash128 clock_hash; /* if stored */
-    struct hash128 digest;
     uint64_t nodes_registered; /* since it was opened */
     uint32_t counts_opened;    /* by the entry */
 
@@ -65,9 +90,6 @@ struct ledger {
         int64_t purge_ms;
         int64_t confirmed_ms;
     } first_before_try;
-    /* Is there a warehouse that takes no new holds? Exact: set when one is put and when the ledger
-     * is opened, so that an order asks for none where there is none. */
-    bool has_disabled_warehouse;
     struct key_cache disabled_keys;
     struct key_cache pending_keys; /* may include those of adjustments that have ended */
     /* The import record that was read last, because each row of an import needs it. */
@@ -85,8 +107,6 @@ struct ledger {
 
     /* Whose the last history rows are: too few for a record (changes.c). */
     struct buffer changes;
-    uint32_t changes_loaded;     /* how many of them are from before the ledger was opened */
-    struct hash128 changes_hash; /* the sum of the hashes of the others */
 
     /* What is gone of the history (trim_history.c). */
     struct trimmed_record trimmed;
@@ -103,53 +123,23 @@ struct ledger {
     int64_t wall_offset_ms; /* from its header */
     /* The command as it was sent, while a copy with other times is executed; otherwise NULL. */
     const struct ledger_command *sent;
-    uint32_t sub;           /* next history row's place in it */
-    uint32_t changes_count; /* rows in `changes`, and */
-    uint64_t changes_index; /* the entry of the last of them, if it is this one */
-    uint32_t touched;       /* lines, as ledger_try counts them */
-    uint32_t touched_most;  /* it is given up beyond; 0: never */
+    uint32_t touched;      /* lines, as ledger_try counts them */
+    uint32_t touched_most; /* it is given up beyond; 0: never */
     bool gave_up;
-    struct ledger_moves moves; /* so far */
-
-    /* What stood where a batch has written, the last one at the end (store_access.c), and what else
-     * it changes. */
-    struct buffer undo;
-    bool keeps_undo;
-    struct {
-        struct hash128 digest;
-        uint32_t sub;
-        struct buffer changes;
-        uint32_t changes_count;
-        uint64_t changes_index;
-        uint32_t changes_loaded;
-        struct hash128 changes_hash;
-        bool has_disabled_warehouse;
-        struct ledger_settings settings;
-        struct ledger_request_floor request_floor;
-        struct users_record users;
-        struct ledger_moves moves;
-    } before;
 
     /* Reused from command to command. */
     struct ledger_command_lines command_lines;
     struct ledger_command_lines foreseen_lines;
     struct line_set lines;
-    struct stock_slots stocks; /* parallel to lines */
-    struct order_slot order;
-    struct order_slot second_order;      /* replaced by `order`, or created from it */
     struct ledger_command_lines placed;  /* lines that have got their warehouses */
     struct ledger_command_lines waiting; /* lines that a result tells of */
-    struct transfer_slot transfer;
-    struct count_slot count;
-    struct adjustment_slot adjustment;
-    struct user_slot user;
     struct failed_lines failed;
-    struct results batch; /* of the commands of one */
-    struct buffer value;  /* a record being encoded */
-    char words[640];      /* of a result: may have two texts of a command */
-    struct buffer due;    /* keys of rows that are due */
-    struct order_lines query_lines;
-    struct transfer_lines query_transfer_lines;
+    struct results batch;                   /* of the commands of one */
+    struct buffer value;                    /* a record being encoded */
+    char words[640];                        /* of a result: may have two texts of a command */
+    struct buffer due;                      /* keys of rows that are due */
+    struct order_lines decoded_order_lines; /* these two: of the record that was decoded last */
+    struct transfer_lines decoded_transfer_lines;
     struct {
         struct ledger_stock_place *items;
         uint32_t capacity;

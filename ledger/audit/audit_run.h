@@ -56,8 +56,7 @@ struct stock_total {
     struct alarm short_of_units; /* overcommitted */
     bool has_available;          /* the last row is of ledger version 4, and ends with these: */
     int64_t available;
-    int64_t damaged;
-    int64_t inspection;
+    STOCK_MARKS(QUANTITY_MEMBER, )
 };
 
 /* Each sum is that of the summaries and their records with opposite signs: 0 if they match. */

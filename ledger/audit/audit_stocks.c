@@ -183,12 +183,12 @@ static void check_overcommitted(struct audit_run *run, struct stock_total *total
                                 uint32_t warehouse, uint64_t index,
                                 const struct history_record *row)
 {
-    int64_t missing =
-        row->reserved_after - (row->on_hand_after - row->damaged_after - row->inspection_after);
+    const struct stock_quantities before = history_before(row);
+    const struct stock_quantities after = history_after(row);
+    int64_t missing = after.reserved - STOCK_SELLABLE(&after);
     if (total->index != index) {
         total->index = index;
-        total->overcommitted = row->reserved_before -
-                               (row->on_hand_before - row->damaged_before - row->inspection_before);
+        total->overcommitted = before.reserved - STOCK_SELLABLE(&before);
     }
     if (history_op_is_correction(row->op) || row->op == HISTORY_MARK ||
         row->op == HISTORY_WRITE_OFF) {
@@ -224,13 +224,19 @@ static void check_told(struct audit_run *run, struct stock_total *total, struct 
     }
 }
 
+static bool has_marks(const struct stock_total *total, struct stock_quantities quantities)
+{
+#define X(name, unused) &&total->name == quantities.name
+    return true STOCK_MARKS(X, );
+#undef X
+}
+
 /* From ledger version 4 on, every change of `available` and of the marked units has a row. */
 static void check_availability(struct audit_run *run, struct stock_total *total, struct bytes sku,
                                uint32_t warehouse, const struct history_record *row, uint64_t index)
 {
     if (total->has_available &&
-        (row->available_before != total->available || row->damaged_before != total->damaged ||
-         row->inspection_before != total->inspection)) {
+        (row->available_before != total->available || !has_marks(total, history_before(row)))) {
         audit_violation(run,
                         "history of %.*s@%" PRIu32 ": the available or marked units changed "
                         "without a row before index %" PRIu64,
@@ -238,8 +244,9 @@ static void check_availability(struct audit_run *run, struct stock_total *total,
     }
     total->has_available = row->has_available;
     total->available = row->available_after;
-    total->damaged = row->damaged_after;
-    total->inspection = row->inspection_after;
+#define X(name, unused) total->name = row->name##_after;
+    STOCK_MARKS(X, )
+#undef X
 }
 
 static void check_history_row(struct audit_run *run, struct stock_total *total, struct bytes sku,
@@ -277,11 +284,7 @@ static void check_history_row(struct audit_run *run, struct stock_total *total, 
                         row->confirmed_before, total->confirmed);
     }
     bool changed = row->on_hand_after != row->on_hand_before;
-    bool moved = changed || row->confirmed_after != row->confirmed_before ||
-                 row->damaged_after != row->damaged_before ||
-                 row->inspection_after != row->inspection_before ||
-                 row->reserved_after != row->reserved_before ||
-                 row->backordered_after != row->backordered_before;
+    bool moved = !quantities_are_zero(history_change(row));
     check_availability(run, total, sku, warehouse, row, index);
     if (!history_op_moves_units(row->op) && row->op != HISTORY_CREATE) {
         check_told(run, total, sku, warehouse, index, row, moved);
@@ -404,9 +407,8 @@ static void check_end(struct audit_run *run, const struct stock_total *total, st
             (int)sku.len, (const char *)sku.data, warehouse, stock->backordered,
             total->backordered);
     }
-    if (total->has_available &&
-        (stock_available_if_enabled(stock) != total->available ||
-         stock->damaged != total->damaged || stock->inspection != total->inspection)) {
+    if (total->has_available && (stock_available_if_enabled(stock) != total->available ||
+                                 !has_marks(total, stock_quantities_of(stock)))) {
         audit_violation(run,
                         "stock %.*s@%" PRIu32
                         ": the available or marked units differ from its last history row",

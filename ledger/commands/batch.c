@@ -69,6 +69,7 @@ static void execute_all(struct ledger *ledger, const struct ledger_command *batc
         join_batch(batch, &command);
         if (!is_exhausted(ledger, touched_before, &one)) {
             ledger_touch(ledger, 1 + command.line_count);
+            record_cache_clear(&ledger->cache);
             ledger_execute(ledger, &command, &one);
         }
         if (ledger_failed(ledger)) {

@@ -13,27 +13,27 @@ struct line_set *ledger_command_lines(struct ledger *ledger, const struct ledger
     return &ledger->lines;
 }
 
-struct stock_slot *ledger_stock_slots(struct ledger *ledger, const struct line_set *lines)
+void ledger_load_stocks(struct ledger *ledger, struct line_set *lines)
 {
-    struct stock_slots *stocks = &ledger->stocks;
-    stocks->items =
-        array_grow(stocks->items, &stocks->capacity, lines->count, sizeof *stocks->items);
-    return stocks->items;
+    for (uint32_t i = 0; i < lines->count; i++) {
+        lines->items[i].stock = ledger_load_stock(ledger, STOCK_KEY_OF(&lines->items[i]));
+    }
 }
 
-struct stock_slot *ledger_load_stocks(struct ledger *ledger, const struct line_set *lines)
+void ledger_add_failed_line(struct ledger *ledger, struct ledger_result *result,
+                            struct ledger_failed_line line)
 {
-    struct stock_slot *stocks = ledger_stock_slots(ledger, lines);
-    for (uint32_t i = 0; i < lines->count; i++) {
-        ledger_load_stock(ledger, lines->items[i].sku, lines->items[i].warehouse, &stocks[i]);
-    }
-    return stocks;
+    struct failed_lines *failed = &ledger->failed;
+    assert(line.reason != LEDGER_VERDICT_UNSPECIFIED && line.reason != LEDGER_OK);
+    failed->items = array_grow(failed->items, &failed->capacity, result->failed_line_count + 1,
+                               sizeof *failed->items);
+    failed->items[result->failed_line_count++] = line;
+    result->failed_lines = failed->items;
 }
 
 enum ledger_verdict ledger_lines_verdict(struct ledger *ledger, struct line_set *lines,
                                          struct ledger_result *result)
 {
-    struct failed_lines *failed = &ledger->failed;
     uint32_t count = 0;
     for (uint32_t i = 0; i < lines->count; i++) {
         count += lines->items[i].reason != LEDGER_VERDICT_UNSPECIFIED;
@@ -42,16 +42,16 @@ enum ledger_verdict ledger_lines_verdict(struct ledger *ledger, struct line_set 
         return LEDGER_OK;
     }
     line_set_sort_by_appearance(lines);
-    failed->items = array_grow(failed->items, &failed->capacity, count, sizeof *failed->items);
     result->failed_line_count = 0;
     for (uint32_t i = 0; i < lines->count; i++) {
         const struct summed_line *line = &lines->items[i];
         if (line->reason != LEDGER_VERDICT_UNSPECIFIED) {
-            failed->items[result->failed_line_count++] = (struct ledger_failed_line){
-                line->sku, line->warehouse, line->quantity, line->available, line->reason};
+            ledger_add_failed_line(ledger, result,
+                                   (struct ledger_failed_line){line->sku, line->warehouse,
+                                                               line->quantity, line->available,
+                                                               line->reason});
         }
     }
-    result->failed_lines = failed->items;
-    assert(failed->items[0].reason != LEDGER_OK);
-    return failed->items[0].reason;
+    assert(result->failed_line_count == count);
+    return result->failed_lines[0].reason;
 }

@@ -9,6 +9,9 @@
 #define LEDGER_LINES_H
 
 #include "ledger/command.h"
+#include "ledger/record.h"
+
+struct stock_slot;
 
 struct summed_line {
     struct bytes sku;
@@ -19,8 +22,9 @@ struct summed_line {
     enum ledger_verdict reason;
     bool keeps_place; /* among those that wait, of an order that is replaced */
     int64_t available;
-    int64_t backordered; /* of the quantity: is not there, and may be promised */
-    int64_t confirmed;   /* of the quantity: stays confirmed until it is sold (deduct_now.c) */
+    int64_t backordered;      /* of the quantity: is not there, and may be promised */
+    int64_t confirmed;        /* of the quantity: stays confirmed until it is sold (deduct_now.c) */
+    struct stock_slot *stock; /* NULL until ledger_load_stocks */
 };
 
 /* A command and a line in a log entry take at least this (entry_codec.c): how many an entry can

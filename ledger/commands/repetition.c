@@ -192,7 +192,7 @@ struct order_request ledger_order_request(const struct order_context *context)
     const struct ledger_command *command = ledger_as_sent(ledger, context->command);
     /* A batch has its own record, and may hold more than one command for an order. */
     if (command->request_id.len == 0 || !ledger_has(ledger, FEATURE_ORDER_REQUESTS) ||
-        ledger->keeps_undo) {
+        ledger->undo.is_open) {
         return (struct order_request){0};
     }
     return (struct order_request){.id = hash128_of(command->request_id).low,
@@ -236,13 +236,14 @@ static void repeat_result(struct ledger *ledger, const struct request_record *re
         ledger_result_stock(result, command, &slot);
     }
     if (record->verdict == LEDGER_REQUEST_EXPIRED) {
-        if (ledger->request_floor.before_ms != 0) { /* when was it judged? by which retention? */
+        if (ledger->state.request_floor.before_ms !=
+            0) { /* when was it judged? by which retention? */
             result->words = "the request was too old for duplicate detection, or ahead of ledger "
                             "time; check that requested_at is in UTC";
             return;
         }
-        int64_t judged_ms =
-            ledger_time_of_retention(ledger, record->purge_ms) - ledger->settings.request_retention;
+        int64_t judged_ms = ledger_time_of_retention(ledger, record->purge_ms) -
+                            ledger->state.settings.request_retention;
         ledger_explain_untimely(ledger, command, judged_ms, result);
     }
 }
@@ -303,7 +304,7 @@ bool ledger_repeat_request(struct ledger *ledger, const struct ledger_command *c
     }
     repeat_result(ledger, &record, command, result);
     if (ledger_is_on_count(command->kind)) {
-        ledger_show_count(&ledger->count, result); /* as it is now */
+        ledger_show_count(ledger_load_count(ledger, command->count_id), result); /* as it is now */
     }
     import_update_replay(&import, command, result);
     bool shows_hold = command->kind == LEDGER_RESERVE || command->kind == LEDGER_DEDUCT_NOW ||

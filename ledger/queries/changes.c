@@ -69,10 +69,11 @@ struct hash128 ledger_hash_change(struct ledger *ledger, const struct change *ch
  * the clock's record has their names, but not their hashes. */
 static void write_summary(struct ledger *ledger)
 {
-    struct hash128 sum = ledger->changes_hash;
+    struct hash128 sum = ledger->state.changes_hash;
     struct change_reader reader = change_reader_of(buffer_bytes(&ledger->changes));
     struct change change;
-    for (uint32_t i = 0; i < ledger->changes_loaded && ledger_read_change(&reader, &change); i++) {
+    for (uint32_t i = 0; i < ledger->state.changes_loaded && ledger_read_change(&reader, &change);
+         i++) {
         sum = hash128_add(sum, ledger_hash_change(ledger, &change));
     }
     write_u8(&ledger->changes, 0);
@@ -88,12 +89,12 @@ static void store_changes(struct ledger *ledger)
     if (ledger_has(ledger, FEATURE_PURGE_SUMMARIES)) {
         write_summary(ledger);
     }
-    ledger_key_changes(&key, ledger->index, ledger->sub - 1);
+    ledger_key_changes(&key, ledger->index, ledger->state.sub - 1);
     ledger_put(ledger, &key, NULL, buffer_bytes(&ledger->changes), NULL);
     buffer_clear(&ledger->changes);
-    ledger->changes_count = 0;
-    ledger->changes_loaded = 0;
-    ledger->changes_hash = (struct hash128){0};
+    ledger->state.changes_count = 0;
+    ledger->state.changes_loaded = 0;
+    ledger->state.changes_hash = (struct hash128){0};
     if (ledger->awaits_changes) {
         ledger->history_due_ms = 0;
     }
@@ -102,17 +103,17 @@ static void store_changes(struct ledger *ledger)
 void ledger_note_change(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
                         struct hash128 row_hash)
 {
-    uint32_t sub = ledger->sub++;
+    uint32_t sub = ledger->state.sub++;
     if (!ledger_has(ledger, FEATURE_CHANGE_FEED)) {
         return;
     }
-    bool is_first = ledger->changes.len == 0 || ledger->changes_index != ledger->index;
+    bool is_first = ledger->changes.len == 0 || ledger->state.changes_index != ledger->index;
     const struct ledger_position at = {ledger->index, sub};
     write_name(&ledger->changes, is_first ? &at : NULL, sku, warehouse);
-    ledger->changes_index = ledger->index;
-    ledger->changes_hash = hash128_add(ledger->changes_hash, row_hash);
-    ledger->changes_count++;
-    if (ledger->changes_count >= LIMIT_CHANGES_PER_RECORD) {
+    ledger->state.changes_index = ledger->index;
+    ledger->state.changes_hash = hash128_add(ledger->state.changes_hash, row_hash);
+    ledger->state.changes_count++;
+    if (ledger->state.changes_count >= LIMIT_CHANGES_PER_RECORD) {
         store_changes(ledger);
     }
 }
@@ -120,7 +121,7 @@ void ledger_note_change(struct ledger *ledger, struct bytes sku, uint32_t wareho
 void ledger_end_changes(struct ledger *ledger)
 {
     /* Enough there can only be if this entry has made some: the last is its own. */
-    if (ledger->changes_count >= LEAST_CHANGES_PER_RECORD) {
+    if (ledger->state.changes_count >= LEAST_CHANGES_PER_RECORD) {
         store_changes(ledger);
     }
 }
@@ -178,11 +179,11 @@ bool ledger_load_changes(struct ledger *ledger, struct bytes changes, struct err
     struct change change;
     buffer_clear(&ledger->changes);
     buffer_append_bytes(&ledger->changes, changes);
-    ledger->changes_count = 0;
+    ledger->state.changes_count = 0;
     while (ledger_read_change(&reader, &change)) {
-        ledger->changes_count++;
+        ledger->state.changes_count++;
     }
-    ledger->changes_loaded = ledger->changes_count;
+    ledger->state.changes_loaded = ledger->state.changes_count;
     return (reader_finished(&reader.in) && !reader.has_summary) ||
            ledger_contradiction(error, "the last changes are damaged");
 }

@@ -6,8 +6,8 @@
 
 #include "state.h"
 
-/* The history row ledger->sub has been written, with this hash: counts it, and from version 2 on
- * notes whose it is. */
+/* The history row ledger->state.sub has been written, with this hash: counts it, and from version 2
+ * on notes whose it is. */
 void ledger_note_change(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
                         struct hash128 row_hash);
 /* The end of an entry: what has been noted gets a record if it is enough for one; else it stays in

@@ -22,6 +22,7 @@ bool ledger_get_count(struct ledger *ledger, struct bytes count_id, struct count
     if (!ledger_id_check("count_id", count_id, &why)) {
         return true;
     }
+    record_cache_clear(&ledger->cache);
     const struct count_slot *slot = ledger_load_count(ledger, count_id);
     *found = slot->found;
     *count = slot->record;
@@ -207,10 +208,10 @@ static bool is_meant(const struct line_list *list, const struct ledger_counted *
 
 static bool show_line(struct line_list *list, struct bytes sku)
 {
-    struct count_line_slot slot = ledger_load_count_line(list->ledger, &list->ledger->count, sku);
-    struct stock_slot stock;
-    ledger_load_stock(list->ledger, sku, list->count.warehouse, &stock);
-    const struct level level = {sku, list->count.warehouse, &stock};
+    record_cache_clear(&list->ledger->cache); /* this invalidates the texts of list->count */
+    struct count_line_slot slot = *ledger_load_count_line(list->ledger, &list->count, sku);
+    const struct stock_slot *level =
+        ledger_load_stock(list->ledger, (struct stock_key){sku, list->count.warehouse});
     bool is_stale =
         slot.record.is_counted && !slot.record.is_posted &&
         ledger_review_count_line(list->ledger, &list->count, level, &slot.record) != NULL;
@@ -220,7 +221,7 @@ static bool show_line(struct line_list *list, struct bytes sku)
     struct ledger_counted line = {
         .sku = sku,
         .line = slot.record,
-        .stock = stock.record,
+        .stock = level->record,
         .is_stale = is_stale,
     };
     list->ended = is_meant(list, &line) &&

@@ -25,7 +25,7 @@ bool ledger_get_stock(struct ledger *ledger, struct bytes sku, uint32_t warehous
 {
     struct stock_slot slot = {0};
     if (is_id(sku)) {
-        ledger_load_stock(ledger, sku, ledger_warehouse(warehouse), &slot);
+        ledger_read_stock(ledger, (struct stock_key){sku, ledger_warehouse(warehouse)}, &slot);
     }
     *found = slot.found;
     *stock = slot.record;
@@ -62,7 +62,7 @@ bool ledger_get_transfer(struct ledger *ledger, struct bytes transfer_id, bool c
     ledger_key_of(&key, transfer_kind(closed), transfer_id);
     return ledger_load(ledger, &key, &value, found, error) &&
            (!*found || stored_transfer_decode(&ledger->times, value, transfer,
-                                              &ledger->query_transfer_lines, error));
+                                              &ledger->decoded_transfer_lines, error));
 }
 
 bool ledger_get_order(struct ledger *ledger, struct bytes order_id, struct order_record *order,
@@ -82,7 +82,7 @@ bool ledger_get_order(struct ledger *ledger, struct bytes order_id, struct order
     if (!*found) {
         return true;
     }
-    if (!stored_order_decode(&ledger->times, value, order, &ledger->query_lines, error)) {
+    if (!stored_order_decode(&ledger->times, value, order, &ledger->decoded_order_lines, error)) {
         return false;
     }
     order->expires_ms = ledger_shown_expiry_ms(ledger, order);
@@ -132,6 +132,7 @@ bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *rese
     if (result->failed_line_count > 0) {
         return true;
     }
+    record_cache_clear(&ledger->cache);
     struct order_slot new_order = {0};
     struct order_context check = {.ledger = ledger,
                                   .command = reserve,
@@ -304,7 +305,8 @@ bool ledger_list_warehouse_stock(struct ledger *ledger, struct bytes prefix, uin
         from_key = bytes_compare(next, prefix) > 0 ? next : prefix;
     }
     const struct bytes none = {NULL, 0};
-    if (ledger->has_disabled_warehouse) { /* in advance, because a visitor cannot call the store */
+    if (ledger->state
+            .has_disabled_warehouse) { /* in advance, because a visitor cannot call the store */
         ledger_scan(ledger, LEDGER_KIND_DISABLED, none, none, collect_key, &list.disabled);
     }
     ledger_scan(ledger, LEDGER_KIND_STOCK, from_key, none, list_stock_visit, &list);
@@ -376,7 +378,7 @@ static bool list_transfer_visit(void *context, struct bytes key, struct bytes va
     struct transfer_list *list = context;
     struct transfer_record transfer;
     if (!stored_transfer_decode(&list->ledger->times, value, &transfer,
-                                &list->ledger->query_transfer_lines, list->error)) {
+                                &list->ledger->decoded_transfer_lines, list->error)) {
         list->failed = true;
         return false;
     }

@@ -48,8 +48,8 @@ static bool look_at(struct order_list *list, uint8_t letter, struct bytes key,
                     struct bytes order_id, struct bytes value)
 {
     struct order_record order;
-    if (!stored_order_decode(&list->ledger->times, value, &order, &list->ledger->query_lines,
-                             list->error)) {
+    if (!stored_order_decode(&list->ledger->times, value, &order,
+                             &list->ledger->decoded_order_lines, list->error)) {
         list->failed = true;
         return false;
     }

@@ -9,6 +9,7 @@
 static bool show(struct ledger *ledger, struct bytes name, struct user_record *user, bool *found,
                  struct error *error)
 {
+    record_cache_clear(&ledger->cache);
     const struct user_slot *slot = ledger_load_user(ledger, name);
     *found = slot->found;
     *user = slot->record;
@@ -43,7 +44,7 @@ bool ledger_get_token_user(struct ledger *ledger, struct bytes hash, struct user
 
 uint64_t ledger_users_changed(const struct ledger *ledger)
 {
-    return ledger->users.changed_index;
+    return ledger->state.users.changed_index;
 }
 
 /* ---- all of them ---- */

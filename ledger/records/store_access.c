@@ -1,10 +1,10 @@
 /*
  * store_access.c - the only way from the rules to the store, so that the digest can't be forgotten.
  *
- * Invariant: ledger->digest = sum modulo 2^128 of hash(kind + key, value) over all records that
- * count (ledger_meta_in_digest has the exceptions). A put subtracts what was there and adds what is
- * there now; whoever changes a record has read it before and knows its hash, so keeping the digest
- * costs two short hashes and no read.
+ * Invariant: ledger->state.digest = sum modulo 2^128 of hash(kind + key, value) over all records
+ * that count (ledger_meta_in_digest has the exceptions). A put subtracts what was there and adds
+ * what is there now; whoever changes a record has read it before and knows its hash, so keeping the
+ * digest costs two short hashes and no read.
  */
 #include "records/store_access.h"
 
@@ -29,6 +29,17 @@ bool ledger_get(struct ledger *ledger, const struct ledger_key *key, struct byte
     return !ledger_failed(ledger) &&
            ledger->store.ops->get(ledger->store.store, ledger_key_kind(key), ledger_key_bytes(key),
                                   value, &ledger->error) == STORE_FOUND;
+}
+
+bool ledger_get_copy(struct ledger *ledger, const struct ledger_key *key, struct bytes *value,
+                     struct hash128 *hash)
+{
+    if (!ledger_get(ledger, key, value)) {
+        return false;
+    }
+    *value = record_cache_copy(&ledger->cache, *value);
+    *hash = ledger_record_hash(key, *value);
+    return true;
 }
 
 void ledger_scan(struct ledger *ledger, enum ledger_kind kind, struct bytes from, struct bytes to,
@@ -76,35 +87,27 @@ static void note_before(struct ledger *ledger, const struct ledger_key *key)
 {
     struct bytes value = {NULL, 0};
     bool found = ledger_get(ledger, key, &value);
-    size_t from = ledger->undo.len;
-    write_bytes16(&ledger->undo, bytes_of(key->data, key->len));
-    write_u8(&ledger->undo, found);
-    write_bytes32(&ledger->undo, found ? value : bytes_of(NULL, 0));
-    write_u32(&ledger->undo, (uint32_t)(ledger->undo.len - from));
+    size_t from = ledger->undo.records.len;
+    write_bytes16(&ledger->undo.records, bytes_of(key->data, key->len));
+    write_u8(&ledger->undo.records, found);
+    write_bytes32(&ledger->undo.records, found ? value : bytes_of(NULL, 0));
+    write_u32(&ledger->undo.records, (uint32_t)(ledger->undo.records.len - from));
 }
 
 void ledger_begin_undo(struct ledger *ledger)
 {
-    buffer_clear(&ledger->undo);
-    ledger->keeps_undo = true;
-    ledger->before.digest = ledger->digest;
-    ledger->before.sub = ledger->sub;
-    buffer_clear(&ledger->before.changes);
-    buffer_append_bytes(&ledger->before.changes, buffer_bytes(&ledger->changes));
-    ledger->before.changes_count = ledger->changes_count;
-    ledger->before.changes_index = ledger->changes_index;
-    ledger->before.changes_loaded = ledger->changes_loaded;
-    ledger->before.changes_hash = ledger->changes_hash;
-    ledger->before.has_disabled_warehouse = ledger->has_disabled_warehouse;
-    ledger->before.settings = ledger->settings;
-    ledger->before.request_floor = ledger->request_floor;
-    ledger->before.users = ledger->users;
-    ledger->before.moves = ledger->moves;
+    struct undo_log *undo = &ledger->undo;
+    assert(!undo->is_open); /* batches do not nest */
+    undo->is_open = true;
+    undo->state = ledger->state;
+    buffer_clear(&undo->records);
+    buffer_clear(&undo->changes);
+    buffer_append_bytes(&undo->changes, buffer_bytes(&ledger->changes));
 }
 
 void ledger_forget_undo(struct ledger *ledger)
 {
-    ledger->keeps_undo = false;
+    ledger->undo.is_open = false;
 }
 
 static void invalidate_cache(struct ledger *ledger, enum ledger_kind kind)
@@ -138,33 +141,26 @@ static void put_back(struct ledger *ledger, struct bytes note)
 
 void ledger_undo(struct ledger *ledger)
 {
-    ledger->keeps_undo = false;
-    for (size_t end = ledger->undo.len; end > 0 && !ledger_failed(ledger);) {
-        struct reader length = reader_of(bytes_of(ledger->undo.data + end - 4, 4));
+    struct undo_log *undo = &ledger->undo;
+    assert(undo->is_open);
+    undo->is_open = false;
+    for (size_t end = undo->records.len; end > 0 && !ledger_failed(ledger);) {
+        struct reader length = reader_of(bytes_of(undo->records.data + end - 4, 4));
         size_t note = read_u32(&length);
         end -= note + 4;
-        put_back(ledger, bytes_of(ledger->undo.data + end, note));
+        put_back(ledger, bytes_of(undo->records.data + end, note));
     }
-    ledger->digest = ledger->before.digest;
-    ledger->sub = ledger->before.sub;
+    ledger->state = undo->state;
     buffer_clear(&ledger->changes);
-    buffer_append_bytes(&ledger->changes, buffer_bytes(&ledger->before.changes));
-    ledger->changes_count = ledger->before.changes_count;
-    ledger->changes_index = ledger->before.changes_index;
-    ledger->changes_loaded = ledger->before.changes_loaded;
-    ledger->changes_hash = ledger->before.changes_hash;
-    ledger->has_disabled_warehouse = ledger->before.has_disabled_warehouse;
-    ledger->settings = ledger->before.settings;
-    ledger->request_floor = ledger->before.request_floor;
-    ledger->users = ledger->before.users;
-    ledger->moves = ledger->before.moves;
+    buffer_append_bytes(&ledger->changes, buffer_bytes(&undo->changes));
+    record_cache_clear(&ledger->cache);
 }
 
 /* ---- writing ---- */
 
 static inline bool begin_write(struct ledger *ledger, const struct ledger_key *key)
 {
-    if (ledger->keeps_undo) {
+    if (ledger->undo.is_open) {
         note_before(ledger, key);
     }
     return !ledger_failed(ledger);
@@ -179,9 +175,9 @@ void ledger_put(struct ledger *ledger, const struct ledger_key *key, const struc
                                value, &ledger->error);
     }
     if (before != NULL && !PLANTED(DIGEST_KEEPS_REPLACED)) {
-        ledger->digest = hash128_subtract(ledger->digest, *before);
+        ledger->state.digest = hash128_subtract(ledger->state.digest, *before);
     }
-    ledger->digest = hash128_add(ledger->digest, hash);
+    ledger->state.digest = hash128_add(ledger->state.digest, hash);
     if (after != NULL) {
         *after = hash;
     }
@@ -201,7 +197,7 @@ void ledger_remove(struct ledger *ledger, const struct ledger_key *key, struct h
         ledger->store.ops->remove(ledger->store.store, ledger_key_kind(key), ledger_key_bytes(key),
                                   &ledger->error);
     }
-    ledger->digest = hash128_subtract(ledger->digest, before);
+    ledger->state.digest = hash128_subtract(ledger->state.digest, before);
 }
 
 static struct bytes row_mark(void)
@@ -242,7 +238,7 @@ void ledger_store_digest(struct ledger *ledger)
     struct ledger_key key;
     ledger_key_meta(&key, LEDGER_META_DIGEST);
     struct buffer *value = ledger_value(ledger);
-    digest_record_encode(value, ledger->digest);
+    digest_record_encode(value, ledger->state.digest);
     if (!ledger_failed(ledger)) {
         ledger->store.ops->put(ledger->store.store, LEDGER_KIND_META, ledger_key_bytes(&key),
                                buffer_bytes(value), &ledger->error);

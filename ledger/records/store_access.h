@@ -9,7 +9,10 @@
 
 /* Returns whether the record exists. *value is valid until the next call on the store. */
 bool ledger_get(struct ledger *ledger, const struct ledger_key *key, struct bytes *value);
-/* The same for queries and ledger_open. */
+/* The same for a slot: *value is a copy in the record cache, and *hash its share of the digest. */
+bool ledger_get_copy(struct ledger *ledger, const struct ledger_key *key, struct bytes *value,
+                     struct hash128 *hash);
+/* Like ledger_get, for queries and ledger_open. */
 bool ledger_load(struct ledger *ledger, const struct ledger_key *key, struct bytes *value,
                  bool *found, struct error *error);
 /* Visits the records with from <= key < to; an empty `to` is the end. */

@@ -207,7 +207,7 @@ static void scan_batch(struct level_scan *walk)
 {
     struct report_scan *scan = walk->scan;
     struct ledger *ledger = scan->ledger;
-    for (uint32_t i = 0; i < walk->count && ledger->has_disabled_warehouse; i++) {
+    for (uint32_t i = 0; i < walk->count && ledger->state.has_disabled_warehouse; i++) {
         walk->levels[i].stock.disabled = ledger_is_disabled(ledger, walk->levels[i].warehouse);
     }
     report_scan_check(scan, ledger_take_error(ledger, scan->error));

@@ -68,8 +68,6 @@ Holdfast__V1__Stock *reply_stock(struct arena *arena, struct bytes sku, uint32_t
     Holdfast__V1__Stock *message = NEW_MESSAGE(arena, stock);
     message->sku = copy_text(arena, sku);
     message->warehouse = warehouse;
-    message->on_hand = stock->on_hand;
-    message->reserved = stock->reserved;
     message->available = stock_available(stock);
     message->version = stock->version;
     message->low_stock_threshold = stock->low_stock_threshold;
@@ -85,10 +83,9 @@ Holdfast__V1__Stock *reply_stock(struct arena *arena, struct bytes sku, uint32_t
     message->observed_at = timestamp(arena, observed_ms != NEVER_OBSERVED_MS ? observed_ms : 0);
     message->shortfall = stock->observed.shortfall;
     message->backorder_limit = stock->backorder_limit;
-    message->backordered = stock->backordered;
-    message->confirmed = stock->confirmed;
-    message->damaged = stock->damaged;
-    message->inspection = stock->inspection;
+#define X(name, unused) message->name = stock->name;
+    STOCK_QUANTITIES(X, )
+#undef X
     message->sellable = stock_sellable(stock);
     message->available_if_enabled = stock_available_if_enabled(stock);
     return message;
@@ -316,14 +313,11 @@ Holdfast__V1__Order *reply_order(struct arena *arena, struct bytes order_id,
 /* The stock level as the row left it, as far as `available` of an alert and `overcommitted` go. */
 static struct stock_record stock_after(const struct history_record *row)
 {
-    return (struct stock_record){.on_hand = row->on_hand_after,
-                                 .reserved = row->reserved_after,
-                                 .backordered = row->backordered_after,
-                                 .damaged = row->damaged_after,
-                                 .inspection = row->inspection_after,
-                                 .safety_stock = row->safety_stock,
+    struct stock_record stock = {.safety_stock = row->safety_stock,
                                  .retired = row->retired,
                                  .disabled = row->warehouse_disabled};
+    stock_set_quantities(&stock, history_after(row));
+    return stock;
 }
 
 static void add_availability(Holdfast__V1__HistoryRow *message, const struct history_record *row)
@@ -339,10 +333,11 @@ static void add_availability(Holdfast__V1__HistoryRow *message, const struct his
     message->available_before = row->warehouse_disabled ? 0 : row->available_before;
     message->available_after = row->warehouse_disabled ? 0 : row->available_after;
     message->available_if_enabled = row->available_after;
-    message->damaged_change = row->damaged_after - row->damaged_before;
-    message->damaged_after = row->damaged_after;
-    message->inspection_change = row->inspection_after - row->inspection_before;
-    message->inspection_after = row->inspection_after;
+#define X(name, unused)                                                                            \
+    message->name##_change = row->name##_after - row->name##_before;                               \
+    message->name##_after = row->name##_after;
+    STOCK_MARKS(X, )
+#undef X
     message->low_stock_threshold_before = row->low_stock_threshold_before;
     message->safety_stock_before = row->safety_stock_before;
     message->backorder_limit_before = row->backorder_limit_before;
@@ -416,7 +411,7 @@ Holdfast__V1__WatchEvent *reply_crossing(struct arena *arena, struct bytes sku, 
                                          const struct history_record *row)
 {
     /* Like an alert it changes nothing, so that consumers that add up changes stay right. */
-    const struct history_record alert = {
+    struct history_record alert = {
         .index = row->index,
         .sub = row->sub,
         .time_ms = row->time_ms,
@@ -428,16 +423,10 @@ Holdfast__V1__WatchEvent *reply_crossing(struct arena *arena, struct bytes sku, 
         .trace_id = row->trace_id,
         .has_available = true,
         .available = row->available_after,
-#define UNCHANGED(name) .name##_before = row->name##_after, .name##_after = row->name##_after
-        UNCHANGED(on_hand),
-        UNCHANGED(reserved),
-        UNCHANGED(backordered),
-        UNCHANGED(confirmed),
-        UNCHANGED(damaged),
-        UNCHANGED(inspection),
-        UNCHANGED(available),
-#undef UNCHANGED
+        .available_before = row->available_after,
+        .available_after = row->available_after,
     };
+    history_set_quantities(&alert, history_after(row), history_after(row));
     Holdfast__V1__WatchEvent *message = reply_event(arena, sku, warehouse, &alert);
     message->change->op = row->available_after > 0 ? HOLDFAST__V1__HISTORY_ROW__OP__BACK_IN_STOCK
                                                    : HOLDFAST__V1__HISTORY_ROW__OP__SOLD_OUT;

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "base/quantities.h"
 #include "files/stock_keys.h"
 #include "import_holds.h"
 
@@ -44,8 +45,7 @@ static bool look_for_stocks(struct holds_import *run, struct stocks *stocks)
             stocks->promises[first + i] = is_sold && promises > 0 ? promises : 0;
             if (item->verdict == HF_OK && run->list.exported != NULL) {
                 const hf_v1_stock *stock = hf_stock_message_at(list, i);
-                stocks->unheld[first + i] =
-                    stock->on_hand - stock->damaged - stock->inspection - stock->reserved;
+                stocks->unheld[first + i] = STOCK_SELLABLE(stock) - stock->reserved;
                 stocks->available[first + i] = 0;
             }
         }

@@ -12,6 +12,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "base/quantities.h"
 #include "import_id.h"
 #include "import_send.h"
 #include "output/readable.h"
@@ -176,7 +177,7 @@ static void foresee_level(struct feed *feed, size_t item, const hf_v1_stock *sto
     const struct import_policy policy = {stock->low_stock_threshold, stock->safety_stock,
                                          stock->backorder_limit};
     int64_t on_hand = row->on_hand + (import->net_of_confirmed ? stock->confirmed : 0) +
-                      (import->net_of_unsellable ? stock->damaged + stock->inspection : 0);
+                      (import->net_of_unsellable ? STOCK_UNSELLABLE(stock) : 0);
     feed->outcomes[item] = OUTCOME_UNCHANGED;
     if (stock->observed_at_ms > row->as_of_ms) {
         note_stale(feed, item);

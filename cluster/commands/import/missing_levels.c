@@ -6,6 +6,7 @@
  */
 #include <inttypes.h>
 
+#include "base/quantities.h"
 #include "cli/pages.h"
 #include "output/readable.h"
 #include "stock_list.h"
@@ -26,9 +27,8 @@ struct search {
 
 static bool has_units(const struct import *import, const hf_v1_stock *stock)
 {
-    return stock->on_hand >
-           (import->net_of_confirmed ? stock->confirmed : 0) +
-               (import->net_of_unsellable ? stock->damaged + stock->inspection : 0);
+    return stock->on_hand > (import->net_of_confirmed ? stock->confirmed : 0) +
+                                (import->net_of_unsellable ? STOCK_UNSELLABLE(stock) : 0);
 }
 
 static void visit(struct search *search, const hf_v1_stock *stock)

@@ -7,6 +7,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "base/quantities.h"
 #include "cli/pages.h"
 #include "files/stock_keys.h"
 #include "import.h"
@@ -57,8 +58,7 @@ static hf_request *add(struct buffer *commands, hf_command_kind kind, const char
  * more than the export allows: then the ledger refuses them. */
 static int64_t units_to_lend(const hf_v1_stock *stock, struct restore_need need)
 {
-    int64_t missing =
-        stock->reserved + need.held - (stock->on_hand - stock->damaged - stock->inspection);
+    int64_t missing = stock->reserved + need.held - STOCK_SELLABLE(stock);
     int64_t lent = missing + stock->safety_stock + stock->backordered;
     return need.held > 0 && missing <= need.overcommitted && lent > 0 &&
                    lent <= LIMIT_QUANTITY - stock->on_hand

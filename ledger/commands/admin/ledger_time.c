@@ -76,7 +76,8 @@ int64_t ledger_accepted_lead_ms(const struct ledger *ledger)
 
 int64_t ledger_order_spare_ms(const struct ledger *ledger)
 {
-    return larger(ledger->settings.order_retention - ledger->settings.request_retention, 0);
+    return larger(ledger->state.settings.order_retention - ledger->state.settings.request_retention,
+                  0);
 }
 
 /* ---- elapsed time ---- */
@@ -186,7 +187,7 @@ static int64_t request_lead_ms(const struct ledger *ledger, const struct ledger_
 
 int64_t ledger_request_purge_ms(const struct ledger *ledger, const struct ledger_command *command)
 {
-    return ledger_retention_now_ms(ledger) + ledger->settings.request_retention +
+    return ledger_retention_now_ms(ledger) + ledger->state.settings.request_retention +
            request_lead_ms(ledger, command);
 }
 
@@ -200,7 +201,8 @@ int64_t ledger_order_purge_ms(const struct ledger *ledger, int64_t created_ms)
 {
     /* An order that was open during a delay had no purge time that the delay could postpone. */
     int64_t from_ms = created_ms <= ledger->times.delayed_at_ms ? ledger->times.delayed_from_ms : 0;
-    return larger(ledger_retention_now_ms(ledger), from_ms) + ledger->settings.order_retention;
+    return larger(ledger_retention_now_ms(ledger), from_ms) +
+           ledger->state.settings.order_retention;
 }
 
 /* Ledger time has turned out to be lead_ms ahead. Any request so far may have been as far ahead, so
@@ -328,7 +330,8 @@ static void note_jump(struct ledger *ledger, int64_t size_ms, bool is_confirmed)
     if (!is_confirmed) {
         times->uncounted_ms += size_ms;
         ledger_extend_tokens(ledger, size_ms);
-    } else if (size_ms + ledger->settings.request_retention > ledger->settings.order_retention) {
+    } else if (size_ms + ledger->state.settings.request_retention >
+               ledger->state.settings.order_retention) {
         /* Orders that were closed during the wait are purged before their requests are old. */
         refuse_requests_before(ledger, now_ms);
     }

@@ -20,7 +20,7 @@ void ledger_note_old_changes(struct ledger *ledger)
     if (!ledger_has_any(ledger, LEDGER_KIND_HISTORY)) {
         return;
     }
-    history->old_end = (struct ledger_position){ledger->index, ledger->sub};
+    history->old_end = (struct ledger_position){ledger->index, ledger->state.sub};
     history->old_end_ms = ledger_now_ms(ledger);
     history->old_step_ms = ledger_now_ms(ledger);
     ledger->history_due_ms = 0;
@@ -85,6 +85,7 @@ static void place_rows(struct ledger *ledger, struct bytes found)
                                 &change.at.sub);
         ledger_place_change(ledger, &change);
         if (order_id.len != 0) {
+            record_cache_clear(&ledger->cache);
             ledger_note_order_time(ledger, order_id, time_ms);
         }
     }

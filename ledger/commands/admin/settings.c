@@ -97,7 +97,7 @@ enum ledger_verdict ledger_exceeds_setting(struct ledger *ledger, struct ledger_
     char value[VALUE_BYTES];
     snprintf(ledger->words, sizeof ledger->words, "the request exceeds the setting %s (%s, %s)",
              setting->name,
-             in_words(setting, *ledger_setting_value(&ledger->settings, number), value),
+             in_words(setting, *ledger_setting_value(&ledger->state.settings, number), value),
              setting->about);
     result->words = ledger->words;
     return LEDGER_LIMIT_EXCEEDED;
@@ -108,7 +108,8 @@ enum ledger_verdict ledger_check_ttl(struct ledger *ledger, const struct ledger_
 {
     enum ledger_setting_number longest =
         command->allow_backorder ? LEDGER_SETTING_longest_hold : LEDGER_SETTING_longest_ttl;
-    if (command->has_ttl && command->ttl_ms > *ledger_setting_value(&ledger->settings, longest)) {
+    if (command->has_ttl &&
+        command->ttl_ms > *ledger_setting_value(&ledger->state.settings, longest)) {
         return ledger_exceeds_setting(ledger, result, longest);
     }
     return LEDGER_OK;
@@ -117,7 +118,7 @@ enum ledger_verdict ledger_check_ttl(struct ledger *ledger, const struct ledger_
 enum ledger_verdict ledger_check_line_count(struct ledger *ledger, uint32_t count,
                                             struct ledger_result *result)
 {
-    return count > ledger->settings.most_lines
+    return count > ledger->state.settings.most_lines
                ? ledger_exceeds_setting(ledger, result, LEDGER_SETTING_most_lines)
                : LEDGER_OK;
 }
@@ -198,22 +199,22 @@ bool ledger_load_settings(struct ledger *ledger, struct error *error)
     if (!ledger_get_settings(ledger, &record, error)) {
         return false;
     }
-    ledger->settings = record.settings;
-    ledger->request_floor = record.floor;
+    ledger->state.settings = record.settings;
+    ledger->state.request_floor = record.floor;
     return true;
 }
 
 bool ledger_is_read_only(const struct ledger *ledger)
 {
-    return ledger->settings.read_only != 0;
+    return ledger->state.settings.read_only != 0;
 }
 
 /* ---- requests ---- */
 
 int64_t ledger_request_life_ms(const struct ledger *ledger, int64_t requested_at_ms)
 {
-    int64_t life_ms = ledger->settings.request_retention;
-    const struct ledger_request_floor *floor = &ledger->request_floor;
+    int64_t life_ms = ledger->state.settings.request_retention;
+    const struct ledger_request_floor *floor = &ledger->state.request_floor;
     return requested_at_ms < floor->before_ms && floor->retention_ms < life_ms ? floor->retention_ms
                                                                                : life_ms;
 }
@@ -221,12 +222,12 @@ int64_t ledger_request_life_ms(const struct ledger *ledger, int64_t requested_at
 struct ledger_request_floor ledger_next_floor(const struct ledger *ledger)
 {
     int64_t now_ms = ledger_now_ms(ledger);
-    int64_t life_ms = ledger->settings.request_retention;
+    int64_t life_ms = ledger->state.settings.request_retention;
     /* Can a request from before the last floor still be taken as new? */
-    if (ledger->request_floor.before_ms != 0 &&
-        ledger_elapsed_ms(ledger, ledger->request_floor.before_ms - LEDGER_REQUEST_MARGIN_MS) <=
-            life_ms) {
-        life_ms = ledger_request_life_ms(ledger, ledger->request_floor.before_ms - 1);
+    if (ledger->state.request_floor.before_ms != 0 &&
+        ledger_elapsed_ms(ledger, ledger->state.request_floor.before_ms -
+                                      LEDGER_REQUEST_MARGIN_MS) <= life_ms) {
+        life_ms = ledger_request_life_ms(ledger, ledger->state.request_floor.before_ms - 1);
     }
     return (struct ledger_request_floor){now_ms + LEDGER_REQUEST_MARGIN_MS + 1, life_ms};
 }
@@ -282,15 +283,15 @@ static void apply(struct ledger *ledger, const struct ledger_command *command,
     struct buffer *encoded = ledger_value(ledger);
     settings_record_encode(encoded, &record);
     ledger_overwrite(ledger, ledger_key_meta(&key, LEDGER_META_SETTINGS), buffer_bytes(encoded));
-    ledger->settings = record.settings;
-    ledger->request_floor = record.floor;
+    ledger->state.settings = record.settings;
+    ledger->state.request_floor = record.floor;
     ledger->history_due_ms = 0; /* the retention may have changed */
 }
 
 void ledger_execute_change_settings(struct ledger *ledger, const struct ledger_command *command,
                                     struct ledger_result *result)
 {
-    struct ledger_settings wanted = ledger->settings;
+    struct ledger_settings wanted = ledger->state.settings;
     bool changes = take_named(command, &wanted);
     result->words = changes ? contradiction(ledger, &wanted) : NULL;
     result->verdict = result->words != NULL ? LEDGER_LIMIT_EXCEEDED : LEDGER_OK;

@@ -6,7 +6,7 @@
 
 #include "state.h"
 
-/* Reads ledger->settings from the store. */
+/* Reads ledger->state.settings from the store. */
 bool ledger_load_settings(struct ledger *ledger, struct error *error);
 /* How long a request that was made then is remembered. */
 int64_t ledger_request_life_ms(const struct ledger *ledger, int64_t requested_at_ms);

@@ -73,7 +73,7 @@ bool ledger_load_trimmed(struct ledger *ledger, struct error *error)
     ledger_key_meta(&key, LEDGER_META_HISTORY);
     struct bytes value;
     bool found;
-    ledger->history_due_ms = ledger->settings.history_retention != 0 ? 0 : INT64_MAX;
+    ledger->history_due_ms = ledger->state.settings.history_retention != 0 ? 0 : INT64_MAX;
     ledger_key_of(&ledger->old_from, LEDGER_KIND_HISTORY, bytes_of(NULL, 0));
     if (!ledger_load(ledger, &key, &value, &found, error)) {
         return false;
@@ -130,7 +130,7 @@ bool ledger_history_waits(const struct ledger *ledger)
  * may be. */
 static bool is_due(struct ledger *ledger, int64_t time_ms, uint64_t index)
 {
-    const struct ledger_settings *settings = &ledger->settings;
+    const struct ledger_settings *settings = &ledger->state.settings;
     int64_t due_ms = ledger_now_ms(ledger) - ledger_elapsed_ms(ledger, time_ms) +
                      settings->history_retention + 1;
     if (due_ms > ledger_now_ms(ledger)) {
@@ -253,7 +253,7 @@ void ledger_trim_history(struct ledger *ledger, uint32_t most_rows)
 {
     ledger->history_due_ms = INT64_MAX; /* unless something turns up */
     ledger->history_waits = false;
-    if (ledger->settings.history_retention != 0 && trim_ordered(ledger, most_rows)) {
+    if (ledger->state.settings.history_retention != 0 && trim_ordered(ledger, most_rows)) {
         ledger_save_trimmed(ledger);
     }
 }

@@ -27,25 +27,25 @@ bool ledger_load_users(struct ledger *ledger, struct error *error)
     struct ledger_key key;
     struct bytes value;
     if (ledger_get(ledger, ledger_key_meta(&key, LEDGER_META_USERS), &value)) {
-        users_record_decode(value, &ledger->users, &ledger->error);
+        users_record_decode(value, &ledger->state.users, &ledger->error);
     }
     return ledger_take_error(ledger, error);
 }
 
 struct user_slot *ledger_load_user(struct ledger *ledger, struct bytes name)
 {
-    struct user_slot *user = &ledger->user;
+    struct ledger_key key;
     struct bytes value;
-    user->record = (struct user_record){.created_ms = ledger_now_ms(ledger)};
-    user->found = ledger_get(ledger, ledger_key_of(&user->key, LEDGER_KIND_USER, name), &value);
-    if (user->found) {
-        user->hash = ledger_record_hash(&user->key, value);
-        buffer_clear(&user->bytes);
-        buffer_append_bytes(&user->bytes, value);
-        user->found = stored_user_decode(&ledger->times, buffer_bytes(&user->bytes), &user->record,
-                                         &ledger->error);
+    ledger_key_of(&key, LEDGER_KIND_USER, name);
+    struct cache_entry entry = record_cache_entry(&ledger->cache, &key, sizeof(struct user_slot));
+    struct user_slot *user = entry.slot;
+    if (entry.is_new) {
+        user->key = key;
+        user->record.created_ms = ledger_now_ms(ledger);
+        user->found = ledger_get_copy(ledger, &key, &value, &user->hash) &&
+                      stored_user_decode(&ledger->times, value, &user->record, &ledger->error);
+        user->record.name = entry.key;
     }
-    user->record.name = ledger_key_bytes(&user->key);
     return user;
 }
 
@@ -54,15 +54,15 @@ static void note_change(struct ledger *ledger, int added)
 {
     struct ledger_key key;
     struct buffer *encoded = ledger_value(ledger);
-    ledger->users.count += (uint32_t)added;
-    ledger->users.changed_index = ledger->index;
-    users_record_encode(encoded, &ledger->users);
+    ledger->state.users.count += (uint32_t)added;
+    ledger->state.users.changed_index = ledger->index;
+    users_record_encode(encoded, &ledger->state.users);
     ledger_overwrite(ledger, ledger_key_meta(&key, LEDGER_META_USERS), buffer_bytes(encoded));
 }
 
 void ledger_note_token_times(struct ledger *ledger)
 {
-    if (ledger->users.count != 0) {
+    if (ledger->state.users.count != 0) {
         note_change(ledger, 0);
     }
 }
@@ -74,8 +74,10 @@ static void save_user(struct ledger *ledger, const struct ledger_command *comman
     user->record.updated_ms = ledger_now_ms(ledger);
     user->record.actor = command->actor;
     stored_user_encode(&ledger->times, encoded, &user->record);
-    ledger_put(ledger, &user->key, user->found ? &user->hash : NULL, buffer_bytes(encoded), NULL);
+    ledger_put(ledger, &user->key, user->found ? &user->hash : NULL, buffer_bytes(encoded),
+               &user->hash);
     note_change(ledger, !user->found);
+    user->found = true;
 }
 
 static struct bytes token_row(struct ledger *ledger, const struct user_record *user)
@@ -103,7 +105,7 @@ static void drop_token(struct ledger *ledger, struct user_record *user, uint32_t
 static enum ledger_verdict check_set_user(const struct ledger *ledger, const struct user_slot *user,
                                           struct ledger_result *result)
 {
-    if (!user->found && ledger->users.count >= LIMIT_USERS) {
+    if (!user->found && ledger->state.users.count >= LIMIT_USERS) {
         result->words = "the maximum number of users is reached; remove a user first";
         return LEDGER_LIMIT_EXCEEDED;
     }
@@ -133,6 +135,7 @@ void ledger_execute_remove_user(struct ledger *ledger, const struct ledger_comma
             drop_token(ledger, &user->record, user->record.token_count - 1);
         }
         ledger_remove(ledger, &user->key, user->hash);
+        user->found = false;
         note_change(ledger, -1);
     }
 }
@@ -293,6 +296,7 @@ bool ledger_drop_tokens(struct ledger *ledger, struct error *error)
     struct buffer names = {0};
     ledger_scan(ledger, LEDGER_KIND_USER, bytes_of(NULL, 0), bytes_of(NULL, 0), note_name, &names);
     for (struct reader in = reader_of(buffer_bytes(&names)); !reader_finished(&in);) {
+        record_cache_clear(&ledger->cache);
         struct user_slot *user = ledger_load_user(ledger, read_bytes16(&in));
         if (!user->found || user->record.token_count == 0) {
             continue;
@@ -302,7 +306,7 @@ bool ledger_drop_tokens(struct ledger *ledger, struct error *error)
         }
         struct buffer *encoded = ledger_value(ledger);
         stored_user_encode(&ledger->times, encoded, &user->record);
-        ledger_put(ledger, &user->key, &user->hash, buffer_bytes(encoded), NULL);
+        ledger_put(ledger, &user->key, &user->hash, buffer_bytes(encoded), &user->hash);
         ledger_store_digest(ledger);
     }
     buffer_free(&names);

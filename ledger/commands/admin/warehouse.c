@@ -10,7 +10,7 @@
 #include "commands/admin/warehouse.h"
 
 #include "commands/command.h"
-#include "commands/stock/stock.h"
+#include "commands/stock/posting.h"
 #include "records/record_parts.h"
 #include "records/store_access.h"
 
@@ -51,14 +51,14 @@ bool warehouse_record_decode(struct bytes value, struct warehouse_record *wareho
 
 bool ledger_load_disabled(struct ledger *ledger, struct error *error)
 {
-    ledger->has_disabled_warehouse = ledger_has_any(ledger, LEDGER_KIND_DISABLED);
+    ledger->state.has_disabled_warehouse = ledger_has_any(ledger, LEDGER_KIND_DISABLED);
     return ledger_take_error(ledger, error);
 }
 
 bool ledger_is_disabled(struct ledger *ledger, uint32_t warehouse)
 {
     struct ledger_key row;
-    return ledger->has_disabled_warehouse &&
+    return ledger->state.has_disabled_warehouse &&
            key_cache_has_prefix(
                ledger, &ledger->disabled_keys, LEDGER_KIND_DISABLED,
                ledger_key_bytes(ledger_key_warehouse(&row, LEDGER_KIND_DISABLED, warehouse)));
@@ -71,7 +71,7 @@ static void set_enabled(struct ledger *ledger, const struct ledger_command *comm
     ledger_key_warehouse(&row, LEDGER_KIND_DISABLED, warehouse);
     (enabled ? ledger_remove_row : ledger_put_row)(ledger, &row);
     key_cache_invalidate(&ledger->disabled_keys);
-    ledger->has_disabled_warehouse = !enabled || ledger_has_any(ledger, LEDGER_KIND_DISABLED);
+    ledger->state.has_disabled_warehouse = !enabled || ledger_has_any(ledger, LEDGER_KIND_DISABLED);
     if (ledger_has(ledger, FEATURE_AVAILABILITY_HISTORY)) {
         ledger_record_warehouse(ledger, warehouse, enabled, command);
     }

@@ -8,23 +8,22 @@
  */
 #include "commands/counts/count.h"
 
+#include <assert.h>
+
 #include "commands/command.h"
 #include "commands/command_lines.h"
 #include "records/store_access.h"
 
 struct count_slot *ledger_load_count(struct ledger *ledger, struct bytes count_id)
 {
-    struct count_slot *count = &ledger->count;
     struct ledger_key key;
     struct bytes value;
-    count->record = (struct count_record){0};
-    count->found = ledger_get(ledger, ledger_key_count(&key, count_id), &value);
-    if (count->found) {
-        buffer_clear(&count->bytes); /* the view ends at the next call on the store */
-        buffer_append_bytes(&count->bytes, value);
-        count->hash = ledger_record_hash(&key, value);
-        count->found = stored_count_decode(&ledger->times, buffer_bytes(&count->bytes),
-                                           &count->record, &ledger->error);
+    struct cache_entry entry = record_cache_entry(&ledger->cache, ledger_key_count(&key, count_id),
+                                                  sizeof(struct count_slot));
+    struct count_slot *count = entry.slot;
+    if (entry.is_new) {
+        count->found = ledger_get_copy(ledger, &key, &value, &count->hash) &&
+                       stored_count_decode(&ledger->times, value, &count->record, &ledger->error);
     }
     return count;
 }
@@ -47,18 +46,18 @@ void ledger_show_count(const struct count_slot *count, struct ledger_result *res
 
 /* ---- lines ---- */
 
-struct count_line_slot ledger_load_count_line(struct ledger *ledger, struct count_slot *count,
-                                              struct bytes sku)
+struct count_line_slot *ledger_load_count_line(struct ledger *ledger,
+                                               const struct count_record *count, struct bytes sku)
 {
-    struct count_line_slot slot = {0};
     struct ledger_key key;
     struct bytes value;
-    if (ledger_get(ledger, ledger_key_count_line(&key, &count->record, sku), &value)) {
-        slot.hash = ledger_record_hash(&key, value);
-        buffer_clear(&count->line);
-        buffer_append_bytes(&count->line, value);
-        slot.found = stored_count_line_decode(&ledger->times, buffer_bytes(&count->line),
-                                              &slot.record, &ledger->error);
+    struct cache_entry entry = record_cache_entry(
+        &ledger->cache, ledger_key_count_line(&key, count, sku), sizeof(struct count_line_slot));
+    struct count_line_slot *slot = entry.slot;
+    if (entry.is_new) {
+        slot->found =
+            ledger_get_copy(ledger, &key, &value, &slot->hash) &&
+            stored_count_line_decode(&ledger->times, value, &slot->record, &ledger->error);
     }
     return slot;
 }
@@ -72,11 +71,12 @@ static void add_to_totals(struct count_totals *totals, const struct count_line *
 }
 
 void ledger_save_count_line(struct ledger *ledger, struct count_slot *count, struct bytes sku,
-                            const struct count_line_slot *slot, const struct count_line *line)
+                            struct count_line_slot *slot, const struct count_line *line)
 {
     struct count_record *record = &count->record;
     struct ledger_key key;
     struct buffer *value = ledger_value(ledger);
+    assert(record->state == COUNT_OPEN && (line->is_counted || !line->is_posted));
     if (slot->found) {
         add_to_totals(&record->totals, &slot->record, UINT32_MAX);
     }
@@ -86,7 +86,9 @@ void ledger_save_count_line(struct ledger *ledger, struct count_slot *count, str
     }
     stored_count_line_encode(&ledger->times, value, line);
     ledger_put(ledger, ledger_key_count_line(&key, record, sku), slot->found ? &slot->hash : NULL,
-               buffer_bytes(value), NULL);
+               buffer_bytes(value), &slot->hash);
+    slot->found = true;
+    slot->record = *line;
 }
 
 /* ---- the commands ---- */
@@ -124,9 +126,9 @@ void count_load_lines(struct count_command *context)
     }
     ledger_touch(context->ledger, lines->count);
     context->lines = lines;
-    context->stocks = ledger_load_stocks(context->ledger, lines);
+    ledger_load_stocks(context->ledger, lines);
     for (uint32_t i = 0; i < lines->count; i++) {
-        if (!context->stocks[i].found) {
+        if (!lines->items[i].stock->found) {
             lines->items[i].reason = LEDGER_SKU_NOT_FOUND;
         }
     }
@@ -159,6 +161,7 @@ static enum ledger_verdict check_open(struct count_command *open)
 
 static void apply_open(struct count_command *open)
 {
+    assert(!open->count->found);
     for (uint32_t i = 0; i < open->lines->count; i++) {
         ledger_save_count_line(open->ledger, open->count, open->lines->items[i].sku,
                                &(struct count_line_slot){0}, &(struct count_line){0});
@@ -176,6 +179,7 @@ void ledger_execute_open_count(struct ledger *ledger, const struct ledger_comman
 
 static void apply_cancel(struct count_command *cancel)
 {
+    assert(cancel->count->record.state == COUNT_OPEN);
     cancel->count->record.state = COUNT_CANCELLED;
     cancel->count->record.closed_ms = ledger_now_ms(cancel->ledger);
 }
@@ -223,22 +227,22 @@ static void purge_line(struct ledger *ledger, struct count_record *count, struct
 bool ledger_trim_count(struct ledger *ledger, struct count_slot *count, struct bytes count_id)
 {
     struct count_record *record = &count->record;
-    struct purged_lines lines = {.records = &count->skus};
+    struct purged_lines lines = {.records = ledger_value(ledger)};
     struct ledger_key from;
     ledger_key_count_line(&from, record, record->lines_from);
     struct ledger_key to;
     ledger_key_count_end(&to, record);
-    buffer_clear(lines.records);
     ledger_scan(ledger, LEDGER_KIND_COUNT, ledger_key_bytes(&from), ledger_key_bytes(&to),
                 note_line, &lines);
     ledger_touch(ledger, lines.count);
-    struct reader in = reader_of(buffer_bytes(lines.records));
+    struct reader in = reader_of(record_cache_copy(&ledger->cache, buffer_bytes(lines.records)));
     for (uint32_t i = 0; i < lines.count && !ledger_failed(ledger); i++) {
         struct bytes key = read_bytes16(&in);
         purge_line(ledger, record, key, read_bytes32(&in));
     }
     if (!lines.more) {
         ledger_remove(ledger, ledger_key_count(&from, count_id), count->hash);
+        count->found = false;
         return true;
     }
     if (!ledger_key_read_count_line(read_bytes16(&in), &record->lines_from)) {

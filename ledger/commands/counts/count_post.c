@@ -8,6 +8,7 @@
  *
  * A count may leave less than orders hold. The result lists such stock levels as failed lines.
  */
+#include <assert.h>
 #include <stdio.h>
 
 #include "base/planted.h"
@@ -46,22 +47,21 @@ static void load_unposted(struct count_command *post)
 {
     struct ledger *ledger = post->ledger;
     const struct count_record *count = &post->count->record;
-    struct unposted_lines found = {.ledger = ledger, .skus = &post->count->skus};
+    struct unposted_lines found = {.ledger = ledger, .skus = ledger_value(ledger)};
     struct ledger_key from;
     ledger_key_count_line(&from, count, count->waiting_from);
     struct ledger_key to;
     ledger_key_count_end(&to, count);
-    buffer_clear(found.skus);
     ledger_touch(ledger, count->totals.lines); /* the scan may pass any number of other lines */
     ledger_scan(ledger, LEDGER_KIND_COUNT, ledger_key_bytes(&from), ledger_key_bytes(&to),
                 note_unposted, &found);
-    struct reader skus = reader_of(buffer_bytes(found.skus));
+    struct reader skus = reader_of(record_cache_copy(&ledger->cache, buffer_bytes(found.skus)));
     post->lines = &ledger->lines;
     line_set_start(post->lines, found.count);
     while (reader_left(&skus) > 0) {
         line_set_add(post->lines, read_bytes16(&skus), count->warehouse, 0);
     }
-    post->stocks = ledger_load_stocks(ledger, post->lines);
+    ledger_load_stocks(ledger, post->lines);
 }
 
 /* ---- check ---- */
@@ -80,12 +80,12 @@ static bool is_stale(const struct count_record *count, const struct count_line *
 }
 
 const char *ledger_review_count_line(struct ledger *ledger, const struct count_record *count,
-                                     struct level level, struct count_line *line)
+                                     const struct stock_slot *level, struct count_line *line)
 {
     const struct dated_range range = {
         .from = line->from, .time_ms = line->counted_ms, .until_ms = line->until_ms};
     struct dated_sums sums = {0};
-    if (is_stale(count, line, &level.slot->record)) {
+    if (is_stale(count, line, &level->record)) {
         return "a stock level was corrected after it was counted (or changed, in a strict count); "
                "count it again";
     }
@@ -114,22 +114,35 @@ static struct observation observation_of(const struct count_command *post,
     return observation;
 }
 
-static bool needs_second_person(const struct count_command *post, const struct count_line *line)
+/* The amount is the whole difference, even if on_hand is too small for it. */
+static struct posting correction_of(const struct count_command *post, struct stock_slot *level,
+                                    const struct count_line *line)
 {
-    return ledger_is_large_change(post->ledger, line->counted - line->expected) &&
-           post->ledger->settings.larger_adjustments_wait != 0 &&
+    return (struct posting){.stock = level,
+                            .op = HISTORY_COUNT,
+                            .change.on_hand = line->counted - line->expected,
+                            .document = post->command->count_id,
+                            .command = post->command};
+}
+
+static bool needs_second_person(const struct count_command *post, struct stock_slot *level,
+                                const struct count_line *line)
+{
+    const struct posting correction = correction_of(post, level, line);
+    return ledger_exceeds_adjustment_limit(post->ledger, &correction) &&
+           post->ledger->state.settings.larger_adjustments_wait != 0 &&
            (post->command->actor.len == 0 || line->actor.len == 0 ||
             ledger_is_same_person(post->ledger, post->command, line->actor));
 }
 
 /* Returns a message if the line is stale. */
-static const char *check_line(struct count_command *post, struct summed_line *line,
-                              struct stock_slot *slot)
+static const char *check_line(struct count_command *post, struct summed_line *line)
 {
-    const struct level level = {line->sku, line->warehouse, slot};
-    struct count_line counted = ledger_load_count_line(post->ledger, post->count, line->sku).record;
+    struct stock_slot *level = line->stock;
+    struct count_line counted =
+        ledger_load_count_line(post->ledger, &post->count->record, line->sku)->record;
     line->quantity = counted.counted;
-    line->available = slot->record.on_hand;
+    line->available = level->record.on_hand;
     if (!counted.is_counted) {
         line->reason = LEDGER_SKU_NOT_FOUND;
     }
@@ -138,12 +151,12 @@ static const char *check_line(struct count_command *post, struct summed_line *li
     }
     const char *stale =
         ledger_review_count_line(post->ledger, &post->count->record, level, &counted);
-    const struct observation observation = observation_of(post, &counted, &slot->record);
+    const struct observation observation = observation_of(post, &counted, &level->record);
     if (stale != NULL) {
         line->reason = LEDGER_COUNT_STALE;
-    } else if (observation_overflows(&observation, &slot->record)) {
+    } else if (observation_overflows(&observation, &level->record)) {
         line->reason = LEDGER_OVERFLOW;
-    } else if (needs_second_person(post, &counted)) {
+    } else if (needs_second_person(post, level, &counted)) {
         line->reason = LEDGER_NOT_APPROVED;
     }
     return stale;
@@ -162,7 +175,7 @@ static enum ledger_verdict check(struct count_command *post)
         count_load_lines(post);
     }
     for (uint32_t i = 0; i < post->lines->count; i++) {
-        const char *message = check_line(post, &post->lines->items[i], &post->stocks[i]);
+        const char *message = check_line(post, &post->lines->items[i]);
         stale = stale != NULL ? stale : message;
     }
     verdict = ledger_lines_verdict(post->ledger, post->lines, post->result);
@@ -178,46 +191,42 @@ static enum ledger_verdict check(struct count_command *post)
 
 /* ---- apply ---- */
 
-static void post_line(struct count_command *post, const struct summed_line *line,
-                      struct stock_slot *stock)
+static void post_line(struct count_command *post, const struct summed_line *line)
 {
     struct ledger *ledger = post->ledger;
-    const struct level level = {line->sku, line->warehouse, stock};
-    struct count_line_slot slot = ledger_load_count_line(ledger, post->count, line->sku);
-    struct count_line posted = slot.record;
-    if (!posted.is_counted || posted.is_posted ||
+    struct stock_slot *level = line->stock;
+    struct count_line_slot *slot = ledger_load_count_line(ledger, &post->count->record, line->sku);
+    struct count_line posted = slot->record;
+    assert(line->reason == LEDGER_VERDICT_UNSPECIFIED && posted.is_counted);
+    if (posted.is_posted ||
         ledger_review_count_line(ledger, &post->count->record, level, &posted) != NULL) {
         return; /* posted earlier, or the store has failed since the check */
     }
-    const struct observation observation = observation_of(post, &posted, &stock->record);
-    if (observation_correction(&observation, &stock->record) != observation.difference) {
+    const struct observation observation = observation_of(post, &posted, &level->record);
+    if (observation_correction(&observation, &level->record) != observation.difference) {
         snprintf(ledger->words, sizeof ledger->words,
                  "more units of %.*s have left since it was counted than were found, so its "
                  "on_hand is 0",
                  (int)line->sku.len, (const char *)line->sku.data);
         post->result->words = ledger->words;
     }
-    ledger_observe(ledger, level, &observation,
-                   (struct stock_change){.op = HISTORY_COUNT,
-                                         .order_id = post->command->count_id,
-                                         .command = post->command});
+    ledger_observe(ledger, &observation, correction_of(post, level, &posted));
     posted.is_posted = true;
     if (post->count->record.observes) { /* so that its own correction does not make it stale */
-        posted.version = stock->record.version;
+        posted.version = level->record.version;
     }
-    ledger_save_count_line(ledger, post->count, line->sku, &slot, &posted);
+    ledger_save_count_line(ledger, post->count, line->sku, slot, &posted);
 }
 
-static void list_overcommitted(struct count_command *post, const struct summed_line *line,
-                               const struct stock_record *stock)
+static void list_if_overcommitted(struct count_command *post, const struct summed_line *line)
 {
-    struct failed_lines *failed = &post->ledger->failed;
-    uint32_t *count = &post->result->failed_line_count;
-    failed->items = array_grow(failed->items, &failed->capacity, *count + 1, sizeof *failed->items);
-    failed->items[(*count)++] =
-        (struct ledger_failed_line){line->sku, line->warehouse, stock->reserved,
-                                    stock_sellable(stock), LEDGER_INSUFFICIENT_STOCK};
-    post->result->failed_lines = failed->items;
+    const struct stock_record *stock = &line->stock->record;
+    if (stock_overcommitted(stock) > 0) {
+        ledger_add_failed_line(post->ledger, post->result,
+                               (struct ledger_failed_line){line->sku, line->warehouse,
+                                                           stock->reserved, stock_sellable(stock),
+                                                           LEDGER_INSUFFICIENT_STOCK});
+    }
 }
 
 static void apply(struct count_command *post)
@@ -225,10 +234,8 @@ static void apply(struct count_command *post)
     struct count_record *count = &post->count->record;
     const struct line_set *lines = post->lines;
     for (uint32_t i = 0; i < lines->count; i++) {
-        post_line(post, &lines->items[i], &post->stocks[i]);
-        if (stock_overcommitted(&post->stocks[i].record) > 0) {
-            list_overcommitted(post, &lines->items[i], &post->stocks[i].record);
-        }
+        post_line(post, &lines->items[i]);
+        list_if_overcommitted(post, &lines->items[i]);
     }
     if (post->command->line_count != 0) {
         return;

@@ -6,117 +6,28 @@
  *
  * A line that is submitted again replaces the first. With `add` it is another shelf of the same
  * SKU, and has the earlier of the two times. If units moved between those, nobody can know on which
- * shelf, and it is refused. A count that was opened before ledger version 4 keeps the time of the
- * first.
+ * shelf, and it is refused. Counts from before ledger version 4 follow legacy_count.c.
  */
+#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 
 #include "commands/command.h"
 #include "commands/command_lines.h"
 #include "commands/counts/count.h"
-#include "records/store_access.h"
 
 struct submission {
     struct count_command base; /* first: count_command_run passes it on */
     int64_t counted_ms;
-    uint64_t later_index; /* rows from this index on are later than counted_ms; not if the count
-                             observes */
-    uint32_t replaced;    /* lines, and */
+    uint64_t later_index;        /* for legacy_count.c */
+    uint32_t replaced;           /* lines, and */
     struct bytes replaced_later; /* the first of them that had been counted later */
 };
 
-/* ---- a count that was opened before ledger version 4 ---- */
-
-struct first_change {
-    uint64_t index;
-    int64_t time_ms;
-};
-
-static bool note_change(void *context, struct bytes sku, uint32_t warehouse,
-                        const struct history_record *row)
-{
-    (void)sku;
-    (void)warehouse;
-    *(struct first_change *)context = (struct first_change){row->index, row->time_ms};
-    return false;
-}
-
-/* The cost of the search below, in lines. */
-enum { SEARCH_LINES = 50 };
-
-/* A binary search in the change feed, from where the count was opened. */
-static uint64_t find_later_index(struct ledger *ledger, uint64_t from, int64_t time_ms)
-{
-    uint64_t to = ledger->index + 1;
-    ledger_touch(ledger, SEARCH_LINES);
-    while (from < to && !ledger_failed(ledger)) {
-        uint64_t middle = from + (to - from) / 2;
-        struct ledger_position at = {middle, 0};
-        struct first_change first = {.time_ms = INT64_MAX};
-        ledger_list_changes(ledger, &at, note_change, &first, &ledger->error);
-        if (first.time_ms > time_ms) {
-            to = middle;
-        } else {
-            from = first.index + 1;
-        }
-    }
-    return from;
-}
-
-struct first_row {
-    int64_t on_hand;
-    struct error *error;
-};
-
-static bool note_row(void *context, struct bytes key, struct bytes value)
-{
-    struct first_row *first = context;
-    struct history_record row;
-    (void)key;
-    history_record_decode(value, &row, first->error);
-    first->on_hand = row.on_hand_before;
-    return false;
-}
-
-static int64_t on_hand_before(struct ledger *ledger, struct level level, uint64_t index)
-{
-    const struct stock_record *stock = &level.slot->record;
-    struct first_row first = {.on_hand = stock->on_hand, .error = &ledger->error};
-    struct ledger_key from;
-    struct ledger_key to;
-    if (stock->last_index >= index) {
-        ledger_key_history(&from, level.sku, level.warehouse, index, 0);
-        ledger_key_history_end(&to, level.sku, level.warehouse);
-        ledger_scan(ledger, LEDGER_KIND_HISTORY, ledger_key_bytes(&from), ledger_key_bytes(&to),
-                    note_row, &first);
-    }
-    return first.on_hand;
-}
-
-static struct count_line make_old_line(struct submission *submit, struct level level,
-                                       const struct count_line *earlier, struct count_line line)
-{
-    const struct stock_record *stock = &level.slot->record;
-    line.expected = on_hand_before(submit->base.ledger, level, submit->later_index);
-    if (stock->counted_ms > line.counted_ms ||
-        (submit->base.count->record.strict && line.expected != stock->on_hand)) {
-        line.version = 0;
-    }
-    if (earlier->is_posted) { /* on_hand already has the first part */
-        line.expected = earlier->counted;
-    } else if (earlier->is_counted) {
-        line.expected = earlier->expected;
-        line.version = earlier->version;
-        line.counted_ms = earlier->counted_ms;
-    }
-    return line;
-}
-
-/* ---- a count whose lines are observations ---- */
+/* ---- lines ---- */
 
 /* Merges the times of two shelves. Returns NULL, or why they cannot be added. */
-static const char *add_shelf(struct count_command *submit, struct level level,
+static const char *add_shelf(struct count_command *submit, const struct stock_slot *level,
                              struct count_line earlier, struct count_line *line)
 {
     bool moved = false;
@@ -137,7 +48,7 @@ static const char *add_shelf(struct count_command *submit, struct level level,
     return unknown;
 }
 
-static const char *observe_line(struct count_command *submit, struct level level,
+static const char *observe_line(struct count_command *submit, const struct stock_slot *level,
                                 const struct count_line *earlier, struct count_line *line)
 {
     line->from = ledger_next_row(submit->ledger);
@@ -146,7 +57,7 @@ static const char *observe_line(struct count_command *submit, struct level level
     if (refusal == NULL) {
         refusal = ledger_expected_at(submit->ledger, level, line->counted_ms, 0, &line->expected);
     }
-    if (submit->count->record.strict && line->expected != level.slot->record.on_hand) {
+    if (submit->count->record.strict && line->expected != level->record.on_hand) {
         line->version = 0;
     }
     return refusal;
@@ -158,19 +69,19 @@ static const char *make_line(struct submission *submit, uint32_t i, const struct
 {
     struct count_command *base = &submit->base;
     const struct summed_line *given = &base->lines->items[i];
-    const struct level level = {given->sku, given->warehouse, &base->stocks[i]};
+    const struct stock_slot *level = given->stock;
     const struct count_line earlier = base->command->add ? *stored : (struct count_line){0};
     *line = (struct count_line){
         .is_counted = true,
         .counted = earlier.counted + given->quantity,
-        .version = level.slot->record.version,
+        .version = level->record.version,
         .counted_ms = submit->counted_ms,
         .actor = base->command->actor,
     };
     if (base->count->record.observes) {
         return observe_line(base, level, &earlier, line);
     }
-    *line = make_old_line(submit, level, &earlier, *line);
+    legacy_count_complete_line(base, level, submit->later_index, &earlier, line);
     return NULL;
 }
 
@@ -213,7 +124,7 @@ static const char *check_line(struct submission *submit, uint32_t i)
     struct count_command *base = &submit->base;
     struct summed_line *line = &base->lines->items[i];
     const struct count_line stored =
-        ledger_load_count_line(base->ledger, base->count, line->sku).record;
+        ledger_load_count_line(base->ledger, &base->count->record, line->sku)->record;
     struct count_line made;
     if (base->command->add && line->quantity > LIMIT_QUANTITY - stored.counted) {
         line->reason = LEDGER_OVERFLOW;
@@ -224,7 +135,7 @@ static const char *check_line(struct submission *submit, uint32_t i)
         base->count->record.observes ? make_line(submit, i, &stored, &made) : NULL;
     if (refusal != NULL) {
         line->reason = LEDGER_COUNT_STALE;
-        line->available = base->stocks[i].record.on_hand;
+        line->available = line->stock->record.on_hand;
     }
     return refusal;
 }
@@ -241,13 +152,13 @@ static enum ledger_verdict check(struct count_command *base)
     }
     count_load_lines(base);
     for (uint32_t i = 0; i < base->lines->count; i++) {
-        const char *message = base->stocks[i].found ? check_line(submit, i) : NULL;
+        const char *message = base->lines->items[i].stock->found ? check_line(submit, i) : NULL;
         stale = stale != NULL ? stale : message;
     }
-    submit->later_index =
-        submit->counted_ms < ledger_now_ms(ledger) && !base->count->record.observes
-            ? find_later_index(ledger, base->count->record.opened_index, submit->counted_ms)
-            : ledger->index + 1;
+    if (!base->count->record.observes) {
+        submit->later_index =
+            legacy_count_later_index(ledger, &base->count->record, submit->counted_ms);
+    }
     verdict = ledger_lines_verdict(ledger, base->lines, base->result);
     base->result->words = verdict == LEDGER_COUNT_STALE ? stale : NULL;
     return verdict;
@@ -259,16 +170,17 @@ static void submit_line(struct submission *submit, uint32_t i)
 {
     struct count_command *base = &submit->base;
     struct bytes sku = base->lines->items[i].sku;
-    struct count_line_slot slot = ledger_load_count_line(base->ledger, base->count, sku);
+    struct count_line_slot *slot = ledger_load_count_line(base->ledger, &base->count->record, sku);
     struct count_line line;
-    (void)make_line(submit, i, &slot.record, &line); /* the check has accepted it */
-    if (slot.record.is_counted && !base->command->add) {
+    assert(base->lines->items[i].reason == LEDGER_VERDICT_UNSPECIFIED);
+    (void)make_line(submit, i, &slot->record, &line); /* the check has accepted it */
+    if (slot->record.is_counted && !base->command->add) {
         submit->replaced++;
-        if (slot.record.counted_ms > line.counted_ms && submit->replaced_later.len == 0) {
+        if (slot->record.counted_ms > line.counted_ms && submit->replaced_later.len == 0) {
             submit->replaced_later = sku;
         }
     }
-    ledger_save_count_line(base->ledger, base->count, sku, &slot, &line);
+    ledger_save_count_line(base->ledger, base->count, sku, slot, &line);
 }
 
 /* Reports what the sender may not have intended. */

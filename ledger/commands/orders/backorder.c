@@ -22,9 +22,9 @@
 
 /* ---- judging ---- */
 
-void ledger_judge_wait(struct summed_line *line, const struct stock_slot *stock,
-                       struct own_units own)
+void ledger_judge_wait(struct summed_line *line, struct own_units own)
 {
+    const struct stock_slot *stock = line->stock;
     if (line->reason == LEDGER_VERDICT_UNSPECIFIED) {
         return;
     }
@@ -78,7 +78,7 @@ bool ledger_read_waiting(struct bytes value, struct bytes *order_id)
     return format == 1 && ledger_id_check("order_id", *order_id, &why);
 }
 
-static void leave_place(struct ledger *ledger, const struct order_slot *order,
+void ledger_leave_queue(struct ledger *ledger, const struct order_slot *order,
                         const struct order_line *line)
 {
     struct ledger_key key;
@@ -86,32 +86,25 @@ static void leave_place(struct ledger *ledger, const struct order_slot *order,
     ledger_remove(ledger, &key, ledger_record_hash(&key, waiting_value(ledger, order->id)));
 }
 
-void ledger_wait_less(struct ledger *ledger, const struct order_slot *order,
-                      struct order_line *line, int64_t units)
-{
-    assert(units >= 0 && units <= line->backordered);
-    line->backordered -= units;
-    if (units > 0 && line->backordered == 0) {
-        leave_place(ledger, order, line);
-    }
-}
-
 /* ---- promising ---- */
 
-static void promise_at(const struct order_context *context, struct order_line *line,
-                       struct stock_slot *stock, int64_t units, struct ledger_position place)
+static void promise_at(const struct order_context *context, struct order_line *line, int64_t units,
+                       struct ledger_position place)
 {
     struct ledger *ledger = context->ledger;
-    struct stock_change change = {
-        .op = HISTORY_BACKORDER, .command = context->command, .backordered = units};
-    line->backordered += units;
+    struct stock_slot *stock = ledger_load_stock(ledger, STOCK_KEY_OF(line));
+    const struct line_change change = {.op = HISTORY_BACKORDER,
+                                       .command = context->command,
+                                       .ordered = units,
+                                       .backordered = units};
+    assert(units > 0 && context->command->allow_backorder);
     line->waits_index = place.index;
     line->waits_sub = place.sub;
     if (stock->record.backordered == 0) { /* else an older backorder exists */
         stock->record.waits_index = place.index;
         stock->record.waits_sub = place.sub;
     }
-    ledger_change_order_stock(ledger, context->order, line->sku, line->warehouse, stock, &change);
+    ledger_change_line(ledger, context->order, line, &change);
     struct ledger_key key;
     make_place(&key, line);
     ledger_put(ledger, &key, NULL, waiting_value(ledger, context->order->id), NULL);
@@ -120,16 +113,15 @@ static void promise_at(const struct order_context *context, struct order_line *l
 /* That of the history row which is written next. */
 static struct ledger_position last_place(const struct ledger *ledger)
 {
-    return (struct ledger_position){ledger->index, ledger->sub};
+    return (struct ledger_position){ledger->index, ledger->state.sub};
 }
 
-void ledger_promise(const struct order_context *context, struct order_line *line,
-                    struct stock_slot *stock, int64_t units)
+void ledger_promise(const struct order_context *context, struct order_line *line, int64_t units)
 {
     if (line->backordered > 0) {
-        leave_place(context->ledger, context->order, line);
+        ledger_leave_queue(context->ledger, context->order, line);
     }
-    promise_at(context, line, stock, units, last_place(context->ledger));
+    promise_at(context, line, units, last_place(context->ledger));
 }
 
 void ledger_promise_lines(const struct order_context *context)
@@ -150,6 +142,6 @@ void ledger_promise_lines(const struct order_context *context)
         }
         struct order_line *of = ledger_order_line(context->order, &at, line);
         assert(of != NULL && of->backordered == 0);
-        promise_at(context, of, &context->stocks[i], line->backordered, place);
+        promise_at(context, of, line->backordered, place);
     }
 }

@@ -6,6 +6,8 @@
  * It can be undone by what comes after it (a payment that was on its way, with `reacquire`), so an
  * attempt that was held up would do harm: it needs a request id.
  */
+#include <assert.h>
+
 #include "base/planted.h"
 #include "commands/command.h"
 #include "commands/command_lines.h"
@@ -39,6 +41,7 @@ static void apply(const struct order_context *cancel)
     } else {
         ledger_save_order(cancel->ledger, order);
     }
+    assert(order->record.state != ORDER_ACTIVE);
 }
 
 void ledger_execute_cancel(struct ledger *ledger, const struct ledger_command *command,

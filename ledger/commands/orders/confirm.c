@@ -16,7 +16,6 @@
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
 #include "commands/repetition.h"
-#include "commands/stock/stock.h"
 
 static enum ledger_verdict check(struct order_context *confirm)
 {
@@ -53,11 +52,11 @@ static void reacquire(const struct order_context *confirm)
     ledger_open_order(confirm->ledger, order, 0);
     for (uint32_t i = 0; i < confirm->lines->count; i++) {
         const struct summed_line *line = &confirm->lines->items[i];
-        struct stock_change change = {
-            .op = HISTORY_RESERVE, .reserved = line->quantity, .command = confirm->command};
-        ledger_regain(ledger_order_line(order, &at, line), line->quantity);
-        ledger_change_order_stock(confirm->ledger, order, line->sku, line->warehouse,
-                                  &confirm->stocks[i], &change);
+        struct order_line *of = ledger_order_line(order, &at, line);
+        struct line_change change = {.op = HISTORY_RESERVE, .command = confirm->command};
+        assert(of != NULL && line->reason == LEDGER_VERDICT_UNSPECIFIED);
+        line_change_reacquire(&change, of, line->quantity);
+        ledger_change_line(confirm->ledger, order, of, &change);
     }
 }
 
@@ -68,6 +67,8 @@ static void apply(const struct order_context *confirm)
     } else {
         reacquire(confirm);
     }
+    assert(confirm->order->record.state == ORDER_ACTIVE &&
+           confirm->order->record.confirmed_ms != 0);
     ledger_save_order(confirm->ledger, confirm->order);
 }
 

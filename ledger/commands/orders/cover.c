@@ -21,6 +21,8 @@
  */
 #include "commands/orders/cover.h"
 
+#include <assert.h>
+
 #include "base/planted.h"
 #include "commands/command_lines.h"
 #include "commands/orders/backorder.h"
@@ -32,25 +34,21 @@
  * through that the entry has changed. Sixteen are read and written with their order. */
 enum { GIVEN_LINE_COST = 4, ORDER_LINES_FOR_ONE = 16 };
 
-#define NONE UINT32_MAX /* instead of an index into the stock levels */
-
 struct covering {
     struct ledger *ledger;
     struct line_set *levels; /* the stock levels that have units for backorders */
-    struct stock_slot *stocks;
-    struct buffer order_id;
-    uint32_t given;  /* lines */
-    uint32_t worked; /* in all, as lines that are touched */
+    uint32_t given;          /* lines */
+    uint32_t worked;         /* in all, as lines that are touched */
 };
 
 /* ---- the rows ---- */
 
-void ledger_note_to_cover(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                          struct stock_slot *slot)
+void ledger_note_to_cover(struct ledger *ledger, struct stock_slot *slot)
 {
     struct ledger_key row;
-    ledger_key_to_cover(&row, sku, warehouse);
+    ledger_key_to_cover(&row, slot->key.sku, slot->key.warehouse);
     struct ledger_key *from = &ledger->to_cover_from;
+    assert(slot->to_cover != stock_is_to_cover(&slot->record));
     slot->to_cover = stock_is_to_cover(&slot->record);
     if (!slot->to_cover) {
         ledger_remove_row(ledger, &row);
@@ -136,12 +134,11 @@ static void find_stocks(struct covering *covering, uint32_t most)
     struct line_set *levels = read_rows(ledger);
     uint32_t kept = 0;
     covering->levels = levels;
-    covering->stocks = ledger_stock_slots(ledger, levels);
     for (uint32_t i = 0; i < levels->count && kept < most; i++) {
-        const struct summed_line level = levels->items[i];
-        ledger_load_stock(ledger, level.sku, level.warehouse, &covering->stocks[kept]);
-        if (covering->stocks[kept].to_cover) {
-            levels->items[kept++] = level;
+        struct summed_line line = levels->items[i];
+        line.stock = ledger_load_stock(ledger, STOCK_KEY_OF(&line));
+        if (line.stock->to_cover) {
+            levels->items[kept++] = line;
         }
     }
     levels->count = kept;
@@ -170,18 +167,17 @@ static bool take_first(void *context, struct bytes key, struct bytes value)
 }
 
 /* A stock level knows a lower bound of its queue's first place. Makes it exact. */
-static void find_first(const struct covering *covering, uint32_t i)
+static void find_first(const struct covering *covering, struct stock_slot *stock)
 {
-    const struct summed_line *level = &covering->levels->items[i];
-    struct stock_slot *stock = &covering->stocks[i];
+    const struct stock_key level = stock->key;
     struct first_place first = {.at = first_of(stock)};
     if (stock->knows_first) {
         return;
     }
     struct ledger_key from;
-    ledger_key_waiting(&from, level->sku, level->warehouse, first.at.index, first.at.sub);
+    ledger_key_waiting(&from, level.sku, level.warehouse, first.at.index, first.at.sub);
     struct ledger_key to;
-    ledger_key_waiting(&to, level->sku, level->warehouse, UINT64_MAX, 0);
+    ledger_key_waiting(&to, level.sku, level.warehouse, UINT64_MAX, 0);
     ledger_scan(covering->ledger, LEDGER_KIND_BACKORDER, ledger_key_bytes(&from),
                 ledger_key_bytes(&to), take_first, &first);
     stock->knows_first = true;
@@ -190,23 +186,24 @@ static void find_first(const struct covering *covering, uint32_t i)
     if (!first.found) {
         ledger_inconsistent(covering->ledger,
                             "%.*s is marked for backorder allocation but has no backorders",
-                            (int)level->sku.len, (const char *)level->sku.data);
+                            (int)level.sku.len, (const char *)level.sku.data);
     }
 }
 
-static bool is_older(const struct stock_slot *stocks, uint32_t i, uint32_t than)
+static bool is_older(const struct stock_slot *stock, const struct stock_slot *than)
 {
-    return than == NONE || ledger_position_is_before(first_of(&stocks[i]), first_of(&stocks[than]));
+    return than == NULL || ledger_position_is_before(first_of(stock), first_of(than));
 }
 
-/* Returns the level with the oldest backorder among those that still have units, or NONE. */
-static uint32_t find_oldest(const struct covering *covering)
+/* Returns the level with the oldest backorder among those that still have units, or NULL. */
+static struct stock_slot *find_oldest(const struct covering *covering)
 {
-    uint32_t oldest = NONE;
+    struct stock_slot *oldest = NULL;
     for (uint32_t i = 0; i < covering->levels->count; i++) {
-        if (covering->stocks[i].to_cover && is_older(covering->stocks, i, oldest)) {
-            find_first(covering, i);
-            oldest = is_older(covering->stocks, i, oldest) ? i : oldest;
+        struct stock_slot *stock = covering->levels->items[i].stock;
+        if (stock->to_cover && is_older(stock, oldest)) {
+            find_first(covering, stock);
+            oldest = is_older(stock, oldest) ? stock : oldest;
         }
     }
     return oldest;
@@ -215,21 +212,20 @@ static uint32_t find_oldest(const struct covering *covering)
 /* ---- giving ---- */
 
 /* Loads the order that is first in a level's queue. NULL after a storage error. */
-static struct order_slot *load_first(struct covering *covering, uint32_t i)
+static struct order_slot *load_first(struct covering *covering, const struct stock_slot *stock)
 {
-    const struct summed_line *level = &covering->levels->items[i];
-    struct ledger_position at = first_of(&covering->stocks[i]);
+    const struct stock_key level = stock->key;
+    struct ledger_position at = first_of(stock);
+    assert(stock->knows_first);
     struct ledger_key place;
-    ledger_key_waiting(&place, level->sku, level->warehouse, at.index, at.sub);
+    ledger_key_waiting(&place, level.sku, level.warehouse, at.index, at.sub);
     struct bytes value;
     struct bytes order_id;
     if (!ledger_get(covering->ledger, &place, &value) || !ledger_read_waiting(value, &order_id)) {
         ledger_inconsistent(covering->ledger, "a backorder queue entry has no order id");
         return NULL;
     }
-    buffer_clear(&covering->order_id);
-    buffer_append_bytes(&covering->order_id, order_id);
-    return ledger_load_order(covering->ledger, buffer_bytes(&covering->order_id));
+    return ledger_load_order(covering->ledger, order_id);
 }
 
 /* Gives the line its units, if there are some and it is first in the queue. */
@@ -238,12 +234,11 @@ static void cover_line(struct covering *covering, const struct order_slot *order
 {
     const struct summed_line *level =
         line->backordered > 0 ? line_set_find(covering->levels, line->sku, line->warehouse) : NULL;
-    uint32_t i = level != NULL ? (uint32_t)(level - covering->levels->items) : NONE;
-    if (i == NONE || !covering->stocks[i].to_cover) {
+    if (level == NULL || !level->stock->to_cover) {
         return;
     }
-    struct stock_slot *stock = &covering->stocks[i];
-    find_first(covering, i);
+    struct stock_slot *stock = level->stock;
+    find_first(covering, stock);
     if (line->waits_index != stock->record.waits_index ||
         line->waits_sub != stock->record.waits_sub) {
         return;
@@ -253,11 +248,11 @@ static void cover_line(struct covering *covering, const struct order_slot *order
     int64_t units =
         PLANTED(BACKORDER_TAKES_HELD) ? stock->record.on_hand : stock_free(&stock->record);
     units = units < line->backordered ? units : line->backordered;
-    struct stock_change change = {.op = HISTORY_COVER, .reserved = units, .backordered = -units};
+    const struct line_change change = {.op = HISTORY_COVER, .backordered = -units};
+    assert(units > 0);
     stock->knows_first = units < line->backordered;
     ledger_touch(covering->ledger, GIVEN_LINE_COST);
-    ledger_change_order_stock(covering->ledger, order, line->sku, line->warehouse, stock, &change);
-    ledger_wait_less(covering->ledger, order, line, units);
+    ledger_change_line(covering->ledger, order, line, &change);
 }
 
 static void cover_order(struct covering *covering, struct order_slot *order)
@@ -266,7 +261,7 @@ static void cover_order(struct covering *covering, struct order_slot *order)
     uint32_t given_before = covering->given;
     covering->worked += order->record.line_count / ORDER_LINES_FOR_ONE;
     for (uint32_t i = 0; i < order->record.line_count; i++) {
-        cover_line(covering, order, &order->lines.items[i]);
+        cover_line(covering, order, &order->lines[i]);
         if (covering->given > given_before && covering->worked >= ledger->entry_lines) {
             break;
         }
@@ -283,21 +278,21 @@ static void cover_order(struct covering *covering, struct order_slot *order)
 void ledger_cover(struct ledger *ledger)
 {
     struct covering covering = {.ledger = ledger};
+    record_cache_clear(&ledger->cache);
     /* Each level gives at least one line, so no more are reached; one more shows that some remain.
      */
     find_stocks(&covering, ledger->entry_lines / GIVEN_LINE_COST + 2);
     while (covering.worked < ledger->entry_lines && !ledger_failed(ledger)) {
-        uint32_t oldest = find_oldest(&covering);
-        struct order_slot *order = oldest == NONE ? NULL : load_first(&covering, oldest);
+        const struct stock_slot *oldest = find_oldest(&covering);
+        struct order_slot *order = oldest == NULL ? NULL : load_first(&covering, oldest);
         if (order == NULL) {
             break;
         }
         cover_order(&covering, order);
     }
     uint32_t left = 0;
-    while (left < covering.levels->count && !covering.stocks[left].to_cover) {
+    while (left < covering.levels->count && !covering.levels->items[left].stock->to_cover) {
         left++;
     }
     leave_rows(ledger, covering.levels, left);
-    buffer_free(&covering.order_id);
 }

@@ -20,32 +20,32 @@
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
 #include "commands/repetition.h"
-#include "commands/stock/observation.h"
+#include "commands/stock/late_movement.h"
 
 /* Held units can be deducted if they are present. Reacquired ones must be available. */
 static void judge_stocks(struct order_context *deduct, bool reacquires)
 {
     uint32_t at = 0;
-    deduct->stocks = ledger_load_stocks(deduct->ledger, deduct->lines);
+    ledger_load_stocks(deduct->ledger, deduct->lines);
     for (uint32_t i = 0; i < deduct->lines->count; i++) {
         struct summed_line *line = &deduct->lines->items[i];
-        const struct stock_slot *stock = &deduct->stocks[i];
+        const struct stock_slot *stock = line->stock;
         if (line->reason != LEDGER_VERDICT_UNSPECIFIED) {
             continue;
         }
         if (reacquires) {
-            ledger_judge_hold(line, stock, (struct own_units){0});
-            ledger_excuse_observed(deduct->ledger, deduct->command, line, stock);
+            ledger_judge_hold(line, (struct own_units){0});
+            ledger_excuse_observed(deduct->ledger, deduct->command, line);
             continue;
         }
         int64_t held = order_line_held(ledger_order_line(deduct->order, &at, line));
         int64_t present = ledger_shippable(deduct->order, &stock->record);
-        ledger_judge_line(line, stock, held < present ? held : present);
+        ledger_judge_line(line, held < present ? held : present);
         /* An observation that is net of confirmed units does not change when they leave. */
         bool was_left_out = deduct->order->record.confirmed_ms != 0 &&
                             (stock->record.observed.net_of & NET_OF_CONFIRMED) != 0;
         if (line->quantity <= held && !was_left_out) {
-            ledger_excuse_observed(deduct->ledger, deduct->command, line, stock);
+            ledger_excuse_observed(deduct->ledger, deduct->command, line);
         }
     }
 }
@@ -85,18 +85,13 @@ static void apply(const struct order_context *deduct)
     for (uint32_t i = 0; i < deduct->lines->count; i++) {
         const struct summed_line *line = &deduct->lines->items[i];
         struct order_line *of = ledger_order_line(order, &at, line);
-        assert(of != NULL);
-        struct stock_change change = {.op = HISTORY_DEDUCT,
-                                      .on_hand = -line->quantity,
-                                      .reserved = reacquires ? 0 : -line->quantity,
-                                      .command = deduct->command};
-        ledger_change_order_stock(deduct->ledger, order, line->sku, line->warehouse,
-                                  &deduct->stocks[i], &change);
-        of->deducted += line->quantity;
+        assert(of != NULL && line->reason == LEDGER_VERDICT_UNSPECIFIED);
+        struct line_change change = {
+            .op = HISTORY_DEDUCT, .command = deduct->command, .deducted = line->quantity};
         if (reacquires) {
-            ledger_regain(of, line->quantity);
+            line_change_reacquire(&change, of, line->quantity);
         }
-        assert(order_line_held(of) >= 0);
+        ledger_change_line(deduct->ledger, order, of, &change);
     }
     if (deduct->command->final) {
         ledger_give_back_open(deduct->ledger, order, deduct->command, NULL);

@@ -17,7 +17,7 @@
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
 #include "commands/repetition.h"
-#include "commands/stock/observation.h"
+#include "commands/stock/late_movement.h"
 #include "records/store_access.h"
 
 static enum ledger_verdict check_existing(struct order_context *sale)
@@ -48,6 +48,25 @@ static int64_t confirmed_until_sold(const struct order_context *sale, const stru
     return quantity < order_line_held(of) ? quantity : order_line_held(of);
 }
 
+/* Follows ledger_judge_stocks. `replaced` is the replaced order's line, or NULL. */
+static void check_line(const struct order_context *sale, struct summed_line *line,
+                       const struct order_line *replaced)
+{
+    const struct stock_record *stock = &line->stock->record;
+    if (replaced != NULL) {
+        line->confirmed = confirmed_until_sold(sale, replaced, line->quantity);
+    }
+    /* The replaced order's units count as available, but may be missing after a count. */
+    if (replaced != NULL && line->reason == LEDGER_VERDICT_UNSPECIFIED) {
+        ledger_judge_line(line, ledger_shippable(sale->replaced, stock));
+    }
+    /* Units that the observation left out are not offset, so they must be there. */
+    if ((stock->observed.net_of & NET_OF_CONFIRMED) == 0 ||
+        line->confirmed <= stock_sellable(stock)) {
+        ledger_excuse_observed(sale->ledger, sale->command, line);
+    }
+}
+
 static enum ledger_verdict check(struct order_context *sale)
 {
     struct ledger *ledger = sale->ledger;
@@ -68,25 +87,10 @@ static enum ledger_verdict check(struct order_context *sale)
         return verdict;
     }
     ledger_judge_stocks(sale, NULL, false);
-    /* The replaced order's units count as available, but may be missing after a count. */
-    uint32_t at = 0;
-    for (uint32_t i = 0; sale->replaced != NULL && i < sale->lines->count; i++) {
+    for (uint32_t i = 0, at = 0; i < sale->lines->count; i++) {
         struct summed_line *line = &sale->lines->items[i];
-        const struct order_line *of = ledger_order_line(sale->replaced, &at, line);
-        line->confirmed = of != NULL ? confirmed_until_sold(sale, of, line->quantity) : 0;
-        if (of != NULL && line->reason == LEDGER_VERDICT_UNSPECIFIED) {
-            ledger_judge_line(line, &sale->stocks[i],
-                              ledger_shippable(sale->replaced, &sale->stocks[i].record));
-        }
-    }
-    for (uint32_t i = 0; i < sale->lines->count; i++) {
-        struct summed_line *line = &sale->lines->items[i];
-        const struct stock_record *stock = &sale->stocks[i].record;
-        /* Units that the observation left out are not offset, so they must be there. */
-        if ((stock->observed.net_of & NET_OF_CONFIRMED) == 0 ||
-            line->confirmed <= stock_sellable(stock)) {
-            ledger_excuse_observed(ledger, sale->command, line, &sale->stocks[i]);
-        }
+        check_line(sale, line,
+                   sale->replaced != NULL ? ledger_order_line(sale->replaced, &at, line) : NULL);
     }
     return ledger_lines_verdict(ledger, sale->lines, sale->result);
 }
@@ -100,23 +104,26 @@ static void apply(struct order_context *sale, struct order_request request)
         .state = ORDER_DEDUCTED,
         .created_ms = ledger_now_ms(ledger),
         .closed_ms = ledger_now_ms(ledger),
-        .purge_ms = ledger_retention_now_ms(ledger) + ledger->settings.order_retention,
+        .purge_ms = ledger_retention_now_ms(ledger) + ledger->state.settings.order_retention,
         .request = request,
         .actor = sale->command->actor,
         .reason = sale->command->reason,
     };
     ledger_release_replaced(sale, true);
     ledger_merge_lines(sale);
-    for (uint32_t i = 0; i < order->record.line_count; i++) {
-        struct order_line *line = &order->lines.items[i];
-        struct stock_change change = {.op = HISTORY_DEDUCT,
-                                      .on_hand = -line->reserved,
-                                      .confirmed = -sale->lines->items[i].confirmed,
-                                      .command = sale->command};
-        line->deducted = line->reserved;
-        if (!PLANTED(SALE_STAYS_ON_HAND)) {
-            ledger_change_order_stock(ledger, order, line->sku, line->warehouse, &sale->stocks[i],
-                                      &change);
+    assert(order->record.line_count == sale->lines->count);
+    for (uint32_t i = 0; i < sale->lines->count; i++) {
+        const struct summed_line *line = &sale->lines->items[i];
+        const struct line_change change = {.op = HISTORY_DEDUCT,
+                                           .command = sale->command,
+                                           .ordered = line->quantity,
+                                           .deducted = line->quantity,
+                                           .confirmed = -line->confirmed};
+        assert(line->reason == LEDGER_VERDICT_UNSPECIFIED && line->backordered == 0);
+        if (PLANTED(SALE_STAYS_ON_HAND)) {
+            order->lines[i].reserved = order->lines[i].deducted = line->quantity;
+        } else {
+            ledger_change_line(ledger, order, &order->lines[i], &change);
         }
     }
     ledger_save_closed_order(ledger, order);

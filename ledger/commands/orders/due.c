@@ -146,6 +146,7 @@ static void sweep_expiry(struct ledger *ledger, uint32_t order_limit, uint64_t l
     struct reader keys = reader_of(buffer_bytes(scan.keys));
     uint64_t lines = 0;
     while (reader_left(&keys) > 0) {
+        record_cache_clear(&ledger->cache);
         struct order_slot *order = load_due_order(ledger, read_bytes16(&keys));
         (void)read_bytes16(&keys);
         if (order == NULL) {
@@ -208,12 +209,13 @@ static void trim_record(struct ledger *ledger, int64_t when_ms, enum ledger_kind
     struct transfer_record transfer;
     bool matches = ledger_get(ledger, &key, &value);
     if (matches && kind == LEDGER_KIND_ORDER) {
-        matches = order_record_decode(value, &order, &ledger->order.lines, &ledger->error) &&
-                  order.purge_ms == when_ms;
-    } else if (matches && kind == LEDGER_KIND_CLOSED_TRANSFER) {
         matches =
-            transfer_record_decode(value, &transfer, &ledger->transfer.lines, &ledger->error) &&
-            transfer.purge_ms == when_ms;
+            order_record_decode(value, &order, &ledger->decoded_order_lines, &ledger->error) &&
+            order.purge_ms == when_ms;
+    } else if (matches && kind == LEDGER_KIND_CLOSED_TRANSFER) {
+        matches = transfer_record_decode(value, &transfer, &ledger->decoded_transfer_lines,
+                                         &ledger->error) &&
+                  transfer.purge_ms == when_ms;
     } else if (matches) {
         matches = request_record_decode(value, &request, &ledger->failed, &ledger->error) &&
                   request.purge_ms == when_ms;
@@ -256,6 +258,7 @@ static bool trim_summarized_order(struct ledger *ledger, int64_t when_ms, struct
 static void end_record(struct ledger *ledger, int64_t when_ms, enum ledger_kind kind,
                        struct bytes id, int64_t *bytes_left)
 {
+    record_cache_clear(&ledger->cache);
     switch (kind) {
     case LEDGER_KIND_COUNT:
         trim_count(ledger, when_ms, id, bytes_left);

@@ -4,6 +4,8 @@
  * that goes on for ever can't keep goods from the others. One that waits for units may be extended
  * to that in one step, others by as much as a Reserve may name.
  */
+#include <assert.h>
+
 #include "base/planted.h"
 #include "commands/admin/settings.h"
 #include "commands/command.h"
@@ -27,7 +29,7 @@ static enum ledger_verdict check(const struct order_context *extend)
         extend->result->replayed = true;
         return LEDGER_OK;
     }
-    if (extend->command->ttl_ms > extend->ledger->settings.longest_ttl &&
+    if (extend->command->ttl_ms > extend->ledger->state.settings.longest_ttl &&
         !ledger_order_has_units(order, order_line_backordered)) {
         return ledger_exceeds_setting(extend->ledger, extend->result, LEDGER_SETTING_longest_ttl);
     }
@@ -36,6 +38,7 @@ static enum ledger_verdict check(const struct order_context *extend)
 
 static void apply(const struct order_context *extend)
 {
+    assert(extend->order->found);
     if (!PLANTED(EXTEND_FORGOTTEN)) {
         ledger_prolong_order(extend->ledger, extend->order, new_expiry(extend));
         ledger_save_order(extend->ledger, extend->order);

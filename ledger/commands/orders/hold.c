@@ -41,9 +41,10 @@ static int64_t confirmed_of(const struct order_slot *order, struct own_units uni
 }
 
 /* `own` of the line's units are confirmed already, and stay so. Any others must be present. */
-static void judge_presence(struct summed_line *line, const struct stock_slot *stock, int64_t own)
+static void judge_presence(struct summed_line *line, int64_t own)
 {
-    int64_t present = stock_sellable(&stock->record) - (stock->record.confirmed - own);
+    const struct stock_record *stock = &line->stock->record;
+    int64_t present = stock_sellable(stock) - (stock->confirmed - own);
     present = present > own ? present : own;
     if (line->reason == LEDGER_VERDICT_UNSPECIFIED &&
         line->quantity - line->backordered > present) {
@@ -56,22 +57,21 @@ void ledger_judge_stocks(struct order_context *context, struct order_slot *edite
 {
     uint32_t replaced_at = 0;
     uint32_t edited_at = 0;
-    context->stocks = ledger_load_stocks(context->ledger, context->lines);
+    ledger_load_stocks(context->ledger, context->lines);
     for (uint32_t i = 0; i < context->lines->count; i++) {
         struct summed_line *line = &context->lines->items[i];
-        const struct stock_slot *stock = &context->stocks[i];
         struct own_units freed = units_of(context->replaced, &replaced_at, line);
         struct own_units kept = units_of(edited, &edited_at, line);
         struct own_units own = {freed.held + kept.held, freed.waiting + kept.waiting};
-        ledger_judge_hold(line, stock, own);
+        ledger_judge_hold(line, own);
         if (may_wait) {
-            ledger_judge_wait(line, stock, own);
+            ledger_judge_wait(line, own);
         } else if (kept.waiting > 0 && !context->command->allow_backorder &&
                    ledger_has(context->ledger, FEATURE_EDITS_KEEP_BACKORDERS)) {
             ledger_keep_waiting(line, kept.waiting);
         }
         if (context->confirmed_ms != 0) {
-            judge_presence(line, stock,
+            judge_presence(line,
                            confirmed_of(context->replaced, freed) + confirmed_of(edited, kept));
         }
     }
@@ -81,11 +81,11 @@ enum ledger_verdict ledger_check_confirmable(struct order_context *context)
 {
     uint32_t at = 0;
     ledger_select_all_units(context, order_line_held);
-    context->stocks = ledger_load_stocks(context->ledger, context->lines);
+    ledger_load_stocks(context->ledger, context->lines);
     for (uint32_t i = 0; i < context->lines->count; i++) {
         struct summed_line *line = &context->lines->items[i];
         struct own_units freed = units_of(context->replaced, &at, line);
-        judge_presence(line, &context->stocks[i], confirmed_of(context->replaced, freed));
+        judge_presence(line, confirmed_of(context->replaced, freed));
     }
     enum ledger_verdict verdict =
         ledger_lines_verdict(context->ledger, context->lines, context->result);
@@ -151,7 +151,7 @@ static int64_t requested_expiry(const struct order_context *context)
 {
     const struct ledger_command *command = context->command;
     return ledger_hold_now_ms(context->ledger) +
-           (command->has_ttl ? command->ttl_ms : context->ledger->settings.default_ttl);
+           (command->has_ttl ? command->ttl_ms : context->ledger->state.settings.default_ttl);
 }
 
 bool ledger_changes_hold(const struct order_context *context)
@@ -169,31 +169,30 @@ bool ledger_is_prolonged(const struct order_context *context)
 
 /* ---- changes ---- */
 
-/* From the back, so that both stay sorted in place. */
+/* Both lists are sorted, and so is the result. */
 void ledger_merge_lines(const struct order_context *context)
 {
     struct order_slot *order = context->order;
     const struct line_set *lines = context->lines;
-    uint32_t held = order->record.line_count;
-    uint32_t added = lines->count;
-    uint32_t to = held + added;
-    order->lines.items =
-        array_grow(order->lines.items, &order->lines.capacity, to, sizeof *order->lines.items);
-    struct order_line *items = order->lines.items;
-    order->record.lines = items;
-    order->record.line_count = to;
-    while (added > 0) {
-        const struct summed_line *line = &lines->items[added - 1];
-        if (held > 0 && stock_compare(items[held - 1].sku, items[held - 1].warehouse, line->sku,
-                                      line->warehouse) > 0) {
-            items[--to] = items[--held];
-        } else {
-            items[--to] = (struct order_line){
-                .sku = line->sku, .warehouse = line->warehouse, .reserved = line->quantity};
-            added--;
+    uint32_t old_count = order->record.line_count;
+    struct order_line *merged =
+        record_cache_allocate(&context->ledger->cache, (old_count + lines->count) * sizeof *merged);
+    uint32_t count = 0;
+    uint32_t old = 0;
+    for (uint32_t i = 0; i < lines->count; i++) {
+        const struct summed_line *line = &lines->items[i];
+        while (old < old_count && stock_compare(order->lines[old].sku, order->lines[old].warehouse,
+                                                line->sku, line->warehouse) < 0) {
+            merged[count++] = order->lines[old++];
         }
+        merged[count++] = (struct order_line){.sku = line->sku, .warehouse = line->warehouse};
     }
-    assert(to == held);
+    while (old < old_count) {
+        merged[count++] = order->lines[old++];
+    }
+    assert(count == old_count + lines->count);
+    order->record.lines = order->lines = merged;
+    order->record.line_count = count;
 }
 
 static void create_order(const struct order_context *context)
@@ -216,24 +215,27 @@ void ledger_hold(const struct order_context *context)
         ledger_prolong_order(ledger, context->order, requested_expiry(context));
     }
     assert(context->order->record.state == ORDER_ACTIVE);
-    for (uint32_t i = 0; i < lines->count; i++) {
+    ledger_merge_lines(context);
+    for (uint32_t i = 0, at = 0; i < lines->count; i++) {
         const struct summed_line *line = &lines->items[i];
-        assert(line->reason == LEDGER_VERDICT_UNSPECIFIED);
+        struct order_line *of = ledger_order_line(context->order, &at, line);
+        assert(line->reason == LEDGER_VERDICT_UNSPECIFIED && of != NULL && of->reserved == 0);
         assert(line->backordered == 0 || context->command->allow_backorder);
-        struct stock_change change = {.op = HISTORY_RESERVE,
-                                      .reserved = line->quantity - line->backordered,
-                                      .command = context->command};
-        if (change.reserved > 0 && !(PLANTED(SKIPPED_LINE) && i > 0 && i + 1 == lines->count)) {
-            ledger_change_order_stock(ledger, context->order, line->sku, line->warehouse,
-                                      &context->stocks[i], &change);
+        const struct line_change change = {.op = HISTORY_RESERVE,
+                                           .command = context->command,
+                                           .ordered = line->quantity - line->backordered};
+        if (PLANTED(SKIPPED_LINE) && i > 0 && i + 1 == lines->count) {
+            of->reserved = change.ordered;
+        } else if (change.ordered > 0) {
+            ledger_change_line(ledger, context->order, of, &change);
         }
     }
-    ledger_merge_lines(context);
     if (context->command->allow_backorder) {
         ledger_promise_lines(context);
     }
     if (context->confirmed_ms != context->order->record.confirmed_ms) {
         ledger_confirm_order(context);
     }
+    assert(context->order->record.confirmed_ms == context->confirmed_ms);
     ledger_save_order(ledger, context->order);
 }

@@ -12,7 +12,7 @@
 /* When the order will have been confirmed: its own time, that of the open order that it replaces,
  * or now if the command confirms it. 0 if it stays unconfirmed. */
 int64_t ledger_confirmation(const struct order_context *context);
-/* Loads context->stocks, and gives a reason to each line that is not available. Units of the
+/* Loads the stock levels, and gives a reason to each line that is not available. Units of the
  * replaced order count as available, and so do those of `edited`, which may be NULL. With
  * context->confirmed_ms, the units to hold must also be present. */
 void ledger_judge_stocks(struct order_context *context, struct order_slot *edited, bool may_wait);
@@ -30,7 +30,7 @@ bool ledger_is_prolonged(const struct order_context *context);
 /* Whether it changes anything about an existing order besides its lines. */
 bool ledger_changes_hold(const struct order_context *context);
 
-/* Adds the lines to the order, which has none of them. */
+/* Adds the lines to the order, which has none of them. They have no units yet. */
 void ledger_merge_lines(const struct order_context *context);
 /* Holds the lines, which are available, for an order that is new or has none of them. Saves it. */
 void ledger_hold(const struct order_context *context);
@@ -41,8 +41,8 @@ void ledger_load_replaced(struct order_context *context);
 enum ledger_verdict ledger_check_replaced(const struct order_context *context);
 /* Whether ledger_release_replaced has anything to do. */
 bool ledger_has_replaced(const struct order_context *context);
-/* Releases the replaced order and reloads context->stocks. With `more_comes` the caller changes
- * each of them again, and alarms wait for that. */
+/* Releases the replaced order. With `more_comes` the caller posts to the stock level of each line
+ * again, and alerts wait for that. */
 void ledger_release_replaced(const struct order_context *context, bool more_comes);
 
 /* ---- reacquire.c ---- */
@@ -52,8 +52,9 @@ bool ledger_can_reacquire(const struct order_context *context);
 /* The refusal of Deduct or Confirm for a closed order. With `was_done`, an order that was sold in
  * full makes it a replay instead. */
 enum ledger_verdict ledger_check_closed(const struct order_context *context, bool was_done);
-/* Makes such units of a line open again. */
-void ledger_regain(struct order_line *line, int64_t quantity);
+/* Adds to a change of the line that so many of those units are open again. */
+void line_change_reacquire(struct line_change *change, const struct order_line *line,
+                           int64_t quantity);
 
 /* ---- placement.c ---- */
 

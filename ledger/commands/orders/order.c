@@ -17,65 +17,49 @@
 #include "commands/admin/ledger_time.h"
 #include "commands/admin/settings.h"
 #include "commands/command_lines.h"
-#include "commands/orders/backorder.h"
 #include "commands/stock/stock.h"
 #include "records/purge_row.h"
 #include "records/store_access.h"
 
-static struct order_slot *empty_order(struct ledger *ledger, struct order_slot *order,
-                                      struct bytes id)
+static void read_order(struct ledger *ledger, const struct ledger_key *key,
+                       struct order_slot *order)
 {
-    order->id = id;
-    order->found = false;
-    order->record = (struct order_record){0};
-    order->sub = ledger->sub;
-    return order;
-}
-
-static struct order_slot *load_order(struct ledger *ledger, struct order_slot *order,
-                                     struct bytes id)
-{
-    struct ledger_key key;
+    struct order_record *record = &order->record;
     struct bytes value;
-    ledger_key_order(&key, id);
-    empty_order(ledger, order, id);
-    if (!ledger_get(ledger, &key, &value)) {
-        return order;
+    order->found = ledger_get_copy(ledger, key, &value, &order->hash) &&
+                   stored_order_decode(&ledger->times, value, record, &ledger->decoded_order_lines,
+                                       &ledger->error);
+    if (!order->found) {
+        *record = (struct order_record){0};
+        return;
     }
-    /* The view ends at the next call on the store, and the order is used beyond that. */
-    buffer_clear(&order->bytes);
-    buffer_append_bytes(&order->bytes, value);
-    value = buffer_bytes(&order->bytes);
-    order->hash = ledger_record_hash(&key, value);
-    if (!stored_order_decode(&ledger->times, value, &order->record, &order->lines,
-                             &ledger->error)) {
-        return empty_order(ledger, order, id);
+    order->lines = record_cache_allocate(&ledger->cache, record->line_count * sizeof *order->lines);
+    for (uint32_t i = 0; i < record->line_count; i++) {
+        order->lines[i] = record->lines[i];
     }
-    order->found = true;
-    ledger_touch(ledger, order->record.line_count);
-    return order;
+    record->lines = order->lines;
 }
 
 struct order_slot *ledger_load_order(struct ledger *ledger, struct bytes id)
 {
-    return load_order(ledger, &ledger->order, id);
-}
-
-struct order_slot *ledger_load_second_order(struct ledger *ledger, struct bytes id)
-{
-    return load_order(ledger, &ledger->second_order, id);
-}
-
-struct order_slot *ledger_new_order(struct ledger *ledger, struct bytes id)
-{
-    return empty_order(ledger, &ledger->second_order, id);
+    struct ledger_key key;
+    struct cache_entry entry =
+        record_cache_entry(&ledger->cache, ledger_key_order(&key, id), sizeof(struct order_slot));
+    struct order_slot *order = entry.slot;
+    if (entry.is_new) {
+        order->id = entry.key;
+        order->sub = ledger->state.sub;
+        read_order(ledger, &key, order);
+    }
+    ledger_touch(ledger, order->record.line_count);
+    return order;
 }
 
 /* ---- when it has changed ---- */
 
 /* Keeps the times sorted, each once, and the first of them if they are too many: then all that are
  * left out lie after the last one. */
-static void note_time(const struct ledger *ledger, struct order_slot *order, int64_t ledger_ms)
+static void note_time(struct ledger *ledger, struct order_slot *order, int64_t ledger_ms)
 {
     int64_t time_ms = time_to_stored(&ledger->times, ledger_ms);
     int64_t times[LIMIT_ORDER_TIMES + 1];
@@ -95,11 +79,11 @@ static void note_time(const struct ledger *ledger, struct order_slot *order, int
     if (!is_placed) {
         times[count++] = time_ms;
     }
-    buffer_clear(&order->changed);
+    struct buffer *encoded = ledger_value(ledger);
     for (uint32_t i = 0; i < count && i < LIMIT_ORDER_TIMES; i++) {
-        write_i64(&order->changed, times[i]);
+        write_i64(encoded, times[i]);
     }
-    order->record.changed = buffer_bytes(&order->changed);
+    order->record.changed = record_cache_copy(&ledger->cache, buffer_bytes(encoded));
 }
 
 /* Would nothing else tell that it has changed then? Times of an order before this one of the same
@@ -124,7 +108,7 @@ void ledger_note_order_time(struct ledger *ledger, struct bytes id, int64_t time
     struct order_slot *order = ledger_load_order(ledger, id);
     struct bytes before = order->record.changed;
     note_time(ledger, order, time_ms);
-    if (!bytes_equal(before, order->record.changed)) {
+    if (order->found && !bytes_equal(before, order->record.changed)) {
         ledger_save_order(ledger, order);
     }
 }
@@ -152,13 +136,13 @@ static uint32_t store_order(struct ledger *ledger, struct order_slot *order)
     /* History rows from the time of creation or closing are found without a note. */
     int64_t now_ms = ledger_now_ms(ledger);
     if (now_ms != order->record.created_ms && now_ms != order->record.closed_ms &&
-        ledger->sub != order->sub && ledger_has(ledger, FEATURE_ORDER_TIMES)) {
+        ledger->state.sub != order->sub && ledger_has(ledger, FEATURE_ORDER_TIMES)) {
         note_time(ledger, order, now_ms);
     }
     struct ledger_key key;
     ledger_key_order(&key, order->id);
     struct buffer *value = ledger_value(ledger);
-    order->record.lines = order->lines.items;
+    assert(order->record.lines == order->lines && order->record.state != ORDER_STATE_NONE);
     stored_order_encode(&ledger->times, value, &order->record);
     ledger_put(ledger, &key, order->found ? &order->hash : NULL, buffer_bytes(value), &order->hash);
     order->found = true;
@@ -185,6 +169,7 @@ void ledger_save_order(struct ledger *ledger, struct order_slot *order)
 
 void ledger_save_closed_order(struct ledger *ledger, struct order_slot *order)
 {
+    assert(order->record.state != ORDER_ACTIVE);
     uint32_t bytes = store_order(ledger, order);
     struct bytes row = ledger_has(ledger, FEATURE_PURGE_SUMMARIES)
                            ? summary_of(ledger, order, bytes)
@@ -215,31 +200,24 @@ void ledger_give_back_open(struct ledger *ledger, struct order_slot *order,
 {
     uint32_t at = 0;
     for (uint32_t i = 0; i < order->record.line_count; i++) {
-        struct order_line *line = &order->lines.items[i];
+        struct order_line *line = &order->lines[i];
         int64_t open = order_line_open(line);
         if (open == 0) {
             continue;
         }
         const struct summed_line *next =
             changed_next != NULL ? ledger_wanted_line(changed_next, &at, line) : NULL;
-        struct stock_slot stock;
-        struct stock_change change = {
+        const struct line_change change = {
             .op = command != NULL ? HISTORY_RELEASE : HISTORY_EXPIRE,
-            .reserved = -order_line_held(line),
+            .command = command,
+            .released = command != NULL ? open : 0,
+            .expired = command != NULL ? 0 : open,
             .backordered = -line->backordered,
             .confirmed = next != NULL ? next->confirmed : 0, /* these are not released */
-            .command = command,
             .more_comes = next != NULL && next->quantity > 0,
         };
-        ledger_load_stock(ledger, line->sku, line->warehouse, &stock);
-        ledger_change_order_stock(ledger, order, line->sku, line->warehouse, &stock, &change);
-        ledger_wait_less(ledger, order, line, line->backordered);
-        if (command != NULL) {
-            line->released += open;
-            line->released_last = open;
-        } else {
-            line->expired += open;
-        }
+        ledger_change_line(ledger, order, line, &change);
+        assert(order_line_open(line) == 0);
     }
 }
 
@@ -247,7 +225,7 @@ void ledger_give_back_open(struct ledger *ledger, struct order_slot *order,
 static void forget_releases(struct order_slot *order)
 {
     for (uint32_t i = 0; i < order->record.line_count; i++) {
-        order->lines.items[i].released_last = 0;
+        order->lines[i].released_last = 0;
     }
 }
 
@@ -300,13 +278,11 @@ void ledger_confirm_order(const struct order_context *context)
     ledger_prolong_order(ledger, order, confirmed_row_ms(ledger, context->confirmed_ms));
     note_confirmed_row(ledger, order->record.expires_hold_ms);
     for (uint32_t i = 0; i < order->record.line_count; i++) {
-        const struct order_line *line = &order->lines.items[i];
-        struct stock_slot stock;
-        struct stock_change change = {
-            .op = HISTORY_CONFIRM, .confirmed = order_line_held(line), .command = context->command};
+        struct order_line *line = &order->lines[i];
+        const struct line_change change = {
+            .op = HISTORY_CONFIRM, .command = context->command, .confirmed = order_line_held(line)};
         if (change.confirmed > 0) {
-            ledger_load_stock(ledger, line->sku, line->warehouse, &stock);
-            ledger_change_order_stock(ledger, order, line->sku, line->warehouse, &stock, &change);
+            ledger_change_line(ledger, order, line, &change);
         }
     }
 }
@@ -368,7 +344,7 @@ enum ledger_verdict ledger_check_hold_age(const struct order_context *context, i
 {
     struct ledger *ledger = context->ledger;
     int64_t age_ms = ledger_elapsed_ms(ledger, context->order->record.created_ms) + ttl_ms;
-    return age_ms > ledger->settings.longest_hold
+    return age_ms > ledger->state.settings.longest_hold
                ? ledger_exceeds_setting(ledger, context->result, LEDGER_SETTING_longest_hold)
                : LEDGER_OK;
 }
@@ -480,7 +456,7 @@ struct order_line *ledger_order_line(struct order_slot *order, uint32_t *at,
                                      const struct summed_line *line)
 {
     while (*at < order->record.line_count) {
-        struct order_line *here = &order->lines.items[*at];
+        struct order_line *here = &order->lines[*at];
         int compared = stock_compare(here->sku, here->warehouse, line->sku, line->warehouse);
         if (compared >= 0) {
             return compared == 0 ? here : NULL;

@@ -4,6 +4,7 @@
 #ifndef LEDGER_COMMANDS_ORDERS_ORDER_H
 #define LEDGER_COMMANDS_ORDERS_ORDER_H
 
+#include "commands/orders/order_line.h"
 #include "commands/stock/stock.h"
 
 struct order_context {
@@ -13,17 +14,13 @@ struct order_context {
     struct order_slot *order;
     struct order_slot *replaced; /* NULL if the command replaces no order */
     struct line_set *lines;      /* the units that the command acts on */
-    struct stock_slot *stocks;   /* one for each of the lines */
     int64_t confirmed_ms; /* of a hold: what the order has afterwards (ledger_confirmation) */
 };
 
 /* ---- loading and saving ---- */
 
-/* The slots are the ledger's, and each call reuses its slot. `id` must outlive the slot's use. */
+/* Returns the slot in the record cache. An unknown order has a slot too. */
 struct order_slot *ledger_load_order(struct ledger *ledger, struct bytes id);
-/* These two share a second slot. ledger_new_order empties it, for an id known to be unused. */
-struct order_slot *ledger_load_second_order(struct ledger *ledger, struct bytes id);
-struct order_slot *ledger_new_order(struct ledger *ledger, struct bytes id);
 
 static inline struct order_context ledger_order_context(struct ledger *ledger,
                                                         const struct ledger_command *command,
@@ -48,18 +45,6 @@ void ledger_note_order_time(struct ledger *ledger, struct bytes id, int64_t time
 
 /* ---- changes; the caller saves the order ---- */
 
-/* Changes a stock level on behalf of the order. A confirmed order's reserved units are confirmed.
- */
-static inline void ledger_change_order_stock(struct ledger *ledger, const struct order_slot *order,
-                                             struct bytes sku, uint32_t warehouse,
-                                             struct stock_slot *stock, struct stock_change *change)
-{
-    change->order_id = order->id;
-    if (order->record.confirmed_ms != 0) {
-        change->confirmed += change->reserved;
-    }
-    ledger_change_stock(ledger, sku, warehouse, stock, change);
-}
 /* Releases all open units, or expires them if `command` is NULL. Alarms are left to the caller for
  * the stock levels in `changed_next`, which may be NULL. */
 void ledger_give_back_open(struct ledger *ledger, struct order_slot *order,

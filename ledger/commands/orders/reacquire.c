@@ -44,6 +44,7 @@ bool ledger_can_reacquire(const struct order_context *context)
 enum ledger_verdict ledger_check_closed(const struct order_context *context, bool was_done)
 {
     const struct order_record *order = &context->order->record;
+    assert(context->order->found && order->state != ORDER_ACTIVE);
     if (order->state == ORDER_DEDUCTED && was_done && !has_rest(context)) {
         context->result->replayed = true;
         return LEDGER_OK;
@@ -60,13 +61,13 @@ enum ledger_verdict ledger_check_closed(const struct order_context *context, boo
 }
 
 /* A hold ends only once, so the units either expired or were released. */
-void ledger_regain(struct order_line *line, int64_t quantity)
+void line_change_reacquire(struct line_change *change, const struct order_line *line,
+                           int64_t quantity)
 {
-    assert(quantity <= order_line_regainable(line));
+    assert(quantity > 0 && quantity <= order_line_regainable(line));
     if (line->expired > 0) {
-        line->expired -= quantity;
+        change->expired -= quantity;
     } else {
-        line->released -= quantity;
-        line->released_last -= quantity;
+        change->released -= quantity;
     }
 }

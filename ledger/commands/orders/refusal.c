@@ -12,7 +12,7 @@
 #include "commands/orders/refusal.h"
 
 #include "commands/batch.h"
-#include "commands/stock/stock.h"
+#include "commands/stock/posting.h"
 
 /* NULL: there is nothing to tell. */
 static const struct ledger_failed_line *line_to_tell(const struct ledger *ledger,
@@ -20,7 +20,7 @@ static const struct ledger_failed_line *line_to_tell(const struct ledger *ledger
                                                      const struct ledger_result *result)
 {
     bool is_order = command->kind == LEDGER_RESERVE || command->kind == LEDGER_DEDUCT_NOW;
-    if (ledger->settings.reserve_failed_events == 0 || !is_order || result->replayed) {
+    if (ledger->state.settings.reserve_failed_events == 0 || !is_order || result->replayed) {
         return NULL;
     }
     for (uint32_t i = 0; i < result->failed_line_count; i++) {
@@ -40,17 +40,16 @@ bool ledger_refusal_is_told(const struct ledger *ledger, const struct ledger_com
 void ledger_tell_refusal(struct ledger *ledger, const struct ledger_command *command,
                          const struct ledger_result *result)
 {
-    if (ledger->settings.reserve_failed_events == 0) {
+    if (ledger->state.settings.reserve_failed_events == 0) {
         return;
     }
     const struct ledger_command judged = ledger_judged_command(ledger, command, result);
     const struct ledger_failed_line *line = line_to_tell(ledger, &judged, result);
-    struct stock_slot stock;
     if (line == NULL) {
         return;
     }
-    ledger_load_stock(ledger, line->sku, line->warehouse, &stock);
-    if (stock.found) { /* a stock level that the batch created was undone with it */
-        ledger_tell_lacking(ledger, &stock, &judged, line);
+    struct stock_slot *stock = ledger_load_stock(ledger, STOCK_KEY_OF(line));
+    if (stock->found) { /* a stock level that the batch created was undone with it */
+        ledger_record_refusal(ledger, stock, &judged, line);
     }
 }

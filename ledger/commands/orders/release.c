@@ -13,10 +13,8 @@
 
 #include "commands/command.h"
 #include "commands/command_lines.h"
-#include "commands/orders/backorder.h"
 #include "commands/orders/order.h"
 #include "commands/repetition.h"
-#include "commands/stock/stock.h"
 
 static enum ledger_verdict check(struct order_context *release)
 {
@@ -45,22 +43,17 @@ static void apply(const struct order_context *release)
         ledger_leave_tombstone(ledger, order, release->command);
         return;
     }
-    assert(release->lines != NULL);
+    assert(release->lines != NULL && order->record.state == ORDER_ACTIVE);
     for (uint32_t i = 0; i < release->lines->count; i++) {
         const struct summed_line *line = &release->lines->items[i];
         struct order_line *of = ledger_order_line(order, &at, line);
         assert(of != NULL && line->quantity <= order_line_open(of));
         int64_t waiting = of->backordered < line->quantity ? of->backordered : line->quantity;
-        struct stock_slot stock;
-        struct stock_change change = {.op = HISTORY_RELEASE,
-                                      .reserved = waiting - line->quantity,
-                                      .backordered = -waiting,
-                                      .command = release->command};
-        ledger_load_stock(ledger, line->sku, line->warehouse, &stock);
-        ledger_change_order_stock(ledger, order, line->sku, line->warehouse, &stock, &change);
-        ledger_wait_less(ledger, order, of, waiting);
-        of->released += line->quantity;
-        of->released_last = line->quantity;
+        const struct line_change change = {.op = HISTORY_RELEASE,
+                                           .command = release->command,
+                                           .released = line->quantity,
+                                           .backordered = -waiting};
+        ledger_change_line(ledger, order, of, &change);
     }
     ledger_settle_order(ledger, order, ORDER_RELEASED);
 }

@@ -8,15 +8,17 @@
  *
  * From ledger version 4 on the replaced order names its successor, and cannot be reacquired.
  */
+#include <assert.h>
+
 #include "base/planted.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
-#include "commands/stock/stock.h"
 
 void ledger_load_replaced(struct order_context *context)
 {
     if (context->command->replaces.len != 0) {
-        context->replaced = ledger_load_second_order(context->ledger, context->command->replaces);
+        context->replaced = ledger_load_order(context->ledger, context->command->replaces);
+        assert(context->replaced != context->order);
     }
 }
 
@@ -69,16 +71,5 @@ void ledger_release_replaced(const struct order_context *context, bool more_come
     }
     ledger_give_back_open(ledger, context->replaced, context->command, more_comes ? lines : NULL);
     ledger_settle_order(ledger, context->replaced, ORDER_RELEASED);
-    for (uint32_t i = 0; i < lines->count; i++) {
-        struct stock_slot *stock = &context->stocks[i];
-        bool was_in_stock = stock->in_stock;
-        bool was_low = stock->is_low;
-        bool was_overcommitted = stock->is_overcommitted;
-        ledger_load_stock(ledger, lines->items[i].sku, lines->items[i].warehouse, stock);
-        if (more_comes) { /* no alarm was written */
-            stock->in_stock = was_in_stock;
-            stock->is_low = was_low;
-            stock->is_overcommitted = was_overcommitted;
-        }
-    }
+    assert(context->replaced->record.state == ORDER_RELEASED);
 }

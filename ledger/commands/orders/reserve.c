@@ -10,6 +10,8 @@
  * With `allow_backorder`, missing units may be promised instead (backorder.c). Without it, promised
  * units never count. A refusal leaves the order as it was, and does not use up its id.
  */
+#include <assert.h>
+
 #include "base/planted.h"
 #include "commands/admin/settings.h"
 #include "commands/command.h"
@@ -17,7 +19,7 @@
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
 #include "commands/repetition.h"
-#include "commands/stock/stock.h"
+#include "commands/stock/posting.h"
 
 static bool edits(const struct order_context *reserve)
 {
@@ -107,6 +109,7 @@ static enum ledger_verdict check(struct order_context *reserve)
 
 static void apply(struct order_context *reserve, struct order_request request)
 {
+    assert(!reserve->order->found || reserve->order->record.state == ORDER_ACTIVE);
     if (edits(reserve)) {
         ledger_apply_set_lines(reserve);
         return;
@@ -121,14 +124,15 @@ static void apply(struct order_context *reserve, struct order_request request)
 /* A planted bug: a retry holds the units again. */
 static void leak_hold(const struct order_context *reserve)
 {
-    const struct line_set *lines = ledger_command_lines(reserve->ledger, reserve->command);
-    struct stock_slot *stocks = ledger_load_stocks(reserve->ledger, lines);
+    struct line_set *lines = ledger_command_lines(reserve->ledger, reserve->command);
+    ledger_load_stocks(reserve->ledger, lines);
     for (uint32_t i = 0; i < lines->count; i++) {
-        const struct summed_line *line = &lines->items[i];
-        struct stock_change change = {
-            .op = HISTORY_RESERVE, .reserved = line->quantity, .command = reserve->command};
-        ledger_change_order_stock(reserve->ledger, reserve->order, line->sku, line->warehouse,
-                                  &stocks[i], &change);
+        const struct posting posting = {.stock = lines->items[i].stock,
+                                        .op = HISTORY_RESERVE,
+                                        .change.reserved = lines->items[i].quantity,
+                                        .document = reserve->order->id,
+                                        .command = reserve->command};
+        ledger_post(reserve->ledger, &posting);
     }
 }
 

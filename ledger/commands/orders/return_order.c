@@ -33,13 +33,11 @@ void ledger_judge_returns(struct order_context *context)
     ledger_select_units(context, returnable_units);
     const struct ledger_command *command = context->command;
     int64_t room = 0;
-    context->stocks = ledger_stock_slots(context->ledger, context->lines);
     for (uint32_t i = 0; i < context->lines->count; i++) {
         struct summed_line *line = &context->lines->items[i];
-        ledger_load_stock(context->ledger, line->sku, ledger_destination(command, line->warehouse),
-                          &context->stocks[i]);
+        const struct stock_key target = {line->sku, ledger_destination(command, line->warehouse)};
         if (!command->has_destination || line_set_begins_sku(context->lines, i)) {
-            room = LIMIT_QUANTITY - context->stocks[i].record.on_hand;
+            room = LIMIT_QUANTITY - ledger_load_stock(context->ledger, target)->record.on_hand;
         }
         room = line_check_room(line, room);
     }
@@ -52,21 +50,15 @@ void ledger_take_back(const struct order_context *context)
         const struct summed_line *line = &context->lines->items[i];
         struct order_line *of = ledger_order_line(context->order, &at, line);
         assert(of != NULL && line->quantity <= returnable_units(of));
-        struct stock_change change = {.op = HISTORY_RETURN,
-                                      .on_hand = line->quantity,
-                                      .order_id = context->order->id,
-                                      .command = context->command,
-                                      .more_comes = context->command->hold_again.len != 0};
-        if (context->command->has_destination && !line_set_begins_sku(context->lines, i)) {
-            context->stocks[i] = context->stocks[i - 1]; /* the same stock level, now changed */
-        }
-        ledger_receive_units(context->ledger, line->sku,
-                             ledger_destination(context->command, line->warehouse),
-                             &context->stocks[i], change);
-        of->returned += line->quantity;
+        const struct line_change change = {.op = HISTORY_RETURN,
+                                           .command = context->command,
+                                           .returned = line->quantity,
+                                           .more_comes = context->command->hold_again.len != 0};
+        ledger_change_line(context->ledger, context->order, of, &change);
     }
 }
 
+/* Does not load the order, because that would count its lines as work of the entry. */
 static bool order_exists(struct ledger *ledger, struct bytes id)
 {
     struct ledger_key key;
@@ -107,7 +99,8 @@ static void apply(const struct order_context *context)
     ledger_save_order(context->ledger, context->order);
     if (context->command->hold_again.len != 0) {
         struct order_context again = *context;
-        again.order = ledger_new_order(context->ledger, context->command->hold_again);
+        again.order = ledger_load_order(context->ledger, context->command->hold_again);
+        assert(!again.order->found && !context->command->has_destination);
         again.confirmed_ms = ledger_confirmation(&again);
         ledger_hold(&again);
         context->result->expires_at_ms =

@@ -6,8 +6,7 @@
 
 #include "commands/orders/order.h"
 
-/* Selects the units to return and loads their stock levels. Lines that cannot return get a reason.
- */
+/* Selects the units to return. Lines that cannot return get a reason. */
 void ledger_judge_returns(struct order_context *context);
 /* Puts those units back on hand. The caller saves the order. */
 void ledger_take_back(const struct order_context *context);

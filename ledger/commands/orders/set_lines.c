@@ -17,7 +17,6 @@
 #include "commands/orders/backorder.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
-#include "commands/stock/stock.h"
 
 /* By how many units a line of the order changes. */
 struct line_edit {
@@ -99,24 +98,17 @@ enum ledger_verdict ledger_check_set_lines(struct order_context *context)
 static void edit_line(const struct order_context *context, struct order_line *line,
                       struct line_edit edit)
 {
-    struct ledger *ledger = context->ledger;
-    struct stock_slot stock;
-    int64_t less = edit.waiting < 0 ? -edit.waiting : 0;
-    struct stock_change change = {.op = edit.held > 0 ? HISTORY_RESERVE : HISTORY_RELEASE,
-                                  .reserved = edit.held,
-                                  .backordered = -less,
-                                  .command = context->command};
-    line->reserved += edit.held + edit.waiting;
-    ledger_load_stock(ledger, line->sku, line->warehouse, &stock);
-    if (edit.held != 0 || less != 0) {
-        ledger_change_order_stock(ledger, context->order, line->sku, line->warehouse, &stock,
-                                  &change);
+    int64_t fewer_waiting = edit.waiting < 0 ? -edit.waiting : 0;
+    const struct line_change change = {.op = edit.held > 0 ? HISTORY_RESERVE : HISTORY_RELEASE,
+                                       .command = context->command,
+                                       .ordered = edit.held - fewer_waiting,
+                                       .backordered = -fewer_waiting};
+    if (edit.held != 0 || fewer_waiting != 0) {
+        ledger_change_line(context->ledger, context->order, line, &change);
     }
-    ledger_wait_less(ledger, context->order, line, less);
     if (edit.waiting > 0) {
-        ledger_promise(context, line, &stock, edit.waiting);
+        ledger_promise(context, line, edit.waiting);
     }
-    assert(order_line_held(line) >= 0);
 }
 
 void ledger_apply_set_lines(struct order_context *context)
@@ -124,19 +116,16 @@ void ledger_apply_set_lines(struct order_context *context)
     struct order_slot *order = context->order;
     uint32_t at = 0;
     uint32_t kept = 0;
+    assert(order->found && order->record.state == ORDER_ACTIVE);
     ledger_release_replaced(context, false);
     for (uint32_t i = 0; i < order->record.line_count; i++) {
-        struct order_line line = order->lines.items[i];
-        struct line_edit edit = edit_of(&line, ledger_wanted_line(context->lines, &at, &line));
-        if (edit.held != 0 || edit.waiting != 0) {
-            edit_line(context, &line, edit);
-        }
-        if (line.reserved > 0) {
-            order->lines.items[kept++] = line;
+        struct order_line *line = &order->lines[i];
+        edit_line(context, line, edit_of(line, ledger_wanted_line(context->lines, &at, line)));
+        if (line->reserved > 0) {
+            order->lines[kept++] = *line;
         }
     }
     order->record.line_count = kept;
     ledger_drop_known_lines(context);
-    context->stocks = ledger_load_stocks(context->ledger, context->lines);
     ledger_hold(context);
 }

@@ -12,12 +12,12 @@
  */
 #include "commands/stock/adjustments.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 
 #include "commands/command.h"
 #include "commands/shared_ids.h"
-#include "commands/stock/stock.h"
 #include "records/store_access.h"
 
 enum { LIFE_DAYS = LEDGER_ADJUSTMENT_LIFE_MS / SETTING_DAY_MS };
@@ -104,19 +104,18 @@ static void save_totals(struct ledger *ledger, const struct totals_slot *totals)
                totals->found ? &totals->hash : NULL, buffer_bytes(value), NULL);
 }
 
-static struct adjustment_slot *load(struct ledger *ledger, uint64_t number,
-                                    struct adjustment_slot *slot)
+static struct adjustment_slot *load(struct ledger *ledger, uint64_t number)
 {
     struct ledger_key key;
     struct bytes value;
+    struct cache_entry entry = record_cache_entry(
+        &ledger->cache, ledger_key_adjustment(&key, number), sizeof(struct adjustment_slot));
+    struct adjustment_slot *slot = entry.slot;
     slot->number = number;
-    slot->found = ledger_get(ledger, ledger_key_adjustment(&key, number), &value);
-    if (slot->found) {
-        buffer_clear(&slot->bytes); /* the view ends at the next call on the store */
-        buffer_append_bytes(&slot->bytes, value);
-        slot->hash = ledger_record_hash(&key, value);
-        slot->found = stored_adjustment_decode(&ledger->times, buffer_bytes(&slot->bytes),
-                                               &slot->record, &ledger->error);
+    if (entry.is_new && ledger_get_copy(ledger, &key, &value, &slot->hash)) {
+        slot->stored_bytes = value.len;
+        slot->found =
+            stored_adjustment_decode(&ledger->times, value, &slot->record, &ledger->error);
     }
     return slot;
 }
@@ -127,7 +126,7 @@ enum ledger_verdict ledger_check_pending(struct ledger *ledger,
                                          const struct ledger_command *command,
                                          struct ledger_result *result)
 {
-    if (ledger->keeps_undo) {
+    if (ledger->undo.is_open) {
         result->words = "the change exceeds the setting largest_adjustment, and a command in a "
                         "batch cannot wait for approval; send it separately";
     } else if (command->actor.len == 0) {
@@ -149,6 +148,7 @@ void ledger_add_pending(struct ledger *ledger, const struct ledger_command *comm
                         const struct stock_record *stock, int64_t change,
                         struct ledger_result *result)
 {
+    assert(command->actor.len != 0 && command->approved_by.len == 0 && !ledger->undo.is_open);
     struct totals_slot totals = load_totals(ledger);
     struct adjustment_record record = {
         .is_set = command->kind == LEDGER_SET_STOCK,
@@ -276,10 +276,10 @@ static void close_pending(struct ledger *ledger, const struct adjustment_slot *s
     }
 }
 
-static void conclude(struct ledger *ledger, const struct adjustment_slot *slot,
-                     struct outcome outcome)
+static void conclude(struct ledger *ledger, struct adjustment_slot *slot, struct outcome outcome)
 {
     struct ledger_key key;
+    assert(slot->found);
     ledger_key_adjustment(&key, slot->number);
     struct ledger_key row;
     ledger_key_purge(&row, slot->record.purge_ms, LEDGER_KIND_ADJUSTMENT, ledger_key_bytes(&key));
@@ -288,6 +288,7 @@ static void conclude(struct ledger *ledger, const struct adjustment_slot *slot,
     }
     ledger_remove(ledger, &key, slot->hash);
     ledger_remove_row(ledger, &row);
+    slot->found = false;
 }
 
 static bool note_number(void *context, struct bytes key, struct bytes value)
@@ -299,55 +300,53 @@ static bool note_number(void *context, struct bytes key, struct bytes value)
     return true;
 }
 
-static void supersede(struct ledger *ledger, struct level level, struct adjustment_slot *slot,
-                      struct bytes actor)
+static void supersede(struct ledger *ledger, struct adjustment_slot *slot, struct bytes actor)
 {
     const struct ledger_command rejection = {.actor = actor,
                                              .reason = BYTES_LITERAL("COUNT_STALE")};
     struct ledger_key key;
-    ledger_tell_rejected(ledger, level.slot, &slot->record, &rejection);
+    ledger_record_rejection(ledger, &slot->record, &rejection);
     close_pending(ledger, slot, (struct outcome){.verdict = LEDGER_COUNT_STALE});
     slot->record.is_superseded = true;
     struct buffer *value = ledger_value(ledger);
     stored_adjustment_encode(&ledger->times, value, &slot->record);
     ledger_put(ledger, ledger_key_adjustment(&key, slot->number), &slot->hash, buffer_bytes(value),
-               NULL);
+               &slot->hash);
 }
 
-void ledger_supersede_pending(struct ledger *ledger, struct level level, int64_t time_ms,
-                              bool only_feed_rows, const struct ledger_command *command)
+void ledger_supersede_pending(struct ledger *ledger, const struct stock_slot *level,
+                              int64_t time_ms, bool only_feed_rows,
+                              const struct ledger_command *command)
 {
-    struct adjustment_slot slot = {
-        0}; /* the ledger's slot may hold the one that is being approved */
     struct buffer numbers = {0};
     struct ledger_key first;
     struct ledger_key end;
     if (!key_cache_has_prefix(
             ledger, &ledger->pending_keys, LEDGER_KIND_PENDING,
-            ledger_key_bytes(ledger_key_stock(&first, level.sku, level.warehouse)))) {
+            ledger_key_bytes(ledger_key_stock(&first, level->key.sku, level->key.warehouse)))) {
         return;
     }
-    ledger_key_pending(&first, level.sku, level.warehouse, 0);
-    ledger_key_pending(&end, level.sku, level.warehouse, UINT64_MAX);
+    ledger_key_pending(&first, level->key.sku, level->key.warehouse, 0);
+    ledger_key_pending(&end, level->key.sku, level->key.warehouse, UINT64_MAX);
     ledger_scan(ledger, LEDGER_KIND_PENDING, ledger_key_bytes(&first), ledger_key_bytes(&end),
                 note_number, &numbers);
     for (struct reader in = reader_of(buffer_bytes(&numbers)); reader_left(&in) > 0;) {
-        const struct adjustment_record *record = &load(ledger, read_u64(&in), &slot)->record;
+        struct adjustment_slot *slot = load(ledger, read_u64(&in));
+        const struct adjustment_record *record = &slot->record;
         ledger_touch(ledger, 1);
-        if (!slot.found) {
-            ledger_inconsistent(ledger, "pending adjustment %" PRIu64 " is missing", slot.number);
+        if (!slot->found) {
+            ledger_inconsistent(ledger, "pending adjustment %" PRIu64 " is missing", slot->number);
             break;
         }
         /* Of two with the same time, the one that was requested later wins. */
         bool is_older = adjustment_time_ms(record) < time_ms ||
                         (adjustment_time_ms(record) == time_ms &&
-                         (command->adjustment == 0 || slot.number < command->adjustment));
+                         (command->adjustment == 0 || slot->number < command->adjustment));
         if (is_older &&
             (!only_feed_rows || (record->given_ms != 0 && record->import_id.len != 0))) {
-            supersede(ledger, level, &slot, command->actor);
+            supersede(ledger, slot, command->actor);
         }
     }
-    buffer_free(&slot.bytes);
     buffer_free(&numbers);
 }
 
@@ -355,14 +354,14 @@ void ledger_end_adjustment(struct ledger *ledger, int64_t when_ms, struct bytes 
                            int64_t *bytes_left)
 {
     uint64_t number = 0;
-    const struct adjustment_slot *slot =
-        ledger_key_read_adjustment(id, &number) ? load(ledger, number, &ledger->adjustment) : NULL;
+    struct adjustment_slot *slot =
+        ledger_key_read_adjustment(id, &number) ? load(ledger, number) : NULL;
     if (slot == NULL || !slot->found || slot->record.purge_ms != when_ms) {
         ledger_inconsistent(
             ledger, "a purge row does not match the purge time of adjustment %" PRIu64, number);
         return;
     }
-    *bytes_left -= (int64_t)slot->bytes.len;
+    *bytes_left -= (int64_t)slot->stored_bytes;
     if (*bytes_left >= 0) {
         conclude(ledger, slot, (struct outcome){.verdict = LEDGER_NOT_APPROVED});
     }
@@ -388,19 +387,18 @@ struct approval {
     struct ledger *ledger;
     const struct ledger_command *command;
     struct ledger_result *result;
-    const struct adjustment_slot *slot;
+    struct adjustment_slot *slot;
     struct ledger_command requested; /* the SetStock or AdjustStock to execute */
     struct observation observation;  /* of a SetStock */
 };
 
-static struct stock_slot show_stock(struct approval *approval)
+static const struct stock_slot *show_stock(struct approval *approval)
 {
     const struct adjustment_record *record = &approval->slot->record;
-    const struct ledger_command level = {.sku = record->sku, .warehouse = record->warehouse};
-    struct stock_slot stock;
-    ledger_load_stock(approval->ledger, record->sku, record->warehouse, &stock);
-    ledger_result_stock(approval->result, &level, &stock);
-    return stock;
+    const struct ledger_command requested = {.sku = record->sku, .warehouse = record->warehouse};
+    const struct stock_slot *level = ledger_load_stock(approval->ledger, STOCK_KEY_OF(record));
+    ledger_result_stock(approval->result, &requested, level);
+    return level;
 }
 
 /* Works out the difference that an approved SetStock makes by now. */
@@ -408,10 +406,9 @@ static enum ledger_verdict check_set(struct approval *approval)
 {
     const struct adjustment_record *record = &approval->slot->record;
     struct observation *observation = &approval->observation;
-    struct stock_slot stock = show_stock(approval);
+    const struct stock_slot *level = show_stock(approval);
     observation->difference = record->change;
     if (record->from.index != 0) {
-        const struct level level = {record->sku, record->warehouse, &stock};
         const struct dated_range range = {
             .from = record->from, .time_ms = adjustment_time_ms(record), .net_of = record->net_of};
         struct dated_sums sums;
@@ -420,14 +417,14 @@ static enum ledger_verdict check_set(struct approval *approval)
         observation->difference -= sums.net;
         return approval->result->words == NULL ? LEDGER_OK : LEDGER_TIME_OUT_OF_RANGE;
     }
-    if (record->version == 0 ? stock.found : record->version < stock.record.counted_version) {
+    if (record->version == 0 ? level->found : record->version < level->record.counted_version) {
         approval->result->words =
             "the stock level was set or counted after this adjustment was requested; "
             "reject it, and request it again if it is still needed";
         return LEDGER_COUNT_STALE;
     }
     observation->time_ms = ledger_now_ms(approval->ledger);
-    observation->difference = observation_correction(observation, &stock.record);
+    observation->difference = observation_correction(observation, &level->record);
     return LEDGER_OK;
 }
 
@@ -474,7 +471,7 @@ void ledger_execute_approve_adjustment(struct ledger *ledger, const struct ledge
     struct approval approval = {.ledger = ledger,
                                 .command = command,
                                 .result = result,
-                                .slot = load(ledger, command->adjustment, &ledger->adjustment)};
+                                .slot = load(ledger, command->adjustment)};
     result->verdict = check_approval(&approval);
     if (!ledger_should_apply(ledger, result)) {
         if (approval.slot->found && approval.slot->record.is_superseded) {
@@ -498,12 +495,10 @@ void ledger_execute_approve_adjustment(struct ledger *ledger, const struct ledge
 void ledger_execute_reject_adjustment(struct ledger *ledger, const struct ledger_command *command,
                                       struct ledger_result *result)
 {
-    const struct adjustment_slot *slot = load(ledger, command->adjustment, &ledger->adjustment);
+    struct adjustment_slot *slot = load(ledger, command->adjustment);
     result->verdict = check_is_pending(slot, result);
     if (ledger_should_apply(ledger, result)) {
-        struct stock_slot stock;
-        ledger_load_stock(ledger, slot->record.sku, slot->record.warehouse, &stock);
-        ledger_tell_rejected(ledger, &stock, &slot->record, command);
+        ledger_record_rejection(ledger, &slot->record, command);
         conclude(ledger, slot,
                  (struct outcome){.verdict = LEDGER_NOT_APPROVED, .rejection = command});
     }

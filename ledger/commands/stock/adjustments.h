@@ -6,13 +6,6 @@
 
 #include "commands/stock/observation.h"
 
-/* Whether a change of on_hand exceeds the setting largest_adjustment. */
-static inline bool ledger_is_large_change(const struct ledger *ledger, int64_t change)
-{
-    int64_t maximum = ledger->settings.largest_adjustment;
-    return maximum != 0 && (change > maximum || -change > maximum);
-}
-
 /* Whether `actor` names the same person as the command's actor. From ledger version 4 on, names
  * that nobody has authenticated are compared without regard to case and surrounding spaces. */
 bool ledger_is_same_person(const struct ledger *ledger, const struct ledger_command *command,
@@ -27,8 +20,9 @@ void ledger_add_pending(struct ledger *ledger, const struct ledger_command *comm
                         struct ledger_result *result);
 /* Ends the stock level's pending adjustments up to the time of the command's observation. An
  * unchanged feed row ends only feed rows. */
-void ledger_supersede_pending(struct ledger *ledger, struct level level, int64_t time_ms,
-                              bool only_feed_rows, const struct ledger_command *command);
+void ledger_supersede_pending(struct ledger *ledger, const struct stock_slot *level,
+                              int64_t time_ms, bool only_feed_rows,
+                              const struct ledger_command *command);
 /* SetStock (stock_commands.c). `approved` has the time and difference of a pending one, or is NULL.
  */
 void ledger_set_stock(struct ledger *ledger, const struct ledger_command *command,

@@ -8,26 +8,28 @@
 
 #include "commands/admin/settings.h"
 #include "commands/command.h"
-#include "commands/stock/observation.h"
+#include "commands/stock/late_movement.h"
 
 /* Sellable units are what is left of on_hand, so they have no counter. */
-static void add_units(struct stock_change *change, enum ledger_condition condition, int64_t units)
+static void add_units(struct stock_quantities *change, enum ledger_condition condition,
+                      int64_t units)
 {
     change->damaged += condition == LEDGER_DAMAGED ? units : 0;
     change->inspection += condition == LEDGER_INSPECTION ? units : 0;
 }
 
-void ledger_receive_units(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                          struct stock_slot *slot, struct stock_change change)
+void ledger_post_arrival(struct ledger *ledger, struct posting arrival)
 {
-    const struct ledger_command *command = change.command;
-    assert(change.on_hand > 0);
-    add_units(&change, command->discard ? LEDGER_DAMAGED : command->condition, change.on_hand);
-    ledger_change_stock(ledger, sku, warehouse, slot, &change);
+    const struct ledger_command *command = arrival.command;
+    int64_t units = arrival.change.on_hand;
+    assert(units > 0 && !quantities_have_marks(arrival.change));
+    add_units(&arrival.change, command->discard ? LEDGER_DAMAGED : command->condition, units);
+    ledger_post(ledger, &arrival);
     if (command->discard) {
-        change.op = HISTORY_WRITE_OFF;
-        change.on_hand = change.damaged = -change.on_hand;
-        ledger_change_stock(ledger, sku, warehouse, slot, &change);
+        struct posting write_off = arrival;
+        write_off.op = HISTORY_WRITE_OFF;
+        write_off.change = (struct stock_quantities){.on_hand = -units, .damaged = -units};
+        ledger_post(ledger, &write_off);
     }
 }
 
@@ -40,15 +42,28 @@ static int64_t units_in(const struct stock_record *stock, enum ledger_condition 
                                             : stock_sellable(stock);
 }
 
-static enum ledger_verdict check(struct ledger *ledger, const struct ledger_command *command,
-                                 const struct stock_slot *slot, struct ledger_result *result)
+static struct posting posting_of(struct ledger *ledger, const struct ledger_command *command)
 {
+    struct posting posting = {.stock = ledger_load_stock(ledger, command_stock_key(command)),
+                              .op = command->discard ? HISTORY_WRITE_OFF : HISTORY_MARK,
+                              .change.on_hand = command->discard ? -command->quantity : 0,
+                              .command = command};
+    assert(command->discard == (command->condition == LEDGER_CONDITION_UNSPECIFIED));
+    add_units(&posting.change, command->from_condition, -command->quantity);
+    add_units(&posting.change, command->condition, command->quantity);
+    return posting;
+}
+
+static enum ledger_verdict check(struct ledger *ledger, const struct posting *posting,
+                                 struct ledger_result *result)
+{
+    const struct ledger_command *command = posting->command;
+    const struct stock_slot *slot = posting->stock;
     const struct stock_record *stock = &slot->record;
-    int64_t largest = ledger->settings.largest_adjustment;
     if (!slot->found) {
         return LEDGER_SKU_NOT_FOUND;
     }
-    if (command->discard && largest != 0 && command->quantity > largest) {
+    if (ledger_exceeds_adjustment_limit(ledger, posting)) {
         return ledger_exceeds_setting(ledger, result, LEDGER_SETTING_largest_adjustment);
     }
     if (command->discard && command->from_condition <= LEDGER_SELLABLE &&
@@ -67,26 +82,13 @@ static enum ledger_verdict check(struct ledger *ledger, const struct ledger_comm
     return LEDGER_OK;
 }
 
-static void apply(struct ledger *ledger, const struct ledger_command *command,
-                  struct stock_slot *slot)
-{
-    struct stock_change change = {.op = command->discard ? HISTORY_WRITE_OFF : HISTORY_MARK,
-                                  .on_hand = command->discard ? -command->quantity : 0,
-                                  .command = command};
-    assert(command->discard == (command->condition == LEDGER_CONDITION_UNSPECIFIED));
-    add_units(&change, command->from_condition, -command->quantity);
-    add_units(&change, command->condition, command->quantity);
-    ledger_change_stock(ledger, command->sku, ledger_warehouse(command->warehouse), slot, &change);
-}
-
 void ledger_execute_mark_stock(struct ledger *ledger, const struct ledger_command *command,
                                struct ledger_result *result)
 {
-    struct stock_slot stock;
-    ledger_load_stock(ledger, command->sku, ledger_warehouse(command->warehouse), &stock);
-    result->verdict = check(ledger, command, &stock, result);
+    const struct posting posting = posting_of(ledger, command);
+    result->verdict = check(ledger, &posting, result);
     if (ledger_should_apply(ledger, result)) {
-        apply(ledger, command, &stock);
+        ledger_post(ledger, &posting);
     }
-    ledger_result_stock(result, command, &stock);
+    ledger_result_stock(result, command, posting.stock);
 }

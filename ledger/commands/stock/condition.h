@@ -5,7 +5,7 @@
 #ifndef LEDGER_COMMANDS_STOCK_CONDITION_H
 #define LEDGER_COMMANDS_STOCK_CONDITION_H
 
-#include "commands/stock/stock.h"
+#include "commands/stock/posting.h"
 
 /* Where the command's units go, if `planned` is the default. */
 static inline uint32_t ledger_destination(const struct ledger_command *command, uint32_t planned)
@@ -13,10 +13,9 @@ static inline uint32_t ledger_destination(const struct ledger_command *command, 
     return command->has_destination ? ledger_warehouse(command->destination) : planned;
 }
 
-/* As ledger_change_stock, for a change that adds to on_hand. Units that are not sellable are marked
+/* As ledger_post, for a posting that adds to on_hand. Units that are not sellable are marked
  * in the same row, so they are never available. Discarded units arrive as damaged and are written
  * off in a second row. */
-void ledger_receive_units(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                          struct stock_slot *slot, struct stock_change change);
+void ledger_post_arrival(struct ledger *ledger, struct posting arrival);
 
 #endif

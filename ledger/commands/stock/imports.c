@@ -61,14 +61,15 @@ void ledger_save_import(struct ledger *ledger, struct import_slot *import)
 }
 
 struct imported_level_slot ledger_load_imported(struct ledger *ledger, int64_t tag,
-                                                struct level level)
+                                                const struct stock_slot *level)
 {
     struct imported_level_slot slot = {0};
     struct ledger_key key;
     struct bytes value;
     slot.found =
-        level.slot->found &&
-        ledger_get(ledger, ledger_key_imported(&key, tag, level.sku, level.warehouse), &value) &&
+        level->found &&
+        ledger_get(ledger, ledger_key_imported(&key, tag, level->key.sku, level->key.warehouse),
+                   &value) &&
         stored_imported_decode(&ledger->times, value, &slot.record, &ledger->error);
     if (slot.found) {
         slot.hash = ledger_record_hash(&key, value);
@@ -77,7 +78,7 @@ struct imported_level_slot ledger_load_imported(struct ledger *ledger, int64_t t
 }
 
 /* Also creates the import's own record. An import that is being purged records nothing more. */
-static void save_imported(struct ledger *ledger, int64_t tag, struct level level,
+static void save_imported(struct ledger *ledger, int64_t tag, const struct stock_slot *level,
                           const struct imported_level_slot *slot)
 {
     struct import_slot import;
@@ -87,7 +88,8 @@ static void save_imported(struct ledger *ledger, int64_t tag, struct level level
         return;
     }
     if (!import.found) {
-        import.record.purge_ms = ledger_retention_now_ms(ledger) + ledger->settings.order_retention;
+        import.record.purge_ms =
+            ledger_retention_now_ms(ledger) + ledger->state.settings.order_retention;
         ledger_save_import(ledger, &import);
         ledger_schedule_purge(ledger, LEDGER_KIND_IMPORT,
                               ledger_key_bytes(ledger_key_import(&key, tag)),
@@ -95,7 +97,7 @@ static void save_imported(struct ledger *ledger, int64_t tag, struct level level
     }
     struct buffer *value = ledger_value(ledger);
     stored_imported_encode(&ledger->times, value, &slot->record);
-    ledger_put(ledger, ledger_key_imported(&key, tag, level.sku, level.warehouse),
+    ledger_put(ledger, ledger_key_imported(&key, tag, level->key.sku, level->key.warehouse),
                slot->found ? &slot->hash : NULL, buffer_bytes(value), NULL);
 }
 
@@ -142,10 +144,10 @@ struct import_record ledger_import_of(struct ledger *ledger, const struct ledger
 
 /* A feed every few minutes would pile up records of rows that changed nothing. The next, newer
  * observation by an import removes such a record. */
-static void forget_unchanged(struct ledger *ledger, struct level level,
+static void forget_unchanged(struct ledger *ledger, const struct stock_slot *level,
                              const struct observation *observation)
 {
-    const struct stock_record *stock = &level.slot->record;
+    const struct stock_record *stock = &level->record;
     int64_t tag = stock->observed.import;
     if (tag == 0 || tag == observation->import || stock->observed.basis_ms == 0 ||
         observation->time_ms <= stock_newest_observed_ms(stock)) {
@@ -154,26 +156,26 @@ static void forget_unchanged(struct ledger *ledger, struct level level,
     struct imported_level_slot slot = ledger_load_imported(ledger, tag, level);
     struct ledger_key key;
     if (slot.found && slot.record.flags == IMPORTED_STOCK) {
-        ledger_remove(ledger, ledger_key_imported(&key, tag, level.sku, level.warehouse),
+        ledger_remove(ledger, ledger_key_imported(&key, tag, level->key.sku, level->key.warehouse),
                       slot.hash);
     }
 }
 
 void ledger_note_imported_stock(struct ledger *ledger, const struct ledger_command *command,
-                                struct level level, const struct observation *observation,
+                                const struct stock_slot *level,
+                                const struct observation *observation,
                                 struct imported_level_slot slot)
 {
-    const struct stock_record *stock = &level.slot->record;
+    const struct stock_record *stock = &level->record;
     struct imported_level *imported = &slot.record;
     forget_unchanged(ledger, level, observation);
     if ((imported->flags & IMPORTED_STOCK) == 0 || stock->observed.import != observation->import) {
         imported->flags = (imported->flags & ~IMPORTED_REVIVAL) | IMPORTED_STOCK;
         imported->from = ledger_next_row(ledger);
         imported->before = stock->observed;
-        imported->before.time_ms = level.slot->found ? stock_observed_ms(stock) : NEVER_OBSERVED_MS;
+        imported->before.time_ms = level->found ? stock_observed_ms(stock) : NEVER_OBSERVED_MS;
     }
-    if (!observation->is_feed || !level.slot->found ||
-        observation_correction(observation, stock) != 0) {
+    if (!observation->is_feed || !level->found || observation_correction(observation, stock) != 0) {
         imported->flags |= IMPORTED_CHANGE;
     }
     if (stock->retired && !observation->is_feed) {
@@ -185,13 +187,13 @@ void ledger_note_imported_stock(struct ledger *ledger, const struct ledger_comma
 }
 
 void ledger_note_imported_policy(struct ledger *ledger, const struct ledger_command *command,
-                                 struct level level)
+                                 struct stock_slot *level)
 {
     const bool is_set[STOCK_POLICIES] = {command->has_low_stock_threshold,
                                          command->has_safety_stock, command->has_backorder_limit};
     const int64_t values[STOCK_POLICIES] = {command->low_stock_threshold, command->safety_stock,
                                             command->backorder_limit};
-    struct stock_record *stock = &level.slot->record;
+    struct stock_record *stock = &level->record;
     int64_t tag = import_tag(command->import_id);
     struct imported_level_slot slot =
         tag != 0 ? ledger_load_imported(ledger, tag, level) : (struct imported_level_slot){0};

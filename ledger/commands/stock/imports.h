@@ -31,7 +31,7 @@ void ledger_load_import(struct ledger *ledger, int64_t tag, struct import_slot *
 void ledger_save_import(struct ledger *ledger, struct import_slot *import);
 /* The level's slot must be loaded: a stock level that does not exist has no such record. */
 struct imported_level_slot ledger_load_imported(struct ledger *ledger, int64_t tag,
-                                                struct level level);
+                                                const struct stock_slot *level);
 /* Appends the import's next level records to `records`, each as a key (bytes16) and a value
  * (bytes32). Returns their number. */
 uint32_t ledger_list_imported(struct ledger *ledger, const struct import_slot *import,
@@ -44,10 +44,11 @@ struct import_record ledger_import_of(struct ledger *ledger, const struct ledger
 /* Call these before the command changes the stock level. `slot` is what the import has recorded of
  * it so far. The second one also updates its tags. */
 void ledger_note_imported_stock(struct ledger *ledger, const struct ledger_command *command,
-                                struct level level, const struct observation *observation,
+                                const struct stock_slot *level,
+                                const struct observation *observation,
                                 struct imported_level_slot slot);
 void ledger_note_imported_policy(struct ledger *ledger, const struct ledger_command *command,
-                                 struct level level);
+                                 struct stock_slot *level);
 
 /* Updates a stored result for a retry of a command that has an import_id. */
 void import_update_replay(const struct import_record *import, const struct ledger_command *command,

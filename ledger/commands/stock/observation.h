@@ -9,7 +9,7 @@
 #define LEDGER_COMMANDS_STOCK_OBSERVATION_H
 
 #include "commands/stock/past.h"
-#include "commands/stock/stock.h"
+#include "commands/stock/posting.h"
 
 struct observation {
     int64_t time_ms;
@@ -18,6 +18,16 @@ struct observation {
     bool is_feed;
     int64_t import; /* its tag; 0: none */
 };
+
+static inline int64_t smaller(int64_t a, int64_t b)
+{
+    return a < b ? a : b;
+}
+
+static inline int64_t larger(int64_t a, int64_t b)
+{
+    return a > b ? a : b;
+}
 
 /* Whether as_of or occurred_at is too far ahead to mean now. Then the result gets a message. */
 bool ledger_has_future_time(const struct ledger *ledger, const struct ledger_command *command,
@@ -41,23 +51,12 @@ bool observation_is_stale(const struct observation *observation, const struct st
 int64_t observation_correction(const struct observation *observation,
                                const struct stock_record *stock);
 bool observation_overflows(const struct observation *observation, const struct stock_record *stock);
-/* Books the correction, creating the stock level if necessary, and ends the pending adjustments
- * that the observation supersedes. `row` has the op, command and id of the history row. */
-void ledger_observe(struct ledger *ledger, struct level level,
-                    const struct observation *observation, struct stock_change row);
+/* Posts the correction, creating the stock level if necessary, and ends the pending adjustments
+ * that the observation supersedes. The amounts of `correction` are filled in here. */
+void ledger_observe(struct ledger *ledger, const struct observation *observation,
+                    struct posting correction);
 
-/* Completes a correction: if too few units remain, the marks shrink, damaged first. */
-void correction_fit_marks(struct stock_change *correction, const struct stock_record *stock);
-
-/* Books a movement that occurred before now; ledger_change_stock calls it. */
-void ledger_book_late_movement(struct ledger *ledger, struct level level,
-                               const struct stock_change *movement);
-/* Whether the newest observation already reflects that so many units left at the command's
- * occurred_at. Then on_hand will not change, and the units need not be there. */
-bool ledger_departure_is_observed(const struct ledger *ledger, const struct ledger_command *command,
-                                  const struct stock_slot *stock, int64_t units);
-/* Withdraws the line's refusal for lack of stock if that is so. */
-void ledger_excuse_observed(const struct ledger *ledger, const struct ledger_command *command,
-                            struct summed_line *line, const struct stock_slot *stock);
+/* Completes a correction: if too few units remain, the marks shrink (base/quantities.h). */
+void correction_fit_marks(struct posting *correction);
 
 #endif

@@ -18,14 +18,6 @@ static const char TOO_MANY[] = "too many backdated movements and corrections wer
 /* Most observations are recent, so so many rows are tried from the end before a binary search. */
 enum { RECENT_ROWS = 16, SEARCH_LINES = 4 };
 
-static int64_t net_change(const struct history_record *row, int64_t net_of)
-{
-    return net_quantity(net_of, row->on_hand_after - row->on_hand_before,
-                        row->confirmed_after - row->confirmed_before,
-                        row->damaged_after - row->damaged_before + row->inspection_after -
-                            row->inspection_before);
-}
-
 static bool is_movement(const struct history_record *row)
 {
     return !history_op_is_correction(row->op) && row->on_hand_after != row->on_hand_before;
@@ -37,12 +29,10 @@ static void add_dated(struct dated_sums *sums, const struct dated_range *range,
                       const struct history_record *row)
 {
     bool is_approved = row->approved_by.len != 0 && range->approved_ms != 0;
-    int64_t net = net_change(row, range->net_of);
+    int64_t net = net_quantity(range->net_of, history_change(row));
     if (history_op_is_correction(row->op)) {
         sums->net += net;
-        sums->on_hand += row->on_hand_after - row->on_hand_before;
-        sums->damaged += row->damaged_after - row->damaged_before;
-        sums->inspection += row->inspection_after - row->inspection_before;
+        sums->corrections = quantities_add(sums->corrections, history_change(row));
     } else if (row->occurred_ms <= (is_approved ? range->approved_ms : range->time_ms)) {
         sums->net += net;
         sums->movements += net;
@@ -53,14 +43,15 @@ static void add_dated(struct dated_sums *sums, const struct dated_range *range,
 
 static bool is_within_bounds(const struct dated_sums *sums)
 {
-    return (llabs(sums->net) | llabs(sums->movements) | llabs(sums->on_hand) |
-            llabs(sums->damaged) | llabs(sums->inspection)) < LIMIT_EXPECTED / 2;
+#define X(name, unused) | llabs(sums->corrections.name)
+    return (llabs(sums->net) | llabs(sums->movements) STOCK_QUANTITIES(X, )) < LIMIT_EXPECTED / 2;
+#undef X
 }
 
-const char *ledger_sum_dated(struct ledger *ledger, struct level level, struct dated_range range,
-                             struct dated_sums *sums)
+const char *ledger_sum_dated(struct ledger *ledger, const struct stock_slot *level,
+                             struct dated_range range, struct dated_sums *sums)
 {
-    struct row_link at = level.slot->record.last_dated;
+    struct row_link at = level->record.last_dated;
     *sums = (struct dated_sums){0};
     for (uint32_t rows = 0; at.index != 0 && !row_is_before(at, range.from); rows++) {
         struct history_record row;
@@ -70,7 +61,8 @@ const char *ledger_sum_dated(struct ledger *ledger, struct level level, struct d
             return TOO_MANY;
         }
         ledger_touch(ledger, 1);
-        ledger_key_history(&key, level.sku, level.warehouse, (uint64_t)at.index, (uint32_t)at.sub);
+        ledger_key_history(&key, level->key.sku, level->key.warehouse, (uint64_t)at.index,
+                           (uint32_t)at.sub);
         if (!ledger_get(ledger, &key, &value) ||
             !stored_history_decode(&ledger->times, value, &row, &ledger->error)) {
             return PURGED;
@@ -113,15 +105,15 @@ static bool take_later_row(void *context, struct bytes key, struct bytes value)
     return --search->rows_left > 0;
 }
 
-static void scan_rows(struct ledger *ledger, struct level level, struct row_link from,
+static void scan_rows(struct ledger *ledger, const struct stock_slot *level, struct row_link from,
                       bool backward, store_visit visit, void *context)
 {
     const struct store_ops *ops = ledger->store.ops;
     struct ledger_key first;
     struct ledger_key end;
-    ledger_key_history(&first, level.sku, level.warehouse, (uint64_t)from.index,
+    ledger_key_history(&first, level->key.sku, level->key.warehouse, (uint64_t)from.index,
                        (uint32_t)from.sub);
-    ledger_key_history_end(&end, level.sku, level.warehouse);
+    ledger_key_history_end(&end, level->key.sku, level->key.warehouse);
     if (!ledger_failed(ledger)) {
         (backward ? ops->scan_back : ops->scan)(ledger->store.store, LEDGER_KIND_HISTORY,
                                                 ledger_key_bytes(&first), ledger_key_bytes(&end),
@@ -129,10 +121,10 @@ static void scan_rows(struct ledger *ledger, struct level level, struct row_link
     }
 }
 
-static const char *find_first_after(struct ledger *ledger, struct level level, int64_t time_ms,
-                                    struct row_search *search)
+static const char *find_first_after(struct ledger *ledger, const struct stock_slot *level,
+                                    int64_t time_ms, struct row_search *search)
 {
-    const struct stock_record *stock = &level.slot->record;
+    const struct stock_record *stock = &level->record;
     int64_t purged_ms = ledger->trimmed.last_ms;
     *search = (struct row_search){.ledger = ledger, .time_ms = time_ms, .rows_left = RECENT_ROWS};
     if (stock->updated_ms <= time_ms) {
@@ -145,7 +137,7 @@ static const char *find_first_after(struct ledger *ledger, struct level level, i
     scan_rows(ledger, level, (struct row_link){0}, true, take_later_row, search);
     if (search->rows_left == 0 && !ledger_failed(ledger)) {
         struct time_place place = ledger_time_place(ledger, time_ms + 1);
-        ledger_place_in_stock(ledger, level.sku, level.warehouse, &place, &ledger->error);
+        ledger_place_in_stock(ledger, level->key.sku, level->key.warehouse, &place, &ledger->error);
         search->rows_left = 1;
         scan_rows(ledger, level, (struct row_link){(int64_t)place.before + 1, 0}, false,
                   take_later_row, search);
@@ -153,22 +145,20 @@ static const char *find_first_after(struct ledger *ledger, struct level level, i
     return search->at.index != 0 && !search->row.has_available ? TOO_OLD : NULL;
 }
 
-const char *ledger_expected_at(struct ledger *ledger, struct level level, int64_t time_ms,
-                               int64_t net_of, int64_t *expected)
+const char *ledger_expected_at(struct ledger *ledger, const struct stock_slot *level,
+                               int64_t time_ms, int64_t net_of, int64_t *expected)
 {
-    const struct stock_record *stock = &level.slot->record;
+    const struct stock_record *stock = &level->record;
     struct row_search first;
     struct dated_sums sums;
     const char *unknown = find_first_after(ledger, level, time_ms, &first);
-    *expected = net_quantity(net_of, stock->on_hand, stock->confirmed, stock_unsellable(stock));
+    *expected = net_quantity(net_of, stock_quantities_of(stock));
     if (unknown != NULL || first.at.index == 0) {
         return unknown;
     }
     const struct dated_range range = {.from = first.at, .time_ms = time_ms, .net_of = net_of};
     unknown = ledger_sum_dated(ledger, level, range, &sums);
-    *expected =
-        sums.net + net_quantity(net_of, first.row.on_hand_before, first.row.confirmed_before,
-                                first.row.damaged_before + first.row.inspection_before);
+    *expected = sums.net + net_quantity(net_of, history_before(&first.row));
     return unknown;
 }
 
@@ -195,8 +185,9 @@ static bool find_ordinary(void *context, struct bytes key, struct bytes value)
     return !search->found && search->rows < LIMIT_DATED_ROWS;
 }
 
-const char *ledger_moved_between(struct ledger *ledger, struct level level, int64_t time_ms,
-                                 struct row_link from, int64_t until_ms, bool *moved)
+const char *ledger_moved_between(struct ledger *ledger, const struct stock_slot *level,
+                                 int64_t time_ms, struct row_link from, int64_t until_ms,
+                                 bool *moved)
 {
     struct movement_search search = {.ledger = ledger, .until_ms = until_ms};
     struct row_search first;

@@ -4,6 +4,8 @@
  * SetPolicy keeps the values that it does not specify. A retired SKU is not sold or listed until
  * SetStock revives it; existing holds stay.
  */
+#include <assert.h>
+
 #include "commands/command.h"
 #include "commands/stock/imports.h"
 
@@ -12,8 +14,8 @@ static void apply(struct ledger *ledger, const struct ledger_command *command,
 {
     struct stock_record *stock = &slot->record;
     const struct stock_record before = *stock;
-    uint32_t warehouse = ledger_warehouse(command->warehouse);
-    ledger_note_imported_policy(ledger, command, (struct level){command->sku, warehouse, slot});
+    assert(slot->found);
+    ledger_note_imported_policy(ledger, command, slot);
     stock->retired = stock->retired || command->kind == LEDGER_RETIRE_SKU;
     if (command->has_low_stock_threshold) {
         stock->low_stock_threshold = command->low_stock_threshold;
@@ -25,25 +27,23 @@ static void apply(struct ledger *ledger, const struct ledger_command *command,
         stock->backorder_limit = command->backorder_limit;
     }
     if (stock->retired != before.retired || !stock_has_same_policies(stock, &before)) {
-        ledger_record_edit(ledger, command->sku, warehouse, slot, &before,
-                           &(struct stock_change){.command = command});
+        ledger_record_edit(ledger, slot, &before, command, false);
     } else if (memcmp(stock->policy_import, before.policy_import, sizeof before.policy_import) !=
                0) {
-        ledger_store_stock(ledger, command->sku, warehouse, slot);
+        ledger_store_stock(ledger, slot);
     }
 }
 
 void ledger_execute_set_policy(struct ledger *ledger, const struct ledger_command *command,
                                struct ledger_result *result)
 {
-    struct stock_slot stock;
-    ledger_load_stock(ledger, command->sku, ledger_warehouse(command->warehouse), &stock);
-    result->verdict = !stock.found                                  ? LEDGER_SKU_NOT_FOUND
+    struct stock_slot *stock = ledger_load_stock(ledger, command_stock_key(command));
+    result->verdict = !stock->found                                 ? LEDGER_SKU_NOT_FOUND
                       : ledger_import_of(ledger, command).is_undone ? LEDGER_IMPORT_UNDONE
                                                                     : LEDGER_OK;
     if (ledger_should_apply(ledger, result)) {
-        apply(ledger, command, &stock);
-        ledger_result_stock(result, command, &stock);
+        apply(ledger, command, stock);
+        ledger_result_stock(result, command, stock);
     }
 }
 

@@ -6,6 +6,7 @@
  * The result shows the stock level after a refusal too, so that a client sees what it conflicted
  * with.
  */
+#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -13,43 +14,39 @@
 #include "commands/command.h"
 #include "commands/stock/adjustments.h"
 #include "commands/stock/imports.h"
+#include "commands/stock/late_movement.h"
 
 struct stock_command {
     struct ledger *ledger;
     const struct ledger_command *command;
     struct ledger_result *result;
-    uint32_t warehouse;
-    struct stock_slot stock;
-    int64_t change;                      /* of on_hand */
+    struct posting posting;              /* for a SetStock, the check fills in the amount */
     struct observation observation;      /* of a SetStock */
     struct imported_level_slot imported; /* of a SetStock that belongs to an import */
 };
 
-static void begin(struct stock_command *context, struct ledger *ledger,
-                  const struct ledger_command *command, struct ledger_result *result)
+static struct stock_command begin(struct ledger *ledger, const struct ledger_command *command,
+                                  enum history_op op, struct ledger_result *result)
 {
-    *context = (struct stock_command){.ledger = ledger,
-                                      .command = command,
-                                      .result = result,
-                                      .warehouse = ledger_warehouse(command->warehouse)};
-    ledger_load_stock(ledger, command->sku, context->warehouse, &context->stock);
-}
-
-static struct level level_of(struct stock_command *context)
-{
-    return (struct level){context->command->sku, context->warehouse, &context->stock};
+    return (struct stock_command){
+        .ledger = ledger,
+        .command = command,
+        .result = result,
+        .posting = {.stock = ledger_load_stock(ledger, command_stock_key(command)),
+                    .op = op,
+                    .command = command}};
 }
 
 static bool has_other_version(const struct stock_command *context)
 {
     return context->command->has_expected_version &&
-           context->command->expected_version != context->stock.record.version;
+           context->command->expected_version != context->posting.stock->record.version;
 }
 
 static bool is_large(const struct stock_command *context)
 {
     return context->command->approved_by.len == 0 &&
-           ledger_is_large_change(context->ledger, context->change);
+           ledger_exceeds_adjustment_limit(context->ledger, &context->posting);
 }
 
 /* Combines the size limit with the verdict on the quantities. */
@@ -59,7 +56,7 @@ static enum ledger_verdict check_size(struct stock_command *context, enum ledger
     if (!is_large(context)) {
         return quantities;
     }
-    if (ledger->settings.larger_adjustments_wait == 0) {
+    if (ledger->state.settings.larger_adjustments_wait == 0) {
         return ledger_exceeds_setting(ledger, context->result, LEDGER_SETTING_largest_adjustment);
     }
     return quantities != LEDGER_OK
@@ -70,13 +67,13 @@ static enum ledger_verdict check_size(struct stock_command *context, enum ledger
 static void finish(struct stock_command *context)
 {
     if (context->result->verdict == LEDGER_AWAITS_APPROVAL) {
-        ledger_add_pending(context->ledger, context->command, &context->stock.record,
+        ledger_add_pending(context->ledger, context->command, &context->posting.stock->record,
                            context->command->kind == LEDGER_SET_STOCK
                                ? context->observation.difference
-                               : context->change,
+                               : context->posting.change.on_hand,
                            context->result);
     }
-    ledger_result_stock(context->result, context->command, &context->stock);
+    ledger_result_stock(context->result, context->command, context->posting.stock);
 }
 
 /* ---- SetStock ---- */
@@ -85,10 +82,11 @@ static void finish(struct stock_command *context)
  * time is recorded anyway, as a count is. */
 static bool is_below_reserved(const struct stock_command *set)
 {
-    const struct stock_record *stock = &set->stock.record;
-    int64_t sellable = stock_sellable(stock) + set->change;
-    return set->change != 0 && (sellable > 0 ? sellable : 0) < stock->reserved &&
-           !set->command->force && set->command->as_of_ms == 0;
+    const struct stock_record *stock = &set->posting.stock->record;
+    int64_t change = set->posting.change.on_hand;
+    int64_t sellable = stock_sellable(stock) + change;
+    return change != 0 && (sellable > 0 ? sellable : 0) < stock->reserved && !set->command->force &&
+           set->command->as_of_ms == 0;
 }
 
 static bool is_known_feed_row(const struct stock_command *set)
@@ -102,7 +100,7 @@ static enum ledger_verdict check_set(struct stock_command *set, const struct obs
 {
     struct ledger *ledger = set->ledger;
     const struct ledger_command *command = set->command;
-    const struct stock_record *stock = &set->stock.record;
+    const struct stock_record *stock = &set->posting.stock->record;
     struct observation *observation = &set->observation;
     *observation =
         approved != NULL
@@ -115,7 +113,7 @@ static enum ledger_verdict check_set(struct stock_command *set, const struct obs
         return LEDGER_IMPORT_UNDONE;
     }
     if (observation->import != 0) {
-        set->imported = ledger_load_imported(ledger, observation->import, level_of(set));
+        set->imported = ledger_load_imported(ledger, observation->import, set->posting.stock);
     }
     if (observation->is_feed && approved == NULL && is_known_feed_row(set)) {
         set->result->replayed = true;
@@ -130,7 +128,7 @@ static enum ledger_verdict check_set(struct stock_command *set, const struct obs
     }
     if (approved == NULL) {
         int64_t expected;
-        set->result->words = ledger_expected_at(ledger, level_of(set), observation->time_ms,
+        set->result->words = ledger_expected_at(ledger, set->posting.stock, observation->time_ms,
                                                 observation->net_of, &expected);
         if (set->result->words != NULL) {
             return LEDGER_TIME_OUT_OF_RANGE;
@@ -140,33 +138,31 @@ static enum ledger_verdict check_set(struct stock_command *set, const struct obs
     if (observation_overflows(observation, stock)) {
         return LEDGER_OVERFLOW;
     }
-    set->change = observation_correction(observation, stock);
+    set->posting.change.on_hand = observation_correction(observation, stock);
     return check_size(set, is_below_reserved(set) ? LEDGER_BELOW_RESERVED : LEDGER_OK);
 }
 
 static void apply_set(struct stock_command *set)
 {
     struct ledger *ledger = set->ledger;
-    struct stock_slot *stock = &set->stock;
+    struct stock_slot *stock = set->posting.stock;
+    int64_t change = set->posting.change.on_hand;
+    assert(!is_large(set) && !has_other_version(set));
     if (set->observation.import != 0) {
-        ledger_note_imported_stock(ledger, set->command, level_of(set), &set->observation,
-                                   set->imported);
+        ledger_note_imported_stock(ledger, set->command, stock, &set->observation, set->imported);
     }
     if (stock->record.retired && !set->observation.is_feed) {
         const struct stock_record before = stock->record;
-        const struct stock_change revival = {.command = set->command,
-                                             .more_comes = set->change != 0};
         stock->record.retired = false;
-        ledger_record_edit(ledger, set->command->sku, set->warehouse, stock, &before, &revival);
+        ledger_record_edit(ledger, stock, &before, set->command, change != 0);
     }
-    ledger_observe(ledger, level_of(set), &set->observation,
-                   (struct stock_change){.op = HISTORY_SET, .command = set->command});
-    set->result->correction = ledger_has(ledger, FEATURE_OBSERVATIONS) ? set->change : 0;
-    if (set->change != set->observation.difference) {
+    ledger_observe(ledger, &set->observation, set->posting);
+    set->result->correction = ledger_has(ledger, FEATURE_OBSERVATIONS) ? change : 0;
+    if (change != set->observation.difference) {
         snprintf(ledger->words, sizeof ledger->words,
                  "more units have left since the observation than it found, so on_hand is 0 "
                  "instead of %" PRId64,
-                 set->observation.difference - set->change);
+                 set->observation.difference - change);
         set->result->words = ledger->words;
     }
 }
@@ -174,9 +170,8 @@ static void apply_set(struct stock_command *set)
 void ledger_set_stock(struct ledger *ledger, const struct ledger_command *command,
                       const struct observation *approved, struct ledger_result *result)
 {
-    struct stock_command set;
-    begin(&set, ledger, command, result);
-    result->existed = command->import_id.len != 0 && set.stock.found;
+    struct stock_command set = begin(ledger, command, HISTORY_SET, result);
+    result->existed = command->import_id.len != 0 && set.posting.stock->found;
     result->verdict = check_set(&set, approved);
     if (ledger_should_apply(ledger, result)) {
         apply_set(&set);
@@ -194,17 +189,17 @@ void ledger_execute_set_stock(struct ledger *ledger, const struct ledger_command
 
 static enum ledger_verdict check_adjust(struct stock_command *adjust)
 {
-    const struct stock_record *stock = &adjust->stock.record;
-    int64_t change = adjust->command->quantity;
-    if (!adjust->stock.found) {
+    const struct stock_record *stock = &adjust->posting.stock->record;
+    int64_t change = adjust->posting.change.on_hand;
+    if (!adjust->posting.stock->found) {
         return LEDGER_SKU_NOT_FOUND;
     }
     if (has_other_version(adjust)) {
         return LEDGER_VERSION_MISMATCH;
     }
-    adjust->change = change;
     if (change < 0 && -change > stock_sellable(stock) - stock->reserved &&
-        !ledger_departure_is_observed(adjust->ledger, adjust->command, &adjust->stock, -change)) {
+        !ledger_departure_is_observed(adjust->ledger, adjust->command, adjust->posting.stock,
+                                      -change)) {
         return check_size(adjust, LEDGER_INSUFFICIENT_STOCK);
     }
     return check_size(adjust,
@@ -214,13 +209,11 @@ static enum ledger_verdict check_adjust(struct stock_command *adjust)
 void ledger_execute_adjust_stock(struct ledger *ledger, const struct ledger_command *command,
                                  struct ledger_result *result)
 {
-    struct stock_command adjust;
-    begin(&adjust, ledger, command, result);
+    struct stock_command adjust = begin(ledger, command, HISTORY_ADJUST, result);
+    adjust.posting.change.on_hand = command->quantity;
     result->verdict = check_adjust(&adjust);
     if (ledger_should_apply(ledger, result)) {
-        const struct stock_change change = {
-            .op = HISTORY_ADJUST, .on_hand = adjust.change, .command = command};
-        ledger_change_stock(ledger, command->sku, adjust.warehouse, &adjust.stock, &change);
+        ledger_post(ledger, &adjust.posting);
     }
     finish(&adjust);
 }

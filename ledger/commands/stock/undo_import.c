@@ -5,7 +5,10 @@
  * observed again is left alone and listed in the result. A command handles a bounded number of
  * stock levels, and the import's record has the place to go on from.
  */
+#include <assert.h>
+
 #include "commands/command.h"
+#include "commands/command_lines.h"
 #include "commands/stock/imports.h"
 
 /* Imports that were undone while a later one covered them are withdrawn together with that one. */
@@ -19,7 +22,7 @@ struct undo {
 };
 
 /* What an import recorded of the stock level, if it was undone and the record has this flag. */
-static bool load_undone(struct ledger *ledger, int64_t tag, struct level level, int64_t flag,
+static bool load_undone(struct ledger *ledger, int64_t tag, struct stock_slot *level, int64_t flag,
                         struct imported_level *imported)
 {
     struct import_slot import;
@@ -34,10 +37,10 @@ static bool load_undone(struct ledger *ledger, int64_t tag, struct level level, 
     return (imported->flags & flag) != 0;
 }
 
-static void restore_policies(struct undo *undo, struct level level,
+static void restore_policies(struct undo *undo, struct stock_slot *level,
                              const struct imported_level *imported)
 {
-    struct stock_record *stock = &level.slot->record;
+    struct stock_record *stock = &level->record;
     for (int i = 0; i < STOCK_POLICIES; i++) {
         struct imported_level earlier = *imported;
         bool restores = (imported->flags & IMPORTED_POLICY << i) != 0 &&
@@ -53,10 +56,11 @@ static void restore_policies(struct undo *undo, struct level level,
 
 /* Works out the correction, and restores what the stock level remembers. Changes nothing unless it
  * returns LEDGER_OK. */
-static enum ledger_verdict withdraw(struct undo *undo, struct level level,
-                                    struct imported_level imported, struct stock_change *correction)
+static enum ledger_verdict withdraw(struct undo *undo, struct imported_level imported,
+                                    struct posting *correction)
 {
-    struct stock_record *stock = &level.slot->record;
+    struct stock_slot *level = correction->stock;
+    struct stock_record *stock = &level->record;
     struct imported_level earlier;
     struct dated_sums sums;
     if (stock->observed.import != undo->import.tag) {
@@ -79,92 +83,84 @@ static enum ledger_verdict withdraw(struct undo *undo, struct level level,
     if (ledger_sum_dated(undo->ledger, level, range, &sums) != NULL) {
         return LEDGER_TIME_OUT_OF_RANGE;
     }
-    const struct observation restored = {.difference = -sums.on_hand - sums.movements};
+    const struct observation restored = {.difference = -sums.corrections.on_hand - sums.movements};
     if (observation_overflows(&restored, stock)) {
         return LEDGER_OVERFLOW;
     }
-    correction->on_hand = observation_correction(&restored, stock);
-    correction->damaged = sums.damaged < 0 ? -sums.damaged : 0;
-    correction->inspection = sums.inspection < 0 ? -sums.inspection : 0;
-    correction_fit_marks(correction, stock);
+    correction->change.on_hand = observation_correction(&restored, stock);
+#define X(name, unused) correction->change.name = larger(-sums.corrections.name, 0);
+    STOCK_MARKS(X, )
+#undef X
+    correction_fit_marks(correction);
     stock->observed = *before;
-    if (correction->on_hand != restored.difference) {
-        stock->observed.shortfall = correction->on_hand - restored.difference;
+    if (correction->change.on_hand != restored.difference) {
+        stock->observed.shortfall = correction->change.on_hand - restored.difference;
         stock->observed.shortfall_ms = ledger_now_ms(undo->ledger);
     }
     stock->retired = stock->retired || (imported.flags & IMPORTED_REVIVAL) != 0;
     return LEDGER_OK;
 }
 
-static void list_skipped(struct undo *undo, struct level level, int64_t imported,
-                         enum ledger_verdict reason)
-{
-    struct failed_lines *failed = &undo->ledger->failed;
-    uint32_t *count = &undo->result->failed_line_count;
-    failed->items = array_grow(failed->items, &failed->capacity, *count + 1, sizeof *failed->items);
-    failed->items[(*count)++] = (struct ledger_failed_line){level.sku, level.warehouse, imported,
-                                                            level.slot->record.on_hand, reason};
-    undo->result->failed_lines = failed->items;
-}
-
 /* Policies and retirement have a history row each. */
-static void save_edits(struct undo *undo, struct level level, const struct stock_record *before,
-                       bool more_comes)
+static void save_edits(struct undo *undo, struct stock_slot *level,
+                       const struct stock_record *before, bool more_comes)
 {
-    struct stock_record *stock = &level.slot->record;
+    struct stock_record *stock = &level->record;
     bool retires = stock->retired != before->retired;
-    struct stock_change edit = {.command = undo->command, .more_comes = more_comes || retires};
+    assert(stock->retired || !before->retired); /* an undo never revives a SKU */
     stock->retired = before->retired;
     if (!stock_has_same_policies(stock, before)) {
-        ledger_record_edit(undo->ledger, level.sku, level.warehouse, level.slot, before, &edit);
+        ledger_record_edit(undo->ledger, level, before, undo->command, more_comes || retires);
     }
     if (retires) {
         const struct stock_record active = *stock;
         stock->retired = true;
-        edit.more_comes = more_comes;
-        ledger_record_edit(undo->ledger, level.sku, level.warehouse, level.slot, &active, &edit);
+        ledger_record_edit(undo->ledger, level, &active, undo->command, more_comes);
     }
 }
 
 static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
 {
     struct ledger *ledger = undo->ledger;
-    struct stock_slot slot = {0};
-    struct level level = {.slot = &slot};
+    struct stock_key named;
     int64_t tag;
     ledger_touch(ledger, 2);
-    if (ledger_key_read_imported(key, &tag, &level.sku, &level.warehouse)) {
-        ledger_load_stock(ledger, level.sku, level.warehouse, &slot);
-    }
-    if (!slot.found) {
+    struct stock_slot *level = ledger_key_read_imported(key, &tag, &named.sku, &named.warehouse)
+                                   ? ledger_load_stock(ledger, named)
+                                   : NULL;
+    if (level == NULL || !level->found) {
         ledger_inconsistent(ledger, "an import names a stock level that does not exist");
         return;
     }
-    const struct stock_record before = slot.record;
+    const struct stock_record before = level->record;
     struct imported_level imported;
     if (!stored_imported_decode(&ledger->times, value, &imported, &ledger->error)) {
         return;
     }
-    struct stock_change correction = {
-        .op = HISTORY_CORRECTION, .command = undo->command, .occurred_ms = ledger_now_ms(ledger)};
-    enum ledger_verdict verdict = (imported.flags & IMPORTED_STOCK) != 0
-                                      ? withdraw(undo, level, imported, &correction)
-                                      : LEDGER_OK;
-    bool corrects = (correction.on_hand | correction.damaged | correction.inspection) != 0;
+    struct posting correction = {.stock = level,
+                                 .op = HISTORY_CORRECTION,
+                                 .command = undo->command,
+                                 .occurred_ms = ledger_now_ms(ledger)};
+    enum ledger_verdict verdict =
+        (imported.flags & IMPORTED_STOCK) != 0 ? withdraw(undo, imported, &correction) : LEDGER_OK;
+    bool corrects = !quantities_are_zero(correction.change);
     restore_policies(undo, level, &imported);
     save_edits(undo, level, &before, corrects);
-    if (correction.on_hand != 0) {
+    if (correction.change.on_hand != 0) {
         /* A count from before ledger version 4 would apply the same difference again. */
-        ledger_note_counted(ledger, &slot, true);
+        ledger_note_counted(ledger, level, true);
     }
     if (corrects) {
-        ledger_change_stock(ledger, level.sku, level.warehouse, &slot, &correction);
+        ledger_post(ledger, &correction);
     } else {
-        ledger_store_stock(ledger, level.sku, level.warehouse, &slot);
+        ledger_store_stock(ledger, level);
     }
     /* A feed row that changed nothing is not worth reporting. */
     if (verdict != LEDGER_OK && (imported.flags & IMPORTED_CHANGE) != 0) {
-        list_skipped(undo, level, imported.quantity, verdict);
+        ledger_add_failed_line(ledger, undo->result,
+                               (struct ledger_failed_line){named.sku, named.warehouse,
+                                                           imported.quantity, level->record.on_hand,
+                                                           verdict});
         undo->import.record.undo.skipped++;
     } else if (corrects || imported.flags != IMPORTED_STOCK) {
         undo->import.record.undo.restored++;
@@ -176,6 +172,7 @@ static void apply(struct undo *undo)
     struct ledger *ledger = undo->ledger;
     struct buffer *records = &ledger->due; /* the result's lines view it */
     uint32_t touched_before = ledger->touched;
+    assert(undo->import.found && !undo->import.record.is_purging);
     buffer_clear(records);
     ledger_list_imported(ledger, &undo->import, LIMIT_UNDONE_LEVELS + 1, records);
     undo->import.record.is_undone = true;

@@ -24,24 +24,29 @@ struct shipment {
     struct ledger_result *result;
     struct transfer_slot *transfer;
     struct line_set *lines;
-    struct stock_slot *sources; /* parallel to lines */
 };
 
-static void load_transfer(struct ledger *ledger, struct bytes id, struct transfer_slot *transfer)
+static struct transfer_slot *load_transfer(struct ledger *ledger, struct bytes id)
 {
     struct ledger_key key;
     struct bytes value;
-    transfer->record = (struct transfer_record){0};
-    transfer->found = ledger_get(ledger, ledger_key_transfer(&key, id), &value);
-    if (transfer->found) {
-        buffer_clear(&transfer->bytes);
-        buffer_append_bytes(&transfer->bytes, value);
-        transfer->hash = ledger_record_hash(&key, value);
-        transfer->found =
-            stored_transfer_decode(&ledger->times, buffer_bytes(&transfer->bytes),
-                                   &transfer->record, &transfer->lines, &ledger->error);
-        ledger_touch(ledger, transfer->record.line_count);
+    struct cache_entry entry = record_cache_entry(&ledger->cache, ledger_key_transfer(&key, id),
+                                                  sizeof(struct transfer_slot));
+    struct transfer_slot *transfer = entry.slot;
+    struct transfer_record *record = &transfer->record;
+    if (entry.is_new && ledger_get_copy(ledger, &key, &value, &transfer->hash) &&
+        stored_transfer_decode(&ledger->times, value, record, &ledger->decoded_transfer_lines,
+                               &ledger->error)) {
+        size_t bytes = record->line_count * sizeof *transfer->lines;
+        transfer->lines = record_cache_allocate(&ledger->cache, bytes);
+        for (uint32_t i = 0; i < record->line_count; i++) {
+            transfer->lines[i] = record->lines[i];
+        }
+        record->lines = transfer->lines;
+        transfer->found = true;
+        ledger_touch(ledger, record->line_count);
     }
+    return transfer;
 }
 
 /* Keeps a closed transfer in place of any earlier one with its id. */
@@ -53,12 +58,12 @@ static void keep_closed(struct ledger *ledger, struct bytes id, struct transfer_
     struct bytes value;
     ledger_key_of(&key, LEDGER_KIND_CLOSED_TRANSFER, id);
     if (ledger_get(ledger, &key, &value) &&
-        transfer_record_decode(value, &earlier, &ledger->query_transfer_lines, &ledger->error)) {
+        transfer_record_decode(value, &earlier, &ledger->decoded_transfer_lines, &ledger->error)) {
         ledger_key_purge(&purge, earlier.purge_ms, LEDGER_KIND_CLOSED_TRANSFER, id);
         ledger_remove_row(ledger, &purge);
     }
     transfer->closed_ms = ledger_now_ms(ledger);
-    transfer->purge_ms = ledger_retention_now_ms(ledger) + ledger->settings.order_retention;
+    transfer->purge_ms = ledger_retention_now_ms(ledger) + ledger->state.settings.order_retention;
     struct buffer *encoded = ledger_value(ledger);
     stored_transfer_encode(&ledger->times, encoded, transfer);
     ledger_overwrite(ledger, &key, buffer_bytes(encoded));
@@ -73,22 +78,25 @@ static void save_transfer(struct ledger *ledger, struct bytes id, struct transfe
     uint32_t kept = 0;
     record->has_progress = ledger_has(ledger, FEATURE_TRANSFER_PROGRESS);
     for (uint32_t i = 0; i < record->line_count; i++) {
-        in_transit = in_transit || transfer->lines.items[i].quantity > 0;
-        if (record->has_progress || transfer->lines.items[i].quantity > 0) {
-            transfer->lines.items[kept++] = transfer->lines.items[i];
+        in_transit = in_transit || transfer->lines[i].quantity > 0;
+        if (record->has_progress || transfer->lines[i].quantity > 0) {
+            transfer->lines[kept++] = transfer->lines[i];
         }
     }
-    record->lines = transfer->lines.items;
+    record->lines = transfer->lines;
     record->line_count = kept;
     ledger_key_transfer(&key, id);
     if (in_transit) {
         struct buffer *value = ledger_value(ledger);
         stored_transfer_encode(&ledger->times, value, record);
         ledger_put(ledger, &key, transfer->found ? &transfer->hash : NULL, buffer_bytes(value),
-                   NULL);
+                   &transfer->hash);
+        transfer->found = true;
         return;
     }
+    assert(transfer->found); /* a new transfer has units in transit */
     ledger_remove(ledger, &key, transfer->hash);
+    transfer->found = false;
     if (record->has_progress) {
         keep_closed(ledger, id, record);
     }
@@ -98,9 +106,8 @@ static void save_transfer(struct ledger *ledger, struct bytes id, struct transfe
 static struct shipment begin(struct ledger *ledger, const struct ledger_command *command,
                              struct ledger_result *result)
 {
-    struct transfer_slot *transfer = &ledger->transfer;
+    struct transfer_slot *transfer = load_transfer(ledger, command->transfer_id);
     struct line_set *lines = ledger_command_lines(ledger, command);
-    load_transfer(ledger, command->transfer_id, transfer);
     if (lines->count == 0 && transfer->found) {
         line_set_start(lines, transfer->record.line_count);
         for (uint32_t i = 0; i < transfer->record.line_count; i++) {
@@ -110,8 +117,7 @@ static struct shipment begin(struct ledger *ledger, const struct ledger_command 
             }
         }
     }
-    return (struct shipment){ledger,   command, result,
-                             transfer, lines,   ledger_stock_slots(ledger, lines)};
+    return (struct shipment){ledger, command, result, transfer, lines};
 }
 
 static enum ledger_verdict refuse_unknown(struct shipment *shipment)
@@ -120,50 +126,43 @@ static enum ledger_verdict refuse_unknown(struct shipment *shipment)
     return LEDGER_TRANSFER_STATE;
 }
 
-static struct stock_change movement(const struct shipment *shipment, enum history_op op,
-                                    int64_t on_hand)
+static struct posting movement(const struct shipment *shipment, struct stock_key level,
+                               enum history_op op, int64_t units)
 {
-    return (struct stock_change){.op = op,
-                                 .on_hand = on_hand,
-                                 .order_id = shipment->command->transfer_id,
-                                 .command = shipment->command};
+    return (struct posting){.stock = ledger_load_stock(shipment->ledger, level),
+                            .op = op,
+                            .change.on_hand = units,
+                            .document = shipment->command->transfer_id,
+                            .command = shipment->command};
 }
 
-static void change_source(struct shipment *shipment, uint32_t i, enum history_op op, int64_t units)
+static void change_source(struct shipment *shipment, const struct summed_line *line,
+                          enum history_op op, int64_t units)
 {
-    const struct summed_line *line = &shipment->lines->items[i];
-    const struct stock_change change = movement(shipment, op, units);
+    assert(line->reason == LEDGER_VERDICT_UNSPECIFIED && units != 0);
     if (!shipment->transfer->record.from_outside) {
-        ledger_change_stock(shipment->ledger, line->sku, line->warehouse, &shipment->sources[i],
-                            &change);
+        const struct posting posting = movement(shipment, STOCK_KEY_OF(line), op, units);
+        ledger_post(shipment->ledger, &posting);
     }
-}
-
-/* Loads the destination's stock level, with its incoming units changed. The caller saves it. */
-static void load_target(struct shipment *shipment, struct bytes sku, int64_t incoming,
-                        struct stock_slot *target)
-{
-    const struct transfer_record *transfer = &shipment->transfer->record;
-    ledger_load_stock(shipment->ledger, sku, transfer->to_warehouse, target);
-    target->record.incoming += incoming;
-    ledger_expect(shipment->ledger, sku, transfer->to_warehouse, transfer->expected_ms, incoming);
 }
 
 /* The first incoming units create the stock level, which takes a history row. */
 static void change_incoming(struct shipment *shipment, struct bytes sku, int64_t incoming)
 {
     struct ledger *ledger = shipment->ledger;
-    uint32_t to = shipment->transfer->record.to_warehouse;
-    const struct stock_change creation = movement(
-        shipment,
-        ledger_has(ledger, FEATURE_AVAILABILITY_HISTORY) ? HISTORY_CREATE : HISTORY_TRANSFER_IN, 0);
-    struct stock_slot target;
-    load_target(shipment, sku, incoming, &target);
-    if (target.found) {
-        ledger_save_stock(ledger, sku, to, &target);
-    } else {
-        ledger_change_stock(ledger, sku, to, &target, &creation);
+    const struct transfer_record *transfer = &shipment->transfer->record;
+    const struct stock_key level = {sku, transfer->to_warehouse};
+    struct stock_slot *target = ledger_load_stock(ledger, level);
+    target->record.incoming += incoming;
+    ledger_expect(ledger, level.sku, level.warehouse, transfer->expected_ms, incoming);
+    if (target->found) {
+        ledger_save_stock(ledger, target);
+        return;
     }
+    const struct posting creation = movement(
+        shipment, level,
+        ledger_has(ledger, FEATURE_AVAILABILITY_HISTORY) ? HISTORY_CREATE : HISTORY_TRANSFER_IN, 0);
+    ledger_post(ledger, &creation);
 }
 
 /* ---- ShipTransfer ---- */
@@ -175,7 +174,7 @@ static enum ledger_verdict check_ship(struct shipment *shipment)
         return LEDGER_ALREADY_EXISTS;
     }
     return ledger_check_departure(shipment->ledger, shipment->command, shipment->lines,
-                                  shipment->sources, shipment->result);
+                                  shipment->result);
 }
 
 static void apply_ship(struct shipment *shipment)
@@ -184,8 +183,8 @@ static void apply_ship(struct shipment *shipment)
     struct transfer_slot *transfer = shipment->transfer;
     uint32_t count = shipment->lines->count;
     assert(!transfer->found && count > 0);
-    transfer->lines.items = array_grow(transfer->lines.items, &transfer->lines.capacity, count,
-                                       sizeof *transfer->lines.items);
+    transfer->lines =
+        record_cache_allocate(&shipment->ledger->cache, count * sizeof *transfer->lines);
     transfer->record = (struct transfer_record){
         .to_warehouse = ledger_warehouse(command->to_warehouse),
         .from_outside = command->from_outside,
@@ -197,11 +196,11 @@ static void apply_ship(struct shipment *shipment)
     };
     for (uint32_t i = 0; i < count; i++) {
         const struct summed_line *line = &shipment->lines->items[i];
-        transfer->lines.items[i] = (struct transfer_line){.sku = line->sku,
-                                                          .warehouse = line->warehouse,
-                                                          .quantity = line->quantity,
-                                                          .shipped = line->quantity};
-        change_source(shipment, i, HISTORY_TRANSFER_OUT, -line->quantity);
+        transfer->lines[i] = (struct transfer_line){.sku = line->sku,
+                                                    .warehouse = line->warehouse,
+                                                    .quantity = line->quantity,
+                                                    .shipped = line->quantity};
+        change_source(shipment, line, HISTORY_TRANSFER_OUT, -line->quantity);
         change_incoming(shipment, line->sku, line->quantity);
     }
     save_transfer(shipment->ledger, command->transfer_id, transfer);
@@ -224,7 +223,7 @@ static struct transfer_line *find_line(struct transfer_slot *transfer, uint32_t 
                                        const struct summed_line *line)
 {
     for (; *at < transfer->record.line_count; ++*at) {
-        struct transfer_line *here = &transfer->lines.items[*at];
+        struct transfer_line *here = &transfer->lines[*at];
         int compared = stock_compare(here->sku, here->warehouse, line->sku, line->warehouse);
         if (compared >= 0) {
             return compared == 0 ? here : NULL;
@@ -246,9 +245,8 @@ static enum ledger_verdict check_receive(struct shipment *shipment)
         struct summed_line *line = &lines->items[i];
         const struct transfer_line *shipped = find_line(shipment->transfer, &at, line);
         if (line_set_begins_sku(lines, i)) {
-            struct stock_slot target;
-            ledger_load_stock(shipment->ledger, line->sku, to, &target);
-            room = LIMIT_QUANTITY - target.record.on_hand;
+            const struct stock_key target = {line->sku, to};
+            room = LIMIT_QUANTITY - ledger_load_stock(shipment->ledger, target)->record.on_hand;
         }
         line->available = shipped != NULL ? shipped->quantity : 0;
         if (line->quantity > line->available) {
@@ -265,8 +263,7 @@ static enum ledger_verdict check_receive(struct shipment *shipment)
 
 static void apply_receive(struct shipment *shipment)
 {
-    uint32_t planned = shipment->transfer->record.to_warehouse;
-    uint32_t to = ledger_destination(shipment->command, planned);
+    uint32_t to = ledger_destination(shipment->command, shipment->transfer->record.to_warehouse);
     uint32_t at = 0;
     for (uint32_t i = 0; i < shipment->lines->count; i++) {
         const struct summed_line *line = &shipment->lines->items[i];
@@ -275,15 +272,9 @@ static void apply_receive(struct shipment *shipment)
         assert(shipped != NULL && shipped->quantity >= line->quantity);
         shipped->quantity -= arrived;
         shipped->received += arrived;
-        struct stock_slot target;
-        if (to == planned) {
-            load_target(shipment, line->sku, -arrived, &target);
-        } else {
-            change_incoming(shipment, line->sku, -arrived);
-            ledger_load_stock(shipment->ledger, line->sku, to, &target);
-        }
-        ledger_receive_units(shipment->ledger, line->sku, to, &target,
-                             movement(shipment, HISTORY_TRANSFER_IN, line->quantity));
+        change_incoming(shipment, line->sku, -arrived);
+        ledger_post_arrival(shipment->ledger, movement(shipment, (struct stock_key){line->sku, to},
+                                                       HISTORY_TRANSFER_IN, line->quantity));
     }
     save_transfer(shipment->ledger, shipment->command->transfer_id, shipment->transfer);
 }
@@ -308,10 +299,10 @@ static enum ledger_verdict check_cancel(struct shipment *shipment)
     if (shipment->transfer->record.from_outside || shipment->command->lost) {
         return LEDGER_OK;
     }
-    shipment->sources = ledger_load_stocks(shipment->ledger, shipment->lines);
+    ledger_load_stocks(shipment->ledger, shipment->lines);
     for (uint32_t i = 0; i < shipment->lines->count; i++) {
-        line_check_room(&shipment->lines->items[i],
-                        LIMIT_QUANTITY - shipment->sources[i].record.on_hand);
+        struct summed_line *line = &shipment->lines->items[i];
+        line_check_room(line, LIMIT_QUANTITY - line->stock->record.on_hand);
     }
     return ledger_lines_verdict(shipment->ledger, shipment->lines, shipment->result);
 }
@@ -327,11 +318,12 @@ static void apply_cancel(struct shipment *shipment)
         shipped->quantity = 0;
         if (shipment->command->lost) {
             shipped->lost = line->quantity;
-            ledger_record_lost(shipment->ledger, line->sku,
-                               transfer->from_outside ? transfer->to_warehouse : line->warehouse,
+            const struct stock_key level = {
+                line->sku, transfer->from_outside ? transfer->to_warehouse : line->warehouse};
+            ledger_record_lost(shipment->ledger, ledger_load_stock(shipment->ledger, level),
                                line->quantity, shipment->command);
         } else {
-            change_source(shipment, i, HISTORY_TRANSFER_IN, line->quantity);
+            change_source(shipment, line, HISTORY_TRANSFER_IN, line->quantity);
         }
         change_incoming(shipment, line->sku, -line->quantity);
     }

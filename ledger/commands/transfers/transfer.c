@@ -7,28 +7,30 @@
  */
 #include "commands/transfers/transfer.h"
 
+#include <assert.h>
+
 #include "commands/command.h"
 #include "commands/command_lines.h"
-#include "commands/stock/observation.h"
+#include "commands/stock/late_movement.h"
 
 enum ledger_verdict ledger_check_departure(struct ledger *ledger,
                                            const struct ledger_command *command,
-                                           struct line_set *lines, struct stock_slot *sources,
-                                           struct ledger_result *result)
+                                           struct line_set *lines, struct ledger_result *result)
 {
+    uint32_t to = ledger_warehouse(command->to_warehouse);
     int64_t room = 0;
     ledger_touch(ledger, lines->count); /* the destinations; the sources were counted already */
     for (uint32_t i = 0; i < lines->count; i++) {
         struct summed_line *line = &lines->items[i];
         if (line_set_begins_sku(lines, i)) {
-            struct stock_slot target;
-            ledger_load_stock(ledger, line->sku, ledger_warehouse(command->to_warehouse), &target);
-            room = LIMIT_QUANTITY - target.record.on_hand - target.record.incoming;
+            const struct stock_record *target =
+                &ledger_load_stock(ledger, (struct stock_key){line->sku, to})->record;
+            room = LIMIT_QUANTITY - target->on_hand - target->incoming;
         }
         if (!command->from_outside) {
-            ledger_load_stock(ledger, line->sku, line->warehouse, &sources[i]);
-            ledger_judge_free(line, &sources[i], (struct own_units){0});
-            ledger_excuse_observed(ledger, command, line, &sources[i]);
+            line->stock = ledger_load_stock(ledger, STOCK_KEY_OF(line));
+            ledger_judge_free(line, (struct own_units){0});
+            ledger_excuse_observed(ledger, command, line);
         }
         room = line_check_room(line, room);
     }
@@ -36,19 +38,23 @@ enum ledger_verdict ledger_check_departure(struct ledger *ledger,
 }
 
 static void apply(struct ledger *ledger, const struct ledger_command *command,
-                  const struct line_set *lines, struct stock_slot *sources)
+                  const struct line_set *lines)
 {
     uint32_t to = ledger_warehouse(command->to_warehouse);
     for (uint32_t i = 0; i < lines->count; i++) {
         const struct summed_line *line = &lines->items[i];
-        const struct stock_change leaves = {
-            .op = HISTORY_TRANSFER_OUT, .on_hand = -line->quantity, .command = command};
-        const struct stock_change arrives = {
-            .op = HISTORY_TRANSFER_IN, .on_hand = line->quantity, .command = command};
-        struct stock_slot target;
-        ledger_change_stock(ledger, line->sku, line->warehouse, &sources[i], &leaves);
-        ledger_load_stock(ledger, line->sku, to, &target);
-        ledger_change_stock(ledger, line->sku, to, &target, &arrives);
+        assert(line->reason == LEDGER_VERDICT_UNSPECIFIED && line->warehouse != to);
+        const struct posting departure = {.stock = line->stock,
+                                          .op = HISTORY_TRANSFER_OUT,
+                                          .change.on_hand = -line->quantity,
+                                          .command = command};
+        const struct posting arrival = {
+            .stock = ledger_load_stock(ledger, (struct stock_key){line->sku, to}),
+            .op = HISTORY_TRANSFER_IN,
+            .change.on_hand = line->quantity,
+            .command = command};
+        ledger_post(ledger, &departure);
+        ledger_post(ledger, &arrival);
     }
 }
 
@@ -56,9 +62,8 @@ void ledger_execute_transfer(struct ledger *ledger, const struct ledger_command 
                              struct ledger_result *result)
 {
     struct line_set *lines = ledger_command_lines(ledger, command);
-    struct stock_slot *sources = ledger_stock_slots(ledger, lines);
-    result->verdict = ledger_check_departure(ledger, command, lines, sources, result);
+    result->verdict = ledger_check_departure(ledger, command, lines, result);
     if (ledger_should_apply(ledger, result)) {
-        apply(ledger, command, lines, sources);
+        apply(ledger, command, lines);
     }
 }

@@ -7,11 +7,10 @@
 #include "state.h"
 
 /* Checks that the lines of a Transfer or ShipTransfer are available and fit at the destination.
- * Loads their source stock levels into `sources`, unless they come from outside. */
+ * Loads their source stock levels, unless they come from outside. */
 enum ledger_verdict ledger_check_departure(struct ledger *ledger,
                                            const struct ledger_command *command,
-                                           struct line_set *lines, struct stock_slot *sources,
-                                           struct ledger_result *result);
+                                           struct line_set *lines, struct ledger_result *result);
 
 /* Changes the number of units that a stock level expects at a time (arrivals.c). */
 void ledger_expect(struct ledger *ledger, struct bytes sku, uint32_t warehouse, int64_t expected_ms,

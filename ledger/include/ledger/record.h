@@ -16,11 +16,28 @@
 #include "base/error.h"
 #include "base/hash.h"
 #include "base/limits.h"
+#include "base/quantities.h"
 #include "ledger/settings.h"
 #include "ledger/verdict.h"
 
 /* The ledger version of observations, stock conditions and history rows that have `available`. */
 #define LEDGER_VERSION_SHELF 4
+
+/* Identifies a stock level. The SKU is a valid id, and the warehouse is never 0. */
+struct stock_key {
+    struct bytes sku;
+    uint32_t warehouse;
+};
+
+/* The key of a line, or of any other struct that has the members `sku` and `warehouse`. */
+#define STOCK_KEY_OF(line) ((struct stock_key){(line)->sku, (line)->warehouse})
+
+#define QUANTITY_MEMBER(name, suffix) int64_t name##suffix;
+
+/* The quantities of a stock level (base/quantities.h), or a change of them. */
+struct stock_quantities {
+    STOCK_QUANTITIES(QUANTITY_MEMBER, )
+};
 
 /* Units that an observed quantity leaves out. */
 enum { NET_OF_CONFIRMED = 1, NET_OF_UNSELLABLE = 2, NET_OF_ALL = 3 };
@@ -50,8 +67,7 @@ struct row_link {
 enum stock_policy { POLICY_LOW_STOCK, POLICY_SAFETY_STOCK, POLICY_BACKORDER_LIMIT, STOCK_POLICIES };
 
 struct stock_record {
-    int64_t on_hand;
-    int64_t reserved;
+    STOCK_QUANTITIES(QUANTITY_MEMBER, )
     int64_t low_stock_threshold;
     uint64_t version; /* grows when on_hand changes; a new stock has 1 */
     int64_t created_ms;
@@ -65,16 +81,10 @@ struct stock_record {
      * and the version that it had then. 0: never. */
     int64_t counted_ms;
     uint64_t counted_version;
-    /* Units that are promised and not there yet, how many there may be of them, and how many there
-     * are. They are not among the reserved ones. */
     int64_t backorder_limit;
-    int64_t backordered;
-    /* While there are some: no order's line waits for them since before this place. */
+    /* While units are backordered: no order line in the queue has an earlier position. */
     uint64_t waits_index;
     /* From ledger version 4 on: */
-    int64_t confirmed;  /* part of `reserved` */
-    int64_t damaged;    /* part of on_hand */
-    int64_t inspection; /* part of on_hand */
     struct stock_observed observed;
     struct row_link last_dated;            /* the last history row that has occurred_ms */
     int64_t policy_import[STOCK_POLICIES]; /* the tag of the import that set each; 0: none */
@@ -115,13 +125,13 @@ static inline bool stock_has_same_policies(const struct stock_record *a,
 
 static inline int64_t stock_unsellable(const struct stock_record *stock)
 {
-    return stock->damaged + stock->inspection;
+    return STOCK_UNSELLABLE(stock);
 }
 
 /* The units on hand that are fit for sale, held or not. */
 static inline int64_t stock_sellable(const struct stock_record *stock)
 {
-    return stock->on_hand - stock_unsellable(stock);
+    return STOCK_SELLABLE(stock);
 }
 
 /* Units that orders hold, and that are not there: after a count, or a SetStock with `force`. */
@@ -339,10 +349,8 @@ struct history_record {
     uint64_t index;
     uint32_t sub;
     enum history_op op;
-    int64_t on_hand_before;
-    int64_t on_hand_after;
-    int64_t reserved_before;
-    int64_t reserved_after;
+    STOCK_QUANTITIES(QUANTITY_MEMBER, _before)
+    STOCK_QUANTITIES(QUANTITY_MEMBER, _after)
     int64_t time_ms;
     struct bytes order_id;
     struct bytes request_id;
@@ -352,22 +360,14 @@ struct history_record {
     struct bytes trace_id;
     int64_t low_stock_threshold; /* of alarms: as they were */
     int64_t safety_stock;
-    int64_t requested; /* RESERVE_FAILED, LOST: units; REJECTED: the change, with its sign */
-    int64_t available; /* RESERVE_FAILED: how many there were for the order */
-    int64_t backordered_before;
-    int64_t backordered_after;
+    int64_t requested;        /* RESERVE_FAILED, LOST: units; REJECTED: the change, with its sign */
+    int64_t available;        /* RESERVE_FAILED: how many there were for the order */
     struct bytes approved_by; /* SET and ADJUST that have waited for a second person: who it was */
     struct bytes asked_by;    /* REJECTED: whose change it would have been */
     /* From ledger version 4 on: */
     bool has_available;       /* the row is of that version */
     int64_t available_before; /* these two: as stock_available_if_enabled */
     int64_t available_after;
-    int64_t confirmed_before;
-    int64_t confirmed_after;
-    int64_t damaged_before;
-    int64_t damaged_after;
-    int64_t inspection_before;
-    int64_t inspection_after;
     int64_t low_stock_threshold_before; /* these four: of policy changes */
     int64_t safety_stock_before;
     int64_t backorder_limit_before;
@@ -382,6 +382,76 @@ struct history_record {
     struct bytes import_id;
 };
 
+/* ---- all quantities at once ---- */
+
+static inline struct stock_quantities stock_quantities_of(const struct stock_record *stock)
+{
+#define X(name, unused) .name = stock->name,
+    return (struct stock_quantities){STOCK_QUANTITIES(X, )};
+#undef X
+}
+
+static inline void stock_set_quantities(struct stock_record *stock, struct stock_quantities to)
+{
+#define X(name, unused) stock->name = to.name;
+    STOCK_QUANTITIES(X, )
+#undef X
+}
+
+static inline struct stock_quantities quantities_add(struct stock_quantities a,
+                                                     struct stock_quantities b)
+{
+#define X(name, unused) .name = a.name + b.name,
+    return (struct stock_quantities){STOCK_QUANTITIES(X, )};
+#undef X
+}
+
+static inline bool quantities_are_zero(struct stock_quantities quantities)
+{
+#define X(name, unused) &&quantities.name == 0
+    return true STOCK_QUANTITIES(X, );
+#undef X
+}
+
+static inline bool quantities_have_marks(struct stock_quantities quantities)
+{
+#define X(name, unused) || quantities.name != 0
+    return false STOCK_MARKS(X, );
+#undef X
+}
+
+static inline struct stock_quantities history_before(const struct history_record *row)
+{
+#define X(name, unused) .name = row->name##_before,
+    return (struct stock_quantities){STOCK_QUANTITIES(X, )};
+#undef X
+}
+
+static inline struct stock_quantities history_after(const struct history_record *row)
+{
+#define X(name, unused) .name = row->name##_after,
+    return (struct stock_quantities){STOCK_QUANTITIES(X, )};
+#undef X
+}
+
+static inline struct stock_quantities history_change(const struct history_record *row)
+{
+#define X(name, unused) .name = row->name##_after - row->name##_before,
+    return (struct stock_quantities){STOCK_QUANTITIES(X, )};
+#undef X
+}
+
+static inline void history_set_quantities(struct history_record *row,
+                                          struct stock_quantities before,
+                                          struct stock_quantities after)
+{
+#define X(name, unused)                                                                            \
+    row->name##_before = before.name;                                                              \
+    row->name##_after = after.name;
+    STOCK_QUANTITIES(X, )
+#undef X
+}
+
 /* How many units the change is about, whichever way they go: what an order gives up it has held, or
  * has waited for; and what it could not have, it has asked for. */
 static inline int64_t history_units(const struct history_record *row)
@@ -391,9 +461,11 @@ static inline int64_t history_units(const struct history_record *row)
     if (row->op >= HISTORY_RESERVE_FAILED) {
         return row->requested < 0 ? -row->requested : row->requested;
     }
-    if (row->op == HISTORY_MARK) { /* if both counters change, they do so by the same amount */
-        int64_t damaged = row->damaged_after - row->damaged_before;
-        int64_t marked = damaged != 0 ? damaged : row->inspection_after - row->inspection_before;
+    if (row->op == HISTORY_MARK) { /* if two marks change, they do so by the same amount */
+        int64_t marked = 0;
+#define X(name, unused) marked = marked != 0 ? marked : row->name##_after - row->name##_before;
+        STOCK_MARKS(X, )
+#undef X
         return marked < 0 ? -marked : marked;
     }
     if (on_hand != 0) {

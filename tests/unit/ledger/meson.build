@@ -4,7 +4,7 @@ ledger_test_env = environment({'CMOCKA_MESSAGE_OUTPUT': 'TAP'})
 
 foreach path : [
     'command', 'entry',
-    'records/record',
+    'records/record', 'records/record_cache',
   ]
   name = fs.name(path)
   test('ledger-' + name,

@@ -1,0 +1,102 @@
+/*
+ * legacy_count.c - SubmitCount for a count that was opened before ledger version 4.
+ *
+ * Its lines are not observations. A line expects the on_hand that was booked when it was counted,
+ * and ignores movements that are booked late. A line with several shelves keeps the time of the
+ * first.
+ */
+#include <assert.h>
+
+#include "commands/counts/count.h"
+#include "records/store_access.h"
+
+struct first_change {
+    uint64_t index;
+    int64_t time_ms;
+};
+
+static bool note_change(void *context, struct bytes sku, uint32_t warehouse,
+                        const struct history_record *row)
+{
+    (void)sku;
+    (void)warehouse;
+    *(struct first_change *)context = (struct first_change){row->index, row->time_ms};
+    return false;
+}
+
+/* The cost of the search below, in lines. */
+enum { SEARCH_LINES = 50 };
+
+/* A binary search in the change feed, from where the count was opened. */
+uint64_t legacy_count_later_index(struct ledger *ledger, const struct count_record *count,
+                                  int64_t counted_ms)
+{
+    uint64_t from = count->opened_index;
+    uint64_t to = ledger->index + 1;
+    assert(!count->observes);
+    if (counted_ms >= ledger_now_ms(ledger)) {
+        return to;
+    }
+    ledger_touch(ledger, SEARCH_LINES);
+    while (from < to && !ledger_failed(ledger)) {
+        uint64_t middle = from + (to - from) / 2;
+        struct ledger_position at = {middle, 0};
+        struct first_change first = {.time_ms = INT64_MAX};
+        ledger_list_changes(ledger, &at, note_change, &first, &ledger->error);
+        if (first.time_ms > counted_ms) {
+            to = middle;
+        } else {
+            from = first.index + 1;
+        }
+    }
+    return from;
+}
+
+struct first_row {
+    int64_t on_hand;
+    struct error *error;
+};
+
+static bool note_row(void *context, struct bytes key, struct bytes value)
+{
+    struct first_row *first = context;
+    struct history_record row;
+    (void)key;
+    history_record_decode(value, &row, first->error);
+    first->on_hand = row.on_hand_before;
+    return false;
+}
+
+static int64_t on_hand_before(struct ledger *ledger, const struct stock_slot *level, uint64_t index)
+{
+    const struct stock_record *stock = &level->record;
+    struct first_row first = {.on_hand = stock->on_hand, .error = &ledger->error};
+    struct ledger_key from;
+    struct ledger_key to;
+    if (stock->last_index >= index) {
+        ledger_key_history(&from, level->key.sku, level->key.warehouse, index, 0);
+        ledger_key_history_end(&to, level->key.sku, level->key.warehouse);
+        ledger_scan(ledger, LEDGER_KIND_HISTORY, ledger_key_bytes(&from), ledger_key_bytes(&to),
+                    note_row, &first);
+    }
+    return first.on_hand;
+}
+
+void legacy_count_complete_line(const struct count_command *submit, const struct stock_slot *level,
+                                uint64_t later_index, const struct count_line *earlier,
+                                struct count_line *line)
+{
+    const struct stock_record *stock = &level->record;
+    line->expected = on_hand_before(submit->ledger, level, later_index);
+    if (stock->counted_ms > line->counted_ms ||
+        (submit->count->record.strict && line->expected != stock->on_hand)) {
+        line->version = 0;
+    }
+    if (earlier->is_posted) { /* on_hand already has the first part */
+        line->expected = earlier->counted;
+    } else if (earlier->is_counted) {
+        line->expected = earlier->expected;
+        line->version = earlier->version;
+        line->counted_ms = earlier->counted_ms;
+    }
+}

@@ -1,0 +1,119 @@
+/*
+ * late_movement.c - see late_movement.h.
+ */
+#include "commands/stock/late_movement.h"
+
+#include <assert.h>
+
+#include "commands/stock/adjustments.h"
+
+/* Whether the observation that on_hand is based on includes the command's movement. */
+static bool is_included(const struct ledger *ledger, const struct ledger_command *command,
+                        const struct stock_record *stock)
+{
+    int64_t occurred_ms = command->occurred_at_ms;
+    /* An unchanged feed row does not supersede an approval. */
+    int64_t basis_ms =
+        command->approved_by.len != 0 ? stock_observed_ms(stock) : stock_basis_ms(stock);
+    return occurred_ms != 0 && occurred_ms < ledger_now_ms(ledger) && occurred_ms <= basis_ms;
+}
+
+bool ledger_departure_is_observed(const struct ledger *ledger, const struct ledger_command *command,
+                                  const struct stock_slot *stock, int64_t units)
+{
+    return is_included(ledger, command, &stock->record) &&
+           units <= LIMIT_QUANTITY - stock->record.on_hand;
+}
+
+void ledger_excuse_observed(const struct ledger *ledger, const struct ledger_command *command,
+                            struct summed_line *line)
+{
+    if (line->reason == LEDGER_INSUFFICIENT_STOCK &&
+        ledger_departure_is_observed(ledger, command, line->stock, line->quantity)) {
+        line->reason = LEDGER_VERDICT_UNSPECIFIED;
+    }
+}
+
+/* Units that arrived before a shortfall was booked are the ones whose absence caused it. Takes them
+ * off the shortfall, and returns their number. */
+static int64_t repay_shortfall(struct stock_observed *observed, int64_t occurred_ms, int64_t net)
+{
+    if (net <= 0 || occurred_ms > observed->shortfall_ms) {
+        return 0;
+    }
+    int64_t repaid = smaller(net, observed->shortfall);
+    observed->shortfall -= repaid;
+    observed->shortfall_ms = observed->shortfall != 0 ? observed->shortfall_ms : 0;
+    return repaid;
+}
+
+/* Whether the movement precedes a feed row that is the basis of on_hand but made no correction. The
+ * movement then shows that the row did differ from the ledger. */
+static bool contradicts_feed(const struct stock_observed *observed, int64_t occurred_ms,
+                             int64_t net)
+{
+    return net != 0 && occurred_ms > observed->time_ms && occurred_ms <= observed->basis_ms;
+}
+
+/* Such a row either wins, and becomes a full observation, or stops being the basis. */
+static void settle_feed(struct stock_observed *observed, bool feed_wins)
+{
+    assert(observed->basis_ms > observed->time_ms);
+    observed->time_ms = feed_wins ? observed->basis_ms : observed->time_ms;
+    observed->newest_ms = observed->newest_ms > observed->time_ms ? observed->newest_ms : 0;
+    observed->basis_ms = 0;
+}
+
+static void post_offset(struct ledger *ledger, const struct posting *movement, int64_t offset,
+                        bool more_comes)
+{
+    int64_t on_hand = movement->stock->record.on_hand;
+    struct posting correction = *movement;
+    assert(offset != 0 && movement->occurred_ms != 0);
+    correction.op = HISTORY_CORRECTION;
+    correction.change = (struct stock_quantities){
+        .on_hand = larger(smaller(offset, LIMIT_QUANTITY - on_hand), -on_hand)};
+    correction.more_comes = more_comes;
+    correction_fit_marks(&correction);
+    ledger_post(ledger, &correction);
+}
+
+/* The posting that adds units comes first, so that on_hand is never negative in between. */
+static void post_with_offset(struct ledger *ledger, struct posting movement, int64_t offset)
+{
+    int64_t room = LIMIT_QUANTITY - movement.stock->record.on_hand;
+    bool more_comes = movement.more_comes;
+    bool offset_first = offset > 0 && offset <= room;
+    bool offset_last = offset < 0 || (offset > room && movement.change.on_hand < room);
+    if (offset_first) {
+        post_offset(ledger, &movement, offset, true);
+    }
+    movement.more_comes = more_comes || offset_last;
+    ledger_post(ledger, &movement);
+    if (offset_last) {
+        post_offset(ledger, &movement, offset, more_comes);
+    }
+}
+
+void ledger_post_late_movement(struct ledger *ledger, struct posting movement)
+{
+    const struct ledger_command *command = movement.command;
+    struct stock_record *stock = &movement.stock->record;
+    struct stock_observed *observed = &stock->observed;
+    assert(posting_kind(&movement) == POSTING_MOVEMENT && ledger_is_backdated(ledger, command));
+    movement.occurred_ms =
+        command->pending_since_ms != 0 ? command->pending_since_ms : command->occurred_at_ms;
+    int64_t net = net_quantity(observed->net_of, movement.change);
+    int64_t already_booked = is_included(ledger, command, stock)
+                                 ? net
+                                 : repay_shortfall(observed, movement.occurred_ms, net);
+    bool feed_wins = false;
+    if (contradicts_feed(observed, movement.occurred_ms, net)) {
+        feed_wins = command->approved_by.len == 0; /* an approval overrules the row */
+        settle_feed(observed, feed_wins);
+    }
+    post_with_offset(ledger, movement, -already_booked);
+    if (feed_wins) {
+        ledger_supersede_pending(ledger, movement.stock, observed->time_ms, false, command);
+    }
+}

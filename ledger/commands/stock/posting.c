@@ -1,0 +1,295 @@
+/*
+ * posting.c - see posting.h.
+ *
+ * Invariants:
+ * - Each quantity is between 0 and LIMIT_QUANTITY, and the marks do not exceed on_hand.
+ * - Each posting has one history row, and `version` grows exactly when on_hand changes.
+ * - After a command's last posting to a stock level, its alerts match its quantities.
+ *
+ * A posting that would break the first one is reported as a storage error. Commands have checked
+ * their postings, so it means that an order holds units that its stock level does not know of.
+ */
+#include "commands/stock/posting.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "commands/stock/late_movement.h"
+#include "commands/stock/past.h"
+#include "queries/changes.h"
+#include "records/store_access.h"
+
+/* ---- history rows ---- */
+
+/* Fills in the row from the stock level as it is before the posting. The functions for rows are
+ * inline, because an order pays for them with each of its lines. */
+static inline void begin_row(struct history_record *row, const struct ledger *ledger,
+                             const struct posting *posting)
+{
+    const struct stock_record *stock = &posting->stock->record;
+    const struct ledger_command *command = posting->command;
+    const struct stock_quantities before = stock_quantities_of(stock);
+    *row = (struct history_record){
+        .op = posting->op, .time_ms = ledger_now_ms(ledger), .order_id = posting->document};
+    history_set_quantities(row, before, quantities_add(before, posting->change));
+    if (ledger_has(ledger, FEATURE_AVAILABILITY_HISTORY)) {
+        row->has_available = true;
+        row->retired = stock->retired;
+        row->warehouse_disabled = stock->disabled;
+        row->available_before = stock_available_if_enabled(stock);
+        row->available_after = row->available_before;
+    }
+    if (history_op_is_alarm(posting->op)) {
+        row->low_stock_threshold = stock->low_stock_threshold;
+        row->safety_stock = stock->safety_stock;
+    }
+    if (command != NULL) {
+        if (ledger_command_needs_request_id(command)) {
+            row->request_id = command->request_id; /* otherwise the order id identifies it */
+        }
+        row->actor = command->actor;
+        row->reason = command->reason;
+        row->remark = command->remark;
+        row->trace_id = command->trace_id;
+        row->approved_by = command->approved_by;
+        row->import_id = command->import_id;
+    }
+}
+
+/* The slot has the new values. Only a command's last row of a stock level can cross zero, so units
+ * that pass from one order to another are never reported as back in stock. */
+static inline void finish_row(struct history_record *row, const struct posting *posting)
+{
+    struct stock_slot *slot = posting->stock;
+    if (!row->has_available) {
+        return;
+    }
+    row->available_after = stock_available_if_enabled(&slot->record);
+    if (!posting->more_comes) {
+        bool in_stock = row->available_after > 0 && !row->warehouse_disabled;
+        row->crossed_zero = slot->found && in_stock != slot->in_stock;
+        slot->in_stock = in_stock;
+    }
+}
+
+static inline void write_row(struct ledger *ledger, struct stock_key level,
+                             const struct history_record *row)
+{
+    struct ledger_key key;
+    struct hash128 hash;
+    assert(row->op >= HISTORY_SET && row->op < HISTORY_KINDS);
+    ledger->state.moves.changes[row->op]++;
+    ledger->state.moves.units[row->op] += (uint64_t)history_units(row);
+    ledger_key_history(&key, level.sku, level.warehouse, ledger->index, ledger->state.sub);
+    struct buffer *value = ledger_value(ledger);
+    stored_history_encode(&ledger->times, value, row);
+    ledger_put(ledger, &key, NULL, buffer_bytes(value), &hash);
+    ledger_note_change(ledger, level.sku, level.warehouse, hash);
+}
+
+/* The stock level is saved with every row, because history_sums.c skips the levels that have not
+ * been updated. */
+static inline void save_with_row(struct ledger *ledger, struct stock_slot *slot,
+                                 const struct history_record *row)
+{
+    ledger_save_stock(ledger, slot);
+    write_row(ledger, slot->key, row);
+}
+
+/* ---- alerts ---- */
+
+static void write_alert(struct ledger *ledger, const struct posting *cause, enum history_op op)
+{
+    const struct posting alert = {
+        .stock = cause->stock, .op = op, .document = cause->document, .command = cause->command};
+    struct history_record row;
+    assert(history_op_is_alarm(op));
+    begin_row(&row, ledger, &alert);
+    finish_row(&row, &alert);
+    save_with_row(ledger, alert.stock, &row);
+}
+
+static inline void update_alerts(struct ledger *ledger, const struct posting *cause)
+{
+    struct stock_slot *slot = cause->stock;
+    if (cause->more_comes) {
+        return;
+    }
+    if (stock_is_low(&slot->record) != slot->is_low) {
+        slot->is_low = !slot->is_low;
+        write_alert(ledger, cause, slot->is_low ? HISTORY_LOW_STOCK : HISTORY_RECOVERED);
+    }
+    if ((stock_overcommitted(&slot->record) > 0) != slot->is_overcommitted) {
+        slot->is_overcommitted = !slot->is_overcommitted;
+        write_alert(ledger, cause,
+                    slot->is_overcommitted ? HISTORY_OVERCOMMITTED : HISTORY_MADE_GOOD);
+    }
+}
+
+/* ---- postings ---- */
+
+bool ledger_exceeds_adjustment_limit(const struct ledger *ledger, const struct posting *posting)
+{
+    int64_t limit = ledger->state.settings.largest_adjustment;
+    bool is_adjustment = posting_kind(posting) == POSTING_CORRECTION ||
+                         posting->op == HISTORY_ADJUST || posting->op == HISTORY_WRITE_OFF;
+    return is_adjustment && limit != 0 && llabs(posting->change.on_hand) > limit;
+}
+
+static inline bool are_possible(struct stock_quantities quantities)
+{
+#define X(name, unused) | quantities.name
+    return (0 STOCK_QUANTITIES(X, )) >= 0 && quantities.on_hand <= LIMIT_QUANTITY &&
+           quantities.reserved <= LIMIT_QUANTITY && STOCK_SELLABLE(&quantities) >= 0;
+#undef X
+}
+
+static void report_impossible(struct ledger *ledger, const struct posting *posting)
+{
+    const struct stock_key level = posting->stock->key;
+    const struct stock_record *stock = &posting->stock->record;
+    ledger_inconsistent(
+        ledger,
+        "stock %.*s in warehouse %" PRIu32 " has on_hand %" PRId64 ", reserved %" PRId64
+        ", backordered %" PRId64 ", and cannot change by %" PRId64 ", %" PRId64 ", %" PRId64,
+        (int)level.sku.len, (const char *)level.sku.data, level.warehouse, stock->on_hand,
+        stock->reserved, stock->backordered, posting->change.on_hand, posting->change.reserved,
+        posting->change.backordered);
+}
+
+static void apply(struct ledger *ledger, const struct posting *posting)
+{
+    struct stock_slot *slot = posting->stock;
+    struct stock_record *stock = &slot->record;
+    struct history_record row;
+    begin_row(&row, ledger, posting);
+    if (!are_possible(history_after(&row))) {
+        report_impossible(ledger, posting);
+        return;
+    }
+    if (!slot->found) {
+        stock->version = 1;
+        stock->created_ms = ledger_now_ms(ledger);
+        if (ledger_has(ledger, FEATURE_OBSERVATIONS) && posting->op != HISTORY_SET) {
+            stock->observed.time_ms = NEVER_OBSERVED_MS;
+        }
+    } else if (posting->change.on_hand != 0) {
+        stock->version++;
+    }
+    if (posting->occurred_ms != 0) {
+        row.occurred_ms = posting->occurred_ms;
+        row.previous_dated = stock->last_dated;
+        stock->last_dated = ledger_next_row(ledger);
+    }
+    stock_set_quantities(stock, history_after(&row));
+    finish_row(&row, posting);
+    save_with_row(ledger, slot, &row);
+    update_alerts(ledger, posting);
+}
+
+void ledger_post(struct ledger *ledger, const struct posting *posting)
+{
+    assert(posting->stock != NULL);
+    assert(history_op_moves_units(posting->op) || posting->op == HISTORY_CREATE);
+    if (ledger_is_backdated(ledger, posting->command) && posting->occurred_ms == 0 &&
+        posting_kind(posting) == POSTING_MOVEMENT) {
+        ledger_post_late_movement(ledger, *posting);
+    } else {
+        apply(ledger, posting);
+    }
+}
+
+/* ---- rows that change no quantity ---- */
+
+void ledger_record_edit(struct ledger *ledger, struct stock_slot *slot,
+                        const struct stock_record *before, const struct ledger_command *command,
+                        bool more_comes)
+{
+    const struct stock_record *stock = &slot->record;
+    const struct posting edit = {
+        .stock = slot,
+        .op = stock->retired == before->retired ? HISTORY_POLICY
+              : stock->retired                  ? HISTORY_RETIRE
+                                                : HISTORY_REVIVE,
+        .command = command,
+        .more_comes = more_comes,
+    };
+    struct history_record row;
+    assert(slot->found);
+    assert(edit.op != HISTORY_POLICY || !stock_has_same_policies(stock, before));
+    begin_row(&row, ledger, &edit);
+    row.available_before = stock_available_if_enabled(before);
+    if (edit.op == HISTORY_POLICY) {
+        row.low_stock_threshold_before = before->low_stock_threshold;
+        row.low_stock_threshold = stock->low_stock_threshold;
+        row.safety_stock_before = before->safety_stock;
+        row.safety_stock = stock->safety_stock;
+        row.backorder_limit_before = before->backorder_limit;
+        row.backorder_limit = stock->backorder_limit;
+    }
+    finish_row(&row, &edit);
+    ledger_save_stock(ledger, slot);
+    if (ledger_has(ledger, FEATURE_AVAILABILITY_HISTORY)) {
+        write_row(ledger, slot->key, &row);
+    }
+    update_alerts(ledger, &edit);
+}
+
+void ledger_record_lost(struct ledger *ledger, struct stock_slot *slot, int64_t units,
+                        const struct ledger_command *command)
+{
+    const struct posting loss = {
+        .stock = slot, .op = HISTORY_LOST, .document = command->transfer_id, .command = command};
+    struct history_record row;
+    assert(units > 0);
+    begin_row(&row, ledger, &loss);
+    row.requested = units;
+    save_with_row(ledger, slot, &row);
+}
+
+void ledger_record_refusal(struct ledger *ledger, struct stock_slot *slot,
+                           const struct ledger_command *command,
+                           const struct ledger_failed_line *line)
+{
+    const struct posting refusal = {.stock = slot,
+                                    .op = HISTORY_RESERVE_FAILED,
+                                    .document = command->order_id,
+                                    .command = command};
+    struct history_record row;
+    assert(slot->found && line->reason == LEDGER_INSUFFICIENT_STOCK);
+    begin_row(&row, ledger, &refusal);
+    row.requested = line->requested;
+    row.available = line->available;
+    save_with_row(ledger, slot, &row);
+}
+
+void ledger_record_rejection(struct ledger *ledger, const struct adjustment_record *adjustment,
+                             const struct ledger_command *command)
+{
+    const struct posting rejection = {.stock = ledger_load_stock(ledger, STOCK_KEY_OF(adjustment)),
+                                      .op = HISTORY_REJECTED,
+                                      .command = command};
+    struct history_record row;
+    if (!rejection.stock->found) {
+        return;
+    }
+    begin_row(&row, ledger, &rejection);
+    row.requested = adjustment->change;
+    row.asked_by = adjustment->actor;
+    save_with_row(ledger, rejection.stock, &row);
+}
+
+void ledger_record_warehouse(struct ledger *ledger, uint32_t warehouse, bool enabled,
+                             const struct ledger_command *command)
+{
+    struct stock_slot slot = {.key = {WAREHOUSE_SKU, warehouse}, .record.disabled = !enabled};
+    const struct posting event = {.stock = &slot,
+                                  .op = enabled ? HISTORY_WAREHOUSE_ENABLED
+                                                : HISTORY_WAREHOUSE_DISABLED,
+                                  .command = command};
+    struct history_record row;
+    assert(ledger_has(ledger, FEATURE_AVAILABILITY_HISTORY));
+    begin_row(&row, ledger, &event);
+    write_row(ledger, slot.key, &row);
+}

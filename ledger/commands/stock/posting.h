@@ -1,0 +1,67 @@
+/*
+ * posting.h - the only way to change the quantities of a stock level, and to write its history.
+ *
+ * A command describes each change as a posting. ledger_post applies it, and writes the stock level,
+ * its history row and any alerts together. Orders do not build postings themselves: they change
+ * their lines, and the postings follow from that (orders/order_line.h).
+ */
+#ifndef LEDGER_COMMANDS_STOCK_POSTING_H
+#define LEDGER_COMMANDS_STOCK_POSTING_H
+
+#include "commands/stock/stock.h"
+
+struct posting {
+    struct stock_slot *stock;
+    enum history_op op;
+    struct stock_quantities change;
+    struct bytes document;                /* the id of the order, transfer or count, if any */
+    const struct ledger_command *command; /* who and why; NULL: the ledger itself */
+    /* When it occurred, which makes its row a dated one (past.h); 0: now. A movement leaves this 0,
+     * and gets the time that its command states. */
+    int64_t occurred_ms;
+    bool more_comes; /* the command posts to this stock level again, and alerts wait for that */
+};
+
+enum posting_kind {
+    POSTING_HOLD,       /* changes who has a claim on units, and nothing on the shelf */
+    POSTING_MOVEMENT,   /* units arrive, leave or change their condition */
+    POSTING_CORRECTION, /* brings the books in line with an observation */
+};
+
+static inline enum posting_kind posting_kind(const struct posting *posting)
+{
+    if (history_op_is_correction(posting->op)) {
+        return POSTING_CORRECTION;
+    }
+    return posting->change.on_hand != 0 || quantities_have_marks(posting->change) ? POSTING_MOVEMENT
+                                                                                  : POSTING_HOLD;
+}
+
+/* Whether the posting creates or destroys more units than the setting largest_adjustment allows.
+ * Sales, returns and transfers only move units, so they never do. */
+bool ledger_exceeds_adjustment_limit(const struct ledger *ledger, const struct posting *posting);
+
+/* Applies a posting that the command has checked, and creates the stock level if necessary. */
+void ledger_post(struct ledger *ledger, const struct posting *posting);
+
+/* ---- history rows that change no quantity ---- */
+
+/* Saves a stock level whose policies or `retired` differ from `before`, with its row and alerts. */
+void ledger_record_edit(struct ledger *ledger, struct stock_slot *slot,
+                        const struct stock_record *before, const struct ledger_command *command,
+                        bool more_comes);
+/* Units of the command's transfer were lost. They were not on hand anywhere. */
+void ledger_record_lost(struct ledger *ledger, struct stock_slot *slot, int64_t units,
+                        const struct ledger_command *command);
+/* A line of the command's order was refused for lack of stock. */
+void ledger_record_refusal(struct ledger *ledger, struct stock_slot *slot,
+                           const struct ledger_command *command,
+                           const struct ledger_failed_line *line);
+/* The command rejected a pending adjustment. A stock level that does not exist gets no row. */
+void ledger_record_rejection(struct ledger *ledger, const struct adjustment_record *adjustment,
+                             const struct ledger_command *command);
+/* A warehouse was enabled or disabled. */
+void ledger_record_warehouse(struct ledger *ledger, uint32_t warehouse, bool enabled,
+                             const struct ledger_command *command);
+
+#endif

@@ -1,0 +1,114 @@
+/*
+ * record_cache.c - see record_cache.h.
+ *
+ * The index is a trie on the bits of each key's hash, which needs no resizing and is cleared by
+ * dropping its root. Nothing iterates over it, so its shape cannot affect a result. Memory comes
+ * from a list of blocks. The first block is kept, so an ordinary command allocates nothing.
+ */
+#include "records/record_cache.h"
+
+#include <assert.h>
+#include <stdalign.h>
+#include <stddef.h>
+#include <stdlib.h>
+
+enum { BLOCK_BYTES = 64 * 1024, BRANCH_BITS = 2 };
+
+struct cache_block {
+    struct cache_block *previous;
+    size_t capacity;
+    alignas(max_align_t) uint8_t data[];
+};
+
+struct cache_node {
+    struct cache_node *children[1 << BRANCH_BITS];
+    uint64_t hash;
+    struct bytes key; /* with the kind */
+    size_t slot_bytes;
+    alignas(max_align_t) uint8_t slot[];
+};
+
+static void add_block(struct record_cache *cache, size_t capacity)
+{
+    struct cache_block *block = memory_realloc(NULL, sizeof *block + capacity);
+    block->previous = cache->block;
+    block->capacity = capacity;
+    cache->block = block;
+    cache->used = 0;
+}
+
+static void free_block(struct record_cache *cache)
+{
+    struct cache_block *block = cache->block;
+    cache->block = block->previous;
+    free(block);
+}
+
+void *record_cache_allocate(struct record_cache *cache, size_t bytes)
+{
+    bytes = (bytes + alignof(max_align_t) - 1) & ~(alignof(max_align_t) - 1);
+    if (cache->block == NULL) {
+        add_block(cache, BLOCK_BYTES); /* the block that is kept is never an oversized one */
+    }
+    if (bytes > cache->block->capacity - cache->used) {
+        add_block(cache, bytes > BLOCK_BYTES ? bytes : BLOCK_BYTES);
+    }
+    void *memory = cache->block->data + cache->used;
+    cache->used += bytes;
+    return memory;
+}
+
+struct bytes record_cache_copy(struct record_cache *cache, struct bytes bytes)
+{
+    uint8_t *copy = record_cache_allocate(cache, bytes.len);
+    if (bytes.len != 0) {
+        memcpy(copy, bytes.data, bytes.len);
+    }
+    return bytes_of(copy, bytes.len);
+}
+
+static struct cache_entry entry_of(struct cache_node *node, bool is_new)
+{
+    return (struct cache_entry){node->slot, is_new,
+                                bytes_of(node->key.data + 1, node->key.len - 1)};
+}
+
+struct cache_entry record_cache_entry(struct record_cache *cache, const struct ledger_key *key,
+                                      size_t slot_bytes)
+{
+    const struct bytes whole_key = bytes_of(key->data, key->len);
+    const uint64_t hash = hash64_of(whole_key);
+    struct cache_node **link = &cache->root;
+    for (uint64_t path = hash; *link != NULL; path >>= BRANCH_BITS) {
+        struct cache_node *node = *link;
+        if (node->hash == hash && bytes_equal(node->key, whole_key)) {
+            assert(node->slot_bytes == slot_bytes);
+            return entry_of(node, false);
+        }
+        link = &node->children[path % (1 << BRANCH_BITS)];
+    }
+    struct cache_node *node = record_cache_allocate(cache, sizeof *node + slot_bytes);
+    memset(node, 0, sizeof *node + slot_bytes);
+    node->hash = hash;
+    node->key = record_cache_copy(cache, whole_key);
+    node->slot_bytes = slot_bytes;
+    *link = node;
+    return entry_of(node, true);
+}
+
+void record_cache_clear(struct record_cache *cache)
+{
+    while (cache->block != NULL && cache->block->previous != NULL) {
+        free_block(cache);
+    }
+    cache->root = NULL;
+    cache->used = 0;
+}
+
+void record_cache_free(struct record_cache *cache)
+{
+    while (cache->block != NULL) {
+        free_block(cache);
+    }
+    *cache = (struct record_cache){0};
+}

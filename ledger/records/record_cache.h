@@ -1,0 +1,38 @@
+/*
+ * record_cache.h - the records that the current command has loaded.
+ *
+ * Each record has one slot (slots.h), however often it is loaded, so every step of a command sees
+ * the changes of the steps before it. Slots and other memory of the cache keep their addresses
+ * until it is cleared. The cache never writes to the store: a step that changes a slot saves it.
+ *
+ * The ledger clears the cache before each command, each step of the sweep, the allocation to
+ * backorders, and each query that loads slots. A command's limits therefore bound its size.
+ */
+#ifndef LEDGER_RECORDS_RECORD_CACHE_H
+#define LEDGER_RECORDS_RECORD_CACHE_H
+
+#include "records/key.h"
+
+/* Zero-initialize. */
+struct record_cache {
+    struct cache_node *root;
+    struct cache_block *block; /* the newest one */
+    size_t used;               /* bytes of it */
+};
+
+struct cache_entry {
+    void *slot;
+    bool is_new;      /* the slot is zeroed, and the caller must load it */
+    struct bytes key; /* a copy, without the kind */
+};
+
+/* Finds or adds the slot of a key. All slots of a kind of record have the same type. */
+struct cache_entry record_cache_entry(struct record_cache *cache, const struct ledger_key *key,
+                                      size_t slot_bytes);
+/* Returns uninitialized memory for the parts of a record. */
+void *record_cache_allocate(struct record_cache *cache, size_t bytes);
+struct bytes record_cache_copy(struct record_cache *cache, struct bytes bytes);
+void record_cache_clear(struct record_cache *cache);
+void record_cache_free(struct record_cache *cache);
+
+#endif
