@@ -26,7 +26,7 @@ static void expect_stock(const struct ledger *ledger, struct bytes sku, uint32_t
 {
     if (sku.len > 0 && sku.len <= LIMIT_ID_BYTES) {
         struct ledger_key key;
-        ledger_key_stock(&key, sku, ledger_warehouse(warehouse));
+        ledger_key_stock(&key, (struct stock_key){sku, ledger_warehouse(warehouse)});
         expect(ledger, LEDGER_KIND_STOCK, ledger_key_bytes(&key));
     }
 }
@@ -61,7 +61,7 @@ static void visit_stock(struct stock_visitor *visitor, struct bytes sku, uint32_
 {
     if (sku.len > 0 && sku.len <= LIMIT_ID_BYTES && visitor->left > 0) {
         struct ledger_key key;
-        ledger_key_stock(&key, sku, ledger_warehouse(warehouse));
+        ledger_key_stock(&key, (struct stock_key){sku, ledger_warehouse(warehouse)});
         visitor->visit(visitor->context, ledger_key_bytes(&key));
         visitor->left--;
     }

@@ -65,7 +65,7 @@ bool audit_adjustment(struct audit_run *run, struct bytes key, struct bytes valu
     }
     run->adjustments_found++;
     run->adjustments_indexed += adjustment.from.index != 0;
-    ledger_key_pending(&row, adjustment.sku, adjustment.warehouse, number);
+    ledger_key_pending(&row, STOCK_KEY_OF(&adjustment), number);
     return (adjustment.from.index == 0 || audit_row(run, &row, "the index row", name, error)) &&
            check_request(run, number, &adjustment, error);
 }

@@ -137,34 +137,32 @@ static struct suspect_level *find_suspect(const struct audit_run *run, struct by
     return NULL;
 }
 
-bool audit_refer_to_level(struct audit_run *run, struct bytes sku, uint32_t warehouse,
-                          struct level_units units)
+bool audit_refer_to_level(struct audit_run *run, struct stock_key level, struct level_units units)
 {
     struct ledger_key stock;
-    struct bytes key = ledger_key_bytes(ledger_key_stock(&stock, sku, warehouse));
+    struct bytes key = ledger_key_bytes(ledger_key_stock(&stock, level));
     struct hash128 hash = hash128_of(key);
     run->balances[bucket_of(hash)] += weigh(hash, units);
     if (!run->suspects[bucket_of(hash)]) {
         return (filter_bits(hash) & ~*filter_word(run, hash)) == 0;
     }
-    struct suspect_level *level = find_suspect(run, key);
-    if (level != NULL) {
-        level->summed.held += units.held;
-        level->summed.confirmed += units.confirmed;
-        level->summed.waiting += units.waiting;
-        level->summed.incoming += units.incoming;
+    struct suspect_level *suspect = find_suspect(run, key);
+    if (suspect != NULL) {
+        suspect->summed.held += units.held;
+        suspect->summed.confirmed += units.confirmed;
+        suspect->summed.waiting += units.waiting;
+        suspect->summed.incoming += units.incoming;
     }
-    return level != NULL;
+    return suspect != NULL;
 }
 
 static void compare(struct audit_run *run, struct bytes key, const char *name, uint64_t stated,
                     const char *source, uint64_t summed)
 {
-    struct bytes sku;
-    uint32_t warehouse;
-    if (stated != summed && ledger_key_read_stock(key, &sku, &warehouse)) {
-        audit_violation(run, "stock %.*s@%" PRIu32 ": %s %" PRIu64 ", %s %" PRIu64, (int)sku.len,
-                        (const char *)sku.data, warehouse, name, stated, source, summed);
+    struct stock_key level;
+    if (stated != summed && ledger_key_read_stock(key, &level)) {
+        audit_violation(run, "stock " STOCK_KEY_FORMAT ": %s %" PRIu64 ", %s %" PRIu64,
+                        STOCK_KEY_ARGUMENTS(level), name, stated, source, summed);
     }
 }
 

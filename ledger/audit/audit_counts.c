@@ -25,7 +25,8 @@ static bool check_line(void *context, struct bytes key, struct bytes value)
     if (!ledger_key_read_count_line(key, &sku) || !count_line_decode(value, &line, &why)) {
         return true; /* audit_count tells */
     }
-    if (!audit_refer_to_level(check->run, sku, count->warehouse, (struct level_units){0})) {
+    if (!audit_refer_to_level(check->run, (struct stock_key){sku, count->warehouse},
+                              (struct level_units){0})) {
         audit_violation(check->run, "count %.*s: the stock level of %.*s is missing", (int)id.len,
                         (const char *)id.data, (int)sku.len, (const char *)sku.data);
     }

@@ -8,20 +8,20 @@
 
 static void check_level(struct audit_run *run, struct bytes key, struct bytes value)
 {
-    struct imported_level level;
+    struct imported_level imported;
     struct error why;
-    struct bytes sku;
-    uint32_t warehouse;
+    struct stock_key level;
     int64_t tag;
-    if (!ledger_key_read_imported(key, &tag, &sku, &warehouse)) {
+    if (!ledger_key_read_imported(key, &tag, &level)) {
         audit_violation(run, "invalid import key (%zu bytes)", key.len);
-    } else if (!imported_level_decode(value, &level, &why)) {
+    } else if (!imported_level_decode(value, &imported, &why)) {
         audit_violation(run, "import %" PRIx64 ": %s", (uint64_t)tag, why.text);
     } else if (tag != run->import_tag ||
-               !audit_refer_to_level(run, sku, warehouse, (struct level_units){0})) {
-        audit_violation(
-            run, "import %" PRIx64 " of %.*s@%" PRIu32 ": the import or the stock level is missing",
-            (uint64_t)tag, (int)sku.len, (const char *)sku.data, warehouse);
+               !audit_refer_to_level(run, level, (struct level_units){0})) {
+        audit_violation(run,
+                        "import %" PRIx64 " of " STOCK_KEY_FORMAT
+                        ": the import or the stock level is missing",
+                        (uint64_t)tag, STOCK_KEY_ARGUMENTS(level));
     }
 }
 

@@ -16,7 +16,7 @@ static bool check_waiting(struct audit_run *run, struct bytes id, const struct o
                           struct error *error)
 {
     struct ledger_key key;
-    ledger_key_waiting(&key, line->sku, line->warehouse, line->waits_index, line->waits_sub);
+    ledger_key_waiting(&key, STOCK_KEY_OF(line), line->waits_index, line->waits_sub);
     struct bytes value;
     struct bytes order_id;
     enum store_result result = run->store.ops->get(run->store.store, LEDGER_KIND_BACKORDER,
@@ -33,7 +33,7 @@ static bool check_waiting(struct audit_run *run, struct bytes id, const struct o
     }
     struct stock_record stock;
     struct error why;
-    ledger_key_stock(&key, line->sku, line->warehouse);
+    ledger_key_stock(&key, STOCK_KEY_OF(line));
     result = run->store.ops->get(run->store.store, LEDGER_KIND_STOCK, ledger_key_bytes(&key),
                                  &value, error);
     const struct ledger_position place = {line->waits_index, line->waits_sub};
@@ -64,8 +64,7 @@ static int64_t check_order_lines(struct audit_run *run, struct bytes id,
     int64_t open_lines = 0;
     for (uint32_t i = 0; i < order->line_count; i++) {
         const struct order_line *line = &order->lines[i];
-        if (i > 0 &&
-            stock_compare(line[-1].sku, line[-1].warehouse, line->sku, line->warehouse) >= 0) {
+        if (i > 0 && stock_compare(STOCK_KEY_OF(&line[-1]), STOCK_KEY_OF(line)) >= 0) {
             audit_violation(run, "order %.*s: line %" PRIu32 " is out of order", (int)id.len,
                             (const char *)id.data, i + 1);
         }
@@ -73,7 +72,7 @@ static int64_t check_order_lines(struct audit_run *run, struct bytes id,
         const struct level_units units = {.held = held,
                                           .confirmed = order->confirmed_ms != 0 ? held : 0,
                                           .waiting = (uint64_t)line->backordered};
-        if (!audit_refer_to_level(run, line->sku, line->warehouse, units)) {
+        if (!audit_refer_to_level(run, STOCK_KEY_OF(line), units)) {
             audit_violation(run, "order %.*s: line %" PRIu32 " refers to a missing stock level",
                             (int)id.len, (const char *)id.data, i + 1);
         }
@@ -215,17 +214,18 @@ bool audit_transfer(struct audit_run *run, struct bytes id, struct bytes value, 
     for (uint32_t i = 0; i < transfer.line_count; i++) {
         const struct transfer_line *line = &transfer.lines[i];
         const struct level_units units = {.incoming = (uint64_t)line->quantity};
-        if (i > 0 &&
-            stock_compare(line[-1].sku, line[-1].warehouse, line->sku, line->warehouse) >= 0) {
+        if (i > 0 && stock_compare(STOCK_KEY_OF(&line[-1]), STOCK_KEY_OF(line)) >= 0) {
             audit_violation(run, "transfer %.*s: line %" PRIu32 " is out of order", (int)id.len,
                             (const char *)id.data, i + 1);
         }
-        if (!audit_refer_to_level(run, line->sku, transfer.to_warehouse, units)) {
+        if (!audit_refer_to_level(run, (struct stock_key){line->sku, transfer.to_warehouse},
+                                  units)) {
             audit_violation(run, "transfer %.*s: line %" PRIu32 " refers to a missing stock level",
                             (int)id.len, (const char *)id.data, i + 1);
         }
         struct ledger_key arrivals;
-        ledger_key_arrivals(&arrivals, line->sku, transfer.to_warehouse, transfer.expected_ms);
+        ledger_key_arrivals(&arrivals, (struct stock_key){line->sku, transfer.to_warehouse},
+                            transfer.expected_ms);
         run->units_shipped += weigh(ledger_key_bytes(&arrivals), line->quantity);
     }
     return true;

@@ -153,8 +153,7 @@ void audit_due_row_found(struct audit_run *run, struct bytes value);
 void audit_expect_levels(struct audit_run *run, uint64_t count);
 void audit_level_found(struct audit_run *run, struct bytes key, const struct stock_record *stock);
 /* Returns false if the stock level does not exist. */
-bool audit_refer_to_level(struct audit_run *run, struct bytes sku, uint32_t warehouse,
-                          struct level_units units);
+bool audit_refer_to_level(struct audit_run *run, struct stock_key level, struct level_units units);
 /* Once all records are read: reports what does not balance. */
 void audit_balances(struct audit_run *run);
 /* Chooses what a second run examines. Returns false if everything balances. */

@@ -23,7 +23,7 @@ static struct ledger_position add_changes(struct audit_run *run, struct bytes ch
     struct change change = {0};
     while (ledger_read_change(&reader, &change)) {
         struct ledger_key row;
-        ledger_key_history(&row, change.sku, change.warehouse, change.at.index, change.at.sub);
+        ledger_key_history(&row, change.level, change.at.index, change.at.sub);
         add_key(&run->rows_named, ledger_key_bytes(&row));
         if (ledger_position_is_before(change.at, run->named_from)) {
             run->named_from = change.at;
@@ -125,40 +125,38 @@ bool audit_meta(struct audit_run *run, struct bytes key, struct bytes value, str
 bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
 {
     struct error why;
-    struct bytes sku;
-    uint32_t warehouse;
+    struct stock_key level;
     struct stock_total *total = &run->total;
     struct stock_record *stock = &total->stock;
     audit_end_stock(run);
     *total = (struct stock_total){0};
     run->audit->stocks++;
-    if (!ledger_key_read_stock(key, &sku, &warehouse)) {
+    if (!ledger_key_read_stock(key, &level)) {
         audit_violation(run, "invalid stock level key (%zu bytes)", key.len);
         return true;
     }
     if (!stock_record_decode(value, stock, &why)) {
-        audit_violation(run, "stock %.*s@%" PRIu32 ": %s", (int)sku.len, (const char *)sku.data,
-                        warehouse, why.text);
+        audit_violation(run, "stock " STOCK_KEY_FORMAT ": %s", STOCK_KEY_ARGUMENTS(level),
+                        why.text);
         return true;
     }
     if (stock->counted_version > stock->version) {
-        audit_violation(run,
-                        "stock %.*s@%" PRIu32 ": version %" PRIu64 ", counted at version %" PRIu64,
-                        (int)sku.len, (const char *)sku.data, warehouse, stock->version,
-                        stock->counted_version);
+        audit_violation(
+            run, "stock " STOCK_KEY_FORMAT ": version %" PRIu64 ", counted at version %" PRIu64,
+            STOCK_KEY_ARGUMENTS(level), stock->version, stock->counted_version);
     }
     if ((stock->safety_stock != 0 || stock->incoming != 0 || stock->retired ||
          stock->counted_version != 0 || stock->backorder_limit != 0 || stock->backordered != 0) &&
         run->has_clock && !version_has(run->clock.ledger_version, FEATURE_EXTENDED_STOCK)) {
-        audit_violation(run,
-                        "stock %.*s@%" PRIu32 ": a version 1 record has fields of ledger version 2",
-                        (int)sku.len, (const char *)sku.data, warehouse);
+        audit_violation(
+            run, "stock " STOCK_KEY_FORMAT ": a version 1 record has fields of ledger version 2",
+            STOCK_KEY_ARGUMENTS(level));
     }
     if (run->has_clock && stock->last_index > run->clock.last_index) {
         audit_violation(run,
-                        "stock %.*s@%" PRIu32 ": changed at index %" PRIu64
+                        "stock " STOCK_KEY_FORMAT ": changed at index %" PRIu64
                         ", after the last applied index",
-                        (int)sku.len, (const char *)sku.data, warehouse, stock->last_index);
+                        STOCK_KEY_ARGUMENTS(level), stock->last_index);
     }
     total->is_cut = time_from_stored(&run->times, stock->created_ms) <=
                     time_from_stored(&run->times, run->cut_ms);
@@ -170,17 +168,17 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
         return true;
     }
     struct ledger_key row;
-    ledger_key_to_cover(&row, sku, warehouse);
+    ledger_key_to_cover(&row, level);
     run->waiting_lines++;
-    return audit_row(run, &row, "the backorder allocation marker", sku, error);
+    return audit_row(run, &row, "the backorder allocation marker", level.sku, error);
 }
 
 /* ---- history ---- */
 
 /* Orders hold no more than there is, but for what people have said that there is; and by no other
  * way does that become more. One command may release and hold again: entries are compared. */
-static void check_overcommitted(struct audit_run *run, struct stock_total *total, struct bytes sku,
-                                uint32_t warehouse, uint64_t index,
+static void check_overcommitted(struct audit_run *run, struct stock_total *total,
+                                struct stock_key level, uint64_t index,
                                 const struct history_record *row)
 {
     const struct stock_quantities before = history_before(row);
@@ -196,17 +194,16 @@ static void check_overcommitted(struct audit_run *run, struct stock_total *total
     }
     if (missing > 0 && missing > total->overcommitted) {
         audit_violation(run,
-                        "history of %.*s@%" PRIu32 ": the row at index %" PRIu64 " leaves on_hand "
+                        "history of " STOCK_KEY_FORMAT ": the row at index %" PRIu64
+                        " leaves on_hand "
                         "%" PRId64 ", reserved %" PRId64,
-                        (int)sku.len, (const char *)sku.data, warehouse, index, row->on_hand_after,
-                        row->reserved_after);
+                        STOCK_KEY_ARGUMENTS(level), index, row->on_hand_after, row->reserved_after);
     }
 }
 
 /* Alarms alternate, and what moves no unit says so. */
-static void check_told(struct audit_run *run, struct stock_total *total, struct bytes sku,
-                       uint32_t warehouse, uint64_t index, const struct history_record *row,
-                       bool has_moved)
+static void check_told(struct audit_run *run, struct stock_total *total, struct stock_key level,
+                       uint64_t index, const struct history_record *row, bool has_moved)
 {
     bool is_on = row->op == HISTORY_LOW_STOCK || row->op == HISTORY_OVERCOMMITTED;
     struct alarm *alarm = row->op == HISTORY_LOW_STOCK || row->op == HISTORY_RECOVERED
@@ -215,9 +212,9 @@ static void check_told(struct audit_run *run, struct stock_total *total, struct 
     bool is_alarm = history_op_is_alarm(row->op);
     if (has_moved || (is_alarm && alarm->is_known && alarm->is_on == is_on)) {
         audit_violation(run,
-                        "history of %.*s@%" PRIu32 ": the alert at index %" PRIu64
+                        "history of " STOCK_KEY_FORMAT ": the alert at index %" PRIu64
                         " changes quantities or repeats the previous alert",
-                        (int)sku.len, (const char *)sku.data, warehouse, index);
+                        STOCK_KEY_ARGUMENTS(level), index);
     }
     if (is_alarm) {
         *alarm = (struct alarm){is_on, true};
@@ -232,15 +229,16 @@ static bool has_marks(const struct stock_total *total, struct stock_quantities q
 }
 
 /* From ledger version 4 on, every change of `available` and of the marked units has a row. */
-static void check_availability(struct audit_run *run, struct stock_total *total, struct bytes sku,
-                               uint32_t warehouse, const struct history_record *row, uint64_t index)
+static void check_availability(struct audit_run *run, struct stock_total *total,
+                               struct stock_key level, const struct history_record *row,
+                               uint64_t index)
 {
     if (total->has_available &&
         (row->available_before != total->available || !has_marks(total, history_before(row)))) {
         audit_violation(run,
-                        "history of %.*s@%" PRIu32 ": the available or marked units changed "
+                        "history of " STOCK_KEY_FORMAT ": the available or marked units changed "
                         "without a row before index %" PRIu64,
-                        (int)sku.len, (const char *)sku.data, warehouse, index);
+                        STOCK_KEY_ARGUMENTS(level), index);
     }
     total->has_available = row->has_available;
     total->available = row->available_after;
@@ -249,8 +247,9 @@ static void check_availability(struct audit_run *run, struct stock_total *total,
 #undef X
 }
 
-static void check_history_row(struct audit_run *run, struct stock_total *total, struct bytes sku,
-                              uint32_t warehouse, uint64_t index, const struct history_record *row)
+static void check_history_row(struct audit_run *run, struct stock_total *total,
+                              struct stock_key level, uint64_t index,
+                              const struct history_record *row)
 {
     bool is_first = !total->begun;
     if (is_first && total->is_cut) { /* it begins where it begins */
@@ -261,41 +260,39 @@ static void check_history_row(struct audit_run *run, struct stock_total *total, 
     }
     if (row->on_hand_before != total->on_hand || row->reserved_before != total->reserved) {
         audit_violation(run,
-                        "history of %.*s@%" PRIu32 ": the row at index %" PRIu64
+                        "history of " STOCK_KEY_FORMAT ": the row at index %" PRIu64
                         " begins at %" PRId64 ", %" PRId64
                         ", but the previous row ended at %" PRId64 ", %" PRId64,
-                        (int)sku.len, (const char *)sku.data, warehouse, index, row->on_hand_before,
+                        STOCK_KEY_ARGUMENTS(level), index, row->on_hand_before,
                         row->reserved_before, total->on_hand, total->reserved);
     }
     if (row->backordered_before != total->backordered) {
-        audit_violation(run,
-                        "history of %.*s@%" PRIu32 ": the row at index %" PRIu64
-                        " begins with %" PRId64
-                        " backordered, but the previous row ended with %" PRId64,
-                        (int)sku.len, (const char *)sku.data, warehouse, index,
-                        row->backordered_before, total->backordered);
+        audit_violation(
+            run,
+            "history of " STOCK_KEY_FORMAT ": the row at index %" PRIu64 " begins with %" PRId64
+            " backordered, but the previous row ended with %" PRId64,
+            STOCK_KEY_ARGUMENTS(level), index, row->backordered_before, total->backordered);
     }
     if (row->confirmed_before != total->confirmed) {
         audit_violation(run,
-                        "history of %.*s@%" PRIu32 ": the row at index %" PRIu64
+                        "history of " STOCK_KEY_FORMAT ": the row at index %" PRIu64
                         " begins with %" PRId64
                         " confirmed, but the previous row ended with %" PRId64,
-                        (int)sku.len, (const char *)sku.data, warehouse, index,
-                        row->confirmed_before, total->confirmed);
+                        STOCK_KEY_ARGUMENTS(level), index, row->confirmed_before, total->confirmed);
     }
     bool changed = row->on_hand_after != row->on_hand_before;
     bool moved = !quantities_are_zero(history_change(row));
-    check_availability(run, total, sku, warehouse, row, index);
+    check_availability(run, total, level, row, index);
     if (!history_op_moves_units(row->op) && row->op != HISTORY_CREATE) {
-        check_told(run, total, sku, warehouse, index, row, moved);
+        check_told(run, total, level, index, row, moved);
         return;
     }
     if (!is_first && !moved) {
-        audit_violation(run,
-                        "history of %.*s@%" PRIu32 ": the row at index %" PRIu64 " changes nothing",
-                        (int)sku.len, (const char *)sku.data, warehouse, index);
+        audit_violation(
+            run, "history of " STOCK_KEY_FORMAT ": the row at index %" PRIu64 " changes nothing",
+            STOCK_KEY_ARGUMENTS(level), index);
     }
-    check_overcommitted(run, total, sku, warehouse, index, row);
+    check_overcommitted(run, total, level, index, row);
     total->version += changed || (is_first && !total->is_cut);
     total->begun = true;
     total->on_hand = row->on_hand_after;
@@ -305,9 +302,8 @@ static void check_history_row(struct audit_run *run, struct stock_total *total, 
 }
 
 /* Dated rows form a chain, which begins again after a plain observation of the present. */
-static void check_dated(struct audit_run *run, struct stock_total *total, struct bytes sku,
-                        uint32_t warehouse, struct ledger_position at,
-                        const struct history_record *row)
+static void check_dated(struct audit_run *run, struct stock_total *total, struct stock_key level,
+                        struct ledger_position at, const struct history_record *row)
 {
     struct row_link *last = &total->last_dated;
     if (row->occurred_ms == 0) {
@@ -319,22 +315,22 @@ static void check_dated(struct audit_run *run, struct stock_total *total, struct
         (total->is_cut && last->index == 0);
     if (!is_linked || row->occurred_ms > row->time_ms) {
         audit_violation(run,
-                        "history of %.*s@%" PRIu32 ": the dated row at index %" PRIu64
+                        "history of " STOCK_KEY_FORMAT ": the dated row at index %" PRIu64
                         " has a wrong time or link",
-                        (int)sku.len, (const char *)sku.data, warehouse, at.index);
+                        STOCK_KEY_ARGUMENTS(level), at.index);
     }
     *last = (struct row_link){(int64_t)at.index, at.sub};
 }
 
 static void check_last_dated(struct audit_run *run, const struct stock_total *total,
-                             struct bytes sku, uint32_t warehouse)
+                             struct stock_key level)
 {
     struct row_link link = total->stock.last_dated;
     if ((link.index != total->last_dated.index || link.sub != total->last_dated.sub) &&
         (!total->is_cut || total->last_dated.index != 0)) {
-        audit_violation(run,
-                        "stock %.*s@%" PRIu32 ": it does not link to its last dated history row",
-                        (int)sku.len, (const char *)sku.data, warehouse);
+        audit_violation(
+            run, "stock " STOCK_KEY_FORMAT ": it does not link to its last dated history row",
+            STOCK_KEY_ARGUMENTS(level));
     }
 }
 
@@ -342,12 +338,11 @@ bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, 
 {
     (void)error;
     struct error why;
-    struct bytes sku;
-    uint32_t warehouse;
+    struct stock_key level;
     uint64_t index;
     uint32_t sub;
     struct history_record row;
-    if (!ledger_key_read_history(key, &sku, &warehouse, &index, &sub)) {
+    if (!ledger_key_read_history(key, &level, &index, &sub)) {
         audit_violation(run, "invalid history key (%zu bytes)", key.len);
         return true;
     }
@@ -360,88 +355,85 @@ bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, 
         add_key(&run->rows_found, key);
     } else if (has_place) {
         audit_violation(run,
-                        "history of %.*s@%" PRIu32 ": the row at index %" PRIu64
+                        "history of " STOCK_KEY_FORMAT ": the row at index %" PRIu64
                         " is older than the start of the change feed",
-                        (int)sku.len, (const char *)sku.data, warehouse, index);
+                        STOCK_KEY_ARGUMENTS(level), index);
     }
     if (!history_record_decode(value, &row, &why)) {
-        audit_violation(run, "history of %.*s@%" PRIu32 " at index %" PRIu64 ": %s", (int)sku.len,
-                        (const char *)sku.data, warehouse, index, why.text);
+        audit_violation(run, "history of " STOCK_KEY_FORMAT " at index %" PRIu64 ": %s",
+                        STOCK_KEY_ARGUMENTS(level), index, why.text);
         return true;
     }
-    if (bytes_equal(sku, WAREHOUSE_SKU) && history_op_is_of_warehouse(row.op)) {
+    if (bytes_equal(level.sku, WAREHOUSE_SKU) && history_op_is_of_warehouse(row.op)) {
         return true;
     }
     run->audit->history_rows++;
     /* The stock level's key is what stands before index and sub. */
     if (!bytes_equal(buffer_bytes(&run->total_key), bytes_of(key.data, key.len - 12))) {
-        audit_violation(run, "history of %.*s@%" PRIu32 ": the stock level is missing",
-                        (int)sku.len, (const char *)sku.data, warehouse);
+        audit_violation(run, "history of " STOCK_KEY_FORMAT ": the stock level is missing",
+                        STOCK_KEY_ARGUMENTS(level));
         return true;
     }
-    check_history_row(run, &run->total, sku, warehouse, index, &row);
-    check_dated(run, &run->total, sku, warehouse, at, &row);
+    check_history_row(run, &run->total, level, index, &row);
+    check_dated(run, &run->total, level, at, &row);
     return true;
 }
 
 /* ---- the end of a stock level's history ---- */
 
-static void check_end(struct audit_run *run, const struct stock_total *total, struct bytes sku,
-                      uint32_t warehouse)
+static void check_end(struct audit_run *run, const struct stock_total *total,
+                      struct stock_key level)
 {
     const struct stock_record *stock = &total->stock;
-    check_last_dated(run, total, sku, warehouse);
+    check_last_dated(run, total, level);
     if (total->is_cut && !total->begun) {
         return; /* nothing is left that could tell */
     }
     if (stock->on_hand != total->on_hand || stock->reserved != total->reserved) {
         audit_violation(run,
-                        "stock %.*s@%" PRIu32 ": on_hand %" PRId64 ", reserved %" PRId64
+                        "stock " STOCK_KEY_FORMAT ": on_hand %" PRId64 ", reserved %" PRId64
                         ", its history ends at %" PRId64 ", %" PRId64,
-                        (int)sku.len, (const char *)sku.data, warehouse, stock->on_hand,
-                        stock->reserved, total->on_hand, total->reserved);
+                        STOCK_KEY_ARGUMENTS(level), stock->on_hand, stock->reserved, total->on_hand,
+                        total->reserved);
     }
     if (stock->backordered != total->backordered) {
-        audit_violation(
-            run, "stock %.*s@%" PRIu32 ": backordered %" PRId64 ", its history ends at %" PRId64,
-            (int)sku.len, (const char *)sku.data, warehouse, stock->backordered,
-            total->backordered);
+        audit_violation(run,
+                        "stock " STOCK_KEY_FORMAT ": backordered %" PRId64
+                        ", its history ends at %" PRId64,
+                        STOCK_KEY_ARGUMENTS(level), stock->backordered, total->backordered);
     }
     if (total->has_available && (stock_available_if_enabled(stock) != total->available ||
                                  !has_marks(total, stock_quantities_of(stock)))) {
         audit_violation(run,
-                        "stock %.*s@%" PRIu32
+                        "stock " STOCK_KEY_FORMAT
                         ": the available or marked units differ from its last history row",
-                        (int)sku.len, (const char *)sku.data, warehouse);
+                        STOCK_KEY_ARGUMENTS(level));
     }
     if (total->low.is_known && stock_is_low(stock) != total->low.is_on) {
-        audit_violation(
-            run,
-            "stock %.*s@%" PRIu32 ": the stock level is%s low, which contradicts its last alert",
-            (int)sku.len, (const char *)sku.data, warehouse, total->low.is_on ? " not" : "");
+        audit_violation(run,
+                        "stock " STOCK_KEY_FORMAT
+                        ": the stock level is%s low, which contradicts its last alert",
+                        STOCK_KEY_ARGUMENTS(level), total->low.is_on ? " not" : "");
     }
     if (total->short_of_units.is_known &&
         (stock_overcommitted(stock) > 0) != total->short_of_units.is_on) {
         audit_violation(run,
-                        "stock %.*s@%" PRIu32
+                        "stock " STOCK_KEY_FORMAT
                         ": the stock level is%s overcommitted, which contradicts its last alert",
-                        (int)sku.len, (const char *)sku.data, warehouse,
-                        total->short_of_units.is_on ? " not" : "");
+                        STOCK_KEY_ARGUMENTS(level), total->short_of_units.is_on ? " not" : "");
     }
     if (total->is_cut ? stock->version < total->version : stock->version != total->version) {
         audit_violation(
-            run, "stock %.*s@%" PRIu32 ": version %" PRIu64 ", its history implies %" PRIu64,
-            (int)sku.len, (const char *)sku.data, warehouse, stock->version, total->version);
+            run, "stock " STOCK_KEY_FORMAT ": version %" PRIu64 ", its history implies %" PRIu64,
+            STOCK_KEY_ARGUMENTS(level), stock->version, total->version);
     }
 }
 
 void audit_end_stock(struct audit_run *run)
 {
-    struct bytes sku;
-    uint32_t warehouse;
-    if (run->total_key.len != 0 &&
-        ledger_key_read_stock(buffer_bytes(&run->total_key), &sku, &warehouse)) {
-        check_end(run, &run->total, sku, warehouse);
+    struct stock_key level;
+    if (run->total_key.len != 0 && ledger_key_read_stock(buffer_bytes(&run->total_key), &level)) {
+        check_end(run, &run->total, level);
     }
     buffer_clear(&run->total_key);
 }

@@ -23,21 +23,20 @@ void *array_grow(void *items, uint32_t *capacity, uint32_t need, size_t item_byt
     return memory_realloc(items, (size_t)grown * item_bytes);
 }
 
-int stock_compare(struct bytes sku_a, uint32_t warehouse_a, struct bytes sku_b,
-                  uint32_t warehouse_b)
+int stock_compare(struct stock_key a, struct stock_key b)
 {
-    int order = bytes_compare(sku_a, sku_b);
+    int order = bytes_compare(a.sku, b.sku);
     if (order != 0) {
         return order;
     }
-    return (warehouse_a > warehouse_b) - (warehouse_a < warehouse_b);
+    return (a.warehouse > b.warehouse) - (a.warehouse < b.warehouse);
 }
 
 static int compare_by_stock(const void *a, const void *b)
 {
     const struct summed_line *x = a;
     const struct summed_line *y = b;
-    int order = stock_compare(x->sku, x->warehouse, y->sku, y->warehouse);
+    int order = stock_compare(STOCK_KEY_OF(x), STOCK_KEY_OF(y));
     if (order != 0) {
         return order;
     }
@@ -77,8 +76,7 @@ static bool sum_neighbours(struct line_set *set)
     for (uint32_t i = 0; i < set->count; i++) {
         struct summed_line *next = &set->items[i];
         struct summed_line *last = kept > 0 ? &set->items[kept - 1] : NULL;
-        if (last == NULL ||
-            stock_compare(last->sku, last->warehouse, next->sku, next->warehouse) != 0) {
+        if (last == NULL || stock_compare(STOCK_KEY_OF(last), STOCK_KEY_OF(next)) != 0) {
             set->items[kept++] = *next;
         } else if (next->quantity > LIMIT_QUANTITY - last->quantity) {
             last->quantity = LIMIT_QUANTITY + 1;
@@ -106,14 +104,14 @@ bool line_set_sum(struct line_set *set, const struct ledger_line *lines, uint32_
     return sum_neighbours(set);
 }
 
-struct summed_line *line_set_find(const struct line_set *set, struct bytes sku, uint32_t warehouse)
+struct summed_line *line_set_find(const struct line_set *set, struct stock_key level)
 {
     uint32_t low = 0;
     uint32_t high = set->count;
     while (low < high) {
         uint32_t middle = low + (high - low) / 2;
         struct summed_line *line = &set->items[middle];
-        int order = stock_compare(line->sku, line->warehouse, sku, warehouse);
+        int order = stock_compare(STOCK_KEY_OF(line), level);
         if (order == 0) {
             return line;
         }

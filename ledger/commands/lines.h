@@ -45,7 +45,7 @@ bool line_set_sum(struct line_set *set, const struct ledger_line *lines, uint32_
 void line_set_start(struct line_set *set, uint32_t count);
 void line_set_add(struct line_set *set, struct bytes sku, uint32_t warehouse, int64_t quantity);
 /* Returns the item of a sorted set, or NULL. */
-struct summed_line *line_set_find(const struct line_set *set, struct bytes sku, uint32_t warehouse);
+struct summed_line *line_set_find(const struct line_set *set, struct stock_key level);
 /* Puts the items into order of first appearance, which is how refusals list them. */
 void line_set_sort_by_appearance(struct line_set *set);
 void line_set_free(struct line_set *set);
@@ -61,8 +61,7 @@ static inline bool line_set_begins_sku(const struct line_set *set, uint32_t i)
 int64_t line_check_room(struct summed_line *line, int64_t room);
 
 /* The order of stock: by SKU, then warehouse. <0, 0, >0. */
-int stock_compare(struct bytes sku_a, uint32_t warehouse_a, struct bytes sku_b,
-                  uint32_t warehouse_b);
+int stock_compare(struct stock_key a, struct stock_key b);
 
 /* An array that may grow to `need` items: the new address; *capacity follows. */
 void *array_grow(void *items, uint32_t *capacity, uint32_t need, size_t item_bytes);

@@ -142,7 +142,7 @@ static bool visit_change(void *context, struct bytes sku, uint32_t warehouse,
         return false;
     }
     set_cursor(in->search->stopped, row);
-    return ledger_search_looks(in->search, sku, warehouse, row);
+    return ledger_search_looks(in->search, (struct stock_key){sku, warehouse}, row);
 }
 
 static bool is_over(const struct history_search *search)

@@ -36,19 +36,19 @@ static uint8_t *put_number(uint8_t *at, uint64_t value, unsigned width)
 }
 
 /* With the place of the row, or after the one before. */
-static void write_name(struct buffer *changes, const struct ledger_position *at, struct bytes sku,
-                       uint32_t warehouse)
+static void write_name(struct buffer *changes, const struct ledger_position *at,
+                       struct stock_key level)
 {
-    uint8_t *end = buffer_reserve(changes, 1 + 8 + 4 + 1 + sku.len + 4);
-    assert(sku.len >= 1 && sku.len <= UINT8_MAX);
+    uint8_t *end = buffer_reserve(changes, 1 + 8 + 4 + 1 + level.sku.len + 4);
+    assert(level.sku.len >= 1 && level.sku.len <= UINT8_MAX);
     if (at != NULL) {
         *end++ = 0;
         end = put_number(end, at->index, 8);
         end = put_number(end, at->sub, 4);
     }
-    *end++ = (uint8_t)sku.len;
-    memcpy(end, sku.data, sku.len);
-    end = put_number(end + sku.len, warehouse, 4);
+    *end++ = (uint8_t)level.sku.len;
+    memcpy(end, level.sku.data, level.sku.len);
+    end = put_number(end + level.sku.len, level.warehouse, 4);
     changes->len = (size_t)(end - changes->data);
 }
 
@@ -56,7 +56,7 @@ struct hash128 ledger_hash_change(struct ledger *ledger, const struct change *ch
 {
     struct ledger_key key;
     struct bytes row;
-    ledger_key_history(&key, change->sku, change->warehouse, change->at.index, change->at.sub);
+    ledger_key_history(&key, change->level, change->at.index, change->at.sub);
     if (!ledger_get(ledger, &key, &row)) {
         ledger_inconsistent(ledger, "change %" PRIu32 " at index %" PRIu64 " has no history row",
                             change->at.sub, change->at.index);
@@ -100,8 +100,7 @@ static void store_changes(struct ledger *ledger)
     }
 }
 
-void ledger_note_change(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                        struct hash128 row_hash)
+void ledger_note_change(struct ledger *ledger, struct stock_key level, struct hash128 row_hash)
 {
     uint32_t sub = ledger->state.sub++;
     if (!ledger_has(ledger, FEATURE_CHANGE_FEED)) {
@@ -109,7 +108,7 @@ void ledger_note_change(struct ledger *ledger, struct bytes sku, uint32_t wareho
     }
     bool is_first = ledger->changes.len == 0 || ledger->state.changes_index != ledger->index;
     const struct ledger_position at = {ledger->index, sub};
-    write_name(&ledger->changes, is_first ? &at : NULL, sku, warehouse);
+    write_name(&ledger->changes, is_first ? &at : NULL, level);
     ledger->state.changes_index = ledger->index;
     ledger->state.changes_hash = hash128_add(ledger->state.changes_hash, row_hash);
     ledger->state.changes_count++;
@@ -131,7 +130,7 @@ void ledger_place_change(struct ledger *ledger, const struct change *change)
     struct ledger_key key;
     ledger_key_changes(&key, change->at.index, change->at.sub);
     struct buffer *value = ledger_value(ledger);
-    write_name(value, &change->at, change->sku, change->warehouse);
+    write_name(value, &change->at, change->level);
     ledger_put(ledger, &key, NULL, buffer_bytes(value), NULL);
 }
 
@@ -166,10 +165,10 @@ bool ledger_read_change(struct change_reader *reader, struct change *change)
         len = read_u8(in);
     }
     change->at = reader->next;
-    change->sku = read_raw(in, len);
-    change->warehouse = read_u32(in);
+    change->level.sku = read_raw(in, len);
+    change->level.warehouse = read_u32(in);
     reader->next.sub++;
-    in->failed = in->failed || len == 0 || change->warehouse == 0 || change->at.index == 0;
+    in->failed = in->failed || len == 0 || change->level.warehouse == 0 || change->at.index == 0;
     return !in->failed;
 }
 
@@ -233,7 +232,7 @@ bool ledger_get_change(struct ledger *ledger, struct ledger_position at, struct 
                        struct error *error)
 {
     struct ledger_key key;
-    ledger_key_history(&key, sku, warehouse, at.index, at.sub);
+    ledger_key_history(&key, (struct stock_key){sku, warehouse}, at.index, at.sub);
     struct bytes value;
     if (!ledger_load(ledger, &key, &value, found, error)) {
         return false;
@@ -250,8 +249,8 @@ bool ledger_load_change(struct ledger *ledger, const struct change *change,
                         struct history_record *row, struct error *error)
 {
     bool found;
-    return ledger_get_change(ledger, change->at, change->sku, change->warehouse, row, &found,
-                             error) &&
+    return ledger_get_change(ledger, change->at, change->level.sku, change->level.warehouse, row,
+                             &found, error) &&
            (found || ledger_contradiction(
                          error, "change %" PRIu32 " at index %" PRIu64 " has no history row",
                          change->at.sub, change->at.index));
@@ -267,7 +266,7 @@ static bool visit_record(struct bytes record, struct ledger_position *at, ledger
             continue;
         }
         *at = reader.next;
-        if (!visit(context, change.at, change.sku, change.warehouse)) {
+        if (!visit(context, change.at, change.level.sku, change.level.warehouse)) {
             return true;
         }
     }
@@ -313,7 +312,7 @@ static bool visit_record_back(struct ledger *ledger, struct bytes record,
             return false;
         }
         *at = changes[count].at;
-        if (!visit(context, changes[count].sku, changes[count].warehouse, &row)) {
+        if (!visit(context, changes[count].level.sku, changes[count].level.warehouse, &row)) {
             return true;
         }
     }
@@ -359,7 +358,7 @@ static bool visit_row(void *context, struct ledger_position at, struct bytes sku
                       uint32_t warehouse)
 {
     struct row_visit *rows = context;
-    const struct change change = {at, sku, warehouse};
+    const struct change change = {at, {sku, warehouse}};
     struct history_record row;
     rows->failed = !ledger_load_change(rows->ledger, &change, &row, rows->error);
     return !rows->failed && rows->visit(rows->context, sku, warehouse, &row);

@@ -8,8 +8,7 @@
 
 /* The history row ledger->state.sub has been written, with this hash: counts it, and from version 2
  * on notes whose it is. */
-void ledger_note_change(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                        struct hash128 row_hash);
+void ledger_note_change(struct ledger *ledger, struct stock_key level, struct hash128 row_hash);
 /* The end of an entry: what has been noted gets a record if it is enough for one; else it stays in
  * ledger->changes, which the clock's record keeps. */
 void ledger_end_changes(struct ledger *ledger);
@@ -31,8 +30,7 @@ struct change_reader {
 };
 struct change {
     struct ledger_position at;
-    struct bytes sku;
-    uint32_t warehouse;
+    struct stock_key level;
 };
 static inline struct change_reader change_reader_of(struct bytes changes)
 {

@@ -146,25 +146,24 @@ struct line_list {
 static bool note_sku(void *context, struct bytes key, struct bytes value)
 {
     struct line_list *list = context;
-    struct bytes sku;
-    uint32_t warehouse = list->count.warehouse;
+    struct stock_key level = {.warehouse = list->count.warehouse};
     (void)value;
-    if (!(list->of_stocks ? ledger_key_read_stock(key, &sku, &warehouse)
-                          : ledger_key_read_count_line(key, &sku))) {
+    if (!(list->of_stocks ? ledger_key_read_stock(key, &level)
+                          : ledger_key_read_count_line(key, &level.sku))) {
         list->failed = true;
         return ledger_contradiction(list->error, "invalid SKU in a key");
     }
     list->looked++;
-    if (warehouse == list->count.warehouse) {
-        write_bytes16(&list->skus, sku);
+    if (level.warehouse == list->count.warehouse) {
+        write_bytes16(&list->skus, level.sku);
         list->found++;
         list->looked += LOOKS_FOR_SKU;
     }
     buffer_clear(&list->last);
-    buffer_append_bytes(&list->last, sku);
+    buffer_append_bytes(&list->last, level.sku);
     /* Not between two stocks of one SKU, of which the second may be meant. */
     list->more = list->found == PAGE_SKUS ||
-                 (list->looked >= LIMIT_PAGE_RECORDS && warehouse >= list->count.warehouse);
+                 (list->looked >= LIMIT_PAGE_RECORDS && level.warehouse >= list->count.warehouse);
     return !list->more;
 }
 

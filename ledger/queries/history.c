@@ -25,14 +25,15 @@ bool ledger_history_is_meant(const struct ledger_history_filter *filter,
            (filter->actor.len == 0 || bytes_equal(row->actor, filter->actor));
 }
 
-bool ledger_search_looks(struct history_search *search, struct bytes sku, uint32_t warehouse,
+bool ledger_search_looks(struct history_search *search, struct stock_key level,
                          const struct history_record *row)
 {
     const struct ledger_history_filter *filter = search->filter;
     search->looked++;
-    if ((filter->warehouse == 0 || filter->warehouse == warehouse) &&
+    if ((filter->warehouse == 0 || filter->warehouse == level.warehouse) &&
         ledger_history_is_meant(filter, row) &&
-        !search->visit(search->context, sku, warehouse, row, buffer_bytes(search->stopped))) {
+        !search->visit(search->context, level.sku, level.warehouse, row,
+                       buffer_bytes(search->stopped))) {
         search->ended = true;
         return false;
     }
@@ -45,12 +46,11 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
 {
     struct history_search *search = context;
     const struct ledger_history_filter *filter = search->filter;
-    struct bytes sku;
-    uint32_t warehouse;
+    struct stock_key level;
     struct history_record row;
     uint64_t index;
     uint32_t sub;
-    if (!ledger_key_read_history(key, &sku, &warehouse, &index, &sub)) {
+    if (!ledger_key_read_history(key, &level, &index, &sub)) {
         search->failed = true;
         return ledger_contradiction(search->error, "invalid history key");
     }
@@ -66,27 +66,26 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
     buffer_clear(search->stopped);
     write_u8(search->stopped, HISTORY_CURSOR);
     buffer_append_bytes(search->stopped, key);
-    return ledger_search_looks(search, sku, warehouse, &row);
+    return ledger_search_looks(search, level, &row);
 }
 
 /* Is it the cursor of a row of this stock? */
 static bool read_cursor(const struct ledger_history_filter *filter, struct bytes cursor,
                         struct ledger_position *at)
 {
-    struct bytes sku;
-    uint32_t warehouse;
+    struct stock_key level;
     return cursor.len > 0 && cursor.data[0] == HISTORY_CURSOR &&
-           ledger_key_read_history(bytes_of(cursor.data + 1, cursor.len - 1), &sku, &warehouse,
-                                   &at->index, &at->sub) &&
-           bytes_equal(sku, filter->sku) && warehouse == filter->warehouse;
+           ledger_key_read_history(bytes_of(cursor.data + 1, cursor.len - 1), &level, &at->index,
+                                   &at->sub) &&
+           bytes_equal(level.sku, filter->sku) && level.warehouse == filter->warehouse;
 }
 
 /* Where it begins: the first row of the time, or the end after its last one. */
 static bool place(struct history_search *search, int64_t time_ms, struct ledger_position *at)
 {
     struct time_place place = ledger_time_place(search->ledger, time_ms);
-    if (!ledger_place_in_stock(search->ledger, search->filter->sku, search->filter->warehouse,
-                               &place, search->error)) {
+    if (!ledger_place_in_stock(search->ledger, STOCK_KEY_OF(search->filter), &place,
+                               search->error)) {
         return false;
     }
     *at = (struct ledger_position){place.before + 1, 0};
@@ -121,9 +120,9 @@ bool ledger_search_stock(struct history_search *search, struct bytes cursor)
         }
     }
     struct ledger_key first;
-    ledger_key_history(&first, filter->sku, filter->warehouse, from.index, from.sub);
+    ledger_key_history(&first, STOCK_KEY_OF(filter), from.index, from.sub);
     struct ledger_key end;
-    ledger_key_history(&end, filter->sku, filter->warehouse, to.index, to.sub);
+    ledger_key_history(&end, STOCK_KEY_OF(filter), to.index, to.sub);
     return (filter->newest_first ? store->scan_back : store->scan)(
                search->ledger->store.store, LEDGER_KIND_HISTORY, ledger_key_bytes(&first),
                ledger_key_bytes(&end), visit_row, search, search->error) &&

@@ -21,8 +21,8 @@ struct time_place {
 
 struct time_place ledger_time_place(const struct ledger *ledger, int64_t time_ms);
 /* Narrows it until no row of the stock lies in between, or no change at all. */
-bool ledger_place_in_stock(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                           struct time_place *place, struct error *error);
+bool ledger_place_in_stock(struct ledger *ledger, struct stock_key level, struct time_place *place,
+                           struct error *error);
 bool ledger_place_in_changes(struct ledger *ledger, struct time_place *place, struct error *error);
 
 /* Does the row belong to the answer? Its time is the caller's to look at. */
@@ -44,7 +44,7 @@ struct history_search {
 };
 
 /* Shows the row if it is meant; its cursor is in search->stopped. False: the search ends here. */
-bool ledger_search_looks(struct history_search *search, struct bytes sku, uint32_t warehouse,
+bool ledger_search_looks(struct history_search *search, struct stock_key level,
                          const struct history_record *row);
 /* Of one stock; of all, or of an order, in the order of the log. False: it has failed. */
 bool ledger_search_stock(struct history_search *search, struct bytes cursor);

@@ -93,14 +93,15 @@ static bool sum_stock(void *context, struct bytes sku, uint32_t warehouse,
         (filter->warehouse == 0 || filter->warehouse == warehouse)) {
         memset(sums->kinds, 0, sizeof sums->kinds);
         sums->is_any = false;
-        if (!ledger_place_in_stock(ledger, sku, warehouse, &sums->place, sums->walk.error)) {
+        if (!ledger_place_in_stock(ledger, (struct stock_key){sku, warehouse}, &sums->place,
+                                   sums->walk.error)) {
             sums->failed = true;
             return false;
         }
         struct ledger_key from;
-        ledger_key_history(&from, sku, warehouse, sums->place.before + 1, 0);
+        ledger_key_history(&from, (struct stock_key){sku, warehouse}, sums->place.before + 1, 0);
         struct ledger_key end;
-        ledger_key_history_end(&end, sku, warehouse);
+        ledger_key_history_end(&end, (struct stock_key){sku, warehouse});
         if (!ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_HISTORY,
                                      ledger_key_bytes(&from), ledger_key_bytes(&end), sum_row, sums,
                                      sums->walk.error)) {

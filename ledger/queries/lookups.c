@@ -230,21 +230,21 @@ static int compare_warehouse_keys(const void *a, const void *b)
 }
 
 /* Whether to leave this scan for one that begins at the SKU's wanted level, or after the SKU. */
-static bool seeks(struct stock_list *list, struct bytes sku, uint32_t warehouse)
+static bool seeks(struct stock_list *list, struct stock_key level)
 {
     if (list->warehouse == 0) {
         return false;
     }
-    bool continues = warehouse > list->last_warehouse && warehouse != list->warehouse;
+    bool continues = level.warehouse > list->last_warehouse && level.warehouse != list->warehouse;
     list->passed = continues ? list->passed + 1 : 0;
-    list->last_warehouse = warehouse;
+    list->last_warehouse = level.warehouse;
     if (list->passed < LEVELS_BEFORE_SEEK) {
         return false;
     }
-    if (warehouse < list->warehouse) {
-        ledger_key_stock(&list->seek, sku, list->warehouse);
+    if (level.warehouse < list->warehouse) {
+        ledger_key_stock(&list->seek, (struct stock_key){level.sku, list->warehouse});
     } else {
-        ledger_key_sku_end(&list->seek, LEDGER_KIND_STOCK, sku);
+        ledger_key_sku_end(&list->seek, LEDGER_KIND_STOCK, level.sku);
     }
     list->passed = 0;
     return true;
@@ -253,14 +253,13 @@ static bool seeks(struct stock_list *list, struct bytes sku, uint32_t warehouse)
 static bool list_stock_visit(void *context, struct bytes key, struct bytes value)
 {
     struct stock_list *list = context;
-    struct bytes sku;
-    uint32_t warehouse;
+    struct stock_key level;
     struct stock_record stock;
-    if (!ledger_key_read_stock(key, &sku, &warehouse)) {
+    if (!ledger_key_read_stock(key, &level)) {
         list->failed = true;
         return ledger_contradiction(list->error, "invalid stock level key");
     }
-    if (!bytes_begin_with(sku, list->prefix)) {
+    if (!bytes_begin_with(level.sku, list->prefix)) {
         return false; /* those that do stand together */
     }
     if (!stored_stock_decode(&list->ledger->times, value, &stock, list->error)) {
@@ -271,9 +270,9 @@ static bool list_stock_visit(void *context, struct bytes key, struct bytes value
                      bsearch(key.data + key.len - WAREHOUSE_KEY_BYTES, list->disabled.data,
                              list->disabled.len / WAREHOUSE_KEY_BYTES, WAREHOUSE_KEY_BYTES,
                              compare_warehouse_keys) != NULL;
-    return list->visit(list->context, sku, warehouse, &stock,
+    return list->visit(list->context, level.sku, level.warehouse, &stock,
                        make_cursor(&list->cursor, STOCK_CURSOR, key)) &&
-           !seeks(list, sku, warehouse);
+           !seeks(list, level);
 }
 
 bool ledger_list_stock(struct ledger *ledger, struct bytes prefix, struct bytes cursor,
@@ -295,10 +294,9 @@ bool ledger_list_warehouse_stock(struct ledger *ledger, struct bytes prefix, uin
     struct cursor from = {0};
     struct bytes from_key = prefix;
     if (cursor.len != 0) {
-        struct bytes sku;
-        uint32_t warehouse;
+        struct stock_key level;
         if (cursor.data[0] != STOCK_CURSOR ||
-            !ledger_key_read_stock(bytes_of(cursor.data + 1, cursor.len - 1), &sku, &warehouse)) {
+            !ledger_key_read_stock(bytes_of(cursor.data + 1, cursor.len - 1), &level)) {
             return refuse_cursor(error);
         }
         struct bytes next = key_behind(&from, cursor);
@@ -465,12 +463,11 @@ struct history_list {
 static bool list_history_visit(void *context, struct bytes key, struct bytes value)
 {
     struct history_list *list = context;
-    struct bytes sku;
-    uint32_t warehouse;
+    struct stock_key level;
     uint64_t index;
     uint32_t sub;
     struct history_record row;
-    if (!ledger_key_read_history(key, &sku, &warehouse, &index, &sub)) {
+    if (!ledger_key_read_history(key, &level, &index, &sub)) {
         list->failed = true;
         return ledger_contradiction(list->error, "invalid history key");
     }
@@ -484,16 +481,15 @@ static bool list_history_visit(void *context, struct bytes key, struct bytes val
 }
 
 /* Is it the cursor of a row of this stock? */
-static bool is_history_cursor(struct bytes cursor, struct bytes sku, uint32_t warehouse)
+static bool is_history_cursor(struct bytes cursor, struct stock_key level)
 {
-    struct bytes cursor_sku;
-    uint32_t cursor_warehouse;
+    struct stock_key named;
     uint64_t index;
     uint32_t sub;
     return cursor.data[0] == HISTORY_CURSOR &&
-           ledger_key_read_history(bytes_of(cursor.data + 1, cursor.len - 1), &cursor_sku,
-                                   &cursor_warehouse, &index, &sub) &&
-           bytes_equal(cursor_sku, sku) && cursor_warehouse == warehouse;
+           ledger_key_read_history(bytes_of(cursor.data + 1, cursor.len - 1), &named, &index,
+                                   &sub) &&
+           stock_compare(named, level) == 0;
 }
 
 bool ledger_list_history(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
@@ -502,17 +498,17 @@ bool ledger_list_history(struct ledger *ledger, struct bytes sku, uint32_t wareh
 {
     struct history_list list = {
         .ledger = ledger, .visit = visit, .context = context, .error = error};
-    warehouse = ledger_warehouse(warehouse);
-    if (cursor.len != 0 && !is_history_cursor(cursor, sku, warehouse)) {
+    const struct stock_key level = {sku, ledger_warehouse(warehouse)};
+    if (cursor.len != 0 && !is_history_cursor(cursor, level)) {
         return refuse_cursor(error);
     }
     if (!is_id(sku)) {
         return true;
     }
     struct ledger_key begin;
-    ledger_key_history_begin(&begin, sku, warehouse);
+    ledger_key_history_begin(&begin, level);
     struct ledger_key end;
-    ledger_key_history_end(&end, sku, warehouse);
+    ledger_key_history_end(&end, level);
     struct cursor from = {0};
     struct bytes from_key = cursor.len != 0 ? key_behind(&from, cursor) : ledger_key_bytes(&begin);
     return ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_HISTORY, from_key,

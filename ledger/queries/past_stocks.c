@@ -30,9 +30,9 @@ static bool take_first(void *context, struct bytes key, struct bytes value)
 }
 
 /* `place` is that of the first time after the one that is asked for. */
-static bool look_back(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                      const struct stock_record *now, struct time_place *place,
-                      struct ledger_past_stock *stock, struct error *error)
+static bool look_back(struct ledger *ledger, struct stock_key level, const struct stock_record *now,
+                      struct time_place *place, struct ledger_past_stock *stock,
+                      struct error *error)
 {
     *stock = (struct ledger_past_stock){.found = now->created_ms < place->time_ms,
                                         .created_ms = now->created_ms};
@@ -44,14 +44,14 @@ static bool look_back(struct ledger *ledger, struct bytes sku, uint32_t warehous
     if (now->updated_ms < place->time_ms) {
         return true;
     }
-    if (!ledger_place_in_stock(ledger, sku, warehouse, place, error)) {
+    if (!ledger_place_in_stock(ledger, level, place, error)) {
         return false;
     }
     struct first_row first = {.stock = stock, .error = error};
     struct ledger_key from;
-    ledger_key_history(&from, sku, warehouse, place->before + 1, 0);
+    ledger_key_history(&from, level, place->before + 1, 0);
     struct ledger_key end;
-    ledger_key_history_end(&end, sku, warehouse);
+    ledger_key_history_end(&end, level);
     return ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_HISTORY,
                                    ledger_key_bytes(&from), ledger_key_bytes(&end), take_first,
                                    &first, error) &&
@@ -69,7 +69,8 @@ bool ledger_get_past_stocks(struct ledger *ledger, int64_t at_ms, const struct l
         uint32_t warehouse = ledger_warehouse(keys[i].warehouse);
         bool found;
         if (!ledger_get_stock(ledger, keys[i].sku, warehouse, &now, &found, error) ||
-            (found && !look_back(ledger, keys[i].sku, warehouse, &now, &place, &stock, error))) {
+            (found && !look_back(ledger, (struct stock_key){keys[i].sku, warehouse}, &now, &place,
+                                 &stock, error))) {
             return false;
         }
         if (!visit(context, keys[i].sku, warehouse, &stock, bytes_of(NULL, 0))) {
@@ -95,8 +96,8 @@ static bool list_one(void *context, struct bytes sku, uint32_t warehouse,
 {
     struct past_list *list = context;
     struct ledger_past_stock stock;
-    list->failed =
-        !look_back(list->walk.ledger, sku, warehouse, now, &list->place, &stock, list->walk.error);
+    list->failed = !look_back(list->walk.ledger, (struct stock_key){sku, warehouse}, now,
+                              &list->place, &stock, list->walk.error);
     if (list->failed) {
         return false;
     }

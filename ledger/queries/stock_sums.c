@@ -52,14 +52,15 @@ static bool gather_stock(void *context, struct bytes key, struct bytes value)
     struct gathering *gathering = context;
     struct ledger *ledger = gathering->ledger;
     struct ledger_stock_place place = {0};
-    struct bytes sku;
+    struct stock_key level;
     if (!take_record(gathering)) {
         return false;
     }
-    if (!ledger_key_read_stock(key, &sku, &place.warehouse)) {
+    if (!ledger_key_read_stock(key, &level)) {
         ledger_contradiction(gathering->error, "invalid stock level key");
         return fail(gathering);
     }
+    place.warehouse = level.warehouse;
     if (!stored_stock_decode(&ledger->times, value, &place.stock, gathering->error)) {
         return fail(gathering);
     }
@@ -96,20 +97,19 @@ static bool gather_arrivals(void *context, struct bytes key, struct bytes value)
 {
     struct gathering *gathering = context;
     struct ledger_stock_place *places = gathering->ledger->places.items;
-    struct bytes sku;
-    uint32_t warehouse;
+    struct stock_key level;
     struct ledger_arrival arrival;
     if (!take_record(gathering) ||
         !arrivals_record_decode(value, &arrival.quantity, gathering->error)) {
         return fail(gathering);
     }
-    bool is_key = ledger_key_read_arrivals(key, &sku, &warehouse, &arrival.expected_ms);
+    bool is_key = ledger_key_read_arrivals(key, &level, &arrival.expected_ms);
     while (is_key && gathering->at < gathering->count &&
-           places[gathering->at].warehouse < warehouse) {
+           places[gathering->at].warehouse < level.warehouse) {
         gathering->at++;
     }
     if (!is_key || gathering->at == gathering->count ||
-        places[gathering->at].warehouse != warehouse) {
+        places[gathering->at].warehouse != level.warehouse) {
         ledger_contradiction(gathering->error,
                              "an expected arrival refers to a missing stock level");
         return fail(gathering);

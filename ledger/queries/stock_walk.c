@@ -39,19 +39,18 @@ static bool visit_copied(struct stock_walk *walk, uint8_t letter, const struct c
         struct bytes key = read_bytes16(&in);
         struct bytes value = read_bytes16(&in);
         struct stock_record stock;
-        struct bytes sku;
-        uint32_t warehouse;
+        struct stock_key level;
         buffer_clear(&cursor);
         write_u8(&cursor, letter);
         buffer_append_bytes(&cursor, key);
         buffer_clear(next);
         buffer_append_bytes(next, key);
         write_u8(next, 0);
-        read = ledger_key_read_stock(key, &sku, &warehouse)
+        read = ledger_key_read_stock(key, &level)
                    ? stored_stock_decode(&walk->ledger->times, value, &stock, walk->error)
                    : ledger_contradiction(walk->error, "invalid stock level key");
-        walk->ended =
-            read && !walk->visit(walk->context, sku, warehouse, &stock, buffer_bytes(&cursor));
+        walk->ended = read && !walk->visit(walk->context, level.sku, level.warehouse, &stock,
+                                           buffer_bytes(&cursor));
     }
     buffer_free(&cursor);
     return read;
@@ -59,13 +58,12 @@ static bool visit_copied(struct stock_walk *walk, uint8_t letter, const struct c
 
 static bool read_cursor(uint8_t letter, struct bytes cursor, struct buffer *next)
 {
-    struct bytes sku;
-    uint32_t warehouse;
+    struct stock_key level;
     if (cursor.len == 0) {
         return true;
     }
     buffer_append(next, cursor.data + 1, cursor.len - 1);
-    bool is_key = ledger_key_read_stock(buffer_bytes(next), &sku, &warehouse);
+    bool is_key = ledger_key_read_stock(buffer_bytes(next), &level);
     write_u8(next, 0);
     return is_key && cursor.data[0] == letter;
 }

@@ -32,12 +32,11 @@ struct probe {
 static bool take_row(void *context, struct bytes key, struct bytes value)
 {
     struct probe *probe = context;
-    struct bytes sku;
-    uint32_t warehouse;
+    struct stock_key level;
     uint32_t sub;
     struct history_record row;
     probe->found = true;
-    probe->failed = !ledger_key_read_history(key, &sku, &warehouse, &probe->index, &sub) ||
+    probe->failed = !ledger_key_read_history(key, &level, &probe->index, &sub) ||
                     !stored_history_decode(&probe->ledger->times, value, &row, probe->error);
     probe->time_ms = probe->failed ? 0 : row.time_ms;
     return false;
@@ -65,9 +64,9 @@ static bool ask(struct probe *probe, uint64_t from, uint64_t to)
         return ledger_list_changes(ledger, &at, take_change, probe, probe->error);
     }
     struct ledger_key first;
-    ledger_key_history(&first, probe->sku, probe->warehouse, from, 0);
+    ledger_key_history(&first, STOCK_KEY_OF(probe), from, 0);
     struct ledger_key end;
-    ledger_key_history(&end, probe->sku, probe->warehouse, to, 0);
+    ledger_key_history(&end, STOCK_KEY_OF(probe), to, 0);
     return ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_HISTORY,
                                    ledger_key_bytes(&first), ledger_key_bytes(&end), take_row,
                                    probe, probe->error) &&
@@ -97,10 +96,11 @@ static bool narrow(struct probe *probe, struct time_place *place)
     return true;
 }
 
-bool ledger_place_in_stock(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                           struct time_place *place, struct error *error)
+bool ledger_place_in_stock(struct ledger *ledger, struct stock_key level, struct time_place *place,
+                           struct error *error)
 {
-    struct probe probe = {.ledger = ledger, .sku = sku, .warehouse = warehouse, .error = error};
+    struct probe probe = {
+        .ledger = ledger, .sku = level.sku, .warehouse = level.warehouse, .error = error};
     return narrow(&probe, place);
 }
 

@@ -34,12 +34,12 @@ static inline void add_number(struct ledger_key *key, uint64_t value, size_t wid
     key->len = (uint16_t)(key->len + width);
 }
 
-static void add_stock(struct ledger_key *key, struct bytes sku, uint32_t warehouse)
+static void add_stock(struct ledger_key *key, struct stock_key level)
 {
-    assert(sku.len >= 1 && sku.len <= LIMIT_ID_BYTES && warehouse != 0);
-    add_bytes(key, sku);
+    assert(level.sku.len >= 1 && level.sku.len <= LIMIT_ID_BYTES && level.warehouse != 0);
+    add_bytes(key, level.sku);
     add_number(key, 0, 1);
-    add_number(key, warehouse, 4);
+    add_number(key, level.warehouse, 4);
 }
 
 struct ledger_key *ledger_key_of(struct ledger_key *key, enum ledger_kind kind, struct bytes bytes)
@@ -56,10 +56,10 @@ struct ledger_key *ledger_key_meta(struct ledger_key *key, const char *name)
     return key;
 }
 
-struct ledger_key *ledger_key_stock(struct ledger_key *key, struct bytes sku, uint32_t warehouse)
+struct ledger_key *ledger_key_stock(struct ledger_key *key, struct stock_key level)
 {
     key_begin(key, LEDGER_KIND_STOCK);
-    add_stock(key, sku, warehouse);
+    add_stock(key, level);
     return key;
 }
 
@@ -70,25 +70,23 @@ struct ledger_key *ledger_key_order(struct ledger_key *key, struct bytes order_i
     return key;
 }
 
-struct ledger_key *ledger_key_history_begin(struct ledger_key *key, struct bytes sku,
-                                            uint32_t warehouse)
+struct ledger_key *ledger_key_history_begin(struct ledger_key *key, struct stock_key level)
 {
     key_begin(key, LEDGER_KIND_HISTORY);
-    add_stock(key, sku, warehouse);
+    add_stock(key, level);
     return key;
 }
 
-struct ledger_key *ledger_key_history_end(struct ledger_key *key, struct bytes sku,
-                                          uint32_t warehouse)
+struct ledger_key *ledger_key_history_end(struct ledger_key *key, struct stock_key level)
 {
     /* No entry has this index: above every row of this stock, below the next stock's. */
-    return ledger_key_history(key, sku, warehouse, UINT64_MAX, UINT32_MAX);
+    return ledger_key_history(key, level, UINT64_MAX, UINT32_MAX);
 }
 
-struct ledger_key *ledger_key_history(struct ledger_key *key, struct bytes sku, uint32_t warehouse,
+struct ledger_key *ledger_key_history(struct ledger_key *key, struct stock_key level,
                                       uint64_t index, uint32_t sub)
 {
-    ledger_key_history_begin(key, sku, warehouse);
+    ledger_key_history_begin(key, level);
     add_number(key, index, 8);
     add_number(key, sub, 4);
     return key;
@@ -149,11 +147,11 @@ struct ledger_key *ledger_key_transfer(struct ledger_key *key, struct bytes tran
     return key;
 }
 
-struct ledger_key *ledger_key_arrivals(struct ledger_key *key, struct bytes sku, uint32_t warehouse,
+struct ledger_key *ledger_key_arrivals(struct ledger_key *key, struct stock_key level,
                                        int64_t expected_ms)
 {
     /* Begun as a history row's: one more way to make a key costs the others their inlining. */
-    ledger_key_history_begin(key, sku, warehouse);
+    ledger_key_history_begin(key, level);
     assert(expected_ms >= 0);
     key->data[0] = LEDGER_KIND_ARRIVALS;
     add_number(key, (uint64_t)expected_ms, 8);
@@ -191,10 +189,10 @@ struct ledger_key *ledger_key_adjustment(struct ledger_key *key, uint64_t number
     return key;
 }
 
-struct ledger_key *ledger_key_pending(struct ledger_key *key, struct bytes sku, uint32_t warehouse,
+struct ledger_key *ledger_key_pending(struct ledger_key *key, struct stock_key level,
                                       uint64_t number)
 {
-    ledger_key_history_begin(key, sku, warehouse);
+    ledger_key_history_begin(key, level);
     key->data[0] = LEDGER_KIND_PENDING;
     add_number(key, number, 8);
     return key;
@@ -207,12 +205,10 @@ struct ledger_key *ledger_key_import(struct ledger_key *key, int64_t tag)
     return key;
 }
 
-struct ledger_key *ledger_key_imported(struct ledger_key *key, int64_t tag, struct bytes sku,
-                                       uint32_t warehouse)
+struct ledger_key *ledger_key_imported(struct ledger_key *key, int64_t tag, struct stock_key level)
 {
     struct ledger_key stock;
-    add_bytes(ledger_key_import(key, tag),
-              ledger_key_bytes(ledger_key_stock(&stock, sku, warehouse)));
+    add_bytes(ledger_key_import(key, tag), ledger_key_bytes(ledger_key_stock(&stock, level)));
     return key;
 }
 
@@ -248,17 +244,17 @@ struct ledger_key *ledger_key_count_end(struct ledger_key *key, const struct cou
     return ledger_key_count_line(key, &next, bytes_of(NULL, 0));
 }
 
-struct ledger_key *ledger_key_waiting(struct ledger_key *key, struct bytes sku, uint32_t warehouse,
+struct ledger_key *ledger_key_waiting(struct ledger_key *key, struct stock_key level,
                                       uint64_t index, uint32_t sub)
 {
-    ledger_key_history(key, sku, warehouse, index, sub);
+    ledger_key_history(key, level, index, sub);
     key->data[0] = LEDGER_KIND_BACKORDER;
     return key;
 }
 
-struct ledger_key *ledger_key_to_cover(struct ledger_key *key, struct bytes sku, uint32_t warehouse)
+struct ledger_key *ledger_key_to_cover(struct ledger_key *key, struct stock_key level)
 {
-    ledger_key_stock(key, sku, warehouse);
+    ledger_key_stock(key, level);
     key->data[0] = LEDGER_KIND_TO_COVER;
     return key;
 }
@@ -278,29 +274,29 @@ static bool valid_id(struct bytes id)
 }
 
 /* sku NUL warehouse, with `tail` bytes after it. */
-static bool read_stock_part(struct reader *in, size_t tail, struct bytes *sku, uint32_t *warehouse)
+static bool read_stock_part(struct reader *in, size_t tail, struct stock_key *level)
 {
     size_t fixed = 1 + 4 + tail;
     if (reader_left(in) <= fixed) {
         return false;
     }
-    *sku = read_raw(in, reader_left(in) - fixed);
+    level->sku = read_raw(in, reader_left(in) - fixed);
     uint8_t nul = read_u8(in);
-    *warehouse = read_u32_be(in);
-    return valid_id(*sku) && nul == 0 && *warehouse != 0;
+    level->warehouse = read_u32_be(in);
+    return valid_id(level->sku) && nul == 0 && level->warehouse != 0;
 }
 
-bool ledger_key_read_stock(struct bytes key, struct bytes *sku, uint32_t *warehouse)
+bool ledger_key_read_stock(struct bytes key, struct stock_key *level)
 {
     struct reader in = reader_of(key);
-    return read_stock_part(&in, 0, sku, warehouse) && reader_finished(&in);
+    return read_stock_part(&in, 0, level) && reader_finished(&in);
 }
 
-bool ledger_key_read_history(struct bytes key, struct bytes *sku, uint32_t *warehouse,
-                             uint64_t *index, uint32_t *sub)
+bool ledger_key_read_history(struct bytes key, struct stock_key *level, uint64_t *index,
+                             uint32_t *sub)
 {
     struct reader in = reader_of(key);
-    if (!read_stock_part(&in, 8 + 4, sku, warehouse)) {
+    if (!read_stock_part(&in, 8 + 4, level)) {
         return false;
     }
     *index = read_u64_be(&in);
@@ -308,11 +304,10 @@ bool ledger_key_read_history(struct bytes key, struct bytes *sku, uint32_t *ware
     return reader_finished(&in);
 }
 
-bool ledger_key_read_arrivals(struct bytes key, struct bytes *sku, uint32_t *warehouse,
-                              int64_t *expected_ms)
+bool ledger_key_read_arrivals(struct bytes key, struct stock_key *level, int64_t *expected_ms)
 {
     struct reader in = reader_of(key);
-    if (!read_stock_part(&in, 8, sku, warehouse)) {
+    if (!read_stock_part(&in, 8, level)) {
         return false;
     }
     uint64_t expected = read_u64_be(&in);
@@ -335,10 +330,8 @@ bool ledger_key_read_adjustment(struct bytes key, uint64_t *number)
 bool ledger_key_read_pending(struct bytes key, uint64_t *number)
 {
     struct reader in = reader_of(key);
-    struct bytes sku;
-    uint32_t warehouse;
-    return read_stock_part(&in, 8, &sku, &warehouse) &&
-           ledger_key_read_adjustment(read_raw(&in, 8), number);
+    struct stock_key level;
+    return read_stock_part(&in, 8, &level) && ledger_key_read_adjustment(read_raw(&in, 8), number);
 }
 
 bool ledger_key_read_import(struct bytes key, int64_t *tag)
@@ -348,11 +341,10 @@ bool ledger_key_read_import(struct bytes key, int64_t *tag)
     return reader_finished(&in) && *tag > 0;
 }
 
-bool ledger_key_read_imported(struct bytes key, int64_t *tag, struct bytes *sku,
-                              uint32_t *warehouse)
+bool ledger_key_read_imported(struct bytes key, int64_t *tag, struct stock_key *level)
 {
     struct reader in = reader_of(key);
-    return ledger_key_read_import(read_raw(&in, 8), tag) && read_stock_part(&in, 0, sku, warehouse);
+    return ledger_key_read_import(read_raw(&in, 8), tag) && read_stock_part(&in, 0, level);
 }
 
 bool ledger_key_read_changes(struct bytes key, uint64_t *index, uint32_t *sub)

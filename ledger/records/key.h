@@ -57,15 +57,13 @@ struct ledger_key {
 
 /* All return the key that they are given. */
 struct ledger_key *ledger_key_meta(struct ledger_key *key, const char *name);
-struct ledger_key *ledger_key_stock(struct ledger_key *key, struct bytes sku, uint32_t warehouse);
+struct ledger_key *ledger_key_stock(struct ledger_key *key, struct stock_key level);
 struct ledger_key *ledger_key_order(struct ledger_key *key, struct bytes order_id);
-struct ledger_key *ledger_key_history(struct ledger_key *key, struct bytes sku, uint32_t warehouse,
+struct ledger_key *ledger_key_history(struct ledger_key *key, struct stock_key level,
                                       uint64_t index, uint32_t sub);
 /* Where the rows of one stock begin; after the last one. */
-struct ledger_key *ledger_key_history_begin(struct ledger_key *key, struct bytes sku,
-                                            uint32_t warehouse);
-struct ledger_key *ledger_key_history_end(struct ledger_key *key, struct bytes sku,
-                                          uint32_t warehouse);
+struct ledger_key *ledger_key_history_begin(struct ledger_key *key, struct stock_key level);
+struct ledger_key *ledger_key_history_end(struct ledger_key *key, struct stock_key level);
 /* One that was read from the store, or an empty one, which is before all of its kind. */
 struct ledger_key *ledger_key_of(struct ledger_key *key, enum ledger_kind kind, struct bytes bytes);
 struct ledger_key *ledger_key_request(struct ledger_key *key, struct bytes request_id);
@@ -79,7 +77,7 @@ struct ledger_key *ledger_key_due_from(struct ledger_key *key, enum ledger_kind 
 struct ledger_key *ledger_key_node(struct ledger_key *key, uint64_t node_id);
 struct ledger_key *ledger_key_changes(struct ledger_key *key, uint64_t index, uint32_t sub);
 struct ledger_key *ledger_key_transfer(struct ledger_key *key, struct bytes transfer_id);
-struct ledger_key *ledger_key_arrivals(struct ledger_key *key, struct bytes sku, uint32_t warehouse,
+struct ledger_key *ledger_key_arrivals(struct ledger_key *key, struct stock_key level,
                                        int64_t expected_ms);
 /* Of a kind whose keys begin with a SKU: where those of this one begin, in whatever warehouse;
  * after the last one. */
@@ -89,17 +87,15 @@ struct ledger_key *ledger_key_sku_end(struct ledger_key *key, enum ledger_kind k
                                       struct bytes sku);
 struct ledger_key *ledger_key_adjustment(struct ledger_key *key, uint64_t number);
 bool ledger_key_read_adjustment(struct bytes key, uint64_t *number);
-struct ledger_key *ledger_key_pending(struct ledger_key *key, struct bytes sku, uint32_t warehouse,
+struct ledger_key *ledger_key_pending(struct ledger_key *key, struct stock_key level,
                                       uint64_t number);
 bool ledger_key_read_pending(struct bytes key, uint64_t *number);
 struct ledger_key *ledger_key_import(struct ledger_key *key, int64_t tag);
 bool ledger_key_read_import(struct bytes key, int64_t *tag);
-struct ledger_key *ledger_key_imported(struct ledger_key *key, int64_t tag, struct bytes sku,
-                                       uint32_t warehouse);
+struct ledger_key *ledger_key_imported(struct ledger_key *key, int64_t tag, struct stock_key level);
 /* Before the first of an import's levels, or after the last. */
 struct ledger_key *ledger_key_imported_bound(struct ledger_key *key, int64_t tag, bool after);
-bool ledger_key_read_imported(struct bytes key, int64_t *tag, struct bytes *sku,
-                              uint32_t *warehouse);
+bool ledger_key_read_imported(struct bytes key, int64_t *tag, struct stock_key *level);
 struct ledger_key *ledger_key_count(struct ledger_key *key, struct bytes count_id);
 /* An empty SKU: where the count's lines begin; after all of them. */
 struct ledger_key *ledger_key_count_line(struct ledger_key *key, const struct count_record *count,
@@ -108,10 +104,9 @@ struct ledger_key *ledger_key_count_end(struct ledger_key *key, const struct cou
 bool ledger_key_read_count_line(struct bytes key, struct bytes *sku);
 /* A place among those that wait for the stock; where these begin is at index 0, and no place is at
  * UINT64_MAX. */
-struct ledger_key *ledger_key_waiting(struct ledger_key *key, struct bytes sku, uint32_t warehouse,
+struct ledger_key *ledger_key_waiting(struct ledger_key *key, struct stock_key level,
                                       uint64_t index, uint32_t sub);
-struct ledger_key *ledger_key_to_cover(struct ledger_key *key, struct bytes sku,
-                                       uint32_t warehouse);
+struct ledger_key *ledger_key_to_cover(struct ledger_key *key, struct stock_key level);
 /* LEDGER_KIND_WAREHOUSE or _DISABLED. */
 struct ledger_key *ledger_key_warehouse(struct ledger_key *key, enum ledger_kind kind,
                                         uint32_t warehouse);
@@ -133,11 +128,10 @@ static inline struct bytes ledger_key_bytes(const struct ledger_key *key)
 static const uint8_t ledger_row_mark[1] = {1};
 
 /* Keys taken apart again; false for bytes that are no such key. Ids view the key. */
-bool ledger_key_read_stock(struct bytes key, struct bytes *sku, uint32_t *warehouse);
-bool ledger_key_read_history(struct bytes key, struct bytes *sku, uint32_t *warehouse,
-                             uint64_t *index, uint32_t *sub);
-bool ledger_key_read_arrivals(struct bytes key, struct bytes *sku, uint32_t *warehouse,
-                              int64_t *expected_ms);
+bool ledger_key_read_stock(struct bytes key, struct stock_key *level);
+bool ledger_key_read_history(struct bytes key, struct stock_key *level, uint64_t *index,
+                             uint32_t *sub);
+bool ledger_key_read_arrivals(struct bytes key, struct stock_key *level, int64_t *expected_ms);
 bool ledger_key_read_changes(struct bytes key, uint64_t *index, uint32_t *sub);
 bool ledger_key_read_expiry(struct bytes key, int64_t *expires_hold_ms, struct bytes *order_id);
 bool ledger_key_read_purge(struct bytes key, int64_t *when_ms, enum ledger_kind *kind,

@@ -149,11 +149,10 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
     struct level_scan *walk = context;
     struct report_scan *scan = walk->scan;
     struct history_record row;
-    struct bytes sku;
-    uint32_t warehouse;
+    struct stock_key level;
     uint64_t index;
     uint32_t sub;
-    if (!ledger_key_read_history(key, &sku, &warehouse, &index, &sub)) {
+    if (!ledger_key_read_history(key, &level, &index, &sub)) {
         return report_scan_check(scan, ledger_contradiction(scan->error, "invalid history key"));
     }
     struct bytes level_key = bytes_of(key.data, key.len - HISTORY_KEY_SUFFIX);
@@ -192,8 +191,8 @@ static void read_history(struct level_scan *walk)
     const struct batch_level *last = &walk->levels[walk->count - 1];
     struct ledger_key from;
     struct ledger_key to;
-    ledger_key_history(&from, first->sku, first->warehouse, walk->first_index, 0);
-    ledger_key_history_end(&to, last->sku, last->warehouse);
+    ledger_key_history(&from, STOCK_KEY_OF(first), walk->first_index, 0);
+    ledger_key_history_end(&to, STOCK_KEY_OF(last));
     walk->skipped = 0;
     report_scan_check(scan,
                       store->ops->scan(store->store, LEDGER_KIND_HISTORY, ledger_key_bytes(&from),
@@ -229,10 +228,13 @@ static bool copy_level(void *context, struct bytes key, struct bytes value)
     struct level_scan *walk = context;
     struct report_scan *scan = walk->scan;
     struct batch_level *level = &walk->levels[walk->count];
-    if (!ledger_key_read_stock(key, &level->sku, &level->warehouse)) {
+    struct stock_key named;
+    if (!ledger_key_read_stock(key, &named)) {
         return report_scan_check(scan,
                                  ledger_contradiction(scan->error, "invalid stock level key"));
     }
+    level->sku = named.sku;
+    level->warehouse = named.warehouse;
     if (!bytes_begin_with(level->sku, scan->sku_prefix) || !report_scan_step(scan)) {
         return false;
     }

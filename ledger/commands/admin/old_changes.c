@@ -47,8 +47,7 @@ static bool take_row(void *context, struct bytes key, struct bytes value)
 {
     struct old_rows *rows = context;
     struct ledger_position at;
-    struct bytes sku;
-    uint32_t warehouse;
+    struct stock_key level;
     struct history_record row;
     rows->has_more = true;
     if (rows->left == 0) {
@@ -56,11 +55,11 @@ static bool take_row(void *context, struct bytes key, struct bytes value)
         return false;
     }
     rows->left--;
-    if (!ledger_key_read_history(key, &sku, &warehouse, &at.index, &at.sub)) {
+    if (!ledger_key_read_history(key, &level, &at.index, &at.sub)) {
         return ledger_contradiction(rows->error, "invalid history key");
     }
     if (!ledger_position_is_before(at, rows->end)) { /* the rest of this stock's are newer still */
-        ledger_key_history_end(&rows->next, sku, warehouse);
+        ledger_key_history_end(&rows->next, level);
         return false;
     }
     if (!stored_history_decode(&rows->ledger->times, value, &row, rows->error)) {
@@ -81,8 +80,7 @@ static void place_rows(struct ledger *ledger, struct bytes found)
         int64_t time_ms = read_i64(&in);
         struct bytes order_id = read_bytes16(&in);
         struct change change;
-        ledger_key_read_history(key, &change.sku, &change.warehouse, &change.at.index,
-                                &change.at.sub);
+        ledger_key_read_history(key, &change.level, &change.at.index, &change.at.sub);
         ledger_place_change(ledger, &change);
         if (order_id.len != 0) {
             record_cache_clear(&ledger->cache);

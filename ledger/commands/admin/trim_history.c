@@ -213,7 +213,7 @@ static void remove_oldest(struct ledger *ledger, const struct oldest *oldest)
     while (ledger_read_change(&reader, &change)) {
         struct hash128 hash =
             oldest->has_summary ? (struct hash128){0} : ledger_hash_change(ledger, &change);
-        ledger_key_history(&key, change.sku, change.warehouse, change.at.index, change.at.sub);
+        ledger_key_history(&key, change.level, change.at.index, change.at.sub);
         ledger_remove(ledger, &key, hash);
     }
     /* A summary's rows leave the digest together with their record. */

@@ -74,8 +74,8 @@ static int64_t on_hand_before(struct ledger *ledger, const struct stock_slot *le
     struct ledger_key from;
     struct ledger_key to;
     if (stock->last_index >= index) {
-        ledger_key_history(&from, level->key.sku, level->key.warehouse, index, 0);
-        ledger_key_history_end(&to, level->key.sku, level->key.warehouse);
+        ledger_key_history(&from, level->key, index, 0);
+        ledger_key_history_end(&to, level->key);
         ledger_scan(ledger, LEDGER_KIND_HISTORY, ledger_key_bytes(&from), ledger_key_bytes(&to),
                     note_row, &first);
     }

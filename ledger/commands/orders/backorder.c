@@ -57,7 +57,7 @@ void ledger_keep_waiting(struct summed_line *line, int64_t waiting)
 
 static void make_place(struct ledger_key *key, const struct order_line *line)
 {
-    ledger_key_waiting(key, line->sku, line->warehouse, line->waits_index, line->waits_sub);
+    ledger_key_waiting(key, STOCK_KEY_OF(line), line->waits_index, line->waits_sub);
 }
 
 /* What stands there. */

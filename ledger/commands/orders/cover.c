@@ -46,7 +46,7 @@ struct covering {
 void ledger_note_to_cover(struct ledger *ledger, struct stock_slot *slot)
 {
     struct ledger_key row;
-    ledger_key_to_cover(&row, slot->key.sku, slot->key.warehouse);
+    ledger_key_to_cover(&row, slot->key);
     struct ledger_key *from = &ledger->to_cover_from;
     assert(slot->to_cover != stock_is_to_cover(&slot->record));
     slot->to_cover = stock_is_to_cover(&slot->record);
@@ -92,13 +92,13 @@ static struct line_set *read_rows(struct ledger *ledger)
     struct reader keys = reader_of(buffer_bytes(&ledger->to_cover));
     uint32_t count = 0;
     while (reader_left(&keys) > 0) {
-        struct ledger_line line = {0};
-        if (!ledger_key_read_stock(read_bytes16(&keys), &line.sku, &line.warehouse)) {
+        struct stock_key level;
+        if (!ledger_key_read_stock(read_bytes16(&keys), &level)) {
             ledger_inconsistent(ledger, "invalid backorder allocation key");
             break;
         }
         room->items = array_grow(room->items, &room->capacity, count + 1, sizeof *room->items);
-        room->items[count++] = line;
+        room->items[count++] = (struct ledger_line){level.sku, level.warehouse, 0};
     }
     line_set_sum(&ledger->lines, room->items, count);
     return &ledger->lines;
@@ -111,7 +111,7 @@ static void leave_rows(struct ledger *ledger, const struct line_set *levels, uin
     ledger->to_cover_from.len = 0;
     if (ledger->has_to_cover) {
         const struct summed_line *level = &levels->items[first];
-        ledger_key_to_cover(&ledger->to_cover_from, level->sku, level->warehouse);
+        ledger_key_to_cover(&ledger->to_cover_from, STOCK_KEY_OF(level));
     }
     buffer_clear(&ledger->to_cover);
 }
@@ -159,10 +159,9 @@ struct first_place {
 static bool take_first(void *context, struct bytes key, struct bytes value)
 {
     struct first_place *first = context;
-    struct bytes sku;
-    uint32_t warehouse;
+    struct stock_key level;
     (void)value;
-    first->found = ledger_key_read_history(key, &sku, &warehouse, &first->at.index, &first->at.sub);
+    first->found = ledger_key_read_history(key, &level, &first->at.index, &first->at.sub);
     return false;
 }
 
@@ -175,9 +174,9 @@ static void find_first(const struct covering *covering, struct stock_slot *stock
         return;
     }
     struct ledger_key from;
-    ledger_key_waiting(&from, level.sku, level.warehouse, first.at.index, first.at.sub);
+    ledger_key_waiting(&from, level, first.at.index, first.at.sub);
     struct ledger_key to;
-    ledger_key_waiting(&to, level.sku, level.warehouse, UINT64_MAX, 0);
+    ledger_key_waiting(&to, level, UINT64_MAX, 0);
     ledger_scan(covering->ledger, LEDGER_KIND_BACKORDER, ledger_key_bytes(&from),
                 ledger_key_bytes(&to), take_first, &first);
     stock->knows_first = true;
@@ -218,7 +217,7 @@ static struct order_slot *load_first(struct covering *covering, const struct sto
     struct ledger_position at = first_of(stock);
     assert(stock->knows_first);
     struct ledger_key place;
-    ledger_key_waiting(&place, level.sku, level.warehouse, at.index, at.sub);
+    ledger_key_waiting(&place, level, at.index, at.sub);
     struct bytes value;
     struct bytes order_id;
     if (!ledger_get(covering->ledger, &place, &value) || !ledger_read_waiting(value, &order_id)) {
@@ -233,7 +232,7 @@ static void cover_line(struct covering *covering, const struct order_slot *order
                        struct order_line *line)
 {
     const struct summed_line *level =
-        line->backordered > 0 ? line_set_find(covering->levels, line->sku, line->warehouse) : NULL;
+        line->backordered > 0 ? line_set_find(covering->levels, STOCK_KEY_OF(line)) : NULL;
     if (level == NULL || !level->stock->to_cover) {
         return;
     }

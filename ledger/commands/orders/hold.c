@@ -181,8 +181,8 @@ void ledger_merge_lines(const struct order_context *context)
     uint32_t old = 0;
     for (uint32_t i = 0; i < lines->count; i++) {
         const struct summed_line *line = &lines->items[i];
-        while (old < old_count && stock_compare(order->lines[old].sku, order->lines[old].warehouse,
-                                                line->sku, line->warehouse) < 0) {
+        while (old < old_count &&
+               stock_compare(STOCK_KEY_OF(&order->lines[old]), STOCK_KEY_OF(line)) < 0) {
             merged[count++] = order->lines[old++];
         }
         merged[count++] = (struct order_line){.sku = line->sku, .warehouse = line->warehouse};

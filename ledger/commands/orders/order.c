@@ -457,7 +457,7 @@ struct order_line *ledger_order_line(struct order_slot *order, uint32_t *at,
 {
     while (*at < order->record.line_count) {
         struct order_line *here = &order->lines[*at];
-        int compared = stock_compare(here->sku, here->warehouse, line->sku, line->warehouse);
+        int compared = stock_compare(STOCK_KEY_OF(here), STOCK_KEY_OF(line));
         if (compared >= 0) {
             return compared == 0 ? here : NULL;
         }
@@ -472,7 +472,7 @@ const struct summed_line *ledger_wanted_line(const struct line_set *lines, uint3
     static const struct summed_line nothing;
     while (*at < lines->count) {
         const struct summed_line *here = &lines->items[*at];
-        int compared = stock_compare(here->sku, here->warehouse, line->sku, line->warehouse);
+        int compared = stock_compare(STOCK_KEY_OF(here), STOCK_KEY_OF(line));
         if (compared >= 0) {
             return compared == 0 ? here : &nothing;
         }

@@ -86,8 +86,9 @@ static void place(const struct placement *placement, uint32_t source, bool all)
     const struct line_set *judged = placement->context->lines;
     for (uint32_t i = 0; i < placement->count; i++) {
         struct ledger_line *line = &placement->lines[i];
-        if (line->warehouse == 0 && (all || line_set_find(judged, line->sku, source)->reason ==
-                                                LEDGER_VERDICT_UNSPECIFIED)) {
+        if (line->warehouse == 0 &&
+            (all || line_set_find(judged, (struct stock_key){line->sku, source})->reason ==
+                        LEDGER_VERDICT_UNSPECIFIED)) {
             line->warehouse = source;
         }
     }
@@ -164,7 +165,8 @@ static void divide(struct placement *placement, enum share share)
             if (line->warehouse != 0) {
                 continue;
             }
-            struct summed_line *sum = line_set_find(placement->context->lines, line->sku, source);
+            struct summed_line *sum =
+                line_set_find(placement->context->lines, (struct stock_key){line->sku, source});
             int64_t missing = sum->quantity - sum->available;
             int64_t left = missing < line->quantity ? missing : line->quantity;
             sum->quantity -= left; /* for further lines of the SKU */

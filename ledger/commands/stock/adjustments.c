@@ -176,8 +176,7 @@ void ledger_add_pending(struct ledger *ledger, const struct ledger_command *comm
         record.quantity = record.is_set ? command->quantity : 0;
         record.net_of = command_net_of(command);
         record.import_id = command->import_id;
-        ledger_put_row(ledger,
-                       ledger_key_pending(&key, record.sku, record.warehouse, result->adjustment));
+        ledger_put_row(ledger, ledger_key_pending(&key, STOCK_KEY_OF(&record), result->adjustment));
         key_cache_invalidate(&ledger->pending_keys);
     }
     ledger_key_adjustment(&key, result->adjustment);
@@ -271,8 +270,7 @@ static void close_pending(struct ledger *ledger, const struct adjustment_slot *s
     save_totals(ledger, &totals);
     answer_request(ledger, slot, outcome);
     if (record->from.index != 0) {
-        ledger_remove_row(ledger,
-                          ledger_key_pending(&key, record->sku, record->warehouse, slot->number));
+        ledger_remove_row(ledger, ledger_key_pending(&key, STOCK_KEY_OF(record), slot->number));
     }
 }
 
@@ -321,13 +319,12 @@ void ledger_supersede_pending(struct ledger *ledger, const struct stock_slot *le
     struct buffer numbers = {0};
     struct ledger_key first;
     struct ledger_key end;
-    if (!key_cache_has_prefix(
-            ledger, &ledger->pending_keys, LEDGER_KIND_PENDING,
-            ledger_key_bytes(ledger_key_stock(&first, level->key.sku, level->key.warehouse)))) {
+    if (!key_cache_has_prefix(ledger, &ledger->pending_keys, LEDGER_KIND_PENDING,
+                              ledger_key_bytes(ledger_key_stock(&first, level->key)))) {
         return;
     }
-    ledger_key_pending(&first, level->key.sku, level->key.warehouse, 0);
-    ledger_key_pending(&end, level->key.sku, level->key.warehouse, UINT64_MAX);
+    ledger_key_pending(&first, level->key, 0);
+    ledger_key_pending(&end, level->key, UINT64_MAX);
     ledger_scan(ledger, LEDGER_KIND_PENDING, ledger_key_bytes(&first), ledger_key_bytes(&end),
                 note_number, &numbers);
     for (struct reader in = reader_of(buffer_bytes(&numbers)); reader_left(&in) > 0;) {

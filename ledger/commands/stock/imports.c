@@ -66,11 +66,9 @@ struct imported_level_slot ledger_load_imported(struct ledger *ledger, int64_t t
     struct imported_level_slot slot = {0};
     struct ledger_key key;
     struct bytes value;
-    slot.found =
-        level->found &&
-        ledger_get(ledger, ledger_key_imported(&key, tag, level->key.sku, level->key.warehouse),
-                   &value) &&
-        stored_imported_decode(&ledger->times, value, &slot.record, &ledger->error);
+    slot.found = level->found &&
+                 ledger_get(ledger, ledger_key_imported(&key, tag, level->key), &value) &&
+                 stored_imported_decode(&ledger->times, value, &slot.record, &ledger->error);
     if (slot.found) {
         slot.hash = ledger_record_hash(&key, value);
     }
@@ -97,8 +95,8 @@ static void save_imported(struct ledger *ledger, int64_t tag, const struct stock
     }
     struct buffer *value = ledger_value(ledger);
     stored_imported_encode(&ledger->times, value, &slot->record);
-    ledger_put(ledger, ledger_key_imported(&key, tag, level->key.sku, level->key.warehouse),
-               slot->found ? &slot->hash : NULL, buffer_bytes(value), NULL);
+    ledger_put(ledger, ledger_key_imported(&key, tag, level->key), slot->found ? &slot->hash : NULL,
+               buffer_bytes(value), NULL);
 }
 
 struct record_list {
@@ -156,8 +154,7 @@ static void forget_unchanged(struct ledger *ledger, const struct stock_slot *lev
     struct imported_level_slot slot = ledger_load_imported(ledger, tag, level);
     struct ledger_key key;
     if (slot.found && slot.record.flags == IMPORTED_STOCK) {
-        ledger_remove(ledger, ledger_key_imported(&key, tag, level->key.sku, level->key.warehouse),
-                      slot.hash);
+        ledger_remove(ledger, ledger_key_imported(&key, tag, level->key), slot.hash);
     }
 }
 

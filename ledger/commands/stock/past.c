@@ -61,8 +61,7 @@ const char *ledger_sum_dated(struct ledger *ledger, const struct stock_slot *lev
             return TOO_MANY;
         }
         ledger_touch(ledger, 1);
-        ledger_key_history(&key, level->key.sku, level->key.warehouse, (uint64_t)at.index,
-                           (uint32_t)at.sub);
+        ledger_key_history(&key, level->key, (uint64_t)at.index, (uint32_t)at.sub);
         if (!ledger_get(ledger, &key, &value) ||
             !stored_history_decode(&ledger->times, value, &row, &ledger->error)) {
             return PURGED;
@@ -90,10 +89,9 @@ static bool take_later_row(void *context, struct bytes key, struct bytes value)
 {
     struct row_search *search = context;
     struct history_record row;
-    struct bytes sku;
-    uint32_t warehouse;
+    struct stock_key level;
     if (!stored_history_decode(&search->ledger->times, value, &row, &search->ledger->error) ||
-        !ledger_key_read_history(key, &sku, &warehouse, &row.index, &row.sub)) {
+        !ledger_key_read_history(key, &level, &row.index, &row.sub)) {
         ledger_inconsistent(search->ledger, "invalid history key");
         return false;
     }
@@ -111,9 +109,8 @@ static void scan_rows(struct ledger *ledger, const struct stock_slot *level, str
     const struct store_ops *ops = ledger->store.ops;
     struct ledger_key first;
     struct ledger_key end;
-    ledger_key_history(&first, level->key.sku, level->key.warehouse, (uint64_t)from.index,
-                       (uint32_t)from.sub);
-    ledger_key_history_end(&end, level->key.sku, level->key.warehouse);
+    ledger_key_history(&first, level->key, (uint64_t)from.index, (uint32_t)from.sub);
+    ledger_key_history_end(&end, level->key);
     if (!ledger_failed(ledger)) {
         (backward ? ops->scan_back : ops->scan)(ledger->store.store, LEDGER_KIND_HISTORY,
                                                 ledger_key_bytes(&first), ledger_key_bytes(&end),
@@ -137,7 +134,7 @@ static const char *find_first_after(struct ledger *ledger, const struct stock_sl
     scan_rows(ledger, level, (struct row_link){0}, true, take_later_row, search);
     if (search->rows_left == 0 && !ledger_failed(ledger)) {
         struct time_place place = ledger_time_place(ledger, time_ms + 1);
-        ledger_place_in_stock(ledger, level->key.sku, level->key.warehouse, &place, &ledger->error);
+        ledger_place_in_stock(ledger, level->key, &place, &ledger->error);
         search->rows_left = 1;
         scan_rows(ledger, level, (struct row_link){(int64_t)place.before + 1, 0}, false,
                   take_later_row, search);

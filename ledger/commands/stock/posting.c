@@ -81,11 +81,11 @@ static inline void write_row(struct ledger *ledger, struct stock_key level,
     assert(row->op >= HISTORY_SET && row->op < HISTORY_KINDS);
     ledger->state.moves.changes[row->op]++;
     ledger->state.moves.units[row->op] += (uint64_t)history_units(row);
-    ledger_key_history(&key, level.sku, level.warehouse, ledger->index, ledger->state.sub);
+    ledger_key_history(&key, level, ledger->index, ledger->state.sub);
     struct buffer *value = ledger_value(ledger);
     stored_history_encode(&ledger->times, value, row);
     ledger_put(ledger, &key, NULL, buffer_bytes(value), &hash);
-    ledger_note_change(ledger, level.sku, level.warehouse, hash);
+    ledger_note_change(ledger, level, hash);
 }
 
 /* The stock level is saved with every row, because history_sums.c skips the levels that have not

@@ -30,7 +30,7 @@ static void read_stock(struct ledger *ledger, const struct ledger_key *key, stru
 struct stock_slot *ledger_load_stock(struct ledger *ledger, struct stock_key level)
 {
     struct ledger_key key;
-    ledger_key_stock(&key, level.sku, level.warehouse);
+    ledger_key_stock(&key, level);
     struct cache_entry entry = record_cache_entry(&ledger->cache, &key, sizeof(struct stock_slot));
     struct stock_slot *slot = entry.slot;
     if (entry.is_new) { /* the key begins with the SKU */
@@ -44,7 +44,7 @@ void ledger_read_stock(struct ledger *ledger, struct stock_key level, struct sto
 {
     struct ledger_key key;
     *slot = (struct stock_slot){.key = level};
-    read_stock(ledger, ledger_key_stock(&key, level.sku, level.warehouse), slot);
+    read_stock(ledger, ledger_key_stock(&key, level), slot);
 }
 
 void ledger_save_stock(struct ledger *ledger, struct stock_slot *slot)
@@ -57,7 +57,7 @@ void ledger_save_stock(struct ledger *ledger, struct stock_slot *slot)
 void ledger_store_stock(struct ledger *ledger, struct stock_slot *slot)
 {
     struct ledger_key key;
-    ledger_key_stock(&key, slot->key.sku, slot->key.warehouse);
+    ledger_key_stock(&key, slot->key);
     struct buffer *value = ledger_value(ledger);
     stored_stock_encode(&ledger->times, value, &slot->record);
     ledger_put(ledger, &key, slot->found ? &slot->hash : NULL, buffer_bytes(value), &slot->hash);

@@ -125,9 +125,8 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
     struct stock_key named;
     int64_t tag;
     ledger_touch(ledger, 2);
-    struct stock_slot *level = ledger_key_read_imported(key, &tag, &named.sku, &named.warehouse)
-                                   ? ledger_load_stock(ledger, named)
-                                   : NULL;
+    struct stock_slot *level =
+        ledger_key_read_imported(key, &tag, &named) ? ledger_load_stock(ledger, named) : NULL;
     if (level == NULL || !level->found) {
         ledger_inconsistent(ledger, "an import names a stock level that does not exist");
         return;

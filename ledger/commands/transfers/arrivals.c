@@ -9,13 +9,13 @@
 #include "commands/transfers/transfer.h"
 #include "records/store_access.h"
 
-void ledger_expect(struct ledger *ledger, struct bytes sku, uint32_t warehouse, int64_t expected_ms,
+void ledger_expect(struct ledger *ledger, struct stock_key level, int64_t expected_ms,
                    int64_t change)
 {
     struct ledger_key key;
     struct bytes value;
     int64_t quantity = 0;
-    ledger_key_arrivals(&key, sku, warehouse, expected_ms);
+    ledger_key_arrivals(&key, level, expected_ms);
     bool found = ledger_get(ledger, &key, &value) &&
                  arrivals_record_decode(value, &quantity, &ledger->error);
     struct hash128 before = found ? ledger_record_hash(&key, value) : (struct hash128){0};
@@ -23,7 +23,7 @@ void ledger_expect(struct ledger *ledger, struct bytes sku, uint32_t warehouse, 
     if (quantity < 0) {
         ledger_inconsistent(ledger,
                             "the incoming quantity of %.*s is less than a transfer's quantity",
-                            (int)sku.len, (const char *)sku.data);
+                            (int)level.sku.len, (const char *)level.sku.data);
     } else if (quantity == 0) {
         ledger_remove(ledger, &key, before);
     } else {

@@ -154,7 +154,7 @@ static void change_incoming(struct shipment *shipment, struct bytes sku, int64_t
     const struct stock_key level = {sku, transfer->to_warehouse};
     struct stock_slot *target = ledger_load_stock(ledger, level);
     target->record.incoming += incoming;
-    ledger_expect(ledger, level.sku, level.warehouse, transfer->expected_ms, incoming);
+    ledger_expect(ledger, level, transfer->expected_ms, incoming);
     if (target->found) {
         ledger_save_stock(ledger, target);
         return;
@@ -224,7 +224,7 @@ static struct transfer_line *find_line(struct transfer_slot *transfer, uint32_t 
 {
     for (; *at < transfer->record.line_count; ++*at) {
         struct transfer_line *here = &transfer->lines[*at];
-        int compared = stock_compare(here->sku, here->warehouse, line->sku, line->warehouse);
+        int compared = stock_compare(STOCK_KEY_OF(here), STOCK_KEY_OF(line));
         if (compared >= 0) {
             return compared == 0 ? here : NULL;
         }

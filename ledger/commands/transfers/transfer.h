@@ -13,7 +13,7 @@ enum ledger_verdict ledger_check_departure(struct ledger *ledger,
                                            struct line_set *lines, struct ledger_result *result);
 
 /* Changes the number of units that a stock level expects at a time (arrivals.c). */
-void ledger_expect(struct ledger *ledger, struct bytes sku, uint32_t warehouse, int64_t expected_ms,
+void ledger_expect(struct ledger *ledger, struct stock_key level, int64_t expected_ms,
                    int64_t change);
 
 #endif

@@ -12,6 +12,8 @@
 #ifndef LEDGER_RECORD_H
 #define LEDGER_RECORD_H
 
+#include <inttypes.h>
+
 #include "base/bytes.h"
 #include "base/error.h"
 #include "base/hash.h"
@@ -31,6 +33,10 @@ struct stock_key {
 
 /* The key of a line, or of any other struct that has the members `sku` and `warehouse`. */
 #define STOCK_KEY_OF(line) ((struct stock_key){(line)->sku, (line)->warehouse})
+
+/* For printf: SKU@WAREHOUSE. */
+#define STOCK_KEY_FORMAT         "%.*s@%" PRIu32
+#define STOCK_KEY_ARGUMENTS(key) (int)(key).sku.len, (const char *)(key).sku.data, (key).warehouse
 
 #define QUANTITY_MEMBER(name, suffix) int64_t name##suffix;
 

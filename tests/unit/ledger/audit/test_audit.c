@@ -83,14 +83,14 @@ static void change_stock(int64_t on_hand, int64_t reserved, uint64_t version, co
     struct stock_record stock;
     struct error error;
     build(&fixture);
-    get(&fixture, KEY(stock, TEXT("A"), 1), &value);
+    get(&fixture, KEY(stock, LEVEL(TEXT("A"), 1)), &value);
     assert_true(stock_record_decode(buffer_bytes(&value), &stock, &error));
     stock.on_hand = on_hand;
     stock.reserved = reserved;
     stock.version = version;
     buffer_clear(&value);
     stock_record_encode(&value, &stock);
-    put(&fixture, KEY(stock, TEXT("A"), 1), &value);
+    put(&fixture, KEY(stock, LEVEL(TEXT("A"), 1)), &value);
     buffer_free(&value);
     expect(&fixture, words);
 }
@@ -278,13 +278,13 @@ static void records_that_are_missing(void **state)
     (void)state;
     struct fixture fixture;
     build(&fixture);
-    drop(&fixture, KEY(history, TEXT("A"), 1, 8, 0)); /* the partial deduct */
+    drop(&fixture, KEY(history, LEVEL(TEXT("A"), 1), 8, 0)); /* the partial deduct */
     expect(&fixture, "begins at 9, 3, but the previous row ended at 10, 4");
     build(&fixture);
-    drop(&fixture, KEY(history, TEXT("B"), 1, 6, 1));
+    drop(&fixture, KEY(history, LEVEL(TEXT("B"), 1), 6, 1));
     expect(&fixture, "stock B@1: on_hand 5, reserved 1, its history ends at 5, 0");
     build(&fixture);
-    drop(&fixture, KEY(stock, TEXT("B"), 1));
+    drop(&fixture, KEY(stock, LEVEL(TEXT("B"), 1)));
     expect(&fixture, "history of B@1: the stock level is missing");
     build(&fixture);
     drop(&fixture, KEY(order, TEXT("open")));
@@ -331,7 +331,7 @@ static void build_backorder(struct fixture *fixture, struct ledger_key *key)
                          "policy A backorders=9 => OK 1/0 v1 backordered=0/9\n"
                          "reserve o A=3 backorder => OK ACTIVE waits A=2\n");
     assert_true(ledger_get_order(fixture->ledger, TEXT("o"), &order, &found, &error));
-    *key = KEY(waiting, TEXT("A"), 1, order.lines[0].waits_index, order.lines[0].waits_sub);
+    *key = KEY(waiting, LEVEL(TEXT("A"), 1), order.lines[0].waits_index, order.lines[0].waits_sub);
 }
 
 static void backorders_that_are_wrong(void **state)
@@ -347,29 +347,29 @@ static void backorders_that_are_wrong(void **state)
     expect(&fixture, "order o has a backorder for A but is not in the backorder queue");
     build_backorder(&fixture, &key);
     get(&fixture, key, &value);
-    put(&fixture, KEY(waiting, TEXT("A"), 1, 99, 0), &value);
+    put(&fixture, KEY(waiting, LEVEL(TEXT("A"), 1), 99, 0), &value);
     expect(&fixture, "2 backorder records for 1 backordered lines and stock levels");
     build_backorder(&fixture, &key);
-    get(&fixture, KEY(stock, TEXT("A"), 1), &value);
+    get(&fixture, KEY(stock, LEVEL(TEXT("A"), 1)), &value);
     assert_true(stock_record_decode(buffer_bytes(&value), &stock, &error));
     stock.backordered = 1;
     buffer_clear(&value);
     stock_record_encode(&value, &stock);
-    put(&fixture, KEY(stock, TEXT("A"), 1), &value);
+    put(&fixture, KEY(stock, LEVEL(TEXT("A"), 1)), &value);
     expect(&fixture, "backordered 1, backorders total 2");
     build_backorder(&fixture, &key); /* a unit is there, and nobody was told */
     stock.backordered = 2;
     stock.on_hand = 2;
     buffer_clear(&value);
     stock_record_encode(&value, &stock);
-    put(&fixture, KEY(stock, TEXT("A"), 1), &value);
+    put(&fixture, KEY(stock, LEVEL(TEXT("A"), 1)), &value);
     expect(&fixture, "the backorder allocation marker of A is missing");
     build_backorder(&fixture, &key);
     stock.on_hand = 1;
     stock.waits_sub++;
     buffer_clear(&value);
     stock_record_encode(&value, &stock);
-    put(&fixture, KEY(stock, TEXT("A"), 1), &value);
+    put(&fixture, KEY(stock, LEVEL(TEXT("A"), 1)), &value);
     expect(&fixture, "order o has a backorder for A before the start of the queue");
     buffer_free(&value);
 }
@@ -450,7 +450,7 @@ static void transfers_that_are_wrong(void **state)
     buffer_free(&value);
     build(&fixture);
     fixture_run(&fixture, "ship t A=1 to=2 expected=1h => OK\n");
-    drop(&fixture, KEY(arrivals, TEXT("A"), 2, FIXTURE_START_MS + 3600000));
+    drop(&fixture, KEY(arrivals, LEVEL(TEXT("A"), 2), FIXTURE_START_MS + 3600000));
     expect(&fixture, "expected arrivals do not match the quantities or times of the transfers");
 }
 
@@ -510,12 +510,12 @@ static void holds_beyond_what_is_there(void **state)
                           "set A 9 => OK 9/3 v3\n"
                           "reserve p A=6 => OK ACTIVE\n");
     fixture_audit(&fixture);
-    get(&fixture, KEY(history, TEXT("A"), 1, 10, 0), &value);
+    get(&fixture, KEY(history, LEVEL(TEXT("A"), 1), 10, 0), &value);
     assert_true(history_record_decode(buffer_bytes(&value), &row, &error));
     row.reserved_after = 10;
     struct buffer changed = {0};
     history_record_encode(&changed, &row);
-    put(&fixture, KEY(history, TEXT("A"), 1, 10, 0), &changed);
+    put(&fixture, KEY(history, LEVEL(TEXT("A"), 1), 10, 0), &changed);
     expect(&fixture, "leaves on_hand 9, reserved 10");
     buffer_free(&value);
     buffer_free(&changed);
@@ -536,9 +536,9 @@ static void alarms_that_are_not_so(void **state)
                               "reserve o A=3 => OK ACTIVE\n"
                               "set A 2 force => OK 2/3 v2\n");
         fixture_audit(&fixture);
-        get(&fixture, KEY(history, TEXT("A"), 1, fixture.index, 1), &value);
+        get(&fixture, KEY(history, LEVEL(TEXT("A"), 1), fixture.index, 1), &value);
         value.data[1] = HISTORY_MADE_GOOD;
-        put(&fixture, KEY(history, TEXT("A"), 1, fixture.index, 1), &value);
+        put(&fixture, KEY(history, LEVEL(TEXT("A"), 1), fixture.index, 1), &value);
         buffer_free(&value);
         expect(&fixture, words[i]);
     }
@@ -548,9 +548,9 @@ static void records_that_can_not_be_read(void **state)
 {
     (void)state;
     const struct ledger_key keys[] = {
-        KEY(stock, TEXT("A"), 1),
+        KEY(stock, LEVEL(TEXT("A"), 1)),
         KEY(order, TEXT("open")),
-        KEY(history, TEXT("A"), 1, 8, 0),
+        KEY(history, LEVEL(TEXT("A"), 1), 8, 0),
         KEY(request, TEXT("auto-1")),
         KEY(node, 1),
         KEY(meta, "clock"),
@@ -574,7 +574,7 @@ static void many_violations_are_counted_and_a_hundred_told(void **state)
     struct buffer none = {0};
     fixture_open(&fixture);
     for (uint32_t i = 1; i <= 5000; i++) { /* more than a page of them, and all unreadable */
-        put(&fixture, KEY(stock, TEXT("A"), i), &none);
+        put(&fixture, KEY(stock, LEVEL(TEXT("A"), i)), &none);
     }
     struct ledger_audit *audit = memory_alloc(sizeof *audit);
     struct error error;
@@ -628,7 +628,7 @@ static void more_unbalanced_levels_than_can_be_examined(void **state)
     fixture_open(&fixture);
     stock_record_encode(&value, &stock);
     for (uint32_t i = 1; i <= LEVELS; i++) {
-        put(&fixture, KEY(stock, TEXT("A"), i), &value);
+        put(&fixture, KEY(stock, LEVEL(TEXT("A"), i)), &value);
     }
     assert_true(ledger_audit_run(memory_store_interface(fixture.store), audit, &error));
     /* Each level contradicts its history twice. Not all are compared with the transfers. */
@@ -667,7 +667,7 @@ static void apply_stops_at_a_contradiction(void **state)
     struct error error;
     build(&fixture);
     stock_record_encode(&value, &(struct stock_record){.on_hand = 7, .version = 3});
-    put(&fixture, KEY(stock, TEXT("A"), 1), &value);
+    put(&fixture, KEY(stock, LEVEL(TEXT("A"), 1)), &value);
     struct ledger_command command = {.kind = LEDGER_RELEASE, .order_id = TEXT("open")};
     struct ledger_entry_header header = {
         .format = LEDGER_ENTRY_FORMAT,
@@ -692,7 +692,7 @@ static void a_deduct_needs_the_goods(void **state)
     struct buffer value = {0};
     build(&fixture);
     stock_record_encode(&value, &(struct stock_record){.on_hand = 2, .reserved = 3, .version = 3});
-    put(&fixture, KEY(stock, TEXT("A"), 1), &value);
+    put(&fixture, KEY(stock, LEVEL(TEXT("A"), 1)), &value);
     fixture_run(&fixture, "deduct open    => INSUFFICIENT_STOCK ACTIVE | A 3>2 INSUFFICIENT_STOCK\n"
                           "reserve p A=1  => INSUFFICIENT_STOCK | A 1>0 INSUFFICIENT_STOCK\n"
                           "order open     => ACTIVE A=4:1/0/0 B=1:0/0/0\n");

@@ -350,7 +350,7 @@ static void the_window_leaves_no_gap(void **state)
      * be taken as new again, the record of t0 must still live at t1. */
     for (int64_t ahead = -settings.request_retention; ahead <= LEDGER_REQUEST_MARGIN_MS;
          ahead += LEDGER_REQUEST_MARGIN_MS / 4) {
-        struct ledger ledger = {.settings = settings, .clock.time_ms = FIXTURE_START_MS};
+        struct ledger ledger = {.state.settings = settings, .clock.time_ms = FIXTURE_START_MS};
         struct ledger_command command = {.requested_at_ms = FIXTURE_START_MS + ahead};
         if (!ledger_request_is_timely(&ledger, &command)) {
             continue;

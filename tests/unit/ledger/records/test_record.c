@@ -818,17 +818,16 @@ static void keys_come_apart_again(void **state)
     (void)state;
     uint8_t longest[255];
     memset(longest, 'z', sizeof longest);
-    struct bytes sku;
-    uint32_t warehouse;
+    struct stock_key level;
     uint64_t index;
     uint32_t sub;
-    struct ledger_key key = KEY(history, bytes_of(longest, 255), UINT32_MAX, 5, 6);
-    assert_true(ledger_key_read_history(ledger_key_bytes(&key), &sku, &warehouse, &index, &sub));
-    assert_int_equal(sku.len, 255);
-    assert_true(warehouse == UINT32_MAX && index == 5 && sub == 6);
-    key = KEY(stock, TEXT("A"), 7);
-    assert_true(ledger_key_read_stock(ledger_key_bytes(&key), &sku, &warehouse));
-    assert_true(bytes_equal(sku, TEXT("A")) && warehouse == 7);
+    struct ledger_key key = KEY(history, LEVEL(bytes_of(longest, 255), UINT32_MAX), 5, 6);
+    assert_true(ledger_key_read_history(ledger_key_bytes(&key), &level, &index, &sub));
+    assert_int_equal(level.sku.len, 255);
+    assert_true(level.warehouse == UINT32_MAX && index == 5 && sub == 6);
+    key = KEY(stock, LEVEL(TEXT("A"), 7));
+    assert_true(ledger_key_read_stock(ledger_key_bytes(&key), &level));
+    assert_true(bytes_equal(level.sku, TEXT("A")) && level.warehouse == 7);
 
     int64_t when;
     struct bytes id;
@@ -841,17 +840,17 @@ static void keys_come_apart_again(void **state)
     assert_true(when == 99 && kind == LEDGER_KIND_REQUEST && bytes_equal(id, TEXT("r")));
 
     /* Warehouse 0 is no warehouse, and a NUL is in no SKU. */
-    assert_false(ledger_key_read_stock(TEXT("A\0\0\0\0\0"), &sku, &warehouse));
-    assert_false(ledger_key_read_stock(TEXT("A\0B\0\0\0\0\1"), &sku, &warehouse));
-    assert_true(ledger_key_read_stock(TEXT("A\0\0\0\0\1"), &sku, &warehouse));
+    assert_false(ledger_key_read_stock(TEXT("A\0\0\0\0\0"), &level));
+    assert_false(ledger_key_read_stock(TEXT("A\0B\0\0\0\0\1"), &level));
+    assert_true(ledger_key_read_stock(TEXT("A\0\0\0\0\1"), &level));
 
     /* No cut of a key is one of its kind with an empty id, and none reads outside. */
     for (size_t len = 0; len < 9; len++) {
         void *cut = memory_copy(key.data + 1, len);
         assert_false(ledger_key_read_purge(bytes_of(cut, len), &when, &kind, &id));
         assert_false(len <= 8 && ledger_key_read_expiry(bytes_of(cut, len), &when, &id));
-        assert_false(len < 6 && ledger_key_read_stock(bytes_of(cut, len), &sku, &warehouse));
-        assert_false(ledger_key_read_history(bytes_of(cut, len), &sku, &warehouse, &index, &sub));
+        assert_false(len < 6 && ledger_key_read_stock(bytes_of(cut, len), &level));
+        assert_false(ledger_key_read_history(bytes_of(cut, len), &level, &index, &sub));
         free(cut);
     }
 }
@@ -864,15 +863,17 @@ static int key_order(struct ledger_key a, struct ledger_key b)
 static void keys_sort_as_lists_and_sweeps_need_them(void **state)
 {
     (void)state;
-    assert_true(key_order(KEY(stock, TEXT("A"), 300), KEY(stock, TEXT("AA"), 1)) < 0);
-    assert_true(key_order(KEY(stock, TEXT("A"), 2), KEY(stock, TEXT("A"), 300)) < 0);
-    assert_true(key_order(KEY(stock, TEXT("A"), 1), KEY(stock, TEXT("a"), 1)) < 0);
-    assert_true(key_order(KEY(history, TEXT("A"), 1, 2, 9), KEY(history, TEXT("A"), 1, 256, 0)) <
-                0);
-    assert_true(key_order(KEY(history_begin, TEXT("A"), 1), KEY(history, TEXT("A"), 1, 0, 0)) < 0);
-    assert_true(key_order(KEY(history, TEXT("A"), 1, UINT64_MAX - 1, UINT32_MAX),
-                          KEY(history_end, TEXT("A"), 1)) < 0);
-    assert_true(key_order(KEY(history_end, TEXT("A"), 1), KEY(history_begin, TEXT("A"), 2)) < 0);
+    assert_true(key_order(KEY(stock, LEVEL(TEXT("A"), 300)), KEY(stock, LEVEL(TEXT("AA"), 1))) < 0);
+    assert_true(key_order(KEY(stock, LEVEL(TEXT("A"), 2)), KEY(stock, LEVEL(TEXT("A"), 300))) < 0);
+    assert_true(key_order(KEY(stock, LEVEL(TEXT("A"), 1)), KEY(stock, LEVEL(TEXT("a"), 1))) < 0);
+    assert_true(key_order(KEY(history, LEVEL(TEXT("A"), 1), 2, 9),
+                          KEY(history, LEVEL(TEXT("A"), 1), 256, 0)) < 0);
+    assert_true(key_order(KEY(history_begin, LEVEL(TEXT("A"), 1)),
+                          KEY(history, LEVEL(TEXT("A"), 1), 0, 0)) < 0);
+    assert_true(key_order(KEY(history, LEVEL(TEXT("A"), 1), UINT64_MAX - 1, UINT32_MAX),
+                          KEY(history_end, LEVEL(TEXT("A"), 1))) < 0);
+    assert_true(key_order(KEY(history_end, LEVEL(TEXT("A"), 1)),
+                          KEY(history_begin, LEVEL(TEXT("A"), 2))) < 0);
     assert_true(key_order(KEY(expiry, 255, TEXT("z")), KEY(expiry, 256, TEXT("a"))) < 0);
     assert_true(key_order(KEY(expiry, 256, TEXT("a")), KEY(expiry, 256, TEXT("b"))) < 0);
 }

@@ -234,7 +234,7 @@ enum { STEPS = 40 };
  * the first time must still be there; and once it was too old it stays so. */
 static void follow_request(struct random *random)
 {
-    struct ledger ledger = {.settings = ledger_settings_default(),
+    struct ledger ledger = {.state.settings = ledger_settings_default(),
                             .clock.time_ms = FIXTURE_START_MS};
     const int64_t hour_ms = 3600000;
     int64_t requested_at_ms = FIXTURE_START_MS + (int64_t)(random_next(random) % 200) * hour_ms / 2;
@@ -244,8 +244,9 @@ static void follow_request(struct random *random)
     for (int i = 0; i < STEPS; i++) {
         ledger.clock.time_ms += (int64_t)(random_next(random) % 40) * hour_ms / 2;
         if (random_next(random) % 3 == 0) {
-            ledger.request_floor = ledger_next_floor(&ledger);
-            ledger.settings.request_retention = (int64_t)(2 + random_next(random) % 100) * hour_ms;
+            ledger.state.request_floor = ledger_next_floor(&ledger);
+            ledger.state.settings.request_retention =
+                (int64_t)(2 + random_next(random) % 100) * hour_ms;
         }
         bool is_new = ledger_request_is_timely(&ledger, &command);
         bool is_early = ledger.clock.time_ms < requested_at_ms - hour_ms;
@@ -253,7 +254,7 @@ static void follow_request(struct random *random)
         too_old = !is_new && !is_early;
         if (is_new && ledger.clock.time_ms > remembered_until_ms) {
             assert_int_equal(remembered_until_ms, 0);
-            remembered_until_ms = ledger.clock.time_ms + ledger.settings.request_retention;
+            remembered_until_ms = ledger.clock.time_ms + ledger.state.settings.request_retention;
         }
     }
 }

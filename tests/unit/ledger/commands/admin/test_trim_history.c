@@ -268,7 +268,7 @@ static void damage_is_found_behind_what_is_gone(void **state)
         if (way < 2) { /* B was made after what is gone: all of its rows must be there */
             memory_store_set(fixture.store, LEDGER_KIND_HISTORY, buffer_bytes(&pair[0]), NULL);
         } else if (way == 2) { /* a row that should be gone */
-            struct ledger_key old = KEY(history, TEXT("A"), 1, 5, 0);
+            struct ledger_key old = KEY(history, LEVEL(TEXT("A"), 1), 5, 0);
             memory_store_set(fixture.store, LEDGER_KIND_HISTORY, ledger_key_bytes(&old), &value);
         } else {
             struct history_record row;
