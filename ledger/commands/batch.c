@@ -13,6 +13,7 @@
  */
 #include "commands/batch.h"
 
+#include <assert.h>
 #include <inttypes.h>
 
 #include "base/planted.h"
@@ -22,6 +23,7 @@
 /* The commands' own words about time and identity are the batch's. */
 static void join_batch(const struct ledger_command *batch, struct ledger_command *command)
 {
+    assert(batch->kind == LEDGER_BATCH);
     command->request_id = batch->request_id;
     command->requested_at_ms = batch->requested_at_ms;
 }
@@ -111,6 +113,7 @@ static struct ledger_result result_at(const struct ledger *ledger,
     if (whole->refused != 0 && whole->refused != at + 1) {
         return (struct ledger_result){.verdict = LEDGER_BATCH_REFUSED, .replayed = whole->replayed};
     }
+    assert(whole->verdict != LEDGER_OK || whole->replayed || at < ledger->batch.count);
     struct ledger_result one =
         whole->verdict == LEDGER_OK && !whole->replayed ? ledger->batch.items[at] : *whole;
     one.refused = 0;

@@ -266,6 +266,7 @@ static void apply(struct ledger *ledger, const struct ledger_command *command,
 {
     struct settings_record record;
     struct ledger_key key;
+    assert(contradiction(ledger, wanted) == NULL);
     if (!ledger_get_settings(ledger, &record, &ledger->error)) {
         return;
     }

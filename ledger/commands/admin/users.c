@@ -71,6 +71,7 @@ static void save_user(struct ledger *ledger, const struct ledger_command *comman
                       struct user_slot *user)
 {
     struct buffer *encoded = ledger_value(ledger);
+    assert(user->record.token_count <= LIMIT_USER_TOKENS);
     user->record.updated_ms = ledger_now_ms(ledger);
     user->record.actor = command->actor;
     stored_user_encode(&ledger->times, encoded, &user->record);

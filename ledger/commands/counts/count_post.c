@@ -85,6 +85,7 @@ const char *ledger_review_count_line(struct ledger *ledger, const struct count_r
     const struct dated_range range = {
         .from = line->from, .time_ms = line->counted_ms, .until_ms = line->until_ms};
     struct dated_sums sums = {0};
+    assert(line->is_counted);
     if (is_stale(count, line, &level->record)) {
         return "a stock level was corrected after it was counted (or changed, in a strict count); "
                "count it again";

@@ -51,6 +51,7 @@ static const char *add_shelf(struct count_command *submit, const struct stock_sl
 static const char *observe_line(struct count_command *submit, const struct stock_slot *level,
                                 const struct count_line *earlier, struct count_line *line)
 {
+    assert(submit->count->record.observes && level->found);
     line->from = ledger_next_row(submit->ledger);
     line->until_ms = line->counted_ms;
     const char *refusal = earlier->is_counted ? add_shelf(submit, level, *earlier, line) : NULL;

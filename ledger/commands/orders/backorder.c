@@ -41,6 +41,7 @@ void ledger_judge_wait(struct summed_line *line, struct own_units own)
     }
     line->reason = LEDGER_VERDICT_UNSPECIFIED;
     line->backordered = lacking;
+    assert(lacking > 0);
     line->keeps_place = lacking <= own.waiting;
 }
 
@@ -118,6 +119,7 @@ static struct ledger_position last_place(const struct ledger *ledger)
 
 void ledger_promise(const struct order_context *context, struct order_line *line, int64_t units)
 {
+    assert(context->order->record.state == ORDER_ACTIVE);
     if (line->backordered > 0) {
         ledger_leave_queue(context->ledger, context->order, line);
     }

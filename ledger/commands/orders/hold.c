@@ -198,6 +198,7 @@ void ledger_merge_lines(const struct order_context *context)
 static void create_order(const struct order_context *context)
 {
     struct order_record *order = &context->order->record;
+    assert(order->state == ORDER_STATE_NONE && order->line_count == 0);
     order->created_ms = ledger_now_ms(context->ledger);
     order->confirmed_ms = context->confirmed_ms;
     order->actor = context->command->actor;

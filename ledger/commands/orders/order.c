@@ -198,6 +198,7 @@ void ledger_give_back_open(struct ledger *ledger, struct order_slot *order,
                            const struct ledger_command *command,
                            const struct line_set *changed_next)
 {
+    assert(order->found);
     uint32_t at = 0;
     for (uint32_t i = 0; i < order->record.line_count; i++) {
         struct order_line *line = &order->lines[i];
@@ -313,6 +314,7 @@ static void close_order(struct ledger *ledger, struct order_slot *order, enum or
     if (record->closed_ms != 0 && ledger_has(ledger, FEATURE_ORDER_TIMES)) {
         note_time(ledger, order, record->closed_ms); /* which is about to be overwritten */
     }
+    assert(order->found && !ledger_order_has_units(record, order_line_open));
     record->state = act;
     record->closed_ms = ledger_now_ms(ledger);
     record->purge_ms = ledger_order_purge_ms(ledger, record->created_ms);
@@ -343,6 +345,7 @@ void ledger_prolong_order(struct ledger *ledger, struct order_slot *order, int64
 enum ledger_verdict ledger_check_hold_age(const struct order_context *context, int64_t ttl_ms)
 {
     struct ledger *ledger = context->ledger;
+    assert(context->order->found);
     int64_t age_ms = ledger_elapsed_ms(ledger, context->order->record.created_ms) + ttl_ms;
     return age_ms > ledger->state.settings.longest_hold
                ? ledger_exceeds_setting(ledger, context->result, LEDGER_SETTING_longest_hold)

@@ -13,6 +13,8 @@
  *
  * Every line may be looked up in every source, and counts as that much work, found at once or not.
  */
+#include <assert.h>
+
 #include "commands/command_lines.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
@@ -169,6 +171,7 @@ static void divide(struct placement *placement, enum share share)
                 line_set_find(placement->context->lines, (struct stock_key){line->sku, source});
             int64_t missing = sum->quantity - sum->available;
             int64_t left = missing < line->quantity ? missing : line->quantity;
+            assert(left >= 0 && left <= sum->quantity);
             sum->quantity -= left; /* for further lines of the SKU */
             if (left == 0) {
                 line->warehouse = source;
@@ -229,5 +232,6 @@ void ledger_place_lines(struct order_context *context)
         place_undivided(&placement);
     }
     place(&placement, ledger_warehouse(command->sources.warehouses[0]), true);
+    assert(is_placed(&placement) && placement.count <= most);
     line_set_sum(context->lines, placement.lines, placement.count);
 }

@@ -95,6 +95,7 @@ static enum ledger_verdict check(struct order_context *context)
 
 static void apply(const struct order_context *context)
 {
+    assert(context->order->found && context->lines->count > 0);
     ledger_take_back(context);
     ledger_save_order(context->ledger, context->order);
     if (context->command->hold_again.len != 0) {

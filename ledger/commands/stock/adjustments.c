@@ -260,6 +260,7 @@ static void close_pending(struct ledger *ledger, const struct adjustment_slot *s
     const struct adjustment_record *record = &slot->record;
     struct totals_slot totals = load_totals(ledger);
     struct ledger_key key;
+    assert(slot->found && outcome.verdict != LEDGER_AWAITS_APPROVAL);
     if (totals.record.waiting == 0) {
         ledger_inconsistent(
             ledger, "adjustment %" PRIu64 " is pending, but the number of pending adjustments is 0",
@@ -404,6 +405,7 @@ static enum ledger_verdict check_set(struct approval *approval)
     const struct adjustment_record *record = &approval->slot->record;
     struct observation *observation = &approval->observation;
     const struct stock_slot *level = show_stock(approval);
+    assert(record->is_set && !record->is_superseded);
     observation->difference = record->change;
     if (record->from.index != 0) {
         const struct dated_range range = {

@@ -165,6 +165,7 @@ void ledger_note_imported_stock(struct ledger *ledger, const struct ledger_comma
 {
     const struct stock_record *stock = &level->record;
     struct imported_level *imported = &slot.record;
+    assert(observation->import != 0 && observation->import == import_tag(command->import_id));
     forget_unchanged(ledger, level, observation);
     if ((imported->flags & IMPORTED_STOCK) == 0 || stock->observed.import != observation->import) {
         imported->flags = (imported->flags & ~IMPORTED_REVIVAL) | IMPORTED_STOCK;
@@ -219,6 +220,7 @@ void ledger_note_imported_policy(struct ledger *ledger, const struct ledger_comm
 void import_update_replay(const struct import_record *import, const struct ledger_command *command,
                           struct ledger_result *result)
 {
+    assert(result->replayed);
     if (command->kind == LEDGER_UNDO_IMPORT) {
         result->has_undo = result->verdict == LEDGER_OK;
         result->undo = import->undo;

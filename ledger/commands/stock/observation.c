@@ -73,6 +73,7 @@ static struct stock_observed remember(const struct ledger *ledger, const struct 
     observed.newest_ms = larger(observed.newest_ms, time_ms);
     observed.newest_ms = observed.newest_ms > observed.time_ms ? observed.newest_ms : 0;
     observed.basis_ms = observed.basis_ms > observed.time_ms ? observed.basis_ms : 0;
+    assert(observed.shortfall >= 0);
     observed.import = observation->import;
     return observed;
 }

@@ -63,6 +63,7 @@ static enum ledger_verdict withdraw(struct undo *undo, struct imported_level imp
     struct stock_record *stock = &level->record;
     struct imported_level earlier;
     struct dated_sums sums;
+    assert((imported.flags & IMPORTED_STOCK) != 0 && quantities_are_zero(correction->change));
     if (stock->observed.import != undo->import.tag) {
         return LEDGER_COUNT_STALE;
     }

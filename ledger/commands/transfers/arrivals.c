@@ -6,6 +6,8 @@
  * looks through all transfers. Only they write here: shipment.c. The sum of a stock's records is
  * its `incoming`.
  */
+#include <assert.h>
+
 #include "commands/transfers/transfer.h"
 #include "records/store_access.h"
 
@@ -15,6 +17,7 @@ void ledger_expect(struct ledger *ledger, struct stock_key level, int64_t expect
     struct ledger_key key;
     struct bytes value;
     int64_t quantity = 0;
+    assert(change >= -LIMIT_QUANTITY && change <= LIMIT_QUANTITY);
     ledger_key_arrivals(&key, level, expected_ms);
     bool found = ledger_get(ledger, &key, &value) &&
                  arrivals_record_decode(value, &quantity, &ledger->error);
