@@ -14,6 +14,7 @@
 
 struct stock_slot {
     struct stock_key key;
+    const struct ledger_key *record_key; /* in the cache */
     bool found;
     /* What the history last reported. These three lag behind the record between the postings of a
      * command that sets `more_comes`. */
@@ -28,6 +29,7 @@ struct stock_slot {
 
 struct order_slot {
     struct bytes id;
+    const struct ledger_key *record_key; /* in the cache */
     bool found;
     uint32_t sub; /* the position of the next history row when it was loaded */
     struct hash128 hash;

@@ -25,6 +25,7 @@ struct summed_line {
     int64_t backordered;      /* of the quantity: is not there, and may be promised */
     int64_t confirmed;        /* of the quantity: stays confirmed until it is sold (deduct_now.c) */
     struct stock_slot *stock; /* NULL until ledger_load_stocks */
+    struct order_line *selected; /* set by ledger_select_units and ledger_merge_lines */
 };
 
 /* A command and a line in a log entry take at least this (entry_codec.c): how many an entry can

@@ -23,8 +23,8 @@ struct cache_block {
 struct cache_node {
     struct cache_node *children[1 << BRANCH_BITS];
     uint64_t hash;
-    struct bytes key; /* with the kind */
     size_t slot_bytes;
+    struct ledger_key key;
     alignas(max_align_t) uint8_t slot[];
 };
 
@@ -44,33 +44,39 @@ static void free_block(struct record_cache *cache)
     free(block);
 }
 
-void *record_cache_allocate(struct record_cache *cache, size_t bytes)
+static void make_room(struct record_cache *cache, size_t bytes)
 {
-    bytes = (bytes + alignof(max_align_t) - 1) & ~(alignof(max_align_t) - 1);
     if (cache->block == NULL) {
         add_block(cache, BLOCK_BYTES); /* the block that is kept is never an oversized one */
     }
     if (bytes > cache->block->capacity - cache->used) {
         add_block(cache, bytes > BLOCK_BYTES ? bytes : BLOCK_BYTES);
     }
+}
+
+static inline void *allocate(struct record_cache *cache, size_t bytes)
+{
+    bytes = (bytes + alignof(max_align_t) - 1) & ~(alignof(max_align_t) - 1);
+    if (cache->block == NULL || bytes > cache->block->capacity - cache->used) {
+        make_room(cache, bytes);
+    }
     void *memory = cache->block->data + cache->used;
     cache->used += bytes;
     return memory;
 }
 
+void *record_cache_allocate(struct record_cache *cache, size_t bytes)
+{
+    return allocate(cache, bytes);
+}
+
 struct bytes record_cache_copy(struct record_cache *cache, struct bytes bytes)
 {
-    uint8_t *copy = record_cache_allocate(cache, bytes.len);
+    uint8_t *copy = allocate(cache, bytes.len);
     if (bytes.len != 0) {
         memcpy(copy, bytes.data, bytes.len);
     }
     return bytes_of(copy, bytes.len);
-}
-
-static struct cache_entry entry_of(struct cache_node *node, bool is_new)
-{
-    return (struct cache_entry){node->slot, is_new,
-                                bytes_of(node->key.data + 1, node->key.len - 1)};
 }
 
 struct cache_entry record_cache_entry(struct record_cache *cache, const struct ledger_key *key,
@@ -81,19 +87,20 @@ struct cache_entry record_cache_entry(struct record_cache *cache, const struct l
     struct cache_node **link = &cache->root;
     for (uint64_t path = hash; *link != NULL; path >>= BRANCH_BITS) {
         struct cache_node *node = *link;
-        if (node->hash == hash && bytes_equal(node->key, whole_key)) {
+        if (node->hash == hash && bytes_equal(bytes_of(node->key.data, node->key.len), whole_key)) {
             assert(node->slot_bytes == slot_bytes);
-            return entry_of(node, false);
+            return (struct cache_entry){node->slot, false, &node->key};
         }
         link = &node->children[path % (1 << BRANCH_BITS)];
     }
-    struct cache_node *node = record_cache_allocate(cache, sizeof *node + slot_bytes);
-    memset(node, 0, sizeof *node + slot_bytes);
+    struct cache_node *node = allocate(cache, sizeof *node + slot_bytes);
+    memset(node->children, 0, sizeof node->children);
+    memset(node->slot, 0, slot_bytes);
+    memcpy(&node->key, key, offsetof(struct ledger_key, data) + key->len);
     node->hash = hash;
-    node->key = record_cache_copy(cache, whole_key);
     node->slot_bytes = slot_bytes;
     *link = node;
-    return entry_of(node, true);
+    return (struct cache_entry){node->slot, true, &node->key};
 }
 
 void record_cache_clear(struct record_cache *cache)

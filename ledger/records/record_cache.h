@@ -22,8 +22,8 @@ struct record_cache {
 
 struct cache_entry {
     void *slot;
-    bool is_new;      /* the slot is zeroed, and the caller must load it */
-    struct bytes key; /* a copy, without the kind */
+    bool is_new;                  /* the slot is zeroed, and the caller must load it */
+    const struct ledger_key *key; /* the cache's copy */
 };
 
 /* Finds or adds the slot of a key. All slots of a kind of record have the same type. */

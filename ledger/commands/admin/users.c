@@ -44,7 +44,7 @@ struct user_slot *ledger_load_user(struct ledger *ledger, struct bytes name)
         user->record.created_ms = ledger_now_ms(ledger);
         user->found = ledger_get_copy(ledger, &key, &value, &user->hash) &&
                       stored_user_decode(&ledger->times, value, &user->record, &ledger->error);
-        user->record.name = entry.key;
+        user->record.name = ledger_key_bytes(entry.key);
     }
     return user;
 }

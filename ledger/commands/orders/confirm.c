@@ -46,13 +46,12 @@ static enum ledger_verdict check(struct order_context *confirm)
 static void reacquire(const struct order_context *confirm)
 {
     struct order_slot *order = confirm->order;
-    uint32_t at = 0;
     assert(confirm->command->reacquire && confirm->lines != NULL && confirm->lines->count > 0);
     order->record.confirmed_ms = confirm->confirmed_ms;
     ledger_open_order(confirm->ledger, order, 0);
     for (uint32_t i = 0; i < confirm->lines->count; i++) {
         const struct summed_line *line = &confirm->lines->items[i];
-        struct order_line *of = ledger_order_line(order, &at, line);
+        struct order_line *of = line->selected;
         struct line_change change = {.op = HISTORY_RESERVE, .command = confirm->command};
         assert(of != NULL && line->reason == LEDGER_VERDICT_UNSPECIFIED);
         line_change_reacquire(&change, of, line->quantity);

@@ -25,7 +25,6 @@
 /* Held units can be deducted if they are present. Reacquired ones must be available. */
 static void judge_stocks(struct order_context *deduct, bool reacquires)
 {
-    uint32_t at = 0;
     ledger_load_stocks(deduct->ledger, deduct->lines);
     for (uint32_t i = 0; i < deduct->lines->count; i++) {
         struct summed_line *line = &deduct->lines->items[i];
@@ -38,7 +37,7 @@ static void judge_stocks(struct order_context *deduct, bool reacquires)
             ledger_excuse_observed(deduct->ledger, deduct->command, line);
             continue;
         }
-        int64_t held = order_line_held(ledger_order_line(deduct->order, &at, line));
+        int64_t held = order_line_held(line->selected);
         int64_t present = ledger_shippable(deduct->order, &stock->record);
         ledger_judge_line(line, held < present ? held : present);
         /* An observation that is net of confirmed units does not change when they leave. */
@@ -80,14 +79,15 @@ static void apply(const struct order_context *deduct)
 {
     struct order_slot *order = deduct->order;
     bool reacquires = order->record.state != ORDER_ACTIVE;
-    uint32_t at = 0;
     assert(deduct->lines != NULL && (!reacquires || deduct->command->reacquire));
     for (uint32_t i = 0; i < deduct->lines->count; i++) {
         const struct summed_line *line = &deduct->lines->items[i];
-        struct order_line *of = ledger_order_line(order, &at, line);
+        struct order_line *of = line->selected;
         assert(of != NULL && line->reason == LEDGER_VERDICT_UNSPECIFIED);
-        struct line_change change = {
-            .op = HISTORY_DEDUCT, .command = deduct->command, .deducted = line->quantity};
+        struct line_change change = {.op = HISTORY_DEDUCT,
+                                     .command = deduct->command,
+                                     .stock = line->stock,
+                                     .deducted = line->quantity};
         if (reacquires) {
             line_change_reacquire(&change, of, line->quantity);
         }

@@ -116,6 +116,7 @@ static void apply(struct order_context *sale, struct order_request request)
         const struct summed_line *line = &sale->lines->items[i];
         const struct line_change change = {.op = HISTORY_DEDUCT,
                                            .command = sale->command,
+                                           .stock = line->stock,
                                            .ordered = line->quantity,
                                            .deducted = line->quantity,
                                            .confirmed = -line->confirmed};

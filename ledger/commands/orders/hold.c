@@ -185,6 +185,7 @@ void ledger_merge_lines(const struct order_context *context)
                stock_compare(STOCK_KEY_OF(&order->lines[old]), STOCK_KEY_OF(line)) < 0) {
             merged[count++] = order->lines[old++];
         }
+        lines->items[i].selected = &merged[count];
         merged[count++] = (struct order_line){.sku = line->sku, .warehouse = line->warehouse};
     }
     while (old < old_count) {
@@ -217,13 +218,14 @@ void ledger_hold(const struct order_context *context)
     }
     assert(context->order->record.state == ORDER_ACTIVE);
     ledger_merge_lines(context);
-    for (uint32_t i = 0, at = 0; i < lines->count; i++) {
+    for (uint32_t i = 0; i < lines->count; i++) {
         const struct summed_line *line = &lines->items[i];
-        struct order_line *of = ledger_order_line(context->order, &at, line);
+        struct order_line *of = line->selected;
         assert(line->reason == LEDGER_VERDICT_UNSPECIFIED && of != NULL && of->reserved == 0);
         assert(line->backordered == 0 || context->command->allow_backorder);
         const struct line_change change = {.op = HISTORY_RESERVE,
                                            .command = context->command,
+                                           .stock = line->stock,
                                            .ordered = line->quantity - line->backordered};
         if (PLANTED(SKIPPED_LINE) && i > 0 && i + 1 == lines->count) {
             of->reserved = change.ordered;

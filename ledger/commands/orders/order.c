@@ -47,7 +47,8 @@ struct order_slot *ledger_load_order(struct ledger *ledger, struct bytes id)
         record_cache_entry(&ledger->cache, ledger_key_order(&key, id), sizeof(struct order_slot));
     struct order_slot *order = entry.slot;
     if (entry.is_new) {
-        order->id = entry.key;
+        order->id = ledger_key_bytes(entry.key);
+        order->record_key = entry.key;
         order->sub = ledger->state.sub;
         read_order(ledger, &key, order);
     }
@@ -139,12 +140,11 @@ static uint32_t store_order(struct ledger *ledger, struct order_slot *order)
         ledger->state.sub != order->sub && ledger_has(ledger, FEATURE_ORDER_TIMES)) {
         note_time(ledger, order, now_ms);
     }
-    struct ledger_key key;
-    ledger_key_order(&key, order->id);
     struct buffer *value = ledger_value(ledger);
     assert(order->record.lines == order->lines && order->record.state != ORDER_STATE_NONE);
     stored_order_encode(&ledger->times, value, &order->record);
-    ledger_put(ledger, &key, order->found ? &order->hash : NULL, buffer_bytes(value), &order->hash);
+    ledger_put(ledger, order->record_key, order->found ? &order->hash : NULL, buffer_bytes(value),
+               &order->hash);
     order->found = true;
     return (uint32_t)value->len;
 }
@@ -523,8 +523,8 @@ void ledger_select_units(struct order_context *context, line_units units)
     context->lines = lines;
     for (uint32_t i = 0; i < lines->count; i++) {
         struct summed_line *line = &lines->items[i];
-        const struct order_line *of = ledger_order_line(context->order, &at, line);
-        int64_t maximum = of == NULL ? 0 : units(of);
+        line->selected = ledger_order_line(context->order, &at, line);
+        int64_t maximum = line->selected == NULL ? 0 : units(line->selected);
         if (line->quantity > maximum) {
             line->reason = LEDGER_QUANTITY_EXCEEDS_OPEN;
             line->available = maximum;
@@ -547,10 +547,11 @@ void ledger_select_all_units(struct order_context *context, line_units units)
     context->lines = lines;
     line_set_start(lines, order->line_count);
     for (uint32_t i = 0; i < order->line_count; i++) {
-        const struct order_line *line = &order->lines[i];
+        struct order_line *line = &context->order->lines[i];
         int64_t quantity = units(line);
         if (quantity > 0) {
             line_set_add(lines, line->sku, line->warehouse, quantity);
+            lines->items[lines->count - 1].selected = line;
         }
     }
 }

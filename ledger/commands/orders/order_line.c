@@ -42,7 +42,7 @@ void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
         level.warehouse = ledger_destination(change->command, level.warehouse);
     }
     const struct posting posting = {
-        .stock = ledger_load_stock(ledger, level),
+        .stock = change->stock != NULL ? change->stock : ledger_load_stock(ledger, level),
         .op = change->op,
         .change = {.on_hand = change->returned - change->deducted,
                    .reserved = held,

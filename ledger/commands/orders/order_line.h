@@ -13,6 +13,7 @@
 struct line_change {
     enum history_op op;
     const struct ledger_command *command; /* NULL: the ledger itself */
+    struct stock_slot *stock;             /* optional: saves looking it up again */
     /* By how much the members of the line change; `ordered` is its `reserved`. */
     int64_t ordered;
     int64_t deducted;

@@ -38,7 +38,6 @@ static void apply(const struct order_context *release)
 {
     struct ledger *ledger = release->ledger;
     struct order_slot *order = release->order;
-    uint32_t at = 0;
     if (!order->found) {
         ledger_leave_tombstone(ledger, order, release->command);
         return;
@@ -46,7 +45,7 @@ static void apply(const struct order_context *release)
     assert(release->lines != NULL && order->record.state == ORDER_ACTIVE);
     for (uint32_t i = 0; i < release->lines->count; i++) {
         const struct summed_line *line = &release->lines->items[i];
-        struct order_line *of = ledger_order_line(order, &at, line);
+        struct order_line *of = line->selected;
         assert(of != NULL && line->quantity <= order_line_open(of));
         int64_t waiting = of->backordered < line->quantity ? of->backordered : line->quantity;
         const struct line_change change = {.op = HISTORY_RELEASE,

@@ -45,10 +45,9 @@ void ledger_judge_returns(struct order_context *context)
 
 void ledger_take_back(const struct order_context *context)
 {
-    uint32_t at = 0;
     for (uint32_t i = 0; i < context->lines->count; i++) {
         const struct summed_line *line = &context->lines->items[i];
-        struct order_line *of = ledger_order_line(context->order, &at, line);
+        struct order_line *of = line->selected;
         assert(of != NULL && line->quantity <= returnable_units(of));
         const struct line_change change = {.op = HISTORY_RETURN,
                                            .command = context->command,

@@ -34,7 +34,9 @@ struct stock_slot *ledger_load_stock(struct ledger *ledger, struct stock_key lev
     struct cache_entry entry = record_cache_entry(&ledger->cache, &key, sizeof(struct stock_slot));
     struct stock_slot *slot = entry.slot;
     if (entry.is_new) { /* the key begins with the SKU */
-        slot->key = (struct stock_key){bytes_of(entry.key.data, level.sku.len), level.warehouse};
+        slot->key = (struct stock_key){bytes_of(ledger_key_bytes(entry.key).data, level.sku.len),
+                                       level.warehouse};
+        slot->record_key = entry.key;
         read_stock(ledger, &key, slot);
     }
     return slot;
@@ -56,11 +58,11 @@ void ledger_save_stock(struct ledger *ledger, struct stock_slot *slot)
 
 void ledger_store_stock(struct ledger *ledger, struct stock_slot *slot)
 {
-    struct ledger_key key;
-    ledger_key_stock(&key, slot->key);
+    assert(slot->record_key != NULL);
     struct buffer *value = ledger_value(ledger);
     stored_stock_encode(&ledger->times, value, &slot->record);
-    ledger_put(ledger, &key, slot->found ? &slot->hash : NULL, buffer_bytes(value), &slot->hash);
+    ledger_put(ledger, slot->record_key, slot->found ? &slot->hash : NULL, buffer_bytes(value),
+               &slot->hash);
     slot->found = true;
     if (slot->to_cover != stock_is_to_cover(&slot->record)) {
         ledger_note_to_cover(ledger, slot);

@@ -31,7 +31,7 @@ static void each_key_keeps_its_slot(void **state)
         assert_false(entry.is_new);
         assert_ptr_equal(entry.slot, slots[i]);
         assert_int_equal(*slots[i], i);
-        assert_true(bytes_equal(entry.key, bytes_of(&i, sizeof i)));
+        assert_true(bytes_equal(ledger_key_bytes(entry.key), bytes_of(&i, sizeof i)));
     }
     assert_true(entry_of(&cache, LEDGER_KIND_COUNT, 0).is_new);
     record_cache_free(&cache);
