@@ -5,8 +5,8 @@
  * the changes of the steps before it. Slots and other memory of the cache keep their addresses
  * until it is cleared. The cache never writes to the store: a step that changes a slot saves it.
  *
- * The ledger clears the cache before each command, each step of the sweep, the allocation to
- * backorders, and each query that loads slots. A command's limits therefore bound its size.
+ * The ledger clears the cache before each entry and command, each step of the sweep, the allocation
+ * to backorders, and each query that loads slots. A command's limits therefore bound its size.
  */
 #ifndef LEDGER_RECORDS_RECORD_CACHE_H
 #define LEDGER_RECORDS_RECORD_CACHE_H

@@ -278,11 +278,12 @@ void ledger_extend_tokens(struct ledger *ledger, int64_t jump_ms)
     bool changed = false;
     ledger_scan(ledger, LEDGER_KIND_USER, bytes_of(NULL, 0), bytes_of(NULL, 0), note_name, &names);
     for (struct reader in = reader_of(buffer_bytes(&names)); !reader_finished(&in);) {
+        record_cache_clear(&ledger->cache);
         struct user_slot *user = ledger_load_user(ledger, read_bytes16(&in));
         if (user->found && extend_tokens(&user->record, ledger_now_ms(ledger) - jump_ms, jump_ms)) {
             struct buffer *encoded = ledger_value(ledger);
             stored_user_encode(&ledger->times, encoded, &user->record);
-            ledger_put(ledger, &user->key, &user->hash, buffer_bytes(encoded), NULL);
+            ledger_put(ledger, &user->key, &user->hash, buffer_bytes(encoded), &user->hash);
             changed = true;
         }
     }
