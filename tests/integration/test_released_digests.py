@@ -46,7 +46,9 @@ class Release71cdb36(unittest.TestCase):
             for was, now in itertools.zip_longest(expected.splitlines(), actual.splitlines(), fillvalue=b""):
                 entry = was if was.startswith(b"seed ") else entry
                 if was != now:
-                    self.fail(f"first difference in {entry.decode()}:\n{self.commit[:7]}: {was[:600]!r}\ntoday:   {now[:600]!r}")
+                    self.fail(
+                        f"first difference in {entry.decode()}:\n{self.commit[:7]}: {was[:600]!r}\ntoday:   {now[:600]!r}"
+                    )
             self.fail("the transcripts differ in their line ends")
         return expected
 

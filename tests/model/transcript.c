@@ -6,9 +6,9 @@
  *   ledger-transcript apply RELEASED_VERSION < ENTRIES > TRANSCRIPT
  *   ledger-transcript unused < ENTRIES
  *
- * The transcript has the fields that ledger version RELEASED_VERSION had. Message texts are left out,
- * because they are not an interface. `unused` lists the commands and fields that never succeed at
- * the newest ledger version.
+ * The transcript has the fields that ledger version RELEASED_VERSION had. Message texts are left
+ * out, because they are not an interface. `unused` lists the commands and fields that never succeed
+ * at the newest ledger version.
  *
  * This file is also compiled against the sources of releases 71cdb36 and 5a1dc35, in which
  * LEDGER_VERSION is 3 and 4.
@@ -20,8 +20,6 @@
 #include "generate.h"
 #include "ledger/ledger.h"
 #include "memory_store.h"
-
-
 
 /* Precedes each entry in ENTRIES. Both programs run on the same machine. */
 struct frame {
