@@ -10,12 +10,12 @@
  * lost acknowledgements helped to commit. Those entries precede the leader's own. One durable entry
  * of a later term therefore proves that the log is complete again, however much was lost.
  *
- * The owner detects most losses at startup, but not if the whole data directory was replaced by an
- * older copy. In that case only the leader's behavior reveals the loss. The leader ignores
- * rejections of entries that were acknowledged earlier (rule 5), so it repeats the same append with
- * the same clock echo. A leader that never receives the rejections would do the same. To tell the
- * two cases apart, the replica requests a read index after each rejection. An answer proves that
- * its messages reach the leader.
+ * The owner finds most losses at startup. It cannot if the whole directory was replaced by an older
+ * copy. A peer may remember a later state of it (replica_note_reverted). If none does, only the
+ * leader's behavior shows the loss: it ignores rejections of entries that were
+ * acknowledged to it (rule 5), and repeats the same append with the same clock echo. A leader that
+ * does not receive the rejections behaves alike, so each one is followed by a request for a read
+ * index, whose answer shows that messages arrive.
  */
 #include "base/planted.h"
 #include "replica_internal.h"
@@ -29,15 +29,49 @@ bool replica_has_lost_entries(const struct replica *replica)
     return replica->lost_term != 0 && !PLANTED(LOST_TAIL_VOTES);
 }
 
+static uint64_t durable_term(const struct replica *replica)
+{
+    const struct entry *durable = tail_get(&replica->tail, replica->durable_index);
+    return durable != NULL ? durable->term : replica->snapshot.term;
+}
+
 void replica_check_caught_up(struct replica *replica)
 {
-    if (replica->lost_term == 0) {
-        return;
-    }
-    const struct entry *durable = tail_get(&replica->tail, replica->durable_index);
-    if ((durable != NULL ? durable->term : replica->snapshot.term) > replica->lost_term) {
+    if (replica->lost_term != 0 && durable_term(replica) > replica->lost_term) {
         replica->lost_term = 0;
     }
+}
+
+/* Like leave_term, but in any state and without a leader: the request of a candidate with an empty
+ * log makes a follower of this replica. The answer is not sent. */
+static bool step_down(struct replica *replica, uint64_t peer_id, struct error *error)
+{
+    struct raft_message message = {
+        .type = RAFT_REQUEST_VOTE,
+        .request_vote = {.version = 2,
+                         .term = replica->lost_term + 1,
+                         .candidate_id = peer_id,
+                         .disrupt_leader = true},
+    };
+    replica->is_silent = true;
+    bool fed = replica_feed_message(replica, peer_id, &message, NULL, 0, error);
+    replica->is_silent = false;
+    return fed;
+}
+
+bool replica_note_reverted(struct replica *replica, uint64_t peer_id, uint64_t term,
+                           uint64_t now_ms, struct error *error)
+{
+    if (term <= replica->lost_term || term < durable_term(replica) || term >= LIMIT_RAFT_NUMBER) {
+        return true;
+    }
+    if (!replica_turn_begin(replica, now_ms, error)) {
+        return false;
+    }
+    replica->lost_term = term > replica->term ? term : replica->term;
+    bool noted = replica->env.log_lost(replica->env.context, replica->lost_term, 0, error) &&
+                 step_down(replica, peer_id, error);
+    return replica_turn_end(replica, noted, error);
 }
 
 /* Moves to the next term. libraft adopts a new term only from a message, so this feeds it a

@@ -9,6 +9,9 @@
 #define LEDGER_LINES_H
 
 #include "ledger/command.h"
+#include "ledger/record.h"
+
+struct stock_slot;
 
 struct summed_line {
     struct bytes sku;
@@ -19,8 +22,10 @@ struct summed_line {
     enum ledger_verdict reason;
     bool keeps_place; /* among those that wait, of an order that is replaced */
     int64_t available;
-    int64_t backordered; /* of the quantity: is not there, and may be promised */
-    int64_t confirmed;   /* of the quantity: stays confirmed until it is sold (deduct_now.c) */
+    int64_t backordered;      /* of the quantity: is not there, and may be promised */
+    int64_t confirmed;        /* of the quantity: stays confirmed until it is sold (deduct_now.c) */
+    struct stock_slot *stock; /* NULL until ledger_load_stocks */
+    struct order_line *selected; /* set by ledger_select_units and ledger_merge_lines */
 };
 
 /* A command and a line in a log entry take at least this (entry_codec.c): how many an entry can
@@ -41,7 +46,7 @@ bool line_set_sum(struct line_set *set, const struct ledger_line *lines, uint32_
 void line_set_start(struct line_set *set, uint32_t count);
 void line_set_add(struct line_set *set, struct bytes sku, uint32_t warehouse, int64_t quantity);
 /* Returns the item of a sorted set, or NULL. */
-struct summed_line *line_set_find(const struct line_set *set, struct bytes sku, uint32_t warehouse);
+struct summed_line *line_set_find(const struct line_set *set, struct stock_key level);
 /* Puts the items into order of first appearance, which is how refusals list them. */
 void line_set_sort_by_appearance(struct line_set *set);
 void line_set_free(struct line_set *set);
@@ -57,8 +62,7 @@ static inline bool line_set_begins_sku(const struct line_set *set, uint32_t i)
 int64_t line_check_room(struct summed_line *line, int64_t room);
 
 /* The order of stock: by SKU, then warehouse. <0, 0, >0. */
-int stock_compare(struct bytes sku_a, uint32_t warehouse_a, struct bytes sku_b,
-                  uint32_t warehouse_b);
+int stock_compare(struct stock_key a, struct stock_key b);
 
 /* An array that may grow to `need` items: the new address; *capacity follows. */
 void *array_grow(void *items, uint32_t *capacity, uint32_t need, size_t item_bytes);

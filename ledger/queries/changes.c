@@ -36,19 +36,19 @@ static uint8_t *put_number(uint8_t *at, uint64_t value, unsigned width)
 }
 
 /* With the place of the row, or after the one before. */
-static void write_name(struct buffer *changes, const struct ledger_position *at, struct bytes sku,
-                       uint32_t warehouse)
+static void write_name(struct buffer *changes, const struct ledger_position *at,
+                       struct stock_key level)
 {
-    uint8_t *end = buffer_reserve(changes, 1 + 8 + 4 + 1 + sku.len + 4);
-    assert(sku.len >= 1 && sku.len <= UINT8_MAX);
+    uint8_t *end = buffer_reserve(changes, 1 + 8 + 4 + 1 + level.sku.len + 4);
+    assert(level.sku.len >= 1 && level.sku.len <= UINT8_MAX);
     if (at != NULL) {
         *end++ = 0;
         end = put_number(end, at->index, 8);
         end = put_number(end, at->sub, 4);
     }
-    *end++ = (uint8_t)sku.len;
-    memcpy(end, sku.data, sku.len);
-    end = put_number(end + sku.len, warehouse, 4);
+    *end++ = (uint8_t)level.sku.len;
+    memcpy(end, level.sku.data, level.sku.len);
+    end = put_number(end + level.sku.len, level.warehouse, 4);
     changes->len = (size_t)(end - changes->data);
 }
 
@@ -56,7 +56,7 @@ struct hash128 ledger_hash_change(struct ledger *ledger, const struct change *ch
 {
     struct ledger_key key;
     struct bytes row;
-    ledger_key_history(&key, change->sku, change->warehouse, change->at.index, change->at.sub);
+    ledger_key_history(&key, change->level, change->at.index, change->at.sub);
     if (!ledger_get(ledger, &key, &row)) {
         ledger_inconsistent(ledger, "change %" PRIu32 " at index %" PRIu64 " has no history row",
                             change->at.sub, change->at.index);
@@ -69,10 +69,11 @@ struct hash128 ledger_hash_change(struct ledger *ledger, const struct change *ch
  * the clock's record has their names, but not their hashes. */
 static void write_summary(struct ledger *ledger)
 {
-    struct hash128 sum = ledger->changes_hash;
+    struct hash128 sum = ledger->state.changes_hash;
     struct change_reader reader = change_reader_of(buffer_bytes(&ledger->changes));
     struct change change;
-    for (uint32_t i = 0; i < ledger->changes_loaded && ledger_read_change(&reader, &change); i++) {
+    for (uint32_t i = 0; i < ledger->state.changes_loaded && ledger_read_change(&reader, &change);
+         i++) {
         sum = hash128_add(sum, ledger_hash_change(ledger, &change));
     }
     write_u8(&ledger->changes, 0);
@@ -85,34 +86,33 @@ static void write_summary(struct ledger *ledger)
 static void store_changes(struct ledger *ledger)
 {
     struct ledger_key key;
-    if (ledger->clock.ledger_version >= LEDGER_VERSION_SHELF) {
+    if (ledger_has(ledger, FEATURE_PURGE_SUMMARIES)) {
         write_summary(ledger);
     }
-    ledger_key_changes(&key, ledger->index, ledger->sub - 1);
+    ledger_key_changes(&key, ledger->index, ledger->state.sub - 1);
     ledger_put(ledger, &key, NULL, buffer_bytes(&ledger->changes), NULL);
     buffer_clear(&ledger->changes);
-    ledger->changes_count = 0;
-    ledger->changes_loaded = 0;
-    ledger->changes_hash = (struct hash128){0};
+    ledger->state.changes_count = 0;
+    ledger->state.changes_loaded = 0;
+    ledger->state.changes_hash = (struct hash128){0};
     if (ledger->awaits_changes) {
         ledger->history_due_ms = 0;
     }
 }
 
-void ledger_note_change(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                        struct hash128 row_hash)
+void ledger_note_change(struct ledger *ledger, struct stock_key level, struct hash128 row_hash)
 {
-    uint32_t sub = ledger->sub++;
-    if (ledger->clock.ledger_version < 2) {
+    uint32_t sub = ledger->state.sub++;
+    if (!ledger_has(ledger, FEATURE_CHANGE_FEED)) {
         return;
     }
-    bool is_first = ledger->changes.len == 0 || ledger->changes_index != ledger->index;
+    bool is_first = ledger->changes.len == 0 || ledger->state.changes_index != ledger->index;
     const struct ledger_position at = {ledger->index, sub};
-    write_name(&ledger->changes, is_first ? &at : NULL, sku, warehouse);
-    ledger->changes_index = ledger->index;
-    ledger->changes_hash = hash128_add(ledger->changes_hash, row_hash);
-    ledger->changes_count++;
-    if (ledger->changes_count >= LIMIT_CHANGES_PER_RECORD) {
+    write_name(&ledger->changes, is_first ? &at : NULL, level);
+    ledger->state.changes_index = ledger->index;
+    ledger->state.changes_hash = hash128_add(ledger->state.changes_hash, row_hash);
+    ledger->state.changes_count++;
+    if (ledger->state.changes_count >= LIMIT_CHANGES_PER_RECORD) {
         store_changes(ledger);
     }
 }
@@ -120,7 +120,7 @@ void ledger_note_change(struct ledger *ledger, struct bytes sku, uint32_t wareho
 void ledger_end_changes(struct ledger *ledger)
 {
     /* Enough there can only be if this entry has made some: the last is its own. */
-    if (ledger->changes_count >= LEAST_CHANGES_PER_RECORD) {
+    if (ledger->state.changes_count >= LEAST_CHANGES_PER_RECORD) {
         store_changes(ledger);
     }
 }
@@ -130,7 +130,7 @@ void ledger_place_change(struct ledger *ledger, const struct change *change)
     struct ledger_key key;
     ledger_key_changes(&key, change->at.index, change->at.sub);
     struct buffer *value = ledger_value(ledger);
-    write_name(value, &change->at, change->sku, change->warehouse);
+    write_name(value, &change->at, change->level);
     ledger_put(ledger, &key, NULL, buffer_bytes(value), NULL);
 }
 
@@ -165,10 +165,10 @@ bool ledger_read_change(struct change_reader *reader, struct change *change)
         len = read_u8(in);
     }
     change->at = reader->next;
-    change->sku = read_raw(in, len);
-    change->warehouse = read_u32(in);
+    change->level.sku = read_raw(in, len);
+    change->level.warehouse = read_u32(in);
     reader->next.sub++;
-    in->failed = in->failed || len == 0 || change->warehouse == 0 || change->at.index == 0;
+    in->failed = in->failed || len == 0 || change->level.warehouse == 0 || change->at.index == 0;
     return !in->failed;
 }
 
@@ -178,11 +178,11 @@ bool ledger_load_changes(struct ledger *ledger, struct bytes changes, struct err
     struct change change;
     buffer_clear(&ledger->changes);
     buffer_append_bytes(&ledger->changes, changes);
-    ledger->changes_count = 0;
+    ledger->state.changes_count = 0;
     while (ledger_read_change(&reader, &change)) {
-        ledger->changes_count++;
+        ledger->state.changes_count++;
     }
-    ledger->changes_loaded = ledger->changes_count;
+    ledger->state.changes_loaded = ledger->state.changes_count;
     return (reader_finished(&reader.in) && !reader.has_summary) ||
            ledger_contradiction(error, "the last changes are damaged");
 }
@@ -232,7 +232,7 @@ bool ledger_get_change(struct ledger *ledger, struct ledger_position at, struct 
                        struct error *error)
 {
     struct ledger_key key;
-    ledger_key_history(&key, sku, warehouse, at.index, at.sub);
+    ledger_key_history(&key, (struct stock_key){sku, warehouse}, at.index, at.sub);
     struct bytes value;
     if (!ledger_load(ledger, &key, &value, found, error)) {
         return false;
@@ -249,8 +249,8 @@ bool ledger_load_change(struct ledger *ledger, const struct change *change,
                         struct history_record *row, struct error *error)
 {
     bool found;
-    return ledger_get_change(ledger, change->at, change->sku, change->warehouse, row, &found,
-                             error) &&
+    return ledger_get_change(ledger, change->at, change->level.sku, change->level.warehouse, row,
+                             &found, error) &&
            (found || ledger_contradiction(
                          error, "change %" PRIu32 " at index %" PRIu64 " has no history row",
                          change->at.sub, change->at.index));
@@ -266,7 +266,7 @@ static bool visit_record(struct bytes record, struct ledger_position *at, ledger
             continue;
         }
         *at = reader.next;
-        if (!visit(context, change.at, change.sku, change.warehouse)) {
+        if (!visit(context, change.at, change.level.sku, change.level.warehouse)) {
             return true;
         }
     }
@@ -312,7 +312,7 @@ static bool visit_record_back(struct ledger *ledger, struct bytes record,
             return false;
         }
         *at = changes[count].at;
-        if (!visit(context, changes[count].sku, changes[count].warehouse, &row)) {
+        if (!visit(context, changes[count].level.sku, changes[count].level.warehouse, &row)) {
             return true;
         }
     }
@@ -358,7 +358,7 @@ static bool visit_row(void *context, struct ledger_position at, struct bytes sku
                       uint32_t warehouse)
 {
     struct row_visit *rows = context;
-    const struct change change = {at, sku, warehouse};
+    const struct change change = {at, {sku, warehouse}};
     struct history_record row;
     rows->failed = !ledger_load_change(rows->ledger, &change, &row, rows->error);
     return !rows->failed && rows->visit(rows->context, sku, warehouse, &row);
@@ -422,7 +422,7 @@ bool ledger_find_other_end(struct ledger *ledger, struct ledger_position at, str
 
 struct ledger_position ledger_oldest_change(const struct ledger *ledger)
 {
-    if (ledger_version(ledger) < 2) { /* none is in order */
+    if (!ledger_has(ledger, FEATURE_CHANGE_FEED)) { /* none is in order */
         return (struct ledger_position){ledger->clock.last_index + 1, 0};
     }
     return first_place(ledger);

@@ -22,6 +22,7 @@ bool ledger_get_count(struct ledger *ledger, struct bytes count_id, struct count
     if (!ledger_id_check("count_id", count_id, &why)) {
         return true;
     }
+    record_cache_clear(&ledger->cache);
     const struct count_slot *slot = ledger_load_count(ledger, count_id);
     *found = slot->found;
     *count = slot->record;
@@ -145,25 +146,24 @@ struct line_list {
 static bool note_sku(void *context, struct bytes key, struct bytes value)
 {
     struct line_list *list = context;
-    struct bytes sku;
-    uint32_t warehouse = list->count.warehouse;
+    struct stock_key level = {.warehouse = list->count.warehouse};
     (void)value;
-    if (!(list->of_stocks ? ledger_key_read_stock(key, &sku, &warehouse)
-                          : ledger_key_read_count_line(key, &sku))) {
+    if (!(list->of_stocks ? ledger_key_read_stock(key, &level)
+                          : ledger_key_read_count_line(key, &level.sku))) {
         list->failed = true;
         return ledger_contradiction(list->error, "invalid SKU in a key");
     }
     list->looked++;
-    if (warehouse == list->count.warehouse) {
-        write_bytes16(&list->skus, sku);
+    if (level.warehouse == list->count.warehouse) {
+        write_bytes16(&list->skus, level.sku);
         list->found++;
         list->looked += LOOKS_FOR_SKU;
     }
     buffer_clear(&list->last);
-    buffer_append_bytes(&list->last, sku);
+    buffer_append_bytes(&list->last, level.sku);
     /* Not between two stocks of one SKU, of which the second may be meant. */
     list->more = list->found == PAGE_SKUS ||
-                 (list->looked >= LIMIT_PAGE_RECORDS && warehouse >= list->count.warehouse);
+                 (list->looked >= LIMIT_PAGE_RECORDS && level.warehouse >= list->count.warehouse);
     return !list->more;
 }
 
@@ -207,10 +207,10 @@ static bool is_meant(const struct line_list *list, const struct ledger_counted *
 
 static bool show_line(struct line_list *list, struct bytes sku)
 {
-    struct count_line_slot slot = ledger_load_count_line(list->ledger, &list->ledger->count, sku);
-    struct stock_slot stock;
-    ledger_load_stock(list->ledger, sku, list->count.warehouse, &stock);
-    const struct level level = {sku, list->count.warehouse, &stock};
+    record_cache_clear(&list->ledger->cache); /* this invalidates the texts of list->count */
+    struct count_line_slot slot = *ledger_load_count_line(list->ledger, &list->count, sku);
+    const struct stock_slot *level =
+        ledger_load_stock(list->ledger, (struct stock_key){sku, list->count.warehouse});
     bool is_stale =
         slot.record.is_counted && !slot.record.is_posted &&
         ledger_review_count_line(list->ledger, &list->count, level, &slot.record) != NULL;
@@ -220,7 +220,7 @@ static bool show_line(struct line_list *list, struct bytes sku)
     struct ledger_counted line = {
         .sku = sku,
         .line = slot.record,
-        .stock = stock.record,
+        .stock = level->record,
         .is_stale = is_stale,
     };
     list->ended = is_meant(list, &line) &&

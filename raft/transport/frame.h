@@ -57,6 +57,7 @@ struct frame *frame_of_removal(const struct hello *hello, const char *refusal,
  * once this node learns of a membership change. */
 struct frame *frame_of_temporary_refusal(const struct hello *hello, const char *refusal);
 struct frame *frame_of_member_hosts(const struct member_hosts *members);
+struct frame *frame_of_mark(const struct peer_mark *mark);
 void frame_free(struct frame *frame);
 
 /* A frame is written as a sequence of parts: the head, and then the data of each entry, which may
@@ -79,7 +80,13 @@ static inline struct bytes frame_part(const struct frame *frame, size_t i)
 bool frame_measure(struct bytes input, size_t limit_bytes, size_t *total_bytes,
                    struct error *error);
 
-enum frame_kind { FRAME_HELLO = 1, FRAME_ANSWER = 2, FRAME_MESSAGE = 3, FRAME_MEMBER_HOSTS = 4 };
+enum frame_kind {
+    FRAME_HELLO = 1,
+    FRAME_ANSWER = 2,
+    FRAME_MESSAGE = 3,
+    FRAME_MEMBER_HOSTS = 4,
+    FRAME_MARK = 5
+};
 
 struct frame_content {
     enum frame_kind kind;
@@ -92,6 +99,7 @@ struct frame_content {
         };
         struct peer_message message; /* MESSAGE */
         struct member_hosts members; /* MEMBER_HOSTS */
+        struct peer_mark mark;       /* MARK */
     };
 };
 

@@ -84,6 +84,7 @@ struct peer {
     unsigned failures;
     uint64_t connected_ms;
     bool checks_hosts;                      /* from the peer's answer to the hello */
+    bool keeps_marks;                       /* likewise */
     char told[LIMIT_PEER_REASON_BYTES + 1]; /* last reported reason for a failure */
 
     /* The incoming connection (accept.c). */
@@ -110,7 +111,8 @@ struct report {
 struct transport {
     uv_loop_t *loop;
     struct transport_events events;
-    struct hello self; /* this node's hello, without the per-connection fields */
+    struct hello self;     /* this node's hello, without the per-connection fields */
+    struct peer_mark mark; /* this node's, as last announced */
     size_t send_bytes;
 
     uv_tcp_t listeners[LIMIT_LISTEN_ADDRESSES];
@@ -199,6 +201,13 @@ bool dial_greet(struct connection *connection, enum hello_purpose purpose);
 bool dial_accepts(struct peer *peer, const struct hello *theirs, struct error *why);
 /* Returns the socket address of the outgoing connection, or NULL if the peer is not connected. */
 const struct sockaddr *dial_reached(const struct peer *peer);
+
+/* marks.c */
+struct peer_mark marks_recall(const struct transport *transport, uint64_t peer_id);
+/* Reports the mark in an accepted hello or answer to the owner, if it is from an earlier run. */
+void marks_remind(const struct peer *peer, const struct hello *theirs);
+void marks_learn(const struct peer *peer, const struct peer_mark *mark);
+void marks_announce(struct peer *peer);
 
 /* bulk.c */
 void bulk_begin(struct peer *peer);

@@ -133,6 +133,11 @@ bool log_mark_store(struct log_mark *mark, struct log_end end, struct error *err
     return stored;
 }
 
+uint64_t log_mark_sequence(const struct log_mark *mark)
+{
+    return mark->sequence;
+}
+
 /*
  * A loss requires both a lower batch number and an earlier last entry, because either alone can be
  * harmless:
