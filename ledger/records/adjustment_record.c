@@ -1,9 +1,10 @@
 /*
- * adjustment_record.c - what waits for a second person, to bytes and back (record.c has the rules).
+ * adjustment_record.c - encodes and decodes pending adjustments, and the META record that counts
+ * them (record.c has the general rules).
  *
  *   adjustment   is_set u8, force u8, sku, warehouse u32, change, on_hand i64, version u64, asked,
  *                purge i64, request_id, actor, reason, remark, trace_id
- *   format 2     the same, and from (index i64, sub u32), given, quantity i64, net_of u8,
+ *   format 2     format 1, then from (index i64, sub u32), given, quantity i64, net_of u8,
  *                import_id, is_superseded u8
  *
  *   adjustments  last u64, waiting u32

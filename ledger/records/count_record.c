@@ -1,13 +1,13 @@
 /*
- * count_record.c - a stocktaking and its lines, to bytes and back (record.c has the rules).
+ * count_record.c - encodes and decodes counts and their lines (record.c has the general rules).
  *
  *   count     warehouse u32, state u8, flags u8 (1: strict, 2: whole, 4: observes), opened i64,
  *             opened_index u64, opened_sub u32, closed, purge i64, lines, counted, posted u32,
  *             actor, reason, waiting_from, lines_from
  *
- *   line      state u8 (0: to be counted, 1: counted, 2: posted), and unless it is 0 counted,
- *             expected i64, version u64, when i64, actor
- *   format 2  the same, but expected may be negative; and from (index i64, sub u32), until i64
+ *   line      state u8 (0: to be counted, 1: counted, 2: posted)
+ *             if state is not 0: counted, expected i64, version u64, counted_ms i64, actor
+ *   format 2  format 1, then from (index i64, sub u32), until i64. `expected` may be negative.
  */
 #include "ledger/record.h"
 #include "record_parts.h"

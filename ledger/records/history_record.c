@@ -1,22 +1,24 @@
 /*
  * history_record.c - encodes and decodes history rows (record.c has the general rules).
  *
- *   history  op u8, on_hand before, after, reserved before, after, time i64, order_id, request_id,
- *            actor, reason, remark, trace_id; of alarms low_stock_threshold, safety_stock i64; of
- *            RESERVE_FAILED requested, available i64; of REJECTED requested i64, asked_by
- *   history, the same, and backordered before, after i64
- *   format 2
- *   history, the same, and approved_by
- *   format 3
- *   history, every row of ledger version 4: op u8, flags u8, `numbers` as sparse numbers
- *   format 4 (sparse.h), a mask u16 of the `texts` that are not empty, and those texts
+ *   format 1  op u8, on_hand before and after, reserved before and after, time i64, order_id,
+ *             request_id, actor, reason, remark, trace_id, then depending on op:
+ *               alarms          low_stock_threshold, safety_stock i64
+ *               RESERVE_FAILED  requested, available i64
+ *               REJECTED        requested i64, asked_by
+ *   format 2  format 1, then backordered before and after i64
+ *   format 3  format 2, then approved_by
+ *   format 4  op u8, flags u8, the members in `numbers` (encoded as in sparse.h), a u16 mask of
+ *             the members in `texts` that are not empty, then those texts
+ *
+ * From ledger version 4 on, every row is written in format 4.
  */
 #include "ledger/record.h"
 #include "record_parts.h"
 #include "sparse.h"
 
 #define HISTORY_FORMAT  2
-#define APPROVED_FORMAT 3 /* of a history row that names two people */
+#define APPROVED_FORMAT 3 /* a history row with an approver */
 #define SPARSE_FORMAT   4
 
 /* ---- formats 1 to 3 ---- */

@@ -1,5 +1,6 @@
 /*
- * key.c - keys put together and taken apart. Taking apart trusts nothing: keys come from a disk.
+ * key.c - builds and parses record keys. The parsers validate their input, because keys come from
+ * disk.
  */
 #include "key.h"
 
@@ -25,7 +26,8 @@ static void add_bytes(struct ledger_key *key, struct bytes part)
     key->len = (uint16_t)(key->len + part.len);
 }
 
-/* The last `width` bytes of it, 1 to 8, which the compiler knows: one move. */
+/* Appends the low `width` bytes (1 to 8) of `value`, big-endian. Callers pass a constant width, so
+ * the copy compiles to one move. */
 static inline void add_number(struct ledger_key *key, uint64_t value, size_t width)
 {
     assert(width <= sizeof key->data - key->len);
@@ -79,7 +81,8 @@ struct ledger_key *ledger_key_history_begin(struct ledger_key *key, struct stock
 
 struct ledger_key *ledger_key_history_end(struct ledger_key *key, struct stock_key level)
 {
-    /* No entry has this index: above every row of this stock, below the next stock's. */
+    /* No log entry has this index, so the key sorts after every row of this stock level and before
+     * the rows of the next one. */
     return ledger_key_history(key, level, UINT64_MAX, UINT32_MAX);
 }
 
@@ -150,7 +153,8 @@ struct ledger_key *ledger_key_transfer(struct ledger_key *key, struct bytes tran
 struct ledger_key *ledger_key_arrivals(struct ledger_key *key, struct stock_key level,
                                        int64_t expected_ms)
 {
-    /* Begun as a history row's: one more way to make a key costs the others their inlining. */
+    /* Reuse the history key builder. Another direct caller of its helpers would stop the compiler
+     * from inlining them in the other builders. */
     ledger_key_history_begin(key, level);
     assert(expected_ms >= 0);
     key->data[0] = LEDGER_KIND_ARRIVALS;
@@ -158,8 +162,8 @@ struct ledger_key *ledger_key_arrivals(struct ledger_key *key, struct stock_key 
     return key;
 }
 
-/* After the SKU stands a NUL in all of its keys, and something greater in those of a longer one.
- */
+/* Builds a bound for a SKU's keys. In those keys the SKU is followed by a NUL, while a longer SKU
+ * has a greater byte in that position. */
 static struct ledger_key *sku_bound(struct ledger_key *key, enum ledger_kind kind, struct bytes sku,
                                     uint8_t behind)
 {
@@ -212,7 +216,7 @@ struct ledger_key *ledger_key_imported(struct ledger_key *key, int64_t tag, stru
     return key;
 }
 
-/* A SKU is UTF-8 without NUL, so it begins with neither of these bytes. */
+/* A SKU is UTF-8 without NUL, so its first byte lies strictly between 0 and 0xff. */
 struct ledger_key *ledger_key_imported_bound(struct ledger_key *key, int64_t tag, bool after)
 {
     add_number(ledger_key_import(key, tag), after ? UINT8_MAX : 0, 1);
@@ -273,7 +277,7 @@ static bool valid_id(struct bytes id)
     return id.len >= 1 && id.len <= LIMIT_ID_BYTES && memchr(id.data, 0, id.len) == NULL;
 }
 
-/* sku NUL warehouse, with `tail` bytes after it. */
+/* Parses "sku NUL warehouse", which must be followed by exactly `tail` bytes. */
 static bool read_stock_part(struct reader *in, size_t tail, struct stock_key *level)
 {
     size_t fixed = 1 + 4 + tail;

@@ -1,37 +1,41 @@
 /*
- * key.h - the keys of the ledger's records. Byte order is the order of lists and sweeps: numbers
- * are big-endian, and the NUL after a SKU sorts below every byte that a longer SKU could have
- * there.
+ * key.h - builds and parses the keys of the ledger's records.
  *
- *   META     a name: those below
- *   STOCK    sku NUL warehouse u32
- *   ORDER    order id
- *   HISTORY  sku NUL warehouse u32, index u64, sub u32
- *   REQUEST  request id
- *   EXPIRY   expiry u64 (hold time), order id
- *   PURGE    when u64 (ledger time), kind of the record, its id
- *   NODE     node id u64
- *   CHANGES  index u64, sub u32 of the last row that is named
+ * Lists and sweeps visit records in the byte order of their keys. Numbers are therefore big-endian,
+ * and a SKU is followed by a NUL, so that it sorts before any longer SKU that starts with it.
+ * "index" is a log index, and "sub" numbers the history rows within that log entry.
+ *
+ *   META       one of the LEDGER_META_ names below
+ *   STOCK      sku NUL warehouse u32
+ *   ORDER      order id
+ *   HISTORY    sku NUL warehouse u32, index u64, sub u32
+ *   REQUEST    request id
+ *   EXPIRY     expiry u64 (hold time), order id
+ *   PURGE      due time u64 (retention time), kind u8 and id of the record to purge
+ *   NODE       node id u64
+ *   CHANGES    index u64, sub u32 of the last history row that the record lists
  *   WAREHOUSE, DISABLED  warehouse u32
  *   TRANSFER, CLOSED_TRANSFER  transfer id
- *   ARRIVALS sku NUL warehouse u32, expected u64 (0: nobody has said)
- *   COUNT    count id; its lines stand in front of all counts: NUL, index u64 and sub u32 of when
- *            it was opened, sku
+ *   ARRIVALS   sku NUL warehouse u32, expected time u64 (0 if unknown)
+ *   COUNT      count id
+ *              For a count line: NUL, index u64 and sub u32 at which the count was opened, sku.
+ *              All lines thus sort before all counts.
  *   ADJUSTMENT number u64
- *   PENDING  sku NUL warehouse u32, number u64: an adjustment of ledger version 4 that is pending
- *   IMPORT   tag u64; followed by its levels: tag u64, sku NUL warehouse u32
- *   BACKORDER as HISTORY, of the row by which an order's line began to wait for the stock; the
- *            value is a format byte and the order's id
- *   TO_COVER as STOCK: it has units for those who wait (cover.c)
- *   USER     name
- *   TOKEN    its hash, 64 hexadecimal digits
+ *   PENDING    sku NUL warehouse u32, number u64 of a pending adjustment (ledger version 4)
+ *   IMPORT     tag u64
+ *              For a stock level of the import: tag u64, sku NUL warehouse u32.
+ *   BACKORDER  the HISTORY key of the row that backordered the order line.
+ *              The value is a format byte and the order id.
+ *   TO_COVER   the STOCK key of a level that has units to allocate to backorders (cover.c)
+ *   USER       name
+ *   TOKEN      the token's hash, 64 hexadecimal digits
  *
- * Rows of expiry, purge, disabled warehouses and TO_COVER say all in their keys; their value is the
- * one byte below.
+ * EXPIRY, PURGE, DISABLED and TO_COVER records carry their information in the key. Their value is
+ * `ledger_row_mark`, except for the purge rows described in purge_row.h.
  *
- * Ownership: a key holds its bytes. It is made where it will stay, for to copy one takes longer
- * than to make it; what it is made of must not view it. Ids must have passed ledger_id_check:
- * asserted.
+ * A key owns its bytes. Build it in its final location, because copying a key is slower than
+ * building one. The arguments must not point into the key being built. Ids must have passed
+ * ledger_id_check; their length is asserted.
  */
 #ifndef LEDGER_KEY_H
 #define LEDGER_KEY_H
@@ -42,36 +46,39 @@
 
 struct ledger_key {
     uint16_t len;
-    /* the kind, then the key; a history key is the longest */
+    /* The kind byte, followed by the key. History keys are the longest. */
     uint8_t data[1 + LIMIT_ID_BYTES + 1 + 4 + 8 + 4];
 };
 
 /* The names of META records. */
-#define LEDGER_META_CLOCK       "clock"
-#define LEDGER_META_DIGEST      "digest"
-#define LEDGER_META_SETTINGS    "settings" /* once somebody has changed them */
-#define LEDGER_META_HISTORY     "history" /* once some of it has ended, or has come from version 1 */
-#define LEDGER_META_USERS       "users"   /* once there was one */
-#define LEDGER_META_TIME        "time"    /* from ledger version 5 on */
-#define LEDGER_META_ADJUSTMENTS "adjustments" /* once one has waited for a second person */
+#define LEDGER_META_CLOCK    "clock"
+#define LEDGER_META_DIGEST   "digest"
+#define LEDGER_META_SETTINGS "settings" /* exists once a setting has been changed */
+/* Exists once history has been purged, or migrated from ledger version 1. */
+#define LEDGER_META_HISTORY     "history"
+#define LEDGER_META_USERS       "users"       /* exists once a user has been created */
+#define LEDGER_META_TIME        "time"        /* exists from ledger version 5 on */
+#define LEDGER_META_ADJUSTMENTS "adjustments" /* exists once an adjustment has needed approval */
 
-/* All return the key that they are given. */
+/* Each of the following builders fills in `key` and returns it. */
 struct ledger_key *ledger_key_meta(struct ledger_key *key, const char *name);
 struct ledger_key *ledger_key_stock(struct ledger_key *key, struct stock_key level);
 struct ledger_key *ledger_key_order(struct ledger_key *key, struct bytes order_id);
 struct ledger_key *ledger_key_history(struct ledger_key *key, struct stock_key level,
                                       uint64_t index, uint32_t sub);
-/* Where the rows of one stock begin; after the last one. */
+/* Build the lower and upper bounds of a stock level's history rows. */
 struct ledger_key *ledger_key_history_begin(struct ledger_key *key, struct stock_key level);
 struct ledger_key *ledger_key_history_end(struct ledger_key *key, struct stock_key level);
-/* One that was read from the store, or an empty one, which is before all of its kind. */
+/* Builds a key from raw bytes, such as a key read from the store. An empty key sorts before all
+ * others of its kind. */
 struct ledger_key *ledger_key_of(struct ledger_key *key, enum ledger_kind kind, struct bytes bytes);
 struct ledger_key *ledger_key_request(struct ledger_key *key, struct bytes request_id);
 struct ledger_key *ledger_key_expiry(struct ledger_key *key, int64_t expires_hold_ms,
                                      struct bytes order_id);
 struct ledger_key *ledger_key_purge(struct ledger_key *key, int64_t when_ms, enum ledger_kind kind,
                                     struct bytes id);
-/* Where the rows of a kind that begin with a time begin to be of this time. */
+/* Builds the lower bound of the rows that are due at or after when_ms. The keys of `kind` must
+ * start with a time. */
 struct ledger_key *ledger_key_due_from(struct ledger_key *key, enum ledger_kind kind,
                                        int64_t when_ms);
 struct ledger_key *ledger_key_node(struct ledger_key *key, uint64_t node_id);
@@ -79,8 +86,8 @@ struct ledger_key *ledger_key_changes(struct ledger_key *key, uint64_t index, ui
 struct ledger_key *ledger_key_transfer(struct ledger_key *key, struct bytes transfer_id);
 struct ledger_key *ledger_key_arrivals(struct ledger_key *key, struct stock_key level,
                                        int64_t expected_ms);
-/* Of a kind whose keys begin with a SKU: where those of this one begin, in whatever warehouse;
- * after the last one. */
+/* Build the lower and upper bounds of a SKU's keys across all warehouses. The keys of `kind` must
+ * start with a SKU. */
 struct ledger_key *ledger_key_sku_begin(struct ledger_key *key, enum ledger_kind kind,
                                         struct bytes sku);
 struct ledger_key *ledger_key_sku_end(struct ledger_key *key, enum ledger_kind kind,
@@ -93,21 +100,22 @@ bool ledger_key_read_pending(struct bytes key, uint64_t *number);
 struct ledger_key *ledger_key_import(struct ledger_key *key, int64_t tag);
 bool ledger_key_read_import(struct bytes key, int64_t *tag);
 struct ledger_key *ledger_key_imported(struct ledger_key *key, int64_t tag, struct stock_key level);
-/* Before the first of an import's levels, or after the last. */
+/* Builds the lower bound of an import's stock levels, or the upper bound if `after` is true. */
 struct ledger_key *ledger_key_imported_bound(struct ledger_key *key, int64_t tag, bool after);
 bool ledger_key_read_imported(struct bytes key, int64_t *tag, struct stock_key *level);
 struct ledger_key *ledger_key_count(struct ledger_key *key, struct bytes count_id);
-/* An empty SKU: where the count's lines begin; after all of them. */
+/* Builds the key of a count line. An empty SKU gives the lower bound of the count's lines, and
+ * ledger_key_count_end gives the upper bound. */
 struct ledger_key *ledger_key_count_line(struct ledger_key *key, const struct count_record *count,
                                          struct bytes sku);
 struct ledger_key *ledger_key_count_end(struct ledger_key *key, const struct count_record *count);
 bool ledger_key_read_count_line(struct bytes key, struct bytes *sku);
-/* A place among those that wait for the stock; where these begin is at index 0, and no place is at
- * UINT64_MAX. */
+/* Builds the key of an entry in a stock level's backorder queue. Index 0 gives the lower bound of
+ * the queue, and UINT64_MAX the upper bound. */
 struct ledger_key *ledger_key_waiting(struct ledger_key *key, struct stock_key level,
                                       uint64_t index, uint32_t sub);
 struct ledger_key *ledger_key_to_cover(struct ledger_key *key, struct stock_key level);
-/* LEDGER_KIND_WAREHOUSE or _DISABLED. */
+/* `kind` is LEDGER_KIND_WAREHOUSE or LEDGER_KIND_DISABLED. */
 struct ledger_key *ledger_key_warehouse(struct ledger_key *key, enum ledger_kind kind,
                                         uint32_t warehouse);
 bool ledger_key_read_warehouse(struct bytes key, uint32_t *warehouse);
@@ -118,16 +126,17 @@ static inline enum ledger_kind ledger_key_kind(const struct ledger_key *key)
     return (enum ledger_kind)key->data[0];
 }
 
-/* What the store is asked for: the key without its kind. */
+/* Returns the key without its kind byte, which is the form that the store expects. */
 static inline struct bytes ledger_key_bytes(const struct ledger_key *key)
 {
     return bytes_of(key->data + 1, (size_t)key->len - 1);
 }
 
-/* The value of expiry and purge rows: a format version and nothing else. */
+/* The value of records that need only a key. It consists of a format version. */
 static const uint8_t ledger_row_mark[1] = {1};
 
-/* Keys taken apart again; false for bytes that are no such key. Ids view the key. */
+/* The ledger_key_read_ functions parse a key, and return false if it is malformed. The ids that
+ * they return point into `key`. */
 bool ledger_key_read_stock(struct bytes key, struct stock_key *level);
 bool ledger_key_read_history(struct bytes key, struct stock_key *level, uint64_t *index,
                              uint32_t *sub);

@@ -1,9 +1,9 @@
 /*
- * key_cache.h - the keys of a kind that has few records, in memory.
+ * key_cache.h - an in-memory copy of all keys of one record kind, for kinds with few records.
  *
- * Some kinds are checked for every stock level that a command touches, and seldom have a record for
- * it. In the store each such check would search every file. The keys are read at the first check,
- * and again after key_cache_invalidate. Errors are sticky (state.h).
+ * Some kinds are checked for every stock level that a command touches, but seldom have a matching
+ * record. In the store, each such miss would search every file. The cache loads the keys on the
+ * first lookup, and again after key_cache_invalidate. Errors are sticky (state.h).
  */
 #ifndef LEDGER_RECORDS_KEY_CACHE_H
 #define LEDGER_RECORDS_KEY_CACHE_H
@@ -12,16 +12,17 @@
 
 struct ledger;
 
-/* All zero at first. */
+/* Zero-initialize before use. */
 struct key_cache {
     bool is_valid;
-    struct buffer keys; /* in order */
-    size_t *ends;       /* of each key in `keys` */
+    struct buffer keys; /* the keys, sorted and concatenated */
+    size_t *ends;       /* the end offset of each key in `keys` */
     uint32_t count;
     uint32_t capacity;
 };
 
-/* Whether a key of the kind begins with `prefix`. A cache is always used with the same kind. */
+/* Returns whether any key of `kind` starts with `prefix`. A cache must always be used with the same
+ * kind. */
 bool key_cache_has_prefix(struct ledger *ledger, struct key_cache *cache, enum ledger_kind kind,
                           struct bytes prefix);
 void key_cache_free(struct key_cache *cache);

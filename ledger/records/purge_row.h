@@ -1,8 +1,10 @@
 /*
- * purge_row.h - the purge row of an order that was last saved at ledger version 4. It summarizes
- * the order, so that purging does not read it: months later, that would be a random read from disk.
+ * purge_row.h - the value of the purge row of an order that was last saved at ledger version 4.
  *
- *   2 u8, the order's hash 2 x u64, the size of its record u32
+ * The value summarizes the order, so that the order can be purged without being read. Months after
+ * the last write, that would be a random read from disk.
+ *
+ *   format u8 (2), hash of the order 2 x u64, size of the order record u32
  *
  * All other purge rows have the value ledger_row_mark.
  */
@@ -27,7 +29,7 @@ static inline void order_summary_encode(struct buffer *out, struct order_summary
     write_u32(out, summary.bytes);
 }
 
-/* False if the value is not a summary. */
+/* Returns false if the value is not a summary. */
 static inline bool order_summary_decode(struct bytes value, struct order_summary *summary)
 {
     struct reader in = reader_of(value);

@@ -1,41 +1,49 @@
 /*
- * record.c - records to bytes and back. Every record begins with its format version; then every
- * field has its place, so that equal records have equal bytes on every node and the digest can rest
- * on them. A record is written in the oldest format that can hold it: a program that knows no newer
- * one reads all that its ledger version writes.
+ * record.c - encodes and decodes order, request, clock, node and digest records.
+ *
+ * These rules apply to all record types:
+ * - A record starts with its format version, a u8.
+ * - Fields have a fixed order, so equal records have equal bytes on every node. The digest depends
+ *   on this.
+ * - A record is written in the oldest format that can hold it. An older release can therefore read
+ *   every record written at a ledger version that it supports.
+ * - Integers are little-endian. Texts and ids are a u16 length followed by the bytes.
+ *
+ * In the layouts, a type applies to all the numbers listed before it.
  *
  *   order    state u8, tombstone u8, created, expires (hold time), closed, purge i64,
- *            actor, reason, line count u32, then for each line sku, warehouse u32, reserved,
+ *            actor, reason, line count u32, then for each line: sku, warehouse u32, reserved,
  *            deducted, released, expired, returned i64
- *   order,   the same, but: expires in ledger time if it is closed; after reason the request's id
- *   format 2 and fields 2 x u64; tombstone may also have 2: each line has released_last i64 at its
- *            end; 16: each has backordered i64, and where that is not 0 waits_index u64, waits_sub
- *            u32; 4: after the lines are the times of changes, length u16 and i64 each; 8: version
- *            1 has closed it, and expires is in hold time
- *   order,   the same as format 2, and confirmed i64, replaced_by; one of them is set. The expiry
- *   format 3 of an open confirmed order is ORDER_CONFIRMED_ROWS_MS + confirmed
+ *   format 2 Like format 1, but `reason` is followed by the request's id and fields, 2 x u64, and
+ *            `expires` is in ledger time if the order is closed. The tombstone byte holds flags:
+ *               1  the order is a tombstone
+ *               2  each line ends with released_last i64
+ *               4  the lines are followed by the times of changes: length u16, then an i64 each
+ *               8  the order was closed at ledger version 1, so `expires` is in hold time
+ *              16  each line ends with backordered i64 and, if that is not 0, waits_index u64
+ *                  and waits_sub u32
+ *   format 3 Format 2, then confirmed i64, replaced_by. At least one of the two is set. In an
+ *            open confirmed order, `expires` is ORDER_CONFIRMED_ROWS_MS + confirmed.
+ *
  *   request  hash of the fields 2 x u64, purge i64, verdict u8, order state u8, existed u8,
- *            has stock u8 (and then the stock's fields), failed line count u32, then for each
- *            sku, warehouse u32, requested, available i64, reason u8
- *   request, the same, with a stock of format 2
- *   format 2
- *   request, the same as format 1, and refused u32
- *   format 3
- *   request, the same, but has stock is 0 or the stock's format, and the end is adjustment u64,
- *   format 4 rejected_by, rejected_why; adjustment is 0 only with a stock of format 3
- *   request, owner u64, then a whole request record of an earlier format
- *   format 5
+ *            has_stock u8, the stock level's fields if has_stock is set, failed line count u32,
+ *            then for each failed line: sku, warehouse u32, requested, available i64, reason u8
+ *   format 2 Like format 1, but the stock level is in format 2.
+ *   format 3 Format 1, then refused u32.
+ *   format 4 Format 1, then adjustment u64, rejected_by, rejected_why. has_stock is 0 or the
+ *            stock level's format. `adjustment` may be 0 only if that format is 3.
+ *   format 5 owner u64, then a complete request record of an earlier format.
+ *
  *   clock    ledger version u16, time, credits i64, last index u64
- *   clock,   the same, and the last changes up to its end
- *   format 2
+ *   format 2 Format 1, then the buffered changes (changes.c) up to the end of the record.
+ *
  *   node     incarnation u64, registered i64
  *   digest   2 x u64
- *   texts and ids: length u16, bytes; integers little-endian
  *
- * What can fail: decoding bytes that are cut, left over, of a format this program doesn't know, or
- * that hold a value no writer gives. Behind a decoder quantities and times lie within their limits,
- * and ids have the length of ids, so that the rules may calculate with them and make keys of them.
- * Sums between records are not looked at here (audit.c).
+ * Decoding fails on truncated input, trailing bytes, an unknown format, or a value that no encoder
+ * writes. After a successful decode, quantities, times and id lengths are within their limits, so
+ * callers can safely calculate with them and build keys from them. Consistency between records is
+ * checked in audit.c.
  */
 #include "ledger/record.h"
 
@@ -47,10 +55,10 @@
 #include "stock_record.h"
 
 #define ORDER_FORMAT     2
-#define CONFIRMED_FORMAT 3 /* of an order that was confirmed or replaced */
-#define BATCH_FORMAT     3 /* of a batch's request that was refused */
-#define WAITING_FORMAT   4 /* of a request that waits for a second person, or has waited */
-#define OWNED_FORMAT     5 /* of an authenticated user's request */
+#define CONFIRMED_FORMAT 3 /* an order that was confirmed or replaced */
+#define BATCH_FORMAT     3 /* the request of a refused batch */
+#define WAITING_FORMAT   4 /* a request that needs or needed approval */
+#define OWNED_FORMAT     5 /* the request of an authenticated user */
 #define CLOCK_FORMAT     2
 
 enum {
@@ -58,7 +66,7 @@ enum {
     FAILED_LINE_LEAST_BYTES = 2 + 4 + 2 * 8 + 1,
 };
 
-/* SKU and warehouse of a line. */
+/* Reads a line's SKU and warehouse, and returns the SKU. */
 static struct bytes read_line_stock(struct reader *in, uint32_t *warehouse)
 {
     struct bytes sku = read_bytes16(in);
@@ -85,9 +93,9 @@ static bool has_request(const struct order_record *order)
     return (order->request.id | order->request.fields) != 0;
 }
 
-/* What stands in the place of the tombstone's flag: that, or which parts the record has. An order
- * that version 1 has closed keeps its end in hold time: what each line has more. Only an order that
- * is closed has released_last, and only one that is open waits for units. */
+/* Flags in the tombstone byte. It holds either ORDER_TOMBSTONE alone, or flags for the record's
+ * optional parts (see the layout above). Only a closed order has released_last and only an open
+ * order has backorders, so those two flags are never set together. */
 enum {
     ORDER_TOMBSTONE = 1,
     ORDER_RELEASED_LAST = 2,

@@ -47,7 +47,7 @@ static void free_block(struct record_cache *cache)
 static void make_room(struct record_cache *cache, size_t bytes)
 {
     if (cache->block == NULL) {
-        add_block(cache, BLOCK_BYTES); /* the block that is kept is never an oversized one */
+        add_block(cache, BLOCK_BYTES); /* the first block is kept, so it must not be oversized */
     }
     if (bytes > cache->block->capacity - cache->used) {
         add_block(cache, bytes > BLOCK_BYTES ? bytes : BLOCK_BYTES);

@@ -1,12 +1,13 @@
 /*
- * record_cache.h - the records that the current command has loaded.
+ * record_cache.h - caches the records that the current command has loaded.
  *
  * Each record has one slot (slots.h), however often it is loaded, so every step of a command sees
  * the changes of the steps before it. Slots and other memory of the cache keep their addresses
- * until it is cleared. The cache never writes to the store: a step that changes a slot saves it.
+ * until the cache is cleared. The cache never writes to the store, so a step that changes a slot
+ * must save it.
  *
- * The ledger clears the cache before each entry and command, each step of the sweep, the allocation
- * to backorders, and each query that loads slots. A command's limits therefore bound its size.
+ * The ledger clears the cache before each entry, command, sweep step, allocation to backorders, and
+ * query that loads slots. The limits on a command therefore bound the size of the cache.
  */
 #ifndef LEDGER_RECORDS_RECORD_CACHE_H
 #define LEDGER_RECORDS_RECORD_CACHE_H
@@ -16,8 +17,8 @@
 /* Zero-initialize. */
 struct record_cache {
     struct cache_node *root;
-    struct cache_block *block; /* the newest one */
-    size_t used;               /* bytes of it */
+    struct cache_block *block; /* the newest memory block */
+    size_t used;               /* bytes used in `block` */
 };
 
 struct cache_entry {

@@ -1,6 +1,9 @@
 /*
- * record_parts.h - how records are read: what they begin and end with, and fields that have bounds.
- * Reading after a failure is harmless, and the end tells of it.
+ * record_parts.h - helpers shared by the record codecs: the format byte, range-checked fields, and
+ * the end-of-record check.
+ *
+ * It is safe to keep reading after a failure. The reader remembers the failure, and read_end
+ * reports it.
  */
 #ifndef LEDGER_RECORD_PARTS_H
 #define LEDGER_RECORD_PARTS_H
@@ -10,9 +13,9 @@
 #include "base/limits.h"
 #include "ledger/record.h"
 
-#define RECORD_FORMAT 1 /* of all that have no other */
+#define RECORD_FORMAT 1 /* the first format of every record type */
 
-/* The format, 1 to `newest`; 0 and why if it is none of these. */
+/* Reads the format byte. Returns 0 and sets `error` unless the format is between 1 and `newest`. */
 static inline uint8_t read_format_to(struct reader *in, const char *what, uint8_t newest,
                                      struct error *error)
 {
@@ -52,7 +55,7 @@ static inline bool read_flag(struct reader *in)
     return value == 1;
 }
 
-/* A number of an enum that ends at `last`. */
+/* Reads a u8, and fails the reader unless it is between `first` and `last` inclusive. */
 static inline uint8_t read_enum(struct reader *in, int first, int last)
 {
     uint8_t value = read_u8(in);
@@ -89,7 +92,7 @@ static inline void write_row_link(struct buffer *out, struct row_link link)
     write_u32(out, (uint32_t)link.sub);
 }
 
-/* One that names a row. */
+/* Reads a link to a history row. A null link (index 0) fails the reader. */
 static inline struct row_link read_row_link(struct reader *in)
 {
     struct row_link link = {.index = read_within(in, INT64_MAX)};

@@ -1,10 +1,11 @@
 /*
- * sparse.h - a table of int64_t members of a record, of which only the nonzero ones are stored.
+ * sparse.h - a compact encoding of a record's int64_t members that omits zeros. A table lists the
+ * members.
  *
- *   mask u32 (bit i: row i of the table is present), then each present value as a LEB128 varint
+ *   mask u32 (bit i: member i of the table is present), then each present value as a LEB128 varint
  *
- * A new row at the end of a table leaves the bytes of existing records unchanged. Each record has
- * exactly one encoding: the reader fails on a stored 0, a padded varint or an unknown bit.
+ * Appending a member to a table leaves the bytes of existing records unchanged. Each record has
+ * exactly one encoding, because the reader rejects a stored 0, a padded varint and an unknown bit.
  */
 #ifndef LEDGER_SPARSE_H
 #define LEDGER_SPARSE_H
@@ -23,7 +24,7 @@ struct sparse_number {
 
 enum { SPARSE_MAX_NUMBERS = 32, VARINT_MAX_BYTES = 10 };
 
-/* Inline and unrolled, because every history row pays for it. */
+/* Writes the nonzero members. It is inlined and unrolled because it runs for every history row. */
 static inline void sparse_write(struct buffer *out, const void *record,
                                 const struct sparse_number *table, size_t count)
 {
@@ -63,7 +64,7 @@ static inline uint64_t read_nonzero_varint(struct reader *in)
     return 0;
 }
 
-/* Members that are absent are left as they are. */
+/* Reads the stored members into `record`, and leaves the others unchanged. */
 static inline void sparse_read(struct reader *in, void *record, const struct sparse_number *table,
                                size_t count)
 {

@@ -1,20 +1,21 @@
 /*
  * stock_record.c - encodes and decodes stock records (record.c has the general rules).
  *
- *   stock    on_hand, reserved, low_stock_threshold i64, version u64, created, updated i64,
- *            last_index u64
- *   stock,   the same, and safety_stock, incoming i64, flags u8 (1: retired); with flag 4
- *   format 2 counted i64, counted_version u64; with flag 2 backorder_limit, backordered i64, and
- *            where that is not 0 waits_index u64, waits_sub u32
- *   stock,   the same as format 2, and STOCK_NUMBERS as sparse numbers (sparse.h)
- *   format 3
+ *   format 1  on_hand, reserved, low_stock_threshold i64, version u64, created, updated i64,
+ *             last_index u64
+ *   format 2  format 1, then safety_stock, incoming i64, flags u8 (1: retired), then:
+ *               if flag 4 is set         counted i64, counted_version u64
+ *               if flag 2 is set         backorder_limit, backordered i64
+ *               if backordered is not 0  waits_index u64, waits_sub u32
+ *   format 3  format 2, then the members in STOCK_NUMBERS (encoded as in sparse.h)
  */
 #include "stock_record.h"
 
 #include "record_parts.h"
 #include "sparse.h"
 
-/* Member and maximum. The order is part of the format: append only. */
+/* The members that format 3 adds, each with its maximum. The order is part of the format, so only
+ * append. */
 #define STOCK_NUMBERS(X)                                                                           \
     X(confirmed, LIMIT_QUANTITY)                                                                   \
     X(damaged, LIMIT_QUANTITY)                                                                     \
@@ -38,7 +39,7 @@ static const struct sparse_number numbers[] = {
 #undef X
 };
 
-/* What else a stock of format 2 says. */
+/* The flags of format 2. */
 enum { STOCK_RETIRED = 1, STOCK_BACKORDERS = 2, STOCK_COUNTED = 4 };
 
 static bool has_backorders(const struct stock_record *stock)

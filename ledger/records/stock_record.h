@@ -11,7 +11,7 @@
 #define STOCK_FORMAT       2
 #define STOCK_FORMAT_SHELF 3
 
-/* The oldest format that can hold the record. */
+/* Returns the oldest format that can hold the record. */
 uint8_t stock_fields_format(const struct stock_record *stock);
 void stock_fields_write(struct buffer *out, uint8_t format, const struct stock_record *stock);
 void stock_fields_read(struct reader *in, uint8_t format, struct stock_record *stock);

@@ -1,10 +1,11 @@
 /*
- * store_access.c - the only way from the rules to the store, so that the digest can't be forgotten.
+ * store_access.c - all writes by ledger commands go through this file, which keeps the digest up to
+ * date.
  *
- * Invariant: ledger->state.digest = sum modulo 2^128 of hash(kind + key, value) over all records
- * that count (ledger_meta_in_digest has the exceptions). A put subtracts what was there and adds
- * what is there now; whoever changes a record has read it before and knows its hash, so keeping the
- * digest costs two short hashes and no read.
+ * Invariant: ledger->state.digest is the sum, modulo 2^128, of hash(kind + key, value) over all
+ * records (ledger_meta_in_digest has the exceptions). A put subtracts the old record's hash and
+ * adds the new one. The caller has already read the old record and knows its hash, so maintaining
+ * the digest costs two short hashes and no extra read.
  */
 #include "records/store_access.h"
 
@@ -80,9 +81,10 @@ struct hash128 ledger_record_hash(const struct ledger_key *key, struct bytes val
     return hash128_of_pair(bytes_of(key->data, key->len), value);
 }
 
-/* ---- undoing ---- */
+/* ---- undo log ---- */
 
-/* {key, found u8, value, all of that's length u32}, so that it can be read from the end. */
+/* Appends the current state of a record to the undo log. An entry is: key, found u8, value, and the
+ * length of those three as a u32. The trailing length lets the log be read backwards. */
 static void note_before(struct ledger *ledger, const struct ledger_key *key)
 {
     struct bytes value = {NULL, 0};
@@ -128,7 +130,7 @@ static void put_back(struct ledger *ledger, struct bytes note)
     struct bytes key = read_bytes16(&in);
     bool found = read_u8(&in) != 0;
     struct bytes value = read_bytes32(&in);
-    assert(!in.failed && key.data != NULL && key.len > 0); /* our own note */
+    assert(!in.failed && key.data != NULL && key.len > 0); /* note_before wrote this entry */
     enum ledger_kind kind = (enum ledger_kind)key.data[0];
     key = bytes_of(key.data + 1, key.len - 1);
     invalidate_cache(ledger, kind);
@@ -232,7 +234,7 @@ void ledger_schedule_purge_with(struct ledger *ledger, enum ledger_kind kind, st
     ledger_put(ledger, &key, NULL, value, NULL);
 }
 
-/* The digest cannot count itself, so it bypasses ledger_put. */
+/* The digest cannot include its own record, so this write bypasses ledger_put. */
 void ledger_store_digest(struct ledger *ledger)
 {
     struct ledger_key key;

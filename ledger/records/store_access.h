@@ -1,6 +1,6 @@
 /*
- * store_access.h - reading and writing records. Writes keep the digest and the undo log of a batch.
- * Errors are sticky (state.h), except those of ledger_load.
+ * store_access.h - reads and writes records. Writes also update the digest and, during a batch, the
+ * undo log. Errors are sticky (state.h), except those of ledger_load.
  */
 #ifndef LEDGER_RECORDS_STORE_ACCESS_H
 #define LEDGER_RECORDS_STORE_ACCESS_H
@@ -9,43 +9,47 @@
 
 /* Returns whether the record exists. *value is valid until the next call on the store. */
 bool ledger_get(struct ledger *ledger, const struct ledger_key *key, struct bytes *value);
-/* The same for a slot: *value is a copy in the record cache, and *hash its share of the digest. */
+/* Like ledger_get, for loading a slot. *value is a copy in the record cache, and *hash is the
+ * record's contribution to the digest. */
 bool ledger_get_copy(struct ledger *ledger, const struct ledger_key *key, struct bytes *value,
                      struct hash128 *hash);
-/* Like ledger_get, for queries and ledger_open. */
+/* Reads a record for a query or ledger_open. Sets *found, and returns false with `error` set if the
+ * store fails. */
 bool ledger_load(struct ledger *ledger, const struct ledger_key *key, struct bytes *value,
                  bool *found, struct error *error);
-/* Visits the records with from <= key < to; an empty `to` is the end. */
+/* Visits the records with from <= key < to. An empty `to` means no upper bound. */
 void ledger_scan(struct ledger *ledger, enum ledger_kind kind, struct bytes from, struct bytes to,
                  store_visit visit, void *context);
 bool ledger_has_any(struct ledger *ledger, enum ledger_kind kind);
 
-/* `before` is the hash of the record that is replaced, NULL if there is none. `after` may be NULL.
- */
+/* Writes a record. `before` is the hash of the record being replaced, or NULL if there is none. The
+ * new hash is stored in `after` unless that is NULL. */
 void ledger_put(struct ledger *ledger, const struct ledger_key *key, const struct hash128 *before,
                 struct bytes value, struct hash128 *after);
-/* The same for a record that was not loaded: reads it first, to learn its hash. */
+/* Like ledger_put, for a record that was not loaded. Reads the old record first to get its hash. */
 void ledger_overwrite(struct ledger *ledger, const struct ledger_key *key, struct bytes value);
 void ledger_remove(struct ledger *ledger, const struct ledger_key *key, struct hash128 before);
-/* Index rows: records that consist of their key. */
+/* Write and remove an index row, which is a record whose key holds all its information. */
 void ledger_put_row(struct ledger *ledger, const struct ledger_key *key);
 void ledger_remove_row(struct ledger *ledger, const struct ledger_key *key);
-/* Has a record purged at a retention time (due.c). */
+/* Schedules a record to be purged at when_ms, in retention time (due.c). */
 void ledger_schedule_purge(struct ledger *ledger, enum ledger_kind kind, struct bytes id,
                            int64_t when_ms);
-/* The same, with a value for the purge row (purge_row.h). */
+/* Like ledger_schedule_purge, but stores `value` in the purge row (purge_row.h). */
 void ledger_schedule_purge_with(struct ledger *ledger, enum ledger_kind kind, struct bytes id,
                                 int64_t when_ms, struct bytes value);
-/* The reused buffer for encoding a record, emptied. */
+/* Clears and returns the shared buffer for encoding a record. */
 struct buffer *ledger_value(struct ledger *ledger);
 
-/* What a record adds to the digest. */
+/* Returns a record's contribution to the digest. */
 struct hash128 ledger_record_hash(const struct ledger_key *key, struct bytes value);
-/* Whether a META record counts in the digest: all that the ledger writes, except the digest. */
+/* Returns whether a META record is included in the digest. All META records that the ledger writes
+ * are included, except the digest itself. */
 bool ledger_meta_in_digest(struct bytes name);
 void ledger_store_digest(struct ledger *ledger);
 
-/* Changes after ledger_begin_undo are kept by ledger_forget_undo, or reverted by ledger_undo. */
+/* ledger_begin_undo starts logging changes. ledger_forget_undo keeps the changes, and ledger_undo
+ * reverts them. */
 void ledger_begin_undo(struct ledger *ledger);
 void ledger_forget_undo(struct ledger *ledger);
 void ledger_undo(struct ledger *ledger);

@@ -80,7 +80,7 @@ static void convert_order(const struct time_record *times, conversion convert,
     record->created_ms = convert(times, record->created_ms);
     record->closed_ms = convert(times, record->closed_ms);
     record->confirmed_ms = convert(times, record->confirmed_ms);
-    if (record->confirmed_ms == 0) { /* otherwise it is a constant */
+    if (record->confirmed_ms == 0) { /* a confirmed order's expiry is a constant */
         record->expires_ms = convert(times, record->expires_ms);
     }
 }
@@ -105,7 +105,8 @@ void stored_order_encode(const struct time_record *times, struct buffer *out,
     struct order_record stored = *record;
     convert_order(times, time_to_stored, &stored);
     if (stored.state == ORDER_ACTIVE && stored.confirmed_ms != 0) {
-        stored.confirmed_ms = stored.expires_hold_ms - ORDER_CONFIRMED_ROWS_MS; /* as in its row */
+        /* Keep the confirmation time consistent with the key of the order's expiry row. */
+        stored.confirmed_ms = stored.expires_hold_ms - ORDER_CONFIRMED_ROWS_MS;
     }
     order_record_encode(out, &stored);
 }

@@ -1,9 +1,9 @@
 /*
- * time_record.c - see time_record.h.
+ * time_record.c - encodes and decodes the time record, and converts times (see time_record.h).
  *
- *   time  uncounted, delayed, delayed at, delayed from, born, oldest request, accepted lead i64;
- *         jump count u8, and of each from i64, to i64, confirmed u8;
- *         rewind count u8, and of each pivot, gap end, by, to i64
+ *   time  uncounted, delayed, delayed_at, delayed_from, born, oldest_request, accepted_lead i64
+ *         jump count u8, then for each jump: from i64, to i64, confirmed u8
+ *         rewind count u8, then for each rewind: pivot, gap_end, by, to i64
  */
 #include "records/time_record.h"
 

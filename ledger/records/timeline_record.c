@@ -1,10 +1,12 @@
 /*
- * timeline_record.c - see ledger/timeline.h.
+ * timeline_record.c - loads and stores the two META records of a timeline (see ledger/timeline.h).
  *
  *   timeline  id u64, predecessor id u64, branch index u64, start index u64
- *   ancestry  timeline id u64, purpose u8, count u8; for each: id u64, known index u64, left i64
+ *   ancestry  timeline id u64, purpose u8, ancestor count u8, then for each ancestor: id u64,
+ *             known_index u64, left_ms i64
  *
- * A release that knows only the first record replaces that one, and leaves the second behind.
+ * An older release that knows only the timeline record replaces it without updating the ancestry
+ * record. The two timeline ids then differ.
  */
 #include "ledger/timeline.h"
 #include "records/record_parts.h"

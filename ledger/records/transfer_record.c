@@ -1,10 +1,12 @@
 /*
- * transfer_record.c - what is on its way, to bytes and back (record.c has the rules).
+ * transfer_record.c - encodes and decodes transfers and expected arrivals (record.c has the general
+ * rules).
  *
- *   transfer  to_warehouse u32, from_outside u8, created, expected i64, actor, reason, line count
- *             u32, then for each line sku, warehouse u32, quantity i64
- *   transfer, the same, with closed, purge i64 after reason, and shipped, received, lost i64 after
- *   format 2  each line's quantity, which may be 0
+ *   transfer  to_warehouse u32, from_outside u8, created, expected i64, actor, reason,
+ *             line count u32, then for each line: sku, warehouse u32, quantity i64
+ *   format 2  Like format 1, but `reason` is followed by closed, purge i64, and each line ends
+ *             with shipped, received, lost i64. A line's quantity may be 0.
+ *
  *   arrivals  quantity i64
  */
 #include <stdlib.h>
@@ -69,7 +71,7 @@ bool transfer_record_decode(struct bytes value, struct transfer_record *transfer
     if (count == 0 || count > reader_left(&in) / LEDGER_LINE_LEAST_BYTES ||
         transfer->to_warehouse == 0) {
         in.failed = true;
-        count = 0; /* no room is made for more than the bytes can hold */
+        count = 0; /* do not allocate memory for an invalid count */
     }
     room->items = array_grow(room->items, &room->capacity, count, sizeof *room->items);
     for (uint32_t i = 0; i < count; i++) {

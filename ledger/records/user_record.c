@@ -1,14 +1,16 @@
 /*
- * user_record.c - grants, limits and the records of users, to bytes and back.
+ * user_record.c - validates, encodes and decodes grants, call limits, users and tokens.
  *
  *   grant   role u8, warehouse u32, sku_prefix
- *   user    created, updated i64, actor, remark, number of grants u8, their length u16 and they;
- *           number of tokens u8, each hash, added, expires i64; if there are limits: their number
- *           u8, their length u16 and they
  *   limit   per_second, burst, at_once u32, method
- *   users   count u32, index of the last change u64
- *   token   the user's name, up to the end
- *   texts: length u16, bytes
+ *   user    created, updated i64, actor, remark
+ *           grant count u8, byte length of the grants u16, the grants
+ *           token count u8, then for each token: hash, added i64, expires i64
+ *           only if there are limits: limit count u8, byte length of the limits u16, the limits
+ *   users   count u32, log index of the last change u64
+ *   token   the user's name, which fills the rest of the record
+ *
+ * Other texts are a u16 length followed by the bytes.
  */
 #include "ledger/user.h"
 
@@ -159,7 +161,7 @@ bool ledger_limits_check(const struct ledger_limits *limits, struct error *error
     return true;
 }
 
-/* ---- a user ---- */
+/* ---- user records ---- */
 
 void user_record_encode(struct buffer *out, const struct user_record *user)
 {
@@ -213,7 +215,7 @@ bool user_record_decode(struct bytes value, struct user_record *user, struct err
     return read_end(&in, "user", error);
 }
 
-/* ---- all of them, and whose a token is ---- */
+/* ---- the "users" META record and token records ---- */
 
 void users_record_encode(struct buffer *out, const struct users_record *users)
 {
