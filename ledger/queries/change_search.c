@@ -1,14 +1,14 @@
 /*
- * change_search.c - changes of all stocks, in the order of the log: of a range of time, or for one
- * order.
+ * change_search.c - searches the changes of all stock levels in log order, by time range or by
+ * order id.
  *
- * An order's changes are found by their times: when it was made, when it was closed, and those that
- * its record has noted in between or after (order.c). So only entries of these milliseconds are
- * looked at, however busy its SKUs are. Where it has noted as many as it may, all that came after
- * the last one is looked at.
+ * An order's changes are found through the times in its record: creation, closing, and the other
+ * change times that order.c records. Only log entries from those milliseconds are examined, however
+ * busy the order's SKUs are. If the order's list of times is full, all changes after the last
+ * recorded time are examined too.
  *
- * A cursor is a letter, and time, index and sub of a row. What can fail: the store; a cursor that
- * is none, or another list's.
+ * A cursor is a type letter, followed by the time, index and sub of a row. A search fails on a
+ * storage error or an invalid cursor.
  */
 #include "history.h"
 
@@ -18,7 +18,7 @@
 
 enum { CHANGE_CURSOR = 'c' };
 
-/* Times of changes that belong to the answer: from `from` on, and before `to`. */
+/* A time range to search: from_ms <= time < to_ms. */
 struct span {
     int64_t from_ms;
     int64_t to_ms;
@@ -34,11 +34,11 @@ struct change_cursor {
     struct ledger_position at;
 };
 
-/* One span under way. */
+/* The state of the search within one span. */
 struct span_search {
     struct history_search *search;
     struct span span;
-    bool is_left; /* a row after its end has come */
+    bool is_left; /* a row outside the span was reached */
 };
 
 static void set_cursor(struct buffer *out, const struct history_record *row)
@@ -75,7 +75,8 @@ static void add_time(struct spans *spans, int64_t time_ms)
     spans->items[spans->count++] = (struct span){time_ms, time_ms + 1};
 }
 
-/* The record is of the last look-up. */
+/* Fills `spans` with the sorted, distinct times at which the order changed. `order` must come from
+ * the most recent store lookup. */
 static void take_order_times(const struct ledger *ledger, struct spans *spans,
                              const struct order_record *order)
 {
@@ -131,7 +132,7 @@ static bool take_spans(struct history_search *search, struct spans *spans)
     return true;
 }
 
-/* ---- one of them ---- */
+/* ---- searching one span ---- */
 
 static bool visit_change(void *context, struct bytes sku, uint32_t warehouse,
                          const struct history_record *row)
@@ -150,7 +151,8 @@ static bool is_over(const struct history_search *search)
     return search->ended || search->looked >= search->looked_most;
 }
 
-/* Where to begin: after the cursor, if that lies within; else at the time. */
+/* Sets *at to the starting position. The search resumes after the cursor if the cursor is in the
+ * span, and otherwise starts at the edge of the span. */
 static bool begin(const struct span_search *in, const struct change_cursor *cursor,
                   struct ledger_position *at)
 {
@@ -188,12 +190,12 @@ static bool search_span(struct history_search *search, struct span span,
     return true;
 }
 
-/* ---- all of them ---- */
+/* ---- searching all spans ---- */
 
 bool ledger_search_changes(struct history_search *search, struct bytes cursor)
 {
     bool back = search->filter->newest_first;
-    struct change_cursor at = {.time_ms = back ? INT64_MAX : -1}; /* all is still to be shown */
+    struct change_cursor at = {.time_ms = back ? INT64_MAX : -1}; /* before the first result */
     struct spans spans;
     if (cursor.len != 0 && !read_cursor(cursor, &at)) {
         return error_refuse(

@@ -1,21 +1,27 @@
 /*
- * changes.c - every change of every stock, in the order of the log. A stock's history has the rows;
- * here stands whose they are, one after the other. So who follows all changes reads these records
- * in their order, and fetches the rows that it wants.
+ * changes.c - the index behind the change feed, which lists all history rows in log order.
  *
- * A record is a sequence of stocks: a u8 length, the SKU, a u32 warehouse. Length 0 stands in front
- * of each entry's: after it u64 index and u32 sub of the row that follows. The record's key is the
- * place of its last row, so a scan from any place finds the record that has it. Before there are
- * enough changes for a record they stand in the clock's, which every entry writes anyway: a record
- * for each entry would cost a Reserve 10 % (docs/internals/decisions.md, 17).
+ * History rows are stored by stock level. A CHANGES record holds references to consecutive rows, so
+ * a reader of the feed scans these records and fetches only the rows that it needs.
  *
- * A record that is stored at ledger version 4 ends with a summary: length 0, index 0, the sum of
- * its rows' hashes (2 x u64), and the time of its last row (i64). Purging then reads no row; each
- * would be a random read of the oldest files.
+ * A record is a sequence of references: SKU length u8, SKU, warehouse u32. The references of each
+ * log entry are preceded by a marker: length 0, then the index u64 and sub u32 of the next row. The
+ * key of a record is the position of its last row, so a scan from any position finds the record
+ * that contains it.
  *
- * Invariant, from ledger version 2 on: each history row is named once, those of version 1 when
- * their turn has come (old_changes.c). The oldest ones end by age, their names with them
- * (trim_history.c). What can fail: the store; a row that is named and not there.
+ * Until there are enough references for a record, they are buffered in the clock record, which
+ * every entry writes anyway. Writing a record for each entry would make Reserve 10 % more expensive
+ * (docs/internals/decisions.md, 17).
+ *
+ * From ledger version 4 on, a record ends with a summary: length 0, index 0, the sum of its rows'
+ * hashes (2 x u64), and the time of its last row (i64). The summary lets the rows be purged without
+ * being read, which would take a random read of the oldest files for each.
+ *
+ * Invariant, from ledger version 2 on: each history row is referenced exactly once. Rows from
+ * version 1 are added gradually (old_changes.c). Old rows are purged together with their references
+ * (trim_history.c).
+ *
+ * Reads fail on a storage error, or if a referenced row is missing.
  */
 #include "queries/changes.h"
 
@@ -35,7 +41,8 @@ static uint8_t *put_number(uint8_t *at, uint64_t value, unsigned width)
     return at;
 }
 
-/* With the place of the row, or after the one before. */
+/* Appends a reference to a history row. `at` is the row's position, or NULL if the row directly
+ * follows the previous one. */
 static void write_name(struct buffer *changes, const struct ledger_position *at,
                        struct stock_key level)
 {
@@ -65,8 +72,9 @@ struct hash128 ledger_hash_change(struct ledger *ledger, const struct change *ch
     return ledger_record_hash(&key, row);
 }
 
-/* The rows from before the ledger was opened, fewer than LEAST_CHANGES_PER_RECORD, are read again:
- * the clock's record has their names, but not their hashes. */
+/* Appends the summary to the buffered changes. Rows that were buffered before the ledger was opened
+ * must be read again, because the clock record does not store their hashes. There are fewer than
+ * LEAST_CHANGES_PER_RECORD of them. */
 static void write_summary(struct ledger *ledger)
 {
     struct hash128 sum = ledger->state.changes_hash;
@@ -119,7 +127,8 @@ void ledger_note_change(struct ledger *ledger, struct stock_key level, struct ha
 
 void ledger_end_changes(struct ledger *ledger)
 {
-    /* Enough there can only be if this entry has made some: the last is its own. */
+    /* The count can reach the threshold only if this entry added changes. The last change therefore
+     * belongs to this entry, as store_changes assumes. */
     if (ledger->state.changes_count >= LEAST_CHANGES_PER_RECORD) {
         store_changes(ledger);
     }
@@ -136,7 +145,7 @@ void ledger_place_change(struct ledger *ledger, const struct change *change)
 
 /* ---- reading ---- */
 
-/* It follows at least one change, and ends the record. */
+/* Reads the summary, which must follow at least one change and must end the record. */
 static void read_summary(struct change_reader *reader)
 {
     struct reader *in = &reader->in;
@@ -187,7 +196,8 @@ bool ledger_load_changes(struct ledger *ledger, struct bytes changes, struct err
            ledger_contradiction(error, "the last changes are damaged");
 }
 
-/* The first record of a scan, copied: who reads on calls the store. */
+/* Copies the first record of a scan. A copy is needed because the caller uses the store again while
+ * it parses the record. */
 static bool copy_record(void *context, struct bytes key, struct bytes value)
 {
     (void)key;
@@ -195,8 +205,8 @@ static bool copy_record(void *context, struct bytes key, struct bytes value)
     return false;
 }
 
-/* From here on nothing is missing. Before it there may be the traces of what was removed, which
- * cost time, and older changes that have their places while others still wait for theirs. */
+/* Returns the position from which the index is complete. Earlier keys may be tombstones of purged
+ * records, which are slow to scan, or version 1 changes that are only partly indexed. */
 static struct ledger_position first_place(const struct ledger *ledger)
 {
     const struct trimmed_record *history = &ledger->trimmed;
@@ -208,8 +218,8 @@ static struct ledger_position first_place(const struct ledger *ledger)
                : (struct ledger_position){1, 0};
 }
 
-/* The record that has the change at this place or the next one after it; what is too new for a
- * record stands in the ledger. Empty: there is none. */
+/* Copies into `record` the record that contains the first change at or after `at`. If no stored
+ * record does, copies the buffered changes instead, which may be empty. */
 static bool find_record(struct ledger *ledger, const struct ledger_position *at,
                         struct buffer *record, struct error *error)
 {
@@ -287,7 +297,8 @@ bool ledger_name_changes(struct ledger *ledger, struct ledger_position *at, ledg
 
 /* ---- reading backwards ---- */
 
-/* Names are found from a record's beginning on: those before *at first, then their rows. */
+/* Visits the record's changes before *at, newest first. A record can only be parsed forwards, so
+ * the references are collected before their rows are loaded. */
 static bool visit_record_back(struct ledger *ledger, struct bytes record,
                               struct ledger_position *at, ledger_change_visit visit, void *context,
                               bool *is_any, struct error *error)
@@ -324,7 +335,8 @@ bool ledger_list_changes_back(struct ledger *ledger, struct ledger_position *at,
 {
     struct buffer record = {0};
     bool is_any = false;
-    /* The record that has the place may have some before it, too; else the one before it does. */
+    /* Try the record that contains the position first. If it has no earlier change, read the
+     * previous record. */
     bool read =
         find_record(ledger, at, &record, error) &&
         visit_record_back(ledger, buffer_bytes(&record), at, visit, context, &is_any, error);
@@ -344,7 +356,7 @@ bool ledger_list_changes_back(struct ledger *ledger, struct ledger_position *at,
     return read;
 }
 
-/* ---- with their rows ---- */
+/* ---- reading changes with their history rows ---- */
 
 struct row_visit {
     struct ledger *ledger;
@@ -373,7 +385,8 @@ bool ledger_list_changes(struct ledger *ledger, struct ledger_position *at,
 
 /* ---- transfers ---- */
 
-/* Between the two rows of a transfer: alarms of the stock that the units leave. */
+/* The maximum number of rows between the two rows of a transfer. Such rows are alarms of the source
+ * stock level. */
 #define MOST_BETWEEN 2
 
 struct other_end {
@@ -385,7 +398,8 @@ struct other_end {
     bool is_over;
 };
 
-/* The last one before a row of what came; the first one after a row of what went. */
+/* Looks for the other row of a transfer. For a receiving row, it is the last change before that
+ * row. For a sending row, it is the next change in a different warehouse. */
 static bool visit_end(void *context, struct ledger_position at, struct bytes sku,
                       uint32_t warehouse)
 {
@@ -418,11 +432,11 @@ bool ledger_find_other_end(struct ledger *ledger, struct ledger_position at, str
     return read;
 }
 
-/* ---- where it begins ---- */
+/* ---- the start of the feed ---- */
 
 struct ledger_position ledger_oldest_change(const struct ledger *ledger)
 {
-    if (!ledger_has(ledger, FEATURE_CHANGE_FEED)) { /* none is in order */
+    if (!ledger_has(ledger, FEATURE_CHANGE_FEED)) { /* no change is indexed yet */
         return (struct ledger_position){ledger->clock.last_index + 1, 0};
     }
     return first_place(ledger);

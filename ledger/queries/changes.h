@@ -1,31 +1,32 @@
 /*
- * changes.h - the order of all history rows: recording it, and reading it.
+ * changes.h - writes and reads the index that lists all history rows in log order (the change
+ * feed).
  */
 #ifndef LEDGER_QUERIES_CHANGES_H
 #define LEDGER_QUERIES_CHANGES_H
 
 #include "state.h"
 
-/* The history row ledger->state.sub has been written, with this hash: counts it, and from version 2
- * on notes whose it is. */
+/* Registers the history row that was just written at ledger->state.sub, and advances that counter.
+ * From ledger version 2 on, also adds the row to the index. */
 void ledger_note_change(struct ledger *ledger, struct stock_key level, struct hash128 row_hash);
-/* The end of an entry: what has been noted gets a record if it is enough for one; else it stays in
- * ledger->changes, which the clock's record keeps. */
+/* Called at the end of a log entry. Writes the buffered changes as a record if there are enough.
+ * Otherwise they stay in ledger->changes, which is saved in the clock record. */
 void ledger_end_changes(struct ledger *ledger);
-/* The changes that the clock's record has kept. */
+/* Restores the buffered changes from the clock record. Returns false if they are damaged. */
 bool ledger_load_changes(struct ledger *ledger, struct bytes changes, struct error *error);
 
-/* What purging needs to know about the rows that a record names. */
+/* A summary of the rows that a record references, used to purge them without reading them. */
 struct change_summary {
-    struct hash128 rows_hash; /* their share of the digest */
-    int64_t last_ms;          /* the stored time of the last one */
+    struct hash128 rows_hash; /* the rows' contribution to the digest */
+    int64_t last_ms;          /* the stored time of the last row */
 };
 
-/* Takes a record apart. */
+/* A parser for a CHANGES record. */
 struct change_reader {
     struct reader in;
     struct ledger_position next;
-    bool has_summary; /* known once all changes are read */
+    bool has_summary; /* valid once all changes have been read */
     struct change_summary summary;
 };
 struct change {
@@ -36,13 +37,14 @@ static inline struct change_reader change_reader_of(struct bytes changes)
 {
     return (struct change_reader){.in = reader_of(changes)};
 }
-/* False at the end, and where it is damaged: reader_finished(&reader->in) tells which. */
+/* Reads the next change. Returns false at the end of the record or if the record is damaged.
+ * reader_finished(&reader->in) is true only in the first case. */
 bool ledger_read_change(struct change_reader *reader, struct change *change);
-/* Returns the hash of its history row. A missing row is a storage error. */
+/* Returns the hash of the change's history row. A missing row is a storage error. */
 struct hash128 ledger_hash_change(struct ledger *ledger, const struct change *change);
-/* An older one gets its place: in a record of its own. */
+/* Adds a change from ledger version 1 to the index, in a record of its own. */
 void ledger_place_change(struct ledger *ledger, const struct change *change);
-/* Its history row; views last until the store is called again. */
+/* Loads the change's history row. The row's texts are valid until the next call on the store. */
 bool ledger_load_change(struct ledger *ledger, const struct change *change,
                         struct history_record *row, struct error *error);
 

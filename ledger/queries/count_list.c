@@ -1,10 +1,12 @@
 /*
- * count_list.c - reads of stocktakings: one, all of them, and the lines of one beside their stocks:
- * what was expected, what was counted, what the stock has now.
+ * count_list.c - queries on counts (stocktakes): get one, list them all, or list the lines of one.
+ * Each line is returned with its expected and counted quantities and the current stock level.
  *
- * A count of a whole warehouse has no lines for what nobody has counted yet: these are the stocks
- * of the warehouse without a line. A list looks at no more than LIMIT_PAGE_RECORDS at a time,
- * whether they are shown or not, and says where it goes on.
+ * A count of a whole warehouse stores no lines for uncounted SKUs. Those SKUs are found by scanning
+ * the warehouse's stock levels for the ones without a line.
+ *
+ * One call examines about LIMIT_PAGE_RECORDS records at most, whether or not they match, and
+ * returns a cursor to continue from.
  */
 #include "commands/counts/count.h"
 #include "commands/stock/stock.h"
@@ -62,7 +64,7 @@ bool ledger_count_skus_are(struct ledger *ledger, const struct count_record *cou
     return read;
 }
 
-/* What a cursor names: an id, or a SKU. */
+/* Validates a cursor, and appends its count id or SKU to `id`. */
 static bool read_cursor(struct bytes cursor, uint8_t letter, struct buffer *id, struct error *error)
 {
     struct error why;
@@ -110,7 +112,9 @@ bool ledger_list_counts(struct ledger *ledger, struct bytes cursor, ledger_count
     struct count_list list = {.ledger = ledger, .visit = visit, .context = context, .error = error};
     struct buffer from = {0};
     bool read = read_cursor(cursor, COUNT_CURSOR, &from, error);
-    write_u8(&from, from.len == 0); /* after all lines, or the least key after the last count */
+    /* Without a cursor, the byte 1 skips all count lines, whose keys start with NUL. With a cursor,
+     * a NUL gives the smallest key after it. */
+    write_u8(&from, from.len == 0);
     read = read &&
            ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_COUNT, buffer_bytes(&from),
                                    bytes_of(NULL, 0), visit_count, &list, error) &&
@@ -122,21 +126,22 @@ bool ledger_list_counts(struct ledger *ledger, struct bytes cursor, ledger_count
 
 /* ---- lines ---- */
 
-enum { PAGE_SKUS = 128, LOOKS_FOR_SKU = 5 /* its line and its stock are read besides */ };
+enum { PAGE_SKUS = 128, LOOKS_FOR_SKU = 5 /* the cost of reading its line and stock level */ };
 
-/* SKUs first, then their lines and stocks: a scan's visitor can't ask the store. */
+/* The state of a line listing. SKUs are collected in batches before their lines and stock levels
+ * are loaded, because a scan callback must not call the store. */
 struct line_list {
     struct ledger *ledger;
     struct count_record count;
     enum ledger_count_lines which;
-    bool of_stocks; /* those without a line */
+    bool of_stocks; /* scan stock levels instead of count lines */
     struct buffer skus;
-    struct buffer last; /* SKU that was looked at */
+    struct buffer last; /* the last SKU examined */
     struct buffer cursor;
-    uint32_t found;  /* SKUs of this page */
-    uint32_t looked; /* at records, in all */
+    uint32_t found;  /* SKUs in the current batch */
+    uint32_t looked; /* records examined in total */
     bool more;
-    bool ended; /* by the visitor */
+    bool ended; /* the visitor stopped the listing */
     bool failed;
     ledger_counted_visit visit;
     void *context;
@@ -161,13 +166,14 @@ static bool note_sku(void *context, struct bytes key, struct bytes value)
     }
     buffer_clear(&list->last);
     buffer_append_bytes(&list->last, level.sku);
-    /* Not between two stocks of one SKU, of which the second may be meant. */
+    /* The next scan resumes after this SKU, so do not stop before reaching the SKU's level in the
+     * counted warehouse. */
     list->more = list->found == PAGE_SKUS ||
                  (list->looked >= LIMIT_PAGE_RECORDS && level.warehouse >= list->count.warehouse);
     return !list->more;
 }
 
-/* The next SKUs after the last one. */
+/* Collects the next batch of SKUs after list->last. */
 static bool find_skus(struct line_list *list)
 {
     const struct ledger_store *store = &list->ledger->store;
@@ -182,7 +188,9 @@ static bool find_skus(struct line_list *list)
     buffer_append_bytes(&behind,
                         list->of_stocks ? buffer_bytes(&list->last) : ledger_key_bytes(&from));
     if (list->last.len != 0) {
-        write_u8(&behind, list->of_stocks ? 1 : 0); /* a stock's key goes on with a NUL */
+        /* Skip the last SKU. In a stock key it is followed by a NUL, so skipping it takes the byte
+         * 1. */
+        write_u8(&behind, list->of_stocks ? 1 : 0);
     }
     bool read = store->ops->scan(
         store->store, list->of_stocks ? LEDGER_KIND_STOCK : LEDGER_KIND_COUNT,

@@ -1,12 +1,12 @@
 /*
- * history.c - finding changes: those of one stock in its own history; all others in the order of
- * the log (change_search.c).
+ * history.c - searches the history. A search for one stock level scans that level's rows. All other
+ * searches read the changes in log order (change_search.c).
  *
- * A search looks at a bounded number of rows, found or not, and says where it goes on: the cursor
- * of the last row that it has looked at. A stock's is the letter and the row's key, as in
- * lookups.c.
+ * One call examines a bounded number of rows, whether or not they match, and returns the cursor of
+ * the last row examined. The cursor for one stock level is a type letter followed by the row's key,
+ * as in lookups.c.
  *
- * What can fail: the store; a cursor that is none, or another list's.
+ * A search fails on a storage error or an invalid cursor.
  */
 #include "history.h"
 
@@ -14,7 +14,7 @@
 
 enum { HISTORY_CURSOR = 'h' };
 
-/* ---- what both kinds do with a row ---- */
+/* ---- row filtering, shared by both kinds of search ---- */
 
 bool ledger_history_is_meant(const struct ledger_history_filter *filter,
                              const struct history_record *row)
@@ -40,7 +40,7 @@ bool ledger_search_looks(struct history_search *search, struct stock_key level,
     return search->looked < search->looked_most;
 }
 
-/* ---- one stock ---- */
+/* ---- searching one stock level ---- */
 
 static bool visit_row(void *context, struct bytes key, struct bytes value)
 {
@@ -61,7 +61,7 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
     row.index = index;
     row.sub = sub;
     if (row.time_ms < filter->since_ms || row.time_ms >= filter->until_ms) {
-        return false; /* it began within, and has come to the other end */
+        return false; /* the scan has left the time range */
     }
     buffer_clear(search->stopped);
     write_u8(search->stopped, HISTORY_CURSOR);
@@ -69,7 +69,7 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
     return ledger_search_looks(search, level, &row);
 }
 
-/* Is it the cursor of a row of this stock? */
+/* Parses a cursor into *at. Returns false unless it refers to a row of the filter's stock level. */
 static bool read_cursor(const struct ledger_history_filter *filter, struct bytes cursor,
                         struct ledger_position *at)
 {
@@ -80,7 +80,8 @@ static bool read_cursor(const struct ledger_history_filter *filter, struct bytes
            bytes_equal(level.sku, filter->sku) && level.warehouse == filter->warehouse;
 }
 
-/* Where it begins: the first row of the time, or the end after its last one. */
+/* Sets *at to the position that separates the stock level's rows before time_ms from those at or
+ * after it. */
 static bool place(struct history_search *search, int64_t time_ms, struct ledger_position *at)
 {
     struct time_place place = ledger_time_place(search->ledger, time_ms);
@@ -129,7 +130,7 @@ bool ledger_search_stock(struct history_search *search, struct bytes cursor)
            !search->failed;
 }
 
-/* ---- both ---- */
+/* ---- entry point ---- */
 
 bool ledger_find_changes(struct ledger *ledger, const struct ledger_history_filter *filter,
                          struct bytes cursor, ledger_found_visit visit, void *context,
@@ -151,12 +152,12 @@ bool ledger_find_changes(struct ledger *ledger, const struct ledger_history_filt
     meant.warehouse = is_stock ? ledger_warehouse(filter->warehouse) : filter->warehouse;
     buffer_clear(stopped);
     if (is_stock && !ledger_id_check("sku", filter->sku, &why)) {
-        return true; /* no command could name it */
+        return true; /* an invalid SKU has no history */
     }
     bool searched =
         is_stock ? ledger_search_stock(&search, cursor) : ledger_search_changes(&search, cursor);
     if (search.ended || search.looked < search.looked_most) {
-        buffer_clear(stopped); /* by the visitor, who knows; or at the end */
+        buffer_clear(stopped); /* the visitor stopped the search, or no rows remain */
     }
     return searched;
 }

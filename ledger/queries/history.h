@@ -1,18 +1,21 @@
 /*
- * history.h - finding rows of the history: by time, by order, in the order of the log. Private to
- * the files that read it.
+ * history.h - internal interfaces for searching the history by time, by order, or in log order.
  *
- * All changes of an entry have its ledger time, which never runs back: so a time has a place among
- * log indexes, and is found there by halving.
+ * All changes of a log entry have the entry's ledger time, which never decreases along the log. A
+ * binary search can therefore map a time to a log index.
  */
 #ifndef LEDGER_HISTORY_H
 #define LEDGER_HISTORY_H
 
 #include "state.h"
 
-/* Where a time lies in the log. Entries up to `before` were made before it, and those from `from`
- * on at that time or later; those in between are not known yet. Each row that is seen on the way
- * narrows it, whatever its stock: who looks for one time in many stocks keeps it. */
+/*
+ * The bounds of a binary search for a time in the log. Entries up to `before` are earlier than
+ * time_ms. Entries from `from` on are at or after time_ms. The entries in between are undecided.
+ *
+ * Rows of any stock level narrow the bounds, so reuse the struct to look up the same time in many
+ * stock levels.
+ */
 struct time_place {
     int64_t time_ms;
     uint64_t before;
@@ -20,49 +23,54 @@ struct time_place {
 };
 
 struct time_place ledger_time_place(const struct ledger *ledger, int64_t time_ms);
-/* Narrows it until no row of the stock lies in between, or no change at all. */
+/* Narrow the bounds until the undecided range contains no row of the given stock level, or no row
+ * at all, respectively. Both return false on error. */
 bool ledger_place_in_stock(struct ledger *ledger, struct stock_key level, struct time_place *place,
                            struct error *error);
 bool ledger_place_in_changes(struct ledger *ledger, struct time_place *place, struct error *error);
 
-/* Does the row belong to the answer? Its time is the caller's to look at. */
+/* Returns whether the row matches the filter's order id and actor. Rows about a warehouse never
+ * match. The caller must check the time range and the filter's warehouse. */
 bool ledger_history_is_meant(const struct ledger_history_filter *filter,
                              const struct history_record *row);
 
-/* A search under way, by the one file or the other. */
+/* The state of a search, shared by history.c and change_search.c. */
 struct history_search {
     struct ledger *ledger;
     const struct ledger_history_filter *filter;
     ledger_found_visit visit;
     void *context;
-    struct buffer *stopped; /* the cursor of the last row that was looked at */
-    uint32_t looked;        /* rows */
+    struct buffer *stopped; /* the cursor of the last row examined */
+    uint32_t looked;        /* rows examined so far */
     uint32_t looked_most;
-    bool ended;  /* by the visitor */
-    bool failed; /* with words in the error */
+    bool ended;  /* the visitor stopped the search */
+    bool failed; /* `error` is set */
     struct error *error;
 };
 
-/* Shows the row if it is meant; its cursor is in search->stopped. False: the search ends here. */
+/* Counts the row, and passes it to the visitor if it matches. The row's cursor must be in
+ * search->stopped. Returns false if the search must stop. */
 bool ledger_search_looks(struct history_search *search, struct stock_key level,
                          const struct history_record *row);
-/* Of one stock; of all, or of an order, in the order of the log. False: it has failed. */
+/* ledger_search_stock searches one stock level. ledger_search_changes searches all stock levels, or
+ * one order, in log order. Both return false on error. */
 bool ledger_search_stock(struct history_search *search, struct bytes cursor);
 bool ledger_search_changes(struct history_search *search, struct bytes cursor);
 
-/* ---- stock_walk.c: what is asked of many stocks, one after the other ---- */
+/* ---- stock_walk.c: iterating over all stock levels ---- */
 
-/* May call the store. False: the walk ends after this stock. */
+/* Called for each stock level, and may call the store. Returns false to stop the walk. */
 typedef bool (*stock_walk_visit)(void *context, struct bytes sku, uint32_t warehouse,
                                  const struct stock_record *stock, struct bytes cursor);
 struct stock_walk {
     struct ledger *ledger;
     stock_walk_visit visit;
     void *context;
-    bool ended; /* by the visitor */
+    bool ended; /* the visitor stopped the walk */
     struct error *error;
 };
-/* From after the cursor on; its letter is the list's. */
+/* Visits the stock levels after `cursor`. `letter` is the type letter of the caller's cursors.
+ * Returns false on error. */
 bool ledger_walk_stocks(struct stock_walk *walk, uint8_t letter, struct bytes cursor);
 
 #endif

@@ -1,10 +1,10 @@
 /*
- * history_sums.c - what the changes of a range of time have moved, for each stock and kind.
+ * history_sums.c - sums the changes in a time range, by stock level and kind of change.
  *
- * A stock that has not changed since the range began costs one look at its record. Of the others
- * the rows of the range are read, from the first one on.
+ * For a stock level that has not changed since the start of the range, only its record is read. For
+ * the others, all history rows in the range are read.
  *
- * What can fail: the store; a cursor that is none, or another list's; and a break that ends it.
+ * The query fails on a storage error, on an invalid cursor, or if the `breaks` callback cancels it.
  */
 #include "history.h"
 
@@ -13,14 +13,14 @@
 enum { SUMS_CURSOR = 'm', ROWS_BETWEEN_BREAKS = 1024 };
 
 struct summing {
-    struct stock_walk walk; /* its context is this */
+    struct stock_walk walk; /* its context points to this struct */
     const struct ledger_history_filter *filter;
     const struct ledger_breaks *breaks;
-    struct time_place place; /* of the range's beginning */
+    struct time_place place; /* the log position of the start of the range */
     ledger_sums_visit visit;
     void *context;
     struct buffer *stopped;
-    struct ledger_kind_sum kinds[HISTORY_KINDS]; /* of the stock it is at */
+    struct ledger_kind_sum kinds[HISTORY_KINDS]; /* sums for the current stock level */
     bool is_any;
     uint64_t rows;
     bool failed;
@@ -44,7 +44,8 @@ static void add_row(struct ledger_kind_sum *sum, const struct history_record *ro
     add(&sum->reserved_change, row->reserved_after - row->reserved_before);
 }
 
-/* A row, or a stock of which none is read. */
+/* Counts one history row or stock level as work done, and periodically calls the `breaks` callback.
+ * Returns false if the query was cancelled. */
 static bool count_row(struct summing *sums)
 {
     sums->rows++;
@@ -79,7 +80,8 @@ static bool sum_row(void *context, struct bytes key, struct bytes value)
     return true;
 }
 
-/* False: it has failed, or the visitor has enough, or a page's work is done. */
+/* Sums the changes of one stock level. Returns false on error, if the visitor stops, or if the work
+ * limit for one page is reached. */
 static bool sum_stock(void *context, struct bytes sku, uint32_t warehouse,
                       const struct stock_record *stock, struct bytes cursor)
 {

@@ -1,9 +1,11 @@
 /*
- * item_search.c - reads of items. A search walks one range of keys, and loads each candidate to
- * test it against the whole filter. The range is the index rows of the barcode, or those of the
- * query's rarest word. Without either, it is the items themselves.
+ * item_search.c - gets and searches items.
  *
- * A cursor is 'i', the number of the chosen word, and the last key that was examined.
+ * A search scans one key range, and loads each candidate to test it against the whole filter. The
+ * range consists of the index rows for the barcode, or else those for the query's rarest word. If
+ * the filter has neither, the search scans the item records directly.
+ *
+ * A cursor is 'i', the position of the chosen word in the query, and the last key examined.
  */
 #include "ledger/item.h"
 
@@ -12,7 +14,7 @@
 
 enum {
     ITEM_CURSOR = 'i',
-    PROBED_WORDS = 8,  /* the words of a query among which the rarest is chosen */
+    PROBED_WORDS = 8,  /* the rarest word is chosen among this many query words */
     PROBED_ROWS = 500, /* words with more rows than this count as equally common */
     KEYS_AT_ONCE = 128,
 };
@@ -30,10 +32,10 @@ struct search {
     struct ledger *ledger;
     const struct item_filter *filter;
     enum ledger_kind kind;
-    uint8_t word;         /* the number of the query's word whose rows are walked */
-    struct buffer prefix; /* of all keys in the range */
+    uint8_t word;         /* the position in the query of the word being scanned */
+    struct buffer prefix; /* the prefix of all keys in the range */
     struct buffer from;   /* the first key that is not examined yet */
-    struct buffer keys;   /* a batch of them, because a scan must not call the store */
+    struct buffer keys;   /* a batch of keys, copied because a scan must not call the store */
     uint32_t key_count;
     uint32_t most_keys;
 };
@@ -50,7 +52,7 @@ static void collect_keys(struct search *search, uint32_t most_keys)
 {
     struct buffer end = {0};
     buffer_append_bytes(&end, buffer_bytes(&search->prefix));
-    write_u8(&end, 0xff); /* UTF-8 has no such byte */
+    write_u8(&end, 0xff); /* this byte never occurs in UTF-8 */
     buffer_clear(&search->keys);
     search->key_count = 0;
     search->most_keys = most_keys;
@@ -68,7 +70,8 @@ static void set_range(struct search *search, enum ledger_kind kind, struct bytes
     buffer_append_bytes(&search->from, prefix);
 }
 
-/* False: the query does not have that many words. */
+/* Sets the range to the index rows of the query's word at position `number`. Returns false if the
+ * query has too few words. */
 static bool select_word(struct search *search, uint8_t number)
 {
     struct bytes query = search->filter->query;
@@ -102,7 +105,7 @@ static void continue_after(struct search *search, struct bytes key)
 {
     buffer_clear(&search->from);
     buffer_append_bytes(&search->from, key);
-    write_u8(&search->from, 0); /* the least key after it */
+    write_u8(&search->from, 0); /* the smallest key after `key` */
 }
 
 static bool begin(struct search *search, struct bytes cursor, struct error *error)
@@ -156,7 +159,8 @@ static bool matches(const struct item_filter *filter, const struct item_record *
     return filter->barcode.len == 0 || bytes_equal(filter->barcode, item->barcode);
 }
 
-/* "Tea and teapot" has two rows in the range of "tea", and is listed at the first. */
+/* Returns whether `term` is the item's first index row in the range. This prevents duplicates: "Tea
+ * and teapot" has two rows with the prefix "tea", but is listed only for the first. */
 static bool is_first_row(const struct search *search, const struct item_record *item,
                          const struct item_term *term)
 {
@@ -170,7 +174,7 @@ static bool is_first_row(const struct search *search, const struct item_record *
     return false;
 }
 
-/* Loads the item of a key in the range, if it is to be listed there. */
+/* Loads the item that `key` refers to. Returns whether the item should be listed for this key. */
 static bool load_match(struct search *search, struct bytes key, struct bytes *sku,
                        struct item_record *item)
 {
@@ -193,7 +197,8 @@ static bool load_match(struct search *search, struct bytes key, struct bytes *sk
     return found && matches(search->filter, item) && (!is_row || is_first_row(search, item, &term));
 }
 
-/* True if it ended at the limit of work. `cursor` is then that of the last key. */
+/* Visits the matching items. Returns true if it stopped at the work limit, in which case `cursor`
+ * refers to the last key examined. */
 static bool walk(struct search *search, ledger_item_visit visit, void *context,
                  struct buffer *cursor)
 {

@@ -1,10 +1,10 @@
 /*
- * lookups.c - reads: one stock, one order, are these lines available, and lists that go on from a
- * cursor.
+ * lookups.c - basic queries: single-record lookups, the availability check, and paginated lists.
  *
- * A cursor is a letter for its list and the key of the last record shown; the list goes on right
- * after that key, whether the record is still there or not. What can fail: the store; a cursor
- * that is none, or another list's.
+ * A cursor is a letter that identifies the list, followed by the key of the last record returned.
+ * The list resumes right after that key, even if the record has since been deleted.
+ *
+ * A query fails on a storage error or an invalid cursor.
  */
 #include <stdlib.h>
 
@@ -90,7 +90,7 @@ bool ledger_get_order(struct ledger *ledger, struct bytes order_id, struct order
     return true;
 }
 
-/* The lines that break a rule of form, if any: nothing else is looked at then. */
+/* Collects the malformed lines in ledger->failed, and returns their number. */
 static uint32_t find_malformed(struct ledger *ledger, const struct ledger_line *lines,
                                uint32_t line_count)
 {
@@ -138,7 +138,7 @@ bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *rese
                                   .command = reserve,
                                   .order = &new_order,
                                   .lines = ledger_command_lines(ledger, reserve)};
-    if (is_id(reserve->replaces)) { /* an id that no command could name is no order's */
+    if (is_id(reserve->replaces)) { /* an invalid id cannot match any order */
         ledger_load_replaced(&check);
     }
     check.confirmed_ms = ledger_confirmation(&check);
@@ -160,7 +160,7 @@ bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *rese
 
 /* ---- lists ---- */
 
-/* Room for a cursor, and for the key after the one it names: a letter or a NUL more than a key. */
+/* A buffer for a cursor (a letter and a key), or for the successor of a key (the key and a NUL). */
 struct cursor {
     size_t len;
     uint8_t data[sizeof(struct ledger_key) + 1];
@@ -182,7 +182,7 @@ static struct bytes make_cursor(struct cursor *cursor, uint8_t letter, struct by
     return bytes_of(cursor->data, cursor->len);
 }
 
-/* The key that follows the cursor's: itself and a NUL. */
+/* Returns the smallest key after the cursor's key, which is that key followed by a NUL. */
 static struct bytes key_behind(struct cursor *from, struct bytes cursor)
 {
     from->len = cursor.len;
@@ -197,16 +197,16 @@ static bool refuse_cursor(struct error *error)
                         "invalid page token for this list; omit it to start from the first page");
 }
 
-/* A new scan costs about as much as passing so many records. */
+/* Starting a new scan costs about as much as skipping this many records. */
 enum { LEVELS_BEFORE_SEEK = 100 };
 
 struct stock_list {
     const struct ledger *ledger;
     struct bytes prefix;
-    uint32_t warehouse; /* 0: all */
-    uint32_t passed;    /* levels in a row, in rising warehouses, that are not wanted */
+    uint32_t warehouse; /* 0 for all warehouses */
+    uint32_t passed;    /* consecutive unwanted levels, in ascending warehouse order */
     uint32_t last_warehouse;
-    struct ledger_key seek; /* where the next scan begins; empty: there is none */
+    struct ledger_key seek; /* the start of the next scan, or empty if none is needed */
     struct buffer disabled; /* the keys of the disabled warehouses, in order */
     ledger_stock_visit visit;
     void *context;
@@ -229,7 +229,8 @@ static int compare_warehouse_keys(const void *a, const void *b)
     return memcmp(a, b, WAREHOUSE_KEY_BYTES);
 }
 
-/* Whether to leave this scan for one that begins at the SKU's wanted level, or after the SKU. */
+/* Returns whether to end this scan and seek ahead. If so, sets list->seek to the SKU's level in the
+ * wanted warehouse, or to the end of the SKU if that level is already behind. */
 static bool seeks(struct stock_list *list, struct stock_key level)
 {
     if (list->warehouse == 0) {
@@ -260,13 +261,13 @@ static bool list_stock_visit(void *context, struct bytes key, struct bytes value
         return ledger_contradiction(list->error, "invalid stock level key");
     }
     if (!bytes_begin_with(level.sku, list->prefix)) {
-        return false; /* those that do stand together */
+        return false; /* keys with the prefix are contiguous */
     }
     if (!stored_stock_decode(&list->ledger->times, value, &stock, list->error)) {
         list->failed = true;
         return false;
     }
-    stock.disabled = list->disabled.len != 0 && /* a stock level's key ends with its warehouse's */
+    stock.disabled = list->disabled.len != 0 && /* a stock key ends with the warehouse key */
                      bsearch(key.data + key.len - WAREHOUSE_KEY_BYTES, list->disabled.data,
                              list->disabled.len / WAREHOUSE_KEY_BYTES, WAREHOUSE_KEY_BYTES,
                              compare_warehouse_keys) != NULL;
@@ -304,7 +305,7 @@ bool ledger_list_warehouse_stock(struct ledger *ledger, struct bytes prefix, uin
     }
     const struct bytes none = {NULL, 0};
     if (ledger->state
-            .has_disabled_warehouse) { /* in advance, because a visitor cannot call the store */
+            .has_disabled_warehouse) { /* load them first: a visitor cannot call the store */
         ledger_scan(ledger, LEDGER_KIND_DISABLED, none, none, collect_key, &list.disabled);
     }
     ledger_scan(ledger, LEDGER_KIND_STOCK, from_key, none, list_stock_visit, &list);
@@ -480,7 +481,7 @@ static bool list_history_visit(void *context, struct bytes key, struct bytes val
     return list->visit(list->context, &row, make_cursor(&list->cursor, HISTORY_CURSOR, key));
 }
 
-/* Is it the cursor of a row of this stock? */
+/* Returns whether the cursor refers to a history row of this stock level. */
 static bool is_history_cursor(struct bytes cursor, struct stock_key level)
 {
     struct stock_key named;

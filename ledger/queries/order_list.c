@@ -1,10 +1,11 @@
 /*
- * order_list.c - ListOrders: the open orders, those whose hold ends next first; or all of a state,
- * by their ids; of these, those that name a SKU.
+ * order_list.c - implements ListOrders. Open orders are listed by expiry time, earliest first.
+ * Other listings are sorted by order id. Both can be filtered by SKU.
  *
- * Nothing is kept for it: a Reserve pays nothing so that lists are short of work. The open orders
- * are those with an expiry row; for all others every order is looked at. So a list looks at no more
- * than LIMIT_LISTED_LINES at a time, found or not, and says where it goes on.
+ * There is no dedicated index, so that Reserve does not pay for faster listings. Open orders are
+ * found through their expiry rows, and other listings scan all orders. One call therefore stops
+ * after examining LIMIT_LISTED_LINES lines, whether or not they match, and returns a cursor to
+ * continue from.
  */
 #include "base/codec.h"
 #include "commands/orders/order.h"
@@ -17,9 +18,9 @@ struct order_list {
     const struct ledger_order_filter *filter;
     ledger_order_visit visit;
     void *context;
-    struct buffer *stopped; /* at this cursor; empty: at the end */
-    uint32_t lines;         /* looked at */
-    bool ended;             /* by the visitor */
+    struct buffer *stopped; /* the cursor to resume from, or empty at the end */
+    uint32_t lines;         /* orders and order lines examined */
+    bool ended;             /* the visitor stopped the listing */
     bool failed;
     struct error *error;
 };
@@ -43,7 +44,8 @@ static void set_cursor(struct buffer *cursor, uint8_t letter, struct bytes key)
     buffer_append_bytes(cursor, key);
 }
 
-/* One order, as it stands in the store. False: the list ends here. */
+/* Decodes an order, and passes it to the visitor if it matches. Returns false if the listing must
+ * stop. */
 static bool look_at(struct order_list *list, uint8_t letter, struct bytes key,
                     struct bytes order_id, struct bytes value)
 {
@@ -81,11 +83,12 @@ static bool list_all(struct order_list *list, struct bytes from)
            !list->failed;
 }
 
-/* ---- the open ones, by their ends ---- */
+/* ---- open orders, by expiry time ---- */
 
 enum { EXPIRY_ROWS = 128 };
 
-/* Rows first, then their orders: a scan's visitor can't ask the store. */
+/* A batch of expiry keys. They are collected before their orders are loaded, because a scan
+ * callback must not call the store. */
 struct expiry_rows {
     struct buffer *keys;
     uint32_t count;
@@ -166,7 +169,7 @@ static bool list_open(struct order_list *list, struct bytes from)
             break;
         }
         goes_on = look_at_rows(list, buffer_bytes(rows.keys));
-        if (list->stopped->len > 0) { /* the least key after the last one */
+        if (list->stopped->len > 0) { /* resume at the smallest key after the last one examined */
             buffer_clear(&next);
             buffer_append(&next, list->stopped->data + 1, list->stopped->len - 1);
             write_u8(&next, 0);
@@ -176,9 +179,10 @@ static bool list_open(struct order_list *list, struct bytes from)
     return !list->failed;
 }
 
-/* ---- both ---- */
+/* ---- entry point ---- */
 
-/* The key that follows the cursor's, into `from`. */
+/* Stores the smallest key after the cursor's key in `from`. Returns false if the cursor is
+ * invalid. */
 static bool read_cursor(uint8_t letter, struct bytes cursor, struct buffer *from)
 {
     int64_t expires_hold_ms;
@@ -215,7 +219,7 @@ bool ledger_list_orders(struct ledger *ledger, const struct ledger_order_filter 
                           "invalid page token for this list; omit it to start from the first page");
     buffer_free(&from);
     if (list.ended || list.lines < LIMIT_LISTED_LINES) {
-        buffer_clear(stopped); /* by the visitor, who knows; or at the end */
+        buffer_clear(stopped); /* the visitor stopped the listing, or no orders remain */
     }
     return done;
 }

@@ -1,10 +1,11 @@
 /*
- * past_stocks.c - stocks as of a past time.
+ * past_stocks.c - computes stock levels as of a past time.
  *
- * A stock that has not changed since is as it is now. Else the first row after that time says what
- * was there before it. So no older row is needed, and a stock that lay still for years is known.
+ * If a stock level has not changed since that time, its current record is the answer. Otherwise the
+ * "before" quantities of the first history row after that time are the answer. No older row is
+ * needed, so this works even for a stock level whose earlier history has been purged.
  *
- * What can fail: the store; a cursor that is none, or another list's.
+ * A query fails on a storage error or an invalid cursor.
  */
 #include "history.h"
 
@@ -29,7 +30,7 @@ static bool take_first(void *context, struct bytes key, struct bytes value)
     return false;
 }
 
-/* `place` is that of the first time after the one that is asked for. */
+/* Computes one past stock level. place->time_ms must be the requested time plus 1 ms. */
 static bool look_back(struct ledger *ledger, struct stock_key level, const struct stock_record *now,
                       struct time_place *place, struct ledger_past_stock *stock,
                       struct error *error)
@@ -81,13 +82,13 @@ bool ledger_get_past_stocks(struct ledger *ledger, int64_t at_ms, const struct l
 }
 
 struct past_list {
-    struct stock_walk walk; /* its context is this */
+    struct stock_walk walk; /* its context points to this struct */
     struct time_place place;
     ledger_past_visit visit;
     void *context;
     struct buffer *stopped;
     uint32_t looked;
-    bool ended; /* by the visitor */
+    bool ended; /* the visitor stopped the listing */
     bool failed;
 };
 

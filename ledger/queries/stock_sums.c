@@ -1,13 +1,12 @@
 /*
- * stock_sums.c - a read: how much there is of a SKU in all warehouses together, where, and how much
- * of it can be promised for a later time.
+ * stock_sums.c - sums a SKU's stock over all warehouses, with a breakdown by warehouse, and
+ * computes the quantity that is available to promise by a future time.
  *
- * A SKU's stocks stand together in the store, and so do the times at which more of it is expected:
- * two scans, whatever else there is. Both are bounded by the records that the caller allows.
+ * A SKU's stock levels are contiguous in the store, and so are its expected arrivals. The query
+ * therefore takes two scans, and the caller limits the number of records that they may read.
  *
- * Where a warehouse takes no new holds, nothing is available and nothing can be promised. What is
- * overdue or has no date is promised to nobody: nobody knows when it comes
- * (docs/internals/decisions.md, 25).
+ * In a disabled warehouse, nothing is available or promisable. Overdue and undated arrivals are not
+ * promisable, because their arrival time is unknown (docs/internals/decisions.md, 25).
  */
 #include <inttypes.h>
 
@@ -22,9 +21,9 @@ struct gathering {
     struct ledger *ledger;
     const struct ledger_promise_time *by;
     uint32_t *most_records;
-    uint32_t count;         /* places */
-    uint32_t at;            /* the one whose arrivals are read */
-    uint32_t arrival_count; /* of all places */
+    uint32_t count;         /* entries in ledger->places, one per warehouse */
+    uint32_t at;            /* the entry whose arrivals are being read */
+    uint32_t arrival_count; /* arrivals in all warehouses */
     struct error *error;
     bool failed;
 };
@@ -70,7 +69,7 @@ static bool gather_stock(void *context, struct bytes key, struct bytes value)
     return true;
 }
 
-/* What comes later than was asked for is not told. */
+/* Adds an arrival to a warehouse's totals. Arrivals after the requested time are ignored. */
 static void add_arrival(struct gathering *gathering, struct ledger_stock_place *place,
                         struct ledger_arrival arrival)
 {
@@ -92,7 +91,7 @@ static void add_arrival(struct gathering *gathering, struct ledger_stock_place *
     place->arrival_count++;
 }
 
-/* They come in the order of the places. */
+/* Reads one arrivals record. These records are sorted by warehouse, like ledger->places. */
 static bool gather_arrivals(void *context, struct bytes key, struct bytes value)
 {
     struct gathering *gathering = context;
@@ -118,8 +117,8 @@ static bool gather_arrivals(void *context, struct bytes key, struct bytes value)
     return true;
 }
 
-/* What new orders can have by then: what is available if all that comes until then were here. So
- * whatever stock_available leaves out - held, kept back, promised already - is left out here. */
+/* Returns the quantity that would be available if all arrivals due by the requested time were on
+ * hand. Like stock_available, it excludes holds, safety stock and backorders. */
 static int64_t promisable(const struct ledger_stock_place *place)
 {
     struct stock_record then = place->stock;
@@ -171,7 +170,7 @@ bool ledger_sum_stock(struct ledger *ledger, struct bytes sku, const struct ledg
         .ledger = ledger, .by = by, .most_records = most_records, .error = error};
     struct error why;
     *sum = (struct ledger_stock_sum){0};
-    if (!ledger_id_check("sku", sku, &why)) { /* no stock is called so */
+    if (!ledger_id_check("sku", sku, &why)) { /* an invalid SKU has no stock levels */
         return true;
     }
     return scan(&gathering, LEDGER_KIND_STOCK, sku, gather_stock) &&

@@ -1,8 +1,8 @@
 /*
- * stock_walk.c - all stocks, by SKU, then warehouse, for a visitor that asks the store itself: some
- * are copied at a time, and then visited.
+ * stock_walk.c - iterates over all stock levels, ordered by SKU and then by warehouse. Records are
+ * copied in batches before they are visited, so that the visitor may call the store.
  *
- * What can fail: the store; a cursor that is none, or another list's.
+ * A walk fails on a storage error or an invalid cursor.
  */
 #include "history.h"
 
@@ -11,7 +11,7 @@
 enum { WALK_STOCKS = 128 };
 
 struct copied {
-    struct buffer records; /* key, value, key, value */
+    struct buffer records; /* alternating keys and values */
     uint32_t count;
     bool more;
 };
@@ -28,7 +28,8 @@ static bool copy_stock(void *context, struct bytes key, struct bytes value)
     return !copied->more;
 }
 
-/* `next` follows: the least key after the last one visited. */
+/* Visits a batch of records, and sets `next` to the smallest key after the last one visited.
+ * Returns false on error. */
 static bool visit_copied(struct stock_walk *walk, uint8_t letter, const struct copied *copied,
                          struct buffer *next)
 {

@@ -1,17 +1,18 @@
 /*
- * time_place.c - from a time to a place in the log, by halving.
+ * time_place.c - maps a time to a log index by binary search.
  *
- * A probe asks for the first row from an index on. If there is none before the upper end, the end
- * comes down to that index; else the row's own time tells on which side it lies. Some 30 probes
- * find a place among a billion entries, and the next one for the same time begins where they ended.
+ * Each probe reads the first history row at or after the middle index. If there is no such row
+ * below the upper bound, the bound drops to the middle. Otherwise the row's time decides which half
+ * to keep. About 30 probes suffice for a billion entries, and another search for the same time
+ * starts from the bounds that this one found.
  *
- * What can fail: the store.
+ * A search fails only on a storage error.
  */
 #include "history.h"
 
 struct time_place ledger_time_place(const struct ledger *ledger, int64_t time_ms)
 {
-    /* What is gone need not be looked through. */
+    /* Skip the purged part of the history if the time is later than that part. */
     const struct trimmed_record *gone = &ledger->trimmed;
     return (struct time_place){.time_ms = time_ms,
                                .before = time_ms > gone->last_ms ? gone->last.index : 0,
@@ -20,7 +21,7 @@ struct time_place ledger_time_place(const struct ledger *ledger, int64_t time_ms
 
 struct probe {
     struct ledger *ledger;
-    struct bytes sku; /* empty: of all */
+    struct bytes sku; /* empty to probe all stock levels */
     uint32_t warehouse;
     bool found;
     uint64_t index;
@@ -54,7 +55,8 @@ static bool take_change(void *context, struct bytes sku, uint32_t warehouse,
     return false;
 }
 
-/* The first row from `from` on; it may lie after `to`. */
+/* Finds the first row at or after index `from`. The row may be at or after `to`, so the caller must
+ * check its index. Returns false on error. */
 static bool ask(struct probe *probe, uint64_t from, uint64_t to)
 {
     struct ledger *ledger = probe->ledger;
@@ -75,9 +77,9 @@ static bool ask(struct probe *probe, uint64_t from, uint64_t to)
 
 static bool narrow(struct probe *probe, struct time_place *place)
 {
-    uint64_t end = place->from; /* no row of this stock lies from here on, up to place->from */
+    uint64_t end = place->from; /* no matching row has an index in [end, place->from) */
     if (place->time_ms > probe->ledger->clock.time_ms) {
-        place->before = place->from - 1; /* it is still to come */
+        place->before = place->from - 1; /* the time is in the future */
     }
     while (end - place->before > 1) {
         uint64_t middle = place->before + (end - place->before) / 2;

@@ -1,6 +1,4 @@
-/*
- * user_list.c - reads of users: one by its name, one by a token's hash, all of them.
- */
+/* user_list.c - queries on users: get one by name or by token hash, or list them all. */
 #include "commands/admin/users.h"
 #include "records/store_access.h"
 
@@ -47,7 +45,7 @@ uint64_t ledger_users_changed(const struct ledger *ledger)
     return ledger->state.users.changed_index;
 }
 
-/* ---- all of them ---- */
+/* ---- listing ---- */
 
 struct user_list {
     const struct ledger *ledger;
@@ -87,7 +85,7 @@ bool ledger_list_users(struct ledger *ledger, struct bytes cursor, ledger_user_v
                 "invalid page token for this list; omit it to start from the first page");
         }
         buffer_append_bytes(&from, name);
-        write_u8(&from, 0); /* the least key after it */
+        write_u8(&from, 0); /* the smallest key after `name` */
     }
     bool read = ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_USER, buffer_bytes(&from),
                                         bytes_of(NULL, 0), visit_user, &list, error) &&
