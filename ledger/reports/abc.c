@@ -1,6 +1,6 @@
 /*
- * abc.c - a SKU is in class A if the SKUs that sold more than it have less than 80 % of all sales,
- * and in class B if they have less than 95 %.
+ * abc.c - ABC classification. A SKU is in class A if the SKUs that outsold it account for less than
+ * 80 % of all sales. It is in class B if they account for less than 95 %, and otherwise in class C.
  */
 #include "reports/abc.h"
 

@@ -10,7 +10,7 @@
 #define DEFAULT_SERVICE_LEVEL 0.95
 enum { EVALUATED_WEEKS = 8 };
 
-/* The quantile of the standard normal distribution, for a probability of at least 0.5. */
+/* Returns the quantile of the standard normal distribution, for a probability of at least 0.5. */
 static double normal_quantile(double probability)
 {
     double low = 0;
@@ -33,7 +33,7 @@ struct reorder_rule reorder_rule_of(const struct report_request *request)
     };
 }
 
-/* Rounds to the nearest unit, so that a dying demand ends at 0. */
+/* Rounds to the nearest unit, so that a decaying forecast eventually reaches 0. */
 static int64_t to_units(double amount)
 {
     return (int64_t)round(fmin(amount, (double)LIMIT_QUANTITY));
@@ -62,7 +62,8 @@ static double forecast(const int64_t *weeks, uint32_t week_count, struct report_
         level += SMOOTHING * error;
     }
     figures->weekly_forecast = level;
-    /* Independent buyers vary at least this much (Poisson), however few weeks there are. */
+    /* Demand from independent buyers is Poisson distributed, so the variance is at least the mean,
+     * even if a short sample suggests less. */
     return sqrt(fmax(variance, level));
 }
 

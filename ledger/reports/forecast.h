@@ -1,5 +1,6 @@
 /*
- * forecast.h - forecasts the demand for a stock level, and derives a policy and an order from it.
+ * forecast.h - forecasts the demand for a stock level, and suggests a safety stock, a low-stock
+ * threshold and an order quantity.
  */
 #ifndef LEDGER_REPORTS_FORECAST_H
 #define LEDGER_REPORTS_FORECAST_H
@@ -14,8 +15,8 @@ struct reorder_rule {
 
 struct reorder_rule reorder_rule_of(const struct report_request *request);
 
-/* Sets the figures of ReorderAdvice. `weeks` has the net sales of at least one week, newest first.
- */
+/* Fills in the ReorderAdvice fields of `figures`. `weeks` holds the net sales of at least one week,
+ * newest first. */
 void reorder_advise(const struct reorder_rule *rule, const struct stock_record *stock,
                     const int64_t *weeks, uint32_t week_count, struct report_figures *figures);
 

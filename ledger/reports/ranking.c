@@ -1,6 +1,4 @@
-/*
- * ranking.c - collects up to twice the rows that are wanted, then sorts them and drops the rest.
- */
+/* ranking.c - top-N selection. Collects up to 2N rows, then sorts them and keeps the first N. */
 #include "reports/ranking.h"
 
 #include <assert.h>

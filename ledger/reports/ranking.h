@@ -1,18 +1,17 @@
-/*
- * ranking.h - keeps the first rows of an order, from any number of rows in bounded memory.
- */
+/* ranking.h - selects the highest-ranked rows from any number of rows, in bounded memory. */
 #ifndef LEDGER_REPORTS_RANKING_H
 #define LEDGER_REPORTS_RANKING_H
 
 #include "ledger/report.h"
 
-/* Set `size`, and `after` to continue an earlier page; the rest starts as 0. */
+/* To initialize, set `size` and zero the other members. Set `after` too to continue from an earlier
+ * page. */
 struct ranking {
     uint32_t size;
     const struct report_key *after;
-    uint64_t offered; /* rows after `after` */
+    uint64_t offered; /* the number of offered rows that sort after `after` */
     struct report_rows rows;
-    bool is_full; /* rows.items[size - 1] is the last row that can still be kept */
+    bool is_full; /* if true, rows that sort after rows.items[size - 1] are dropped */
 };
 
 void ranking_offer(struct ranking *ranking, double rank, struct bytes id, uint32_t warehouse,

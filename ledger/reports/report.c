@@ -1,8 +1,8 @@
 /*
- * report.c - settles the period, runs a scan, and turns its results into ranked rows.
+ * report.c - builds a report: determines the period, runs a scan, and ranks the results.
  *
- * Nothing is kept between pages: each one repeats the scan. The cursor holds the period and the key
- * of the last row.
+ * No state is kept between pages, so each page repeats the scan. The cursor holds the period and
+ * the key of the last row.
  */
 #include <math.h>
 #include <stdlib.h>
@@ -24,7 +24,7 @@ struct builder {
     struct ranking low_stock;
     struct abc abc;
     struct reorder_rule rule;
-    struct buffer sku; /* whose stock levels are being summed */
+    struct buffer sku; /* the SKU whose stock levels are being summed */
     struct report_figures sku_figures;
 };
 
@@ -41,7 +41,8 @@ static void add_figures(struct report_figures *sum, const struct report_figures 
 /* ---- rows ---- */
 
 /* Returns whether the report has a row for these figures, and sets its rank. The rank must depend
- * only on the period: otherwise a sale between two pages could make a row miss both. */
+ * only on data within the period. Otherwise a sale between two page requests could move a row so
+ * that it appears on neither page. */
 static bool rank_row(enum report_kind kind, const struct report_figures *figures, double *rank)
 {
     bool has_sales = figures->sold > 0 || figures->returned > 0;
@@ -98,7 +99,8 @@ static void end_sku(struct builder *builder)
     builder->sku_figures = (struct report_figures){0};
 }
 
-/* A forecast uses the whole weeks in which the level existed, or else the part of one week. */
+/* Computes the reorder advice for a stock level. The forecast uses the whole weeks in which the
+ * level existed, or one partial week if the level is newer than that. */
 static void advise(const struct builder *builder, struct scanned *level)
 {
     const struct report_scan *scan = &builder->scan;
@@ -142,7 +144,8 @@ static bool scan_rows(struct builder *builder)
     return scanned;
 }
 
-/* Classes are known only after a scan, so the rows of one class take a second scan. */
+/* Computes the ABC classes after the first scan. If the request filters by class, scans again to
+ * collect that class's rows. */
 static bool classify(struct builder *builder)
 {
     builder->scan.days = NULL;
@@ -225,7 +228,8 @@ static uint32_t spans_in(const struct report *report, int64_t span_ms)
     return (uint32_t)((report->until_ms - report->since_ms + span_ms - 1) / span_ms);
 }
 
-/* Limits the scan to what is retained, so that averages and rates are right for that part. */
+/* Limits the scan to the part of the period whose data has not been purged, so that averages and
+ * rates are correct for that part. */
 static void prepare_scan(struct builder *builder)
 {
     const struct report_request *request = builder->request;

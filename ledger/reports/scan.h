@@ -1,6 +1,6 @@
 /*
- * scan.h - the two scans that reports are made of: of stock levels with their history, and of
- * counts. Private to reports/.
+ * scan.h - the two scans that supply the data for reports. One reads stock levels with their
+ * history, and the other reads counts. Private to reports/.
  */
 #ifndef LEDGER_REPORTS_SCAN_H
 #define LEDGER_REPORTS_SCAN_H
@@ -12,35 +12,37 @@ struct scanned {
     struct bytes id;
     uint32_t warehouse;
     struct report_figures figures;
-    /* Of a stock level: */
+    /* Set only for a stock level. */
     const struct stock_record *stock;
-    int64_t since_ms; /* the later of its creation and the beginning of the period */
+    int64_t since_ms; /* its creation time or the start of the period, whichever is later */
 };
 
 struct report_scan {
     struct ledger *ledger;
-    uint32_t warehouse; /* 0: all */
+    uint32_t warehouse; /* 0 for all warehouses */
     struct bytes sku_prefix;
     int64_t since_ms;
     int64_t until_ms;
-    /* Optional. The scan adds to `days`, which count from days_since_ms. It fills `weeks` with the
-     * net sales of each stock level before it visits that level; weeks[0] ends at until_ms. */
+    /* Optional outputs. The scan adds daily totals to `days`, where days[0] starts at
+     * days_since_ms. Before it visits a stock level, it fills `weeks` with that level's weekly net
+     * sales, where weeks[0] ends at until_ms. */
     struct report_day *days;
     int64_t days_since_ms;
     int64_t *weeks;
     uint32_t week_count;
-    /* Must not call the ledger. */
+    /* Called for each result. It must not call the ledger. */
     void (*visit)(void *context, struct scanned *scanned);
     void *context;
     const struct ledger_breaks *breaks;
     struct error *error;
-    uint64_t records; /* read so far */
+    uint64_t records; /* records read so far */
     bool failed;
 };
 
-/* By SKU, then warehouse. */
+/* Visits the stock levels, ordered by SKU and then by warehouse. Returns false on error. */
 bool report_scan_levels(struct report_scan *scan);
-/* The counts that have a posted line that was counted in the period. */
+/* Visits each count with at least one posted line that was counted in the period. Returns false on
+ * error. */
 bool report_scan_counts(struct report_scan *scan);
 
 static inline void report_add(int64_t *sum, int64_t value)
@@ -50,14 +52,15 @@ static inline void report_add(int64_t *sum, int64_t value)
     }
 }
 
-/* Notes a failure, and returns `succeeded`. */
+/* Marks the scan as failed unless `succeeded` is true. Returns `succeeded`. */
 static inline bool report_scan_check(struct report_scan *scan, bool succeeded)
 {
     scan->failed = scan->failed || !succeeded;
     return succeeded;
 }
 
-/* Counts a record, and takes a break now and then. False: the scan must end. */
+/* Counts a record, and periodically calls the `breaks` callback. Returns false if the report was
+ * cancelled. */
 static inline bool report_scan_step(struct report_scan *scan)
 {
     enum { RECORDS_BETWEEN_BREAKS = 4096 };

@@ -7,8 +7,8 @@
 struct count_scan {
     struct report_scan *scan;
     struct buffer cursor;
-    struct ledger_key id;      /* of the count that was found last */
-    struct count_record count; /* its numbers only; the texts are not copied */
+    struct ledger_key id;      /* the key of the current count */
+    struct count_record count; /* only its numbers are valid, not its texts */
     bool found;
     struct report_figures figures;
 };

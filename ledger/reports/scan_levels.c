@@ -1,13 +1,13 @@
 /*
- * scan_levels.c - computes the figures of each stock level for a period.
+ * scan_levels.c - computes the report metrics of each stock level for a period.
  *
  * Stock levels and their history rows have the same key order. The scan copies a batch of levels,
  * then reads their history in one sequential pass, which is much cheaper than a seek for each
- * level. It seeks only to pass a run of rows that it does not need.
+ * level. It seeks only to skip a run of rows that it does not need.
  *
- * Each row says what the level had before it, so it closes an interval in which on_hand and
- * available were constant. The first row after the period, or else the level's own record, closes
- * the last interval. No row from before the period is needed.
+ * Each row records the quantities before its change, so it closes an interval in which on_hand and
+ * available were constant. The last interval is closed by the first row after the period, or by the
+ * level's own record if there is no such row. No row from before the period is needed.
  */
 #include <stdlib.h>
 
@@ -23,21 +23,21 @@ enum {
 
 struct batch_level {
     struct ledger_key key;
-    struct bytes sku; /* in `key` */
+    struct bytes sku; /* points into `key` */
     uint32_t warehouse;
     struct stock_record stock;
 };
 
 struct level_scan {
     struct report_scan *scan;
-    uint64_t first_index; /* no earlier entry is in the period */
+    uint64_t first_index; /* entries before this log index precede the period */
     struct batch_level *levels;
     uint32_t count;
     uint32_t at;            /* the level whose history is being read */
     uint32_t skipped;       /* consecutive rows that were not needed */
-    struct scanned current; /* of levels[at] */
-    int64_t covered_ms;     /* the end of its last closed interval */
-    double unit_ms;         /* the integral of its on_hand over time */
+    struct scanned current; /* the result for levels[at] */
+    int64_t covered_ms;     /* the end of that level's last closed interval */
+    double unit_ms;         /* the integral of that level's on_hand over time */
 };
 
 /* ---- one stock level ---- */
@@ -73,8 +73,8 @@ static void close_interval(struct level_scan *walk, int64_t end_ms, int64_t on_h
     }
 }
 
-/* Rows from before ledger version 4 do not have it. The current safety stock stands in for theirs.
- */
+/* Returns the available quantity before the row's change. Rows from before ledger version 4 do not
+ * store it, so it is estimated using the current safety stock. */
 static int64_t available_before(const struct history_record *row, const struct stock_record *stock)
 {
     return row->has_available ? row->available_before
@@ -110,8 +110,8 @@ static void add_row(struct level_scan *walk, const struct history_record *row)
     }
 }
 
-/* Visits the current level, which had these quantities at the end of the period, and begins the
- * next one. */
+/* Reports the current level to the visitor and moves to the next level. The arguments are the
+ * level's quantities at the end of the period. */
 static void end_level(struct level_scan *walk, int64_t on_hand, int64_t available)
 {
     const struct report_scan *scan = walk->scan;
@@ -182,7 +182,8 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
     return true;
 }
 
-/* Reads on from the current level, until the batch ends or a seek is due. */
+/* Reads history rows, starting at the current level, until the batch ends or a seek becomes
+ * worthwhile. */
 static void read_history(struct level_scan *walk)
 {
     struct report_scan *scan = walk->scan;
