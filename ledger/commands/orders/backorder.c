@@ -1,16 +1,18 @@
 /*
- * backorder.c - units that are promised before they are there. A stock says how many there may be
- * of them (`backorder_limit`), and a Reserve that it may be given some (`allow_backorder`): who
- * does not ask is never told OK for goods that nobody has.
+ * backorder.c - promising units before they are in stock. A stock level caps its backorders with
+ * `backorder_limit`. A Reserve must opt in with `allow_backorder`, so other callers never get OK
+ * for missing goods.
  *
- * They are counted apart from what is reserved, in the stock and in the order's line, so that no
- * promise takes what another order holds. An order's line that waits has a place among those that
- * wait for the same stock: a record whose key is the place of the history row by which it began to.
- * Who wants more goes after the others with all that he waits for, else one unit would keep a
- * place for a hundred; who wants fewer keeps it, and so does an order for the one that replaces it.
+ * Backordered units are counted separately from held units, in both the stock level and the order
+ * line, so a backorder never takes units that another order holds.
  *
- * cover.c gives them what comes. Invariant: the units that all lines wait for are the stock's
- * `backordered`. What can fail: the store.
+ * Each stock level has a queue of backordered lines. A queue entry's key contains the position of
+ * the history row that created the backorder. If a line's backorder grows, the whole line moves to
+ * the end of the queue. Otherwise one unit could keep a place for a hundred. A line whose backorder
+ * shrinks keeps its position, and an order inherits the position of the order that it replaces.
+ *
+ * cover.c allocates arriving units to the queue. Invariant: a stock level's `backordered` is the
+ * sum over its backordered lines. Only the store can fail.
  */
 #include "commands/orders/backorder.h"
 
@@ -20,7 +22,7 @@
 #include "commands/stock/stock.h"
 #include "records/store_access.h"
 
-/* ---- judging ---- */
+/* ---- checks ---- */
 
 void ledger_judge_wait(struct summed_line *line, struct own_units own)
 {
@@ -28,7 +30,7 @@ void ledger_judge_wait(struct summed_line *line, struct own_units own)
     if (line->reason == LEDGER_VERDICT_UNSPECIFIED) {
         return;
     }
-    /* No new promise of what is not sold any more; an old one is kept in any case. */
+    /* A SKU that is no longer for sale accepts no new backorders, but existing ones remain. */
     int64_t others = stock->record.backordered - own.waiting;
     int64_t room = line->reason == LEDGER_INSUFFICIENT_STOCK
                        ? stock->record.backorder_limit - others
@@ -54,14 +56,14 @@ void ledger_keep_waiting(struct summed_line *line, int64_t waiting)
     }
 }
 
-/* ---- places ---- */
+/* ---- queue entries ---- */
 
 static void make_place(struct ledger_key *key, const struct order_line *line)
 {
     ledger_key_waiting(key, STOCK_KEY_OF(line), line->waits_index, line->waits_sub);
 }
 
-/* What stands there. */
+/* Encodes the value of a queue entry into ledger->value. */
 static struct bytes waiting_value(struct ledger *ledger, struct bytes order_id)
 {
     struct buffer *value = ledger_value(ledger);
@@ -87,7 +89,7 @@ void ledger_leave_queue(struct ledger *ledger, const struct order_slot *order,
     ledger_remove(ledger, &key, ledger_record_hash(&key, waiting_value(ledger, order->id)));
 }
 
-/* ---- promising ---- */
+/* ---- creating backorders ---- */
 
 static void promise_at(const struct order_context *context, struct order_line *line, int64_t units,
                        struct ledger_position place)
@@ -101,7 +103,7 @@ static void promise_at(const struct order_context *context, struct order_line *l
     assert(units > 0 && context->command->allow_backorder);
     line->waits_index = place.index;
     line->waits_sub = place.sub;
-    if (stock->record.backordered == 0) { /* else an older backorder exists */
+    if (stock->record.backordered == 0) { /* otherwise an older backorder is first */
         stock->record.waits_index = place.index;
         stock->record.waits_sub = place.sub;
     }
@@ -111,7 +113,7 @@ static void promise_at(const struct order_context *context, struct order_line *l
     ledger_put(ledger, &key, NULL, waiting_value(ledger, context->order->id), NULL);
 }
 
-/* That of the history row which is written next. */
+/* Returns the position at the end of the queue, which is that of the next history row. */
 static struct ledger_position last_place(const struct ledger *ledger)
 {
     return (struct ledger_position){ledger->index, ledger->state.sub};
@@ -136,7 +138,7 @@ void ledger_promise_lines(const struct order_context *context)
         if (line->backordered == 0) {
             continue;
         }
-        if (line->keeps_place) { /* the replaced order has just left it */
+        if (line->keeps_place) { /* take the position that the replaced order has just vacated */
             const struct order_line *other =
                 ledger_order_line(context->replaced, &replaced_at, line);
             assert(other != NULL);

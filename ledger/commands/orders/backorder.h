@@ -1,26 +1,23 @@
-/*
- * backorder.h - promising units that are not in stock, and the queue of the lines that wait for
- * them.
- */
+/* backorder.h - promising units that are not in stock, and the queue of backordered lines. */
 #ifndef LEDGER_COMMANDS_ORDERS_BACKORDER_H
 #define LEDGER_COMMANDS_ORDERS_BACKORDER_H
 
 #include "commands/orders/order.h"
 
-/* Follows ledger_judge_hold. If the missing units may be promised, clears the line's reason and
- * sets its `backordered`. */
+/* Accepts a refused line if its missing units can be backordered: clears its refusal reason and
+ * sets its `backordered`. Call it after ledger_judge_hold. */
 void ledger_judge_wait(struct summed_line *line, struct own_units own);
-/* The same for a line that may go on waiting for that many units, but for no more. */
+/* Like ledger_judge_wait, but allows only the `waiting` units that are already backordered. */
 void ledger_keep_waiting(struct summed_line *line, int64_t waiting);
-/* Promises the backordered units of context->lines to the order, which has just received these
- * lines. */
+/* Backorders the `backordered` units of context->lines. The lines must just have been added to the
+ * order. */
 void ledger_promise_lines(const struct order_context *context);
 /* Adds backordered units to a line of the order, which moves to the end of the queue. */
 void ledger_promise(const struct order_context *context, struct order_line *line, int64_t units);
 /* Removes the line's entry from the queue. */
 void ledger_leave_queue(struct ledger *ledger, const struct order_slot *order,
                         const struct order_line *line);
-/* Decodes a queue entry. */
+/* Decodes a queue entry into its order id. Returns false if the entry is invalid. */
 bool ledger_read_waiting(struct bytes value, struct bytes *order_id);
 
 #endif

@@ -1,10 +1,10 @@
 /*
- * cancel.c - Cancel: the order is off, whatever has become of it. What it holds is given back, and
- * what was sold of it comes back. One that was never seen gets a tombstone, so that its Reserve,
- * should it arrive late, holds nothing. One of which nothing is left to undo: OK, replayed.
+ * cancel.c - Cancel: undoes an order in any state. Held units are released, and sold units are
+ * returned. An unknown order gets a tombstone, so that a Reserve that arrives late holds nothing.
+ * If there is nothing left to undo, the result is OK and replayed.
  *
- * It can be undone by what comes after it (a payment that was on its way, with `reacquire`), so an
- * attempt that was held up would do harm: it needs a request id.
+ * Cancel requires a request id. A late payment with `reacquire` can revive the order, and a delayed
+ * duplicate of the Cancel must not cancel it again.
  */
 #include <assert.h>
 

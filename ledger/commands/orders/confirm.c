@@ -1,13 +1,14 @@
 /*
- * confirm.c - Confirm: the order is paid, and its hold no longer expires. Deduct then means
- * "shipped".
+ * confirm.c - Confirm: marks an order as paid, so that its hold no longer expires. A later Deduct
+ * records the shipment.
  *
- * The units that it holds count as `confirmed` in their stock levels, and so do those that it
- * receives later, by an edit or as a covered backorder. When stock is overcommitted, confirmed
- * orders come first: an order can be confirmed only if its held units are present besides theirs.
+ * The order's held units count as `confirmed` in their stock levels. So do units that it receives
+ * later, through an edit or a covered backorder. Confirmed orders have priority when stock is
+ * overcommitted. An order can therefore be confirmed only if enough units are present for it and
+ * for all orders that are already confirmed.
  *
- * With `reacquire`, a closed order takes again what the end of its hold gave back (reacquire.c),
- * and is ACTIVE again.
+ * With `reacquire`, a closed order takes back the units that it lost when its hold ended
+ * (reacquire.c), and becomes ACTIVE again.
  */
 #include <assert.h>
 

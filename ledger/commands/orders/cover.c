@@ -1,23 +1,25 @@
 /*
- * cover.c - goods have come, and those who wait for them get them: the oldest first, as much of
- * each as there is. What they are given is reserved from then on, as if it had been there when they
- * asked.
+ * cover.c - allocates free units to backorders, oldest first. A backorder may be covered in part.
+ * The allocated units become ordinary held units.
  *
- * Units become free in many ways: they arrive, are given back, expire, return, are kept back no
- * more. So none of these has to think of it: whenever a stock is written that has units for those
- * who wait, it gets a row, and loses it when it has none any more. The end of each entry looks at
- * these stocks. `available` leaves out what others wait for: meanwhile nobody can overtake them.
+ * Units become free in many ways: receipts, releases, expiry, returns, or a lower safety stock.
+ * None of these handles backorders itself. Instead, a stock level gets a TO_COVER row when it is
+ * saved with both backorders and free units, and loses the row when that is no longer true. The
+ * marked stock levels are processed at the end of each entry. `available` excludes backordered
+ * units, so a new order cannot take them in the meantime.
  *
- * Who has waited longest of all gets whatever he is first for, in one go. So an order is read and
- * written once for many lines, however many others wait for the same goods.
+ * The order with the oldest backorder is served on all lines for which it is first in the queue. It
+ * is thus read and written once for many lines, however long the queues are.
  *
- * Bounded, by what an entry may touch. What is left is due at once, so the leader proposes the next
- * entry. And no search begins in front of what was removed, which a database passes record by
- * record: the stocks of this entry are in memory, of those that earlier ones have left the first is
- * known, and a stock knows since when somebody waits for it.
+ * The work per entry is limited. Any remainder is due immediately, so the leader proposes another
+ * entry.
  *
- * What can fail: the store; a row or a place that contradicts the records (never, by the invariants
- * here and in backorder.c).
+ * Scans avoid starting before deleted keys, which the database must skip one by one. Stock levels
+ * marked by this entry are listed in memory, the first one left by earlier entries is remembered,
+ * and each stock level stores a lower bound of its queue's head.
+ *
+ * These functions fail on a storage error, or if a row or queue entry contradicts the records. The
+ * invariants here and in backorder.c rule out the latter.
  */
 #include "commands/orders/cover.h"
 
@@ -30,18 +32,19 @@
 #include "commands/stock/stock.h"
 #include "records/store_access.h"
 
-/* What it costs, in lines that are touched. For one that is given something all places are looked
- * through that the entry has changed. Sixteen are read and written with their order. */
+/* Costs, in the unit of the entry's work limit (lines touched). Covering a line costs 4, because it
+ * searches all queue entries that the entry has changed. Reading and writing an order costs 1 for
+ * every 16 lines. */
 enum { GIVEN_LINE_COST = 4, ORDER_LINES_FOR_ONE = 16 };
 
 struct covering {
     struct ledger *ledger;
     struct line_set *levels; /* the stock levels that have units for backorders */
-    uint32_t given;          /* lines */
-    uint32_t worked;         /* in all, as lines that are touched */
+    uint32_t given;          /* number of lines covered */
+    uint32_t worked;         /* total cost so far, in lines touched */
 };
 
-/* ---- the rows ---- */
+/* ---- TO_COVER rows ---- */
 
 void ledger_note_to_cover(struct ledger *ledger, struct stock_slot *slot)
 {
@@ -62,7 +65,7 @@ void ledger_note_to_cover(struct ledger *ledger, struct stock_slot *slot)
     ledger_put_row(ledger, &row);
 }
 
-/* The keys of the first rows, each with its length. */
+/* A scan that collects up to `most` row keys, each prefixed with its length. */
 struct stock_rows {
     struct buffer *keys;
     uint32_t count;
@@ -77,7 +80,7 @@ static bool copy_row(void *context, struct bytes key, struct bytes value)
     return ++rows->count < rows->most;
 }
 
-/* Into ledger->to_cover. */
+/* Replaces ledger->to_cover with the keys of up to `most` rows, starting at `from`. */
 static void find_rows(struct ledger *ledger, struct bytes from, uint32_t most)
 {
     struct stock_rows rows = {.keys = &ledger->to_cover, .most = most};
@@ -85,7 +88,7 @@ static void find_rows(struct ledger *ledger, struct bytes from, uint32_t most)
     ledger_scan(ledger, LEDGER_KIND_TO_COVER, from, bytes_of(NULL, 0), copy_row, &rows);
 }
 
-/* Returns the stock levels of ledger->to_cover, sorted; they view its keys. */
+/* Returns the stock levels in ledger->to_cover, sorted. Their SKUs point into that buffer. */
 static struct line_set *read_rows(struct ledger *ledger)
 {
     struct ledger_command_lines *room = &ledger->command_lines;
@@ -104,7 +107,7 @@ static struct line_set *read_rows(struct ledger *ledger)
     return &ledger->lines;
 }
 
-/* Leaves the levels from `first` on to the next entry. */
+/* Defers the stock levels from index `first` onward to the next entry. */
 static void leave_rows(struct ledger *ledger, const struct line_set *levels, uint32_t first)
 {
     ledger->has_to_cover = first < levels->count;
@@ -122,8 +125,8 @@ void ledger_load_to_cover(struct ledger *ledger)
     leave_rows(ledger, read_rows(ledger), 0);
 }
 
-/* Loads the first levels that have units for backorders. Some that were noted no longer have any.
- */
+/* Loads up to `most` stock levels that have units for backorders. Skips those that were marked but
+ * no longer have any. */
 static void find_stocks(struct covering *covering, uint32_t most)
 {
     struct ledger *ledger = covering->ledger;
@@ -144,7 +147,7 @@ static void find_stocks(struct covering *covering, uint32_t most)
     levels->count = kept;
 }
 
-/* ---- who is first ---- */
+/* ---- finding the oldest backorder ---- */
 
 static struct ledger_position first_of(const struct stock_slot *stock)
 {
@@ -165,7 +168,7 @@ static bool take_first(void *context, struct bytes key, struct bytes value)
     return false;
 }
 
-/* A stock level knows a lower bound of its queue's first place. Makes it exact. */
+/* Advances the stock level's lower bound of its queue's head to the exact position. */
 static void find_first(const struct covering *covering, struct stock_slot *stock)
 {
     const struct stock_key level = stock->key;
@@ -208,7 +211,7 @@ static struct stock_slot *find_oldest(const struct covering *covering)
     return oldest;
 }
 
-/* ---- giving ---- */
+/* ---- allocating units ---- */
 
 /* Loads the order that is first in a level's queue. NULL after a storage error. */
 static struct order_slot *load_first(struct covering *covering, const struct stock_slot *stock)
@@ -227,7 +230,7 @@ static struct order_slot *load_first(struct covering *covering, const struct sto
     return ledger_load_order(covering->ledger, order_id);
 }
 
-/* Gives the line its units, if there are some and it is first in the queue. */
+/* Allocates free units to the line, if there are any and the line is first in its queue. */
 static void cover_line(struct covering *covering, const struct order_slot *order,
                        struct order_line *line)
 {
@@ -278,8 +281,8 @@ void ledger_cover(struct ledger *ledger)
 {
     struct covering covering = {.ledger = ledger};
     record_cache_clear(&ledger->cache);
-    /* Each level gives at least one line, so no more are reached; one more shows that some remain.
-     */
+    /* Each stock level covers at least one line, which bounds how many this entry can process. Load
+     * one more to detect whether any remain. */
     find_stocks(&covering, ledger->entry_lines / GIVEN_LINE_COST + 2);
     while (covering.worked < ledger->entry_lines && !ledger_failed(ledger)) {
         const struct stock_slot *oldest = find_oldest(&covering);

@@ -1,21 +1,21 @@
-/*
- * cover.h - giving units that have arrived to backorders.
- */
+/* cover.h - covering backorders, that is, allocating free units to them. */
 #ifndef LEDGER_COMMANDS_ORDERS_COVER_H
 #define LEDGER_COMMANDS_ORDERS_COVER_H
 
 #include "state.h"
 
-/* Has it units for those who wait? A stock has its row in the store as long as it has. */
+/* Returns true if the stock level has both backorders and free units. It has a TO_COVER row in the
+ * store exactly while this is true. */
 static inline bool stock_is_to_cover(const struct stock_record *stock)
 {
     return stock->backordered > 0 && stock_free(stock) > 0;
 }
-/* The stock has been written: it gets its row, or loses it. */
+/* Adds or removes the stock level's TO_COVER row. Call it when stock_is_to_cover has changed. */
 void ledger_note_to_cover(struct ledger *ledger, struct stock_slot *slot);
-/* Reads ledger->has_to_cover from the store. */
+/* Initializes ledger->has_to_cover from the store. */
 void ledger_load_to_cover(struct ledger *ledger);
-/* The end of an entry that has_to_cover: those who wait get what has come, within bounds. */
+/* Allocates free units to backorders, up to the entry's work limit. Call it at the end of an entry
+ * if ledger->has_to_cover is set. */
 void ledger_cover(struct ledger *ledger);
 
 #endif

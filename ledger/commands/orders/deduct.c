@@ -1,17 +1,20 @@
 /*
- * deduct.c - Deduct: turn a hold into a sale.
+ * deduct.c - Deduct: turns a hold into a sale.
  *
- * The happy path: the order is ACTIVE; the units (all that are open, or those of the lines) leave
- * on_hand and reserved together; the order is closed as DEDUCTED when nothing is left open. With
- * lines the rest stays held, unless `final`, which releases it in the same act. Units that the
- * order still waits for can't be sold yet.
+ * For an ACTIVE order, the units leave on_hand and reserved together. Without lines, the command
+ * deducts all open units. With lines, the rest stays held, unless `final` is set, which releases
+ * it. The order is closed as DEDUCTED when no units remain open. Backordered units cannot be
+ * deducted.
  *
- * A late payment: the hold has ended and the command says `reacquire`. Then the units are those
- * that its end gave back, by expiry or by the Release that closed the order; they must be
- * available, and leave on_hand at once. Refusals, in this order: the
- * order is not known; it is closed (a whole Deduct of what was deducted is a repetition: OK,
- * replayed); the request is too old for its refusal to be known (REQUEST_EXPIRED); a line asks for
- * more than there is to deduct; the stock does not suffice.
+ * With `reacquire`, a late payment can deduct the units that expired, or that were freed by the
+ * Release that closed the order. They must be available, and leave on_hand immediately.
+ *
+ * Refusals, in order of precedence:
+ * - The order is unknown.
+ * - The order is closed. Repeating a whole-order Deduct is OK and replayed instead.
+ * - The request is outside the retry window (REQUEST_EXPIRED).
+ * - A line asks for more units than the order can deduct.
+ * - There is not enough stock.
  */
 #include <assert.h>
 
@@ -22,7 +25,8 @@
 #include "commands/repetition.h"
 #include "commands/stock/late_movement.h"
 
-/* Held units can be deducted if they are present. Reacquired ones must be available. */
+/* Checks each line against its stock level. Held units must be physically present, and reacquired
+ * units must be available. */
 static void judge_stocks(struct order_context *deduct, bool reacquires)
 {
     ledger_load_stocks(deduct->ledger, deduct->lines);
@@ -40,7 +44,7 @@ static void judge_stocks(struct order_context *deduct, bool reacquires)
         int64_t held = order_line_held(line->selected);
         int64_t present = ledger_shippable(deduct->order, &stock->record);
         ledger_judge_line(line, held < present ? held : present);
-        /* An observation that is net of confirmed units does not change when they leave. */
+        /* An observation that excludes confirmed units cannot already reflect their shipment. */
         bool was_left_out = deduct->order->record.confirmed_ms != 0 &&
                             (stock->record.observed.net_of & NET_OF_CONFIRMED) != 0;
         if (line->quantity <= held && !was_left_out) {

@@ -1,12 +1,12 @@
 /*
- * deduct_now.c - DeductNow: paid at once. The lines of a new order are sold in one step, all or
- * nothing, without a hold before.
+ * deduct_now.c - DeductNow: sells the lines of a new order in one step, all or nothing, without a
+ * hold.
  *
- * As with a Reserve the order's record keeps the request that made it, so that its repetition is
- * known whatever has become of the order. Another request for an order that is there changes
- * nothing: it is OK if these very units were sold to the order and none has come back. An order
- * that is held is for Deduct to sell (ORDER_CONFLICT): what is meant never depends on how far an
- * order has come.
+ * As with Reserve, the order stores the request that created it, so a retry is recognized in any
+ * later state. A different request for an existing order changes nothing. It is OK if exactly these
+ * units were sold to the order and none were returned. An ACTIVE order is refused with
+ * ORDER_CONFLICT and must be sold with Deduct, so that the meaning of DeductNow never depends on
+ * the order's state.
  */
 #include <assert.h>
 
@@ -35,8 +35,9 @@ static enum ledger_verdict check_existing(struct order_context *sale)
     return LEDGER_OK;
 }
 
-/* The confirmed units of a replaced order stopped being confirmed when a late sale occurred, not
- * when it is booked. So they leave `confirmed` in the sale's dated row, as in a late Deduct. */
+/* Returns how many of the replaced order's units stay confirmed until a backdated sale is posted.
+ * They stopped being confirmed when the sale occurred, not when it is recorded. They must therefore
+ * leave `confirmed` in the sale's backdated history row, as in a late Deduct. */
 static int64_t confirmed_until_sold(const struct order_context *sale, const struct order_line *of,
                                     int64_t quantity)
 {
@@ -48,7 +49,8 @@ static int64_t confirmed_until_sold(const struct order_context *sale, const stru
     return quantity < order_line_held(of) ? quantity : order_line_held(of);
 }
 
-/* Follows ledger_judge_stocks. `replaced` is the replaced order's line, or NULL. */
+/* Makes the checks that follow ledger_judge_stocks. `replaced` is the replaced order's line, or
+ * NULL. */
 static void check_line(const struct order_context *sale, struct summed_line *line,
                        const struct order_line *replaced)
 {
@@ -60,7 +62,8 @@ static void check_line(const struct order_context *sale, struct summed_line *lin
     if (replaced != NULL && line->reason == LEDGER_VERDICT_UNSPECIFIED) {
         ledger_judge_line(line, ledger_shippable(sale->replaced, stock));
     }
-    /* Units that the observation left out are not offset, so they must be there. */
+    /* An observation cannot already reflect the sale of units that it excluded, so those units must
+     * be present. */
     if ((stock->observed.net_of & NET_OF_CONFIRMED) == 0 ||
         line->confirmed <= stock_sellable(stock)) {
         ledger_excuse_observed(sale->ledger, sale->command, line);

@@ -1,22 +1,28 @@
 /*
- * due.c - what time does: orders expire, records end by age. Both at the head of each entry, from
- * rows whose keys begin with the time: oldest first, then by id. The history of stocks ends there,
- * too (trim_history.c).
+ * due.c - expires orders and purges old records at the start of each entry. Both sweeps scan index
+ * rows that are sorted by time and then by id. The stock history is trimmed at the same point
+ * (trim_history.c).
  *
- * Bounded: one entry expires and trims no more than a fixed number, plus what its own commands can
- * have made - else a backlog could grow for ever under entries that carry thousands of commands. A
- * command makes at most one order to expire, and two records to trim: its request's and an order's
- * (one with `replaces` a third, and has the bytes of two commands: ledger.c counts by these);
- * records of lines are less than four times as long as the lines in the entry. One command makes an
- * order of lines that it does not name, a whole ReturnOrder with `hold_again`: a backlog of many
- * and long ones is worked off by the entries that come when nothing else is to be done.
+ * Each entry does a fixed amount of this work, plus as much as its own commands can create. Without
+ * the second part, large entries could make the backlog grow forever. The limits rely on these
+ * bounds:
+ * - A command creates at most one order to expire, and two records to purge: a request and an
+ *   order.
+ * - A command with `replaces` can create a third record, but is as long as two commands. ledger.c
+ *   derives the command count from the size.
+ * - Stored lines are less than four times as long as the same lines in the entry.
  *
- * The expiry clock: an order is expired exactly when it has been swept. The clock is min(hold time,
- * the oldest order still due), where orders of the same millisecond go by id; everything before it
- * has been swept, nothing after it, so the records alone tell, and no verdict and no read has to
- * ask how far a sweep has come. An order whose expiry is equal to the hold time still lives.
+ * The exception is a whole-order ReturnOrder with `hold_again`, which creates an order from lines
+ * that it does not list. A backlog of such orders is cleared by the entries that the leader
+ * proposes when it is idle.
  *
- * What can fail: the store, or a row that names no such record (never, by order.c's invariants).
+ * An order counts as expired only once it has been swept. The effective expiry clock is thus the
+ * minimum of the hold time and the expiry of the oldest unswept order, with ties broken by id.
+ * Commands and reads can rely on the order's record alone, and need not know how far the sweep has
+ * progressed. An order whose expiry equals the hold time has not expired yet.
+ *
+ * These functions fail on a storage error, or if a row has no matching record. The invariants in
+ * order.c rule out the latter.
  */
 #include "commands/orders/due.h"
 
@@ -32,14 +38,14 @@
 #include "records/purge_row.h"
 #include "records/store_access.h"
 
-/* The first rows that lie before `now`. */
+/* A scan that collects up to `limit` rows whose time is before `now_ms`. */
 struct due_scan {
-    struct buffer *keys; /* each followed by its value; both with their lengths */
+    struct buffer *keys; /* alternating keys and values, each prefixed with its length */
     int64_t now_ms;
-    uint64_t latest_ms; /* that a valid key can have */
+    uint64_t latest_ms; /* the latest time that a valid key can have */
     uint32_t limit;
     uint32_t count;
-    int64_t next_ms; /* time of the first row not taken; INT64_MAX: none */
+    int64_t next_ms; /* time of the first row not collected, or INT64_MAX if there is none */
     bool damaged;
 };
 
@@ -62,7 +68,8 @@ static bool due_scan_visit(void *context, struct bytes key, struct bytes value)
     return true;
 }
 
-/* `first_ms` is a lower bound of all rows of the kind: rows removed below it need not be passed. */
+/* Collects the due rows of a kind. `first_ms` is a lower bound of their times. Starting there
+ * avoids skipping over deleted rows. */
 static void scan_due(struct ledger *ledger, enum ledger_kind kind, int64_t first_ms,
                      struct due_scan *scan)
 {
@@ -77,7 +84,7 @@ static void scan_due(struct ledger *ledger, enum ledger_kind kind, int64_t first
     }
 }
 
-/* The rows of confirmed orders never become due. */
+/* Returns the next expiry time, or INT64_MAX if there is none. Confirmed orders never expire. */
 static int64_t first_expiry(const struct due_scan *scan)
 {
     return scan->next_ms < ORDER_CONFIRMED_ROWS_MS ? scan->next_ms : INT64_MAX;
@@ -102,7 +109,7 @@ int64_t ledger_oldest_confirmed_ms(const struct ledger *ledger)
 
 void ledger_load_due(struct ledger *ledger)
 {
-    /* Nothing is before time 0: no row is taken, the first one is noted. */
+    /* With now_ms at 0, the scans collect no rows and only find the time of the first one. */
     struct due_scan expiry = {.keys = &ledger->due, .next_ms = INT64_MAX};
     struct due_scan purge = expiry;
     scan_due(ledger, LEDGER_KIND_EXPIRY, 0, &expiry);
@@ -169,10 +176,10 @@ _Static_assert((1 + LIMIT_TRIMMED_COUNT_LINES) * COUNT_LINE_BYTES < LIMIT_TRIMME
 _Static_assert(LIMIT_LINES *(LIMIT_ID_BYTES + 46) + 1024 < LIMIT_TRIMMED_BYTES_PER_ENTRY,
                "each entry can trim any order");
 
-/* ---- trimming ---- */
+/* ---- purging ---- */
 
-/* A count is trimmed with its lines, bit by bit if they are many: then the rest is left for the
- * next entry. It counts by its lines. */
+/* Purges a count and its lines, and charges *bytes_left for each line. A large count takes several
+ * entries. *bytes_left becomes negative if work remains. */
 static void trim_count(struct ledger *ledger, int64_t when_ms, struct bytes id, int64_t *bytes_left)
 {
     struct ledger_key row;
@@ -196,8 +203,8 @@ static void trim_count(struct ledger *ledger, int64_t when_ms, struct bytes id, 
     }
 }
 
-/* Trims one record. *bytes_left falls by its size; below 0 the record is left for the next entry.
- */
+/* Purges one record and subtracts its size from *bytes_left. If that makes *bytes_left negative,
+ * the record is left for the next entry. */
 static void trim_record(struct ledger *ledger, int64_t when_ms, enum ledger_kind kind,
                         struct bytes id, int64_t *bytes_left)
 {
@@ -237,7 +244,8 @@ static void trim_record(struct ledger *ledger, int64_t when_ms, enum ledger_kind
     ledger_remove_row(ledger, &key);
 }
 
-/* The same for an order, by the summary in its purge row. False if the row has none. */
+/* Like trim_record for an order, but uses the summary in its purge row instead of reading the
+ * order. Returns false if the row has no summary. */
 static bool trim_summarized_order(struct ledger *ledger, int64_t when_ms, struct bytes id,
                                   struct bytes row, int64_t *bytes_left)
 {
@@ -332,7 +340,7 @@ bool ledger_has_holds(const struct ledger *ledger)
 
 int64_t ledger_next_due_ms(const struct ledger *ledger)
 {
-    /* A row is due once the time lies after it. */
+    /* A row becomes due one millisecond after its time. */
     int64_t expiry = ledger->first_expiry_hold_ms == INT64_MAX
                          ? INT64_MAX
                          : ledger->first_expiry_hold_ms + ledger->clock.credits_ms + 1;
@@ -341,6 +349,6 @@ int64_t ledger_next_due_ms(const struct ledger *ledger)
                         : ledger_time_of_retention(ledger, ledger->first_purge_ms) + 1;
     int64_t first = expiry < purge ? expiry : purge;
     first = first < ledger->history_due_ms ? first : ledger->history_due_ms;
-    /* The last entry may have had no room for all who wait. */
+    /* If the last entry left backorders to cover, the next one is due immediately. */
     return ledger->has_to_cover && ledger_now_ms(ledger) < first ? ledger_now_ms(ledger) : first;
 }

@@ -6,11 +6,12 @@
 
 #include "state.h"
 
-/* Reads the lower bounds from the store. */
+/* Reads the earliest expiry, purge and confirmation times from the store. */
 void ledger_load_due(struct ledger *ledger);
-/* Makes ledger->first_confirmed_ms exact. */
+/* Advances ledger->first_confirmed_ms from a lower bound to its exact value. */
 void ledger_find_first_confirmed(struct ledger *ledger);
-/* The head of an entry: expires and trims what is due, within bounds. */
+/* Expires holds, purges records and trims the history, up to the limits for one entry. Runs before
+ * the entry's commands. */
 void ledger_sweep(struct ledger *ledger, uint32_t command_count, size_t entry_bytes);
 
 #endif

@@ -1,8 +1,10 @@
 /*
- * extend.c - Extend: a payment takes its time, and the hold lasts for `ttl` from now on. One that
- * lasts longer anyway keeps its end: OK, replayed. An order has a longest life, so that a program
- * that goes on for ever can't keep goods from the others. One that waits for units may be extended
- * to that in one step, others by as much as a Reserve may name.
+ * extend.c - Extend: makes a hold last for `ttl` from now, for example during a slow payment. If
+ * the hold already lasts that long, it is unchanged, and the result is OK and replayed.
+ *
+ * The setting longest_hold limits an order's total age, so that a runaway client cannot hold goods
+ * forever. An order with backorders may be extended to that limit in one step. For other orders,
+ * `ttl` is limited by longest_ttl, as in a Reserve.
  */
 #include <assert.h>
 

@@ -26,7 +26,7 @@ int64_t ledger_confirmation(const struct order_context *context)
     return context->command->confirm ? ledger_now_ms(context->ledger) : 0;
 }
 
-/* The units that an order, which may be NULL, has of a line's stock level. */
+/* Returns the order's held and backordered units of the line's stock level. `order` may be NULL. */
 static struct own_units units_of(struct order_slot *order, uint32_t *at,
                                  const struct summed_line *line)
 {
@@ -40,7 +40,8 @@ static int64_t confirmed_of(const struct order_slot *order, struct own_units uni
     return order != NULL && order->record.confirmed_ms != 0 ? units.held : 0;
 }
 
-/* `own` of the line's units are confirmed already, and stay so. Any others must be present. */
+/* Refuses the line if too few units are present to confirm it. `own` is the number of its units
+ * that are already confirmed. Those are accepted even if they are missing. */
 static void judge_presence(struct summed_line *line, int64_t own)
 {
     const struct stock_record *stock = &line->stock->record;
@@ -96,7 +97,7 @@ enum ledger_verdict ledger_check_confirmable(struct order_context *context)
     return verdict;
 }
 
-/* Units of the line that are the order's: held, or sold by now. */
+/* Returns the units of the line that still belong to the order, whether open or sold. */
 static int64_t units_left(const struct ledger *ledger, const struct order_line *line)
 {
     return ledger_has(ledger, FEATURE_EXACT_RESERVE)
@@ -111,7 +112,7 @@ bool ledger_order_has_lines(const struct order_context *context, bool whole)
     struct line_set *lines = context->lines;
     bool same = true;
     uint32_t at = 0;
-    uint32_t others = 0; /* lines of the order that are not named */
+    uint32_t others = 0; /* order lines that the command does not list */
     for (uint32_t i = 0; whole && i < order->line_count; i++) {
         others += units_left(ledger, &order->lines[i]) > 0;
     }
@@ -122,7 +123,7 @@ bool ledger_order_has_lines(const struct order_context *context, bool whole)
         int64_t there =
             of == NULL || context->command->allow_backorder ? left : left - of->backordered;
         if (of == NULL && !whole) {
-            continue; /* to be added */
+            continue; /* the line will be added */
         }
         if (line->quantity > there) {
             line->reason = LEDGER_ORDER_CONFLICT;

@@ -1,6 +1,6 @@
 /*
- * hold.h - giving lines to an order: the steps that Reserve shares with DeductNow, ReturnOrder and
- * CheckStock. They work on context->lines.
+ * hold.h - checking lines and adding them to an order. Reserve shares these steps with DeductNow,
+ * ReturnOrder and CheckStock. They work on context->lines.
  */
 #ifndef LEDGER_COMMANDS_ORDERS_HOLD_H
 #define LEDGER_COMMANDS_ORDERS_HOLD_H
@@ -9,56 +9,60 @@
 
 /* ---- hold.c ---- */
 
-/* When the order will have been confirmed: its own time, that of the open order that it replaces,
- * or now if the command confirms it. 0 if it stays unconfirmed. */
+/* Returns the confirmation time that the order will have after the command, or 0 if it stays
+ * unconfirmed. In order of precedence, this is the order's own time, that of the open order that it
+ * replaces, or the current time if the command confirms it. */
 int64_t ledger_confirmation(const struct order_context *context);
-/* Loads the stock levels, and gives a reason to each line that is not available. Units of the
- * replaced order count as available, and so do those of `edited`, which may be NULL. With
- * context->confirmed_ms, the units to hold must also be present. */
+/* Loads the stock levels, and sets a refusal reason on each line that is not available. Units of
+ * the replaced order count as available, and so do those of `edited`, which may be NULL. `may_wait`
+ * allows backorders. If context->confirmed_ms is set, the units to hold must also be physically
+ * present. */
 void ledger_judge_stocks(struct order_context *context, struct order_slot *edited, bool may_wait);
-/* Refuses to confirm an existing order that holds units that are not present. Overwrites the lines.
- */
+/* Refuses to confirm an existing order if any of its held units are missing. Overwrites
+ * context->lines. */
 enum ledger_verdict ledger_check_confirmable(struct order_context *context);
-/* Whether the order has exactly the quantity of each line that it has at all, and with `whole` all
- * the lines and no others. Lines of which it has less get a reason. Backordered units count only if
- * the command allows them. */
+/* Returns true if the command's lines have the same quantities as in the order. With `whole`, both
+ * must have the same set of lines. Without it, lines that only one of them has are ignored. A line
+ * that asks for more than the order has gets the reason ORDER_CONFLICT. Backordered units count
+ * only if the command allows backorders. */
 bool ledger_order_has_lines(const struct order_context *context, bool whole);
-/* Removes the lines that the order has. */
+/* Removes from context->lines the lines that the order already has. */
 void ledger_drop_known_lines(const struct order_context *context);
-/* Whether the command moves the expiry of an existing order. */
+/* Returns true if the command extends the hold of an existing order. */
 bool ledger_is_prolonged(const struct order_context *context);
-/* Whether it changes anything about an existing order besides its lines. */
+/* Returns true if the command extends or confirms an existing order, or replaces another. */
 bool ledger_changes_hold(const struct order_context *context);
 
-/* Adds the lines to the order, which has none of them. They have no units yet. */
+/* Adds the lines to the order, with no units yet. The order must not have any of them. */
 void ledger_merge_lines(const struct order_context *context);
-/* Holds the lines, which are available, for an order that is new or has none of them. Saves it. */
+/* Holds the lines and saves the order, creating it if necessary. The lines must be available, and
+ * the order must not have any of them yet. */
 void ledger_hold(const struct order_context *context);
 
 /* ---- replaced.c ---- */
 
 void ledger_load_replaced(struct order_context *context);
 enum ledger_verdict ledger_check_replaced(const struct order_context *context);
-/* Whether ledger_release_replaced has anything to do. */
+/* Returns true if ledger_release_replaced has anything to do. */
 bool ledger_has_replaced(const struct order_context *context);
-/* Releases the replaced order. With `more_comes` the caller posts to the stock level of each line
- * again, and alerts wait for that. */
+/* Releases the replaced order. `more_comes` means that the caller will post to the stock levels of
+ * context->lines next, so their alerts are deferred until then. */
 void ledger_release_replaced(const struct order_context *context, bool more_comes);
 
 /* ---- reacquire.c ---- */
 
-/* Whether a closed order has units that the end of its hold gave back, and may take them again. */
+/* Returns true if a closed order may reacquire units that it lost when its hold ended. */
 bool ledger_can_reacquire(const struct order_context *context);
-/* The refusal of Deduct or Confirm for a closed order. With `was_done`, an order that was sold in
- * full makes it a replay instead. */
+/* Returns the verdict of a Deduct or Confirm on a closed order. This is a refusal, unless
+ * `was_done` is set and the order was sold in full, in which case the result is a replay. */
 enum ledger_verdict ledger_check_closed(const struct order_context *context, bool was_done);
-/* Adds to a change of the line that so many of those units are open again. */
+/* Updates `change` so that it reopens `quantity` expired or released units of the line. */
 void line_change_reacquire(struct line_change *change, const struct order_line *line,
                            int64_t quantity);
 
 /* ---- placement.c ---- */
 
-/* If the command names sources, sets the lines anew, each with its warehouse. */
+/* If the command lists sources, rebuilds context->lines with a warehouse chosen for each line. */
 void ledger_place_lines(struct order_context *context);
 
 /* ---- set_lines.c ---- */

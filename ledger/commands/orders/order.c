@@ -1,11 +1,12 @@
 /*
- * order.c - what happens to an order whatever the command: loading, giving back what is open,
- * closing, saving; how it is shown in answers; and the refusal that names lines.
+ * order.c - operations that the order commands share: loading, releasing, closing and saving an
+ * order, reporting it in a result, and matching its lines with those of a command.
  *
- * Invariants: an order has an expiry row exactly while a line is open, and a purge row exactly
- * while it is closed; the state is ACTIVE exactly while a line is open, else the act that closed
- * the last unit. What can fail: the store, or an order that holds units of a stock that is not
- * there, which no command can cause.
+ * An order is ACTIVE exactly while it has open units. Otherwise its state names the step that
+ * closed the last unit. An ACTIVE order has an expiry row, and a closed order has a purge row.
+ *
+ * These functions fail only on a storage error, or if an order holds units of a stock level that
+ * does not exist. No command can cause the latter.
  */
 #include "commands/orders/order.h"
 
@@ -56,10 +57,10 @@ struct order_slot *ledger_load_order(struct ledger *ledger, struct bytes id)
     return order;
 }
 
-/* ---- when it has changed ---- */
+/* ---- change times ---- */
 
-/* Keeps the times sorted, each once, and the first of them if they are too many: then all that are
- * left out lie after the last one. */
+/* Adds a time to the order's sorted set of change times. Only the earliest LIMIT_ORDER_TIMES are
+ * kept, so any omitted time is later than all stored ones. */
 static void note_time(struct ledger *ledger, struct order_slot *order, int64_t ledger_ms)
 {
     int64_t time_ms = time_to_stored(&ledger->times, ledger_ms);
@@ -87,8 +88,9 @@ static void note_time(struct ledger *ledger, struct order_slot *order, int64_t l
     order->record.changed = record_cache_copy(&ledger->cache, buffer_bytes(encoded));
 }
 
-/* Would nothing else tell that it has changed then? Times of an order before this one of the same
- * id are not its own. Most are told by the record's beginning, and no line is read. */
+/* Returns true if `time_ms` must be added to the order's change times. The creation and closing
+ * times are already stored, and a time before creation belongs to an earlier order with the same
+ * id. Reads only the start of the encoded record, not its lines. */
 static bool must_note(const struct ledger *ledger, struct bytes order, int64_t time_ms)
 {
     int64_t created_ms;
@@ -131,10 +133,10 @@ static void remove_purge_row(struct ledger *ledger, const struct order_slot *ord
     }
 }
 
-/* Returns the size of the record. */
+/* Writes the order's record and returns its size in bytes. */
 static uint32_t store_order(struct ledger *ledger, struct order_slot *order)
 {
-    /* History rows from the time of creation or closing are found without a note. */
+    /* The creation and closing times are always searched, so they need not be added. */
     int64_t now_ms = ledger_now_ms(ledger);
     if (now_ms != order->record.created_ms && now_ms != order->record.closed_ms &&
         ledger->state.sub != order->sub && ledger_has(ledger, FEATURE_ORDER_TIMES)) {
@@ -214,7 +216,7 @@ void ledger_give_back_open(struct ledger *ledger, struct order_slot *order,
             .released = command != NULL ? open : 0,
             .expired = command != NULL ? 0 : open,
             .backordered = -line->backordered,
-            .confirmed = next != NULL ? next->confirmed : 0, /* these are not released */
+            .confirmed = next != NULL ? next->confirmed : 0, /* these units stay confirmed */
             .more_comes = next != NULL && next->quantity > 0,
         };
         ledger_change_line(ledger, order, line, &change);
@@ -222,7 +224,8 @@ void ledger_give_back_open(struct ledger *ledger, struct order_slot *order,
     }
 }
 
-/* A late payment can have back what a Release gave back, if that has closed the order. */
+/* Makes the released units ineligible for `reacquire`. A late payment can reacquire only the units
+ * of the Release that closed the order. */
 static void forget_releases(struct order_slot *order)
 {
     for (uint32_t i = 0; i < order->record.line_count; i++) {
@@ -230,13 +233,13 @@ static void forget_releases(struct order_slot *order)
     }
 }
 
-/* The expires_hold_ms of an open order that was confirmed at that time. */
+/* Returns the expires_hold_ms of an open order that was confirmed at `confirmed_ms`. */
 static int64_t confirmed_row_ms(const struct ledger *ledger, int64_t confirmed_ms)
 {
     return ORDER_CONFIRMED_ROWS_MS + time_to_stored(&ledger->times, confirmed_ms);
 }
 
-/* The row of a confirmed order is added or removed. */
+/* Updates ledger->first_confirmed_ms when a confirmed order's expiry row is added or removed. */
 static void note_confirmed_row(struct ledger *ledger, int64_t row_ms)
 {
     int64_t confirmed_ms = row_ms - ORDER_CONFIRMED_ROWS_MS;
@@ -296,7 +299,7 @@ static void close_order(struct ledger *ledger, struct order_slot *order, enum or
         (act != ORDER_RELEASED || !ledger_has(ledger, FEATURE_REACQUIRE_RELEASED))) {
         forget_releases(order);
     }
-    /* An order that is closed already closes again when expired units are reacquired. */
+    /* A closed order is closed a second time when a Deduct reacquires its units. */
     if (record->state == ORDER_ACTIVE) {
         struct ledger_key row;
         ledger_key_expiry(&row, record->expires_hold_ms, order->id);
@@ -312,7 +315,7 @@ static void close_order(struct ledger *ledger, struct order_slot *order, enum or
         record->expires_hold_ms = 0;
     }
     if (record->closed_ms != 0 && ledger_has(ledger, FEATURE_ORDER_TIMES)) {
-        note_time(ledger, order, record->closed_ms); /* which is about to be overwritten */
+        note_time(ledger, order, record->closed_ms); /* overwritten below */
     }
     assert(order->found && !ledger_order_has_units(record, order_line_open));
     record->state = act;
@@ -352,15 +355,16 @@ enum ledger_verdict ledger_check_hold_age(const struct order_context *context, i
                : LEDGER_OK;
 }
 
-/* ---- in answers ---- */
+/* ---- replies ---- */
 
 enum order_state ledger_shown_state(const struct ledger *ledger, const struct order_record *order)
 {
     return ledger_has(ledger, FEATURE_ORDER_OUTCOME) ? order_outcome(order) : order->state;
 }
 
-/* What was closed under version 1 has its end in hold time only, and credits of then are not known
- * any more: what is left is the earliest that it can have been, which stands still as well. */
+/* An order that was closed under ledger version 1 has its expiry only in hold time, and the outage
+ * credits at that moment are unknown. The hold time is returned as is. It is a lower bound of the
+ * true expiry, and does not change between reads. */
 int64_t ledger_shown_expiry_ms(const struct ledger *ledger, const struct order_record *order)
 {
     if (order->confirmed_ms != 0) {
@@ -377,7 +381,7 @@ static int64_t placed_units(const struct order_line *line)
     return order_line_open(line) + line->deducted - line->returned;
 }
 
-/* Lists the lines that have such units, and returns their number. */
+/* Fills `list` with the lines for which `units` is positive, and returns their number. */
 static uint32_t list_units(const struct order_record *order, line_units units,
                            struct ledger_command_lines *list)
 {
@@ -453,7 +457,7 @@ enum ledger_verdict ledger_closed_verdict(const struct order_context *context)
     return closed_verdict(outcome == ORDER_RETURNED ? outcome : order->state);
 }
 
-/* ---- its lines, and those of a command ---- */
+/* ---- matching order lines with command lines ---- */
 
 struct order_line *ledger_order_line(struct order_slot *order, uint32_t *at,
                                      const struct summed_line *line)
@@ -494,7 +498,8 @@ bool ledger_order_has_units(const struct order_record *order, line_units units)
     return false;
 }
 
-/* The line names a warehouse in which the order has no such units. Says where it has some. */
+/* Sets a message that names another warehouse in which the order has the line's SKU, if there is
+ * one. Called when the order has no matching units in the line's warehouse. */
 static void explain_warehouse(const struct order_context *context, const struct summed_line *line,
                               line_units units)
 {

@@ -1,5 +1,6 @@
 /*
- * order.h - the context of the order commands, and loading, closing, saving and showing an order.
+ * order.h - the context that the order commands share, and functions to load, close and save an
+ * order and to report it in a result.
  */
 #ifndef LEDGER_COMMANDS_ORDERS_ORDER_H
 #define LEDGER_COMMANDS_ORDERS_ORDER_H
@@ -14,12 +15,14 @@ struct order_context {
     struct order_slot *order;
     struct order_slot *replaced; /* NULL if the command replaces no order */
     struct line_set *lines;      /* the units that the command acts on */
-    int64_t confirmed_ms; /* of a hold: what the order has afterwards (ledger_confirmation) */
+    int64_t
+        confirmed_ms; /* the order's confirmation time after the command (ledger_confirmation) */
 };
 
 /* ---- loading and saving ---- */
 
-/* Returns the slot in the record cache. An unknown order has a slot too. */
+/* Returns the order's slot in the record cache. For an unknown order, the slot's `found` is
+ * false. */
 struct order_slot *ledger_load_order(struct ledger *ledger, struct bytes id);
 
 static inline struct order_context ledger_order_context(struct ledger *ledger,
@@ -33,7 +36,7 @@ static inline struct order_context ledger_order_context(struct ledger *ledger,
 }
 
 void ledger_save_order(struct ledger *ledger, struct order_slot *order);
-/* The same for an order that has just been closed; also schedules its purge. */
+/* Saves an order that has just been closed, and schedules its purge. */
 void ledger_save_closed_order(struct ledger *ledger, struct order_slot *order);
 /* Saves the order. If no unit is open any longer, closes it first with the state `act`. */
 void ledger_settle_order(struct ledger *ledger, struct order_slot *order, enum order_state act);
@@ -45,8 +48,8 @@ void ledger_note_order_time(struct ledger *ledger, struct bytes id, int64_t time
 
 /* ---- changes; the caller saves the order ---- */
 
-/* Releases all open units, or expires them if `command` is NULL. Alarms are left to the caller for
- * the stock levels in `changed_next`, which may be NULL. */
+/* Releases all open units, or expires them if `command` is NULL. The caller will post to the stock
+ * levels in `changed_next`, so their alerts are deferred. `changed_next` may be NULL. */
 void ledger_give_back_open(struct ledger *ledger, struct order_slot *order,
                            const struct ledger_command *command,
                            const struct line_set *changed_next);
@@ -54,17 +57,17 @@ void ledger_give_back_open(struct ledger *ledger, struct order_slot *order,
 void ledger_open_order(struct ledger *ledger, struct order_slot *order, int64_t expires_hold_ms);
 /* Confirms an ACTIVE order, with the units that it holds. */
 void ledger_confirm_order(const struct order_context *context);
-/* Moves the expiry of an ACTIVE order. */
+/* Moves the expiry of an ACTIVE order to a later time. */
 void ledger_prolong_order(struct ledger *ledger, struct order_slot *order, int64_t expires_hold_ms);
 
 /* ---- checks ---- */
 
-/* Refuses a hold of `ttl_ms` from now that would outlast the setting longest_hold. */
+/* Refuses a hold of `ttl_ms` from now if the order's total age would exceed longest_hold. */
 enum ledger_verdict ledger_check_hold_age(const struct order_context *context, int64_t ttl_ms);
-/* The refusal for a closed order: the act that closed it, or ORDER_RETURNED if all that was sold
- * has come back. */
+/* Returns the refusal for a command on a closed order. The verdict names the step that closed the
+ * order, or is ORDER_RETURNED if all sold units were returned. */
 enum ledger_verdict ledger_closed_verdict(const struct order_context *context);
-/* How many units of a stock level an order can ship. Confirmed orders come first. */
+/* Returns how many units of a stock level the order can ship. Confirmed orders have priority. */
 static inline int64_t ledger_shippable(const struct order_slot *order,
                                        const struct stock_record *stock)
 {
@@ -73,31 +76,33 @@ static inline int64_t ledger_shippable(const struct order_slot *order,
 
 /* ---- lines ---- */
 
-/* Both functions walk two sorted lists together. *at is the position, and starts at 0. */
+/* The next two functions walk two sorted lists in step. *at is the cursor, and starts at 0. */
 /* Returns the order's line for the same stock level, or NULL. */
 struct order_line *ledger_order_line(struct order_slot *order, uint32_t *at,
                                      const struct summed_line *line);
-/* Returns the command's line for the same stock level, or a line of no units. */
+/* Returns the command's line for the same stock level, or a line with quantity 0. */
 const struct summed_line *ledger_wanted_line(const struct line_set *lines, uint32_t *at,
                                              const struct order_line *line);
 
-/* The units of a line that a command can take: open, expired or sold ones, for example. */
+/* Returns the units of a line that a command can act on, such as the open or the sold units. */
 typedef int64_t (*line_units)(const struct order_line *line);
 bool ledger_order_has_units(const struct order_record *order, line_units units);
-/* Sets context->lines to the command's lines, or to all such units of the order if it names none.
- * A line that asks for more than the order has gets the reason QUANTITY_EXCEEDS_OPEN. */
+/* Sets context->lines to the command's lines. If the command has none, selects all units of the
+ * order that `units` counts. A line that asks for more than `units` returns gets the reason
+ * QUANTITY_EXCEEDS_OPEN. */
 void ledger_select_units(struct order_context *context, line_units units);
-/* Selects all such units, whatever lines the command has. */
+/* Sets context->lines to all units that `units` counts, ignoring the command's lines. */
 void ledger_select_all_units(struct order_context *context, line_units units);
 
 /* ---- replies ---- */
 
-/* An order's state and expiry (ledger time; 0 for a tombstone) as replies show them. Ledger version
- * 1 showed the act that closed the order, and kept adding outage credits to its expiry. */
+/* Return an order's state and expiry as replies report them. The expiry is in ledger time, and is 0
+ * for a tombstone. Ledger version 1 reports the step that closed the order as its state, and keeps
+ * adding outage credits to the expiry of a closed order. */
 enum order_state ledger_shown_state(const struct ledger *ledger, const struct order_record *order);
 int64_t ledger_shown_expiry_ms(const struct ledger *ledger, const struct order_record *order);
-/* Shows the order's state and expiry, and on success its placed and backordered lines if the
- * command allowed those. */
+/* Stores the order's state and expiry in the result. On success, also stores the placed lines if
+ * the command lists sources, and the backordered lines if it can leave backorders. */
 void ledger_show_hold(const struct order_context *context);
 
 #endif

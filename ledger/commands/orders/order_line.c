@@ -17,7 +17,7 @@ static void update_line(struct order_line *line, const struct line_change *chang
     line->expired += change->expired;
     line->returned += change->returned;
     line->backordered += change->backordered;
-    /* Only the last release can be reacquired, which is a negative release. */
+    /* Only the last release can be reacquired. Reacquiring appears here as a negative release. */
     line->released_last =
         change->released > 0 ? change->released : line->released_last + change->released;
     assert(line->reserved <= LIMIT_QUANTITY && line->returned <= line->deducted);

@@ -1,17 +1,20 @@
 /*
- * placement.c - goods come from wherever they are: lines that name no warehouse, and `sources` to
- * choose from, the best one first.
+ * placement.c - chooses a warehouse for each line that names none. The command lists the candidates
+ * in `sources`, in order of preference.
  *
- * The first source that has all of these lines gives them; so an order travels in one parcel if it
- * can. If none has, and the lines may be `split`, each SKU comes from the first source that has all
- * of it. What may be backordered comes from the first source that can promise it, by the same
- * rules, once none has it. What no source has stays with the first one, and is refused there. Lines
- * that the order has already are where it has them.
+ * If the order already has a SKU, its line stays in that warehouse. For the other lines, the rules
+ * are:
+ * - The first source that has all of the lines supplies them, so that the order ships in one
+ *   parcel.
+ * - Otherwise, with `split`, each SKU comes from the first source that has its full quantity.
+ * - Otherwise, with `allow_backorder`, both rules are tried again, counting backorders.
+ * - Any remaining line is assigned to the first source, and is refused there.
  *
- * With `split_lines`, what no single source has is divided: each source in turn gives what it has,
- * and then what it can promise. An existing order first keeps the units that it has in the sources.
+ * With `split_lines`, a line that no single source can supply is divided. The sources first supply
+ * their available units, in order, and then their backorders. An existing order first keeps the
+ * units that it already has in the sources.
  *
- * Every line may be looked up in every source, and counts as that much work, found at once or not.
+ * The entry is charged for looking up every line in every source, even if the search ends early.
  */
 #include <assert.h>
 
@@ -21,9 +24,9 @@
 
 struct placement {
     struct order_context *context;
-    struct ledger_line *lines; /* the command's; warehouse 0 while a line is not placed */
+    struct ledger_line *lines; /* a copy of the command's lines; warehouse is 0 until placed */
     uint32_t count;
-    struct ledger_line *tried; /* as much space as `lines` has */
+    struct ledger_line *tried; /* scratch space with the same capacity as `lines` */
 };
 
 static bool is_placed(const struct placement *placement)
@@ -36,7 +39,7 @@ static bool is_placed(const struct placement *placement)
     return true;
 }
 
-/* Where the order has units of the SKU, its first such warehouse; 0: nowhere. */
+/* Returns the first warehouse in which the order has units of the SKU, or 0 if there is none. */
 static uint32_t place_in_order(const struct order_record *order, struct bytes sku)
 {
     uint32_t low = 0;
@@ -58,8 +61,8 @@ static uint32_t place_in_order(const struct order_record *order, struct bytes sk
     return 0;
 }
 
-/* Judges the lines as if all unplaced ones came from the source, and returns whether all are
- * available. The placed lines of an existing order need no stock. */
+/* Checks the lines as if all unplaced ones came from the source, and returns true if all are
+ * available. For an existing order, only the unplaced lines are checked. */
 static bool try_source(const struct placement *placement, uint32_t source, bool may_wait)
 {
     struct order_context *context = placement->context;
@@ -117,16 +120,16 @@ static void find_sources(const struct placement *placement, bool may_wait)
 
 /* ---- dividing lines ---- */
 
-/* What a source gives to the lines that are not placed yet. */
+/* The kinds of units that a source can supply to unplaced lines. */
 enum share {
-    SHARE_OWN,      /* what the existing order has there */
-    SHARE_IN_STOCK, /* what is available */
-    SHARE_PROMISED, /* what may be backordered */
-    SHARE_REST,     /* everything, if it sells the SKU: the line is refused there */
+    SHARE_OWN,      /* units that the existing order already has there */
+    SHARE_IN_STOCK, /* available units */
+    SHARE_PROMISED, /* units that can be backordered */
+    SHARE_REST,     /* all remaining units, if the source sells the SKU; refused there */
 };
 
-/* Judges the source's lines together with all unplaced ones. Afterwards each `available` is at
- * most the quantity, and says how much of it the source gives. */
+/* Checks the unplaced lines together with those already placed at the source. Sets each summed
+ * line's `available` to the part of its quantity that the source supplies. */
 static void judge_share(const struct placement *placement, uint32_t source, enum share share)
 {
     struct order_context *context = placement->context;
@@ -155,7 +158,8 @@ static void judge_share(const struct placement *placement, uint32_t source, enum
     }
 }
 
-/* A line of which a source gives only a part stays unplaced, and the part becomes a new line. */
+/* Takes one kind of share from each source in turn. If a source supplies only part of a line, that
+ * part becomes a new line, and the remainder stays unplaced. */
 static void divide(struct placement *placement, enum share share)
 {
     const struct ledger_command *command = placement->context->command;
@@ -220,7 +224,7 @@ void ledger_place_lines(struct order_context *context)
         return;
     }
     ledger_touch(context->ledger, count * command->sources.count);
-    /* Each share of each source can add a part to each line. */
+    /* In the worst case, each kind of share at each source splits a new line off every line. */
     uint32_t most =
         count * (1 + (command->split_lines ? (SHARE_REST + 1) * command->sources.count : 0));
     space->items = array_grow(space->items, &space->capacity, 2 * most, sizeof *space->items);

@@ -1,6 +1,6 @@
 /*
- * reacquire.c - a late payment: Deduct or Confirm takes again what the end of a hold gave back, by
- * expiry or by the Release that closed the order. See hold.h.
+ * reacquire.c - late payments. Deduct or Confirm can take back the units that expired, or that were
+ * freed by the Release that closed the order. See hold.h.
  */
 #include <assert.h>
 
@@ -17,7 +17,8 @@ static int64_t released_units(const struct order_line *line)
     return line->released_last;
 }
 
-/* Lines can be reacquired one delivery after the other, and the first makes the order DEDUCTED. */
+/* Returns true if the order has units left to reacquire. Even a DEDUCTED order can have some,
+ * because it may be reacquired in several partial shipments. */
 static bool has_rest(const struct order_context *context)
 {
     const struct order_record *order = &context->order->record;
@@ -28,7 +29,8 @@ static bool has_rest(const struct order_context *context)
     return ledger_order_has_units(order, order_line_regainable);
 }
 
-/* A replaced order would be sold twice. One whose sale was taken back would be sold in part. */
+/* Returns true if the order must never be reacquired. A replaced order would be sold twice, and a
+ * RETURNED order would be sold only in part. */
 static bool is_final(const struct order_context *context)
 {
     const struct order_record *order = &context->order->record;

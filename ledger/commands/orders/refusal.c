@@ -1,20 +1,19 @@
 /*
- * refusal.c - RESERVE_FAILED: an order that can't have its goods leaves a row in the history, for
- * who wants to know what could not be sold. Only with the setting reserve_failed_events: else a
- * refusal leaves nothing.
+ * refusal.c - RESERVE_FAILED history rows, which show demand that could not be met. They are
+ * written only if the setting reserve_failed_events is on.
  *
- * One row for a command, whatever its size: of the first line that lacked stock, with the numbers
- * that the answer has. So a refusal writes less than the order would have. It is kept under its
- * request id, too (repetition.c): a repetition gets the same answer, and leaves no second row.
+ * A refused command writes one row, for the first line that lacked stock, with the same numbers as
+ * the result. A refusal therefore writes less than the order would have. The refusal is also stored
+ * under its request id (repetition.c), so a retry gets the same result and writes no second row.
  *
- * What can fail: the store.
+ * Only the store can fail.
  */
 #include "commands/orders/refusal.h"
 
 #include "commands/batch.h"
 #include "commands/stock/posting.h"
 
-/* NULL: there is nothing to tell. */
+/* Returns the failed line to record in the history, or NULL if there is none. */
 static const struct ledger_failed_line *line_to_tell(const struct ledger *ledger,
                                                      const struct ledger_command *command,
                                                      const struct ledger_result *result)
@@ -49,7 +48,7 @@ void ledger_tell_refusal(struct ledger *ledger, const struct ledger_command *com
         return;
     }
     struct stock_slot *stock = ledger_load_stock(ledger, STOCK_KEY_OF(line));
-    if (stock->found) { /* a stock level that the batch created was undone with it */
+    if (stock->found) { /* a stock level created by a refused batch has been rolled back */
         ledger_record_refusal(ledger, stock, &judged, line);
     }
 }

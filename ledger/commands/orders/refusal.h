@@ -1,15 +1,13 @@
-/*
- * refusal.h - recording in the history that an order lacked stock.
- */
+/* refusal.h - recording in the history that an order was refused for lack of stock. */
 #ifndef LEDGER_COMMANDS_ORDERS_REFUSAL_H
 #define LEDGER_COMMANDS_ORDERS_REFUSAL_H
 
 #include "state.h"
 
-/* Is the command's refusal to be told in the history? */
+/* Returns true if the command's refusal must be recorded in the history. */
 bool ledger_refusal_is_told(const struct ledger *ledger, const struct ledger_command *command,
                             const struct ledger_result *result);
-/* Tells it, if so: a row of the first line that lacked stock. */
+/* If the refusal must be recorded, writes a history row for the first line that lacked stock. */
 void ledger_tell_refusal(struct ledger *ledger, const struct ledger_command *command,
                          const struct ledger_result *result);
 

@@ -1,13 +1,18 @@
 /*
- * release.c - Release: give a hold back.
+ * release.c - Release: ends a hold without a sale.
  *
- * The happy path: the order is ACTIVE; the units (all that are open, or those of the lines) leave
- * reserved, first of all those that the order still waits for; the order is closed as RELEASED when
- * nothing is left open. Without lines the command is idempotent: what was released or has expired
- * stays so (OK, replayed), and an order never seen gets a tombstone, so that its Reserve, should it
- * arrive late, can't leak a hold. Refusals: the order was deducted or returned; the request is too
- * old for its refusal to be known (REQUEST_EXPIRED); lines of an order that is not known, or is
- * closed, or holds less.
+ * The command releases the listed units of an ACTIVE order, or all open units if it has no lines.
+ * Backordered units are released before held ones. The order is closed as RELEASED when no units
+ * remain open.
+ *
+ * Without lines, the command is idempotent. For a released or expired order, the result is OK and
+ * replayed. An unknown order gets a tombstone, so that a Reserve that arrives late cannot leak a
+ * hold.
+ *
+ * The command is refused if:
+ * - The order was deducted or returned.
+ * - The request is outside the retry window (REQUEST_EXPIRED).
+ * - It lists lines, and the order is unknown, is closed, or has fewer open units.
  */
 #include <assert.h>
 

@@ -1,12 +1,12 @@
 /*
- * replaced.c - Reserve with `replaces`: a cart becomes an order. What the other order holds counts
- * as free for this one, and is released in the same step: nobody else gets it, and nobody is
- * blocked by a hold of his own.
+ * replaced.c - Reserve with `replaces`, which turns a cart into an order. The replaced order's
+ * units count as available to the new order, and are released in the same step. No other customer
+ * can take them in between, and the cart's own hold does not block the order.
  *
- * An order that was never seen is released as such, so that it can't come to hold anything when it
- * arrives late. One of which something was sold can't be replaced: it was paid for.
+ * If the replaced order is unknown, it gets a tombstone, so that a Reserve that arrives late holds
+ * nothing. An order with sold units cannot be replaced, because it was paid for.
  *
- * From ledger version 4 on the replaced order names its successor, and cannot be reacquired.
+ * From ledger version 4 on, the replaced order names its successor, and cannot be reacquired.
  */
 #include <assert.h>
 
@@ -37,7 +37,8 @@ enum ledger_verdict ledger_check_replaced(const struct order_context *context)
     return LEDGER_OK;
 }
 
-/* A closed order needs one too: otherwise a late payment could reacquire it. */
+/* Returns true if the replaced order's `replaced_by` must still be set. This also applies to a
+ * closed order, which a late payment could otherwise reacquire. */
 static bool needs_successor(const struct order_context *context)
 {
     return ledger_has(context->ledger, FEATURE_FINAL_ORDERS) &&

@@ -1,14 +1,14 @@
 /*
  * reserve.c - Reserve: holds the lines of an order, all or nothing.
  *
- * An order keeps the request that created it. A retry of that request is OK and replayed, whatever
- * has become of the order. For any other request OK means that the order has exactly these units,
- * and holds them for at least the ttl. ADD_LINES adds the lines that the order lacks, and SET_LINES
- * edits it (set_lines.c). The order does not identify such a request, so its result is kept under
- * its request id.
+ * An order stores the request that created it. A retry of that request is OK and replayed, in any
+ * state of the order. For any other request, OK means that the order has exactly these units, and
+ * holds them for at least the ttl. ADD_LINES adds the lines that the order lacks, and SET_LINES
+ * edits the order (set_lines.c). The order does not store these later requests, so their results
+ * are stored under their request ids.
  *
- * With `allow_backorder`, missing units may be promised instead (backorder.c). Without it, promised
- * units never count. A refusal leaves the order as it was, and does not use up its id.
+ * With `allow_backorder`, missing units may be backordered (backorder.c). Without it, backordered
+ * units do not satisfy a line. A refusal leaves the order unchanged, and does not use up its id.
  */
 #include <assert.h>
 
@@ -26,7 +26,8 @@ static bool edits(const struct order_context *reserve)
     return reserve->order->found && reserve->command->mode == LEDGER_RESERVE_SET_LINES;
 }
 
-/* Unless the command edits the order, leaves only the lines to add in the context. */
+/* Checks a Reserve for an existing order. Unless the mode is SET_LINES, reduces the context's lines
+ * to those that must be added. */
 static enum ledger_verdict check_existing(struct order_context *reserve)
 {
     struct ledger *ledger = reserve->ledger;

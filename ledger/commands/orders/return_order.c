@@ -1,15 +1,18 @@
 /*
- * return_order.c - ReturnOrder: what was sold comes back.
+ * return_order.c - ReturnOrder: puts sold units back on hand.
  *
- * The happy path: the units (all that were deducted and have not come back, or those of the lines)
- * go back to on_hand, and stand as returned in their lines. Nothing else of the order changes: what
- * is closed stays closed. The units may go to another warehouse, or be marked or discarded on
- * arrival (condition.h). With `hold_again`, for a shipment that failed, the same units are held at
- * once for a new order of that id, for the default time, so that nobody else gets them.
+ * The command returns the listed units or, without lines, all units that were sold and not yet
+ * returned. The order's lines count them as returned, and a closed order stays closed. The units
+ * may go to another warehouse, or be marked or discarded on arrival (condition.h).
  *
- * Refusals, in this order: the order is not known; nothing of it can come back; a line returns more
- * than was sold and has not come back, or a stock would overflow; `hold_again` names an order that
- * is known.
+ * `hold_again` is for failed shipments. It names a new order that immediately holds the returned
+ * units for the default TTL, so that no other order can take them.
+ *
+ * Refusals, in order of precedence:
+ * - The order is unknown.
+ * - The order has no units to return.
+ * - A line exceeds the returnable units, or a stock level would overflow.
+ * - The order in `hold_again` already exists.
  */
 #include "commands/orders/return_order.h"
 

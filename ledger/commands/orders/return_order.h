@@ -6,9 +6,9 @@
 
 #include "commands/orders/order.h"
 
-/* Selects the units to return. Lines that cannot return get a reason. */
+/* Selects the units to return, and sets a refusal reason on each line that cannot be returned. */
 void ledger_judge_returns(struct order_context *context);
-/* Puts those units back on hand. The caller saves the order. */
+/* Puts the selected units back on hand. The caller saves the order. */
 void ledger_take_back(const struct order_context *context);
 
 #endif

@@ -1,13 +1,12 @@
 /*
- * set_lines.c - Reserve with SET_LINES: an order is edited. Afterwards it holds exactly the lines
- * that are named, or nothing has changed. Only what is open changes: units that were sold stay with
- * the order, and what was released or has expired before stays told. A line of which nothing is
- * left is dropped.
+ * set_lines.c - Reserve with SET_LINES, which edits an order. On success, the order's open units
+ * are exactly the listed lines. On refusal, nothing changes. Sold, released and expired units stay
+ * recorded in the order. A line with no units of any kind is dropped.
  *
- * Units that the order holds already are its own: it can't be refused for them. With
- * `allow_backorder` the same goes for those that it waits for, and more may be promised; without it
- * no more are promised (below ledger version 4, all units must then be there). Fewer units are
- * first of all fewer to wait for.
+ * An edit is never refused for units that the order already holds. With `allow_backorder`, the
+ * order also keeps its backorders and may add more. Without it, the order keeps its backorders but
+ * cannot add any. (Before ledger version 4, all units must then be in stock.) Reducing a quantity
+ * removes backordered units first.
  */
 #include <assert.h>
 
@@ -18,7 +17,7 @@
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
 
-/* By how many units a line of the order changes. */
+/* The changes to a line's held and backordered units. */
 struct line_edit {
     int64_t held;
     int64_t waiting;
@@ -31,7 +30,8 @@ static struct line_edit edit_of(const struct order_line *line, const struct summ
                               .waiting = wanted->backordered - line->backordered};
 }
 
-/* How many lines the order will have. A line that has closed units stays. */
+/* Returns the number of lines that the order will have after the edit. An unlisted line remains if
+ * it has sold, released or expired units. */
 static uint32_t count_lines(const struct order_context *context)
 {
     const struct order_record *order = &context->order->record;
@@ -45,7 +45,7 @@ static uint32_t count_lines(const struct order_context *context)
     return count;
 }
 
-/* Together with its closed units, a line must not exceed the largest quantity. */
+/* Refuses each line whose quantity, plus its closed units, would exceed LIMIT_QUANTITY. */
 static void judge_overflow(const struct order_context *context)
 {
     uint32_t at = 0;
