@@ -1,10 +1,10 @@
 /*
- * arrivals.c - when the units come that are on their way to a stock.
+ * arrivals.c - the expected arrival times of incoming units.
  *
- * A stock has a record for each time at which something is expected, and in it how many units that
- * is, whatever transfers bring them. So what is to come until Friday is read in one go, and nobody
- * looks through all transfers. Only they write here: shipment.c. The sum of a stock's records is
- * its `incoming`.
+ * A stock level has one record for each time at which units are expected. The record holds the
+ * total over all transfers. The units due by a given date can thus be read with one range scan,
+ * without reading any transfers. Only shipment.c changes these records. Their sum is the stock
+ * level's `incoming`.
  */
 #include <assert.h>
 

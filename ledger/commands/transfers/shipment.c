@@ -1,13 +1,13 @@
 /*
- * shipment.c - transfers that take time: ShipTransfer, ReceiveTransfer, CancelTransfer.
+ * shipment.c - transfers with a transit phase: ShipTransfer, ReceiveTransfer and CancelTransfer.
  *
  * Shipped units leave their source and count as `incoming` at the destination until they are
  * received, at once or in parts. A delivery from outside has no source. Cancelling returns the
  * units that are still in transit to their source, or writes them off as lost.
  *
- * From ledger version 4 on, a closed transfer is kept for order_retention under a key of its own.
- * Its id is free at once, and the next transfer that closes under that id replaces it. History rows
- * carry the id.
+ * From ledger version 4 on, a closed transfer is kept under a separate key for order_retention. Its
+ * id can be reused immediately, and the next transfer that closes with that id replaces the record.
+ * History rows carry the transfer id.
  */
 #include <assert.h>
 
@@ -49,7 +49,7 @@ static struct transfer_slot *load_transfer(struct ledger *ledger, struct bytes i
     return transfer;
 }
 
-/* Keeps a closed transfer in place of any earlier one with its id. */
+/* Stores a closed transfer, replacing any earlier one with the same id. */
 static void keep_closed(struct ledger *ledger, struct bytes id, struct transfer_record *transfer)
 {
     struct transfer_record earlier;
@@ -102,7 +102,7 @@ static void save_transfer(struct ledger *ledger, struct bytes id, struct transfe
     }
 }
 
-/* The lines are those of the command or, if it has none, everything in transit. */
+/* Builds the command's context. If the command has no lines, selects all units in transit. */
 static struct shipment begin(struct ledger *ledger, const struct ledger_command *command,
                              struct ledger_result *result)
 {
@@ -146,7 +146,8 @@ static void change_source(struct shipment *shipment, const struct summed_line *l
     }
 }
 
-/* The first incoming units create the stock level, which takes a history row. */
+/* Changes `incoming` at the destination. If the stock level does not exist, creates it and writes a
+ * history row. */
 static void change_incoming(struct shipment *shipment, struct bytes sku, int64_t incoming)
 {
     struct ledger *ledger = shipment->ledger;
@@ -218,7 +219,8 @@ void ledger_execute_ship_transfer(struct ledger *ledger, const struct ledger_com
 
 /* ---- ReceiveTransfer ---- */
 
-/* The transfer's line, or NULL. Both lists are sorted and are walked together. */
+/* Returns the transfer's line for the same stock level, or NULL. Both lists are sorted, and *at is
+ * the cursor in the transfer's lines. */
 static struct transfer_line *find_line(struct transfer_slot *transfer, uint32_t *at,
                                        const struct summed_line *line)
 {

@@ -1,6 +1,4 @@
-/*
- * transfer.h - what the transfer commands share.
- */
+/* transfer.h - functions that the transfer commands share. */
 #ifndef LEDGER_COMMANDS_TRANSFERS_TRANSFER_H
 #define LEDGER_COMMANDS_TRANSFERS_TRANSFER_H
 
