@@ -1,15 +1,15 @@
 /*
- * batch.c - an Execute that is atomic: each of its commands is OK, or none has changed anything,
- * and the first refusal is told. So a move between two warehouses, a swap or a bundle leaves no
- * half of it behind.
+ * batch.c - an atomic Execute. Either all commands of the batch succeed, or nothing changes and the
+ * first refusal is reported.
  *
- * The commands are executed one after the other, as if each were alone. Whatever they put or remove
- * is noted with what stood there before (store_access.c), and put back after a refusal. The batch
- * has one request id, for all: its record is kept whatever the verdict, and lies outside of what is
- * undone. So its commands keep no records of their own.
+ * The commands are executed in sequence, each as if it were alone. Every write and removal is
+ * recorded in an undo log (store_access.c), which is rolled back after a refusal. The batch has a
+ * single request id. Its request record is stored whatever the verdict, and is not rolled back. The
+ * individual commands store no request records.
  *
- * Results: one for each command. Of a batch that was refused as a whole (REQUEST_EXPIRED, ...) all
- * of them say so; else the command that was refused has its refusal, and the others BATCH_REFUSED.
+ * The caller receives one result for each command. If the batch is refused as a whole, for example
+ * with REQUEST_EXPIRED, all results have that verdict. If one command is refused, its result has
+ * the refusal, and the others have BATCH_REFUSED.
  */
 #include "commands/batch.h"
 
@@ -20,7 +20,7 @@
 #include "commands/command.h"
 #include "records/store_access.h"
 
-/* The commands' own words about time and identity are the batch's. */
+/* Gives a command the request id and request time of its batch. */
 static void join_batch(const struct ledger_command *batch, struct ledger_command *command)
 {
     assert(batch->kind == LEDGER_BATCH);
@@ -44,7 +44,8 @@ struct ledger_command ledger_judged_command(struct ledger *ledger,
     return judged;
 }
 
-/* What can't be cut has a bound of its own: beyond it the next command is refused. */
+/* Refuses the next command and returns true if the batch has reached its work limit. A batch needs
+ * its own limit because it cannot be split across entries. */
 static bool is_exhausted(const struct ledger *ledger, uint32_t touched_before,
                          struct ledger_result *result)
 {
@@ -93,7 +94,7 @@ void ledger_execute_batch(struct ledger *ledger, const struct ledger_command *co
     ledger_begin_undo(ledger);
     execute_all(ledger, command, result);
     if (result->verdict != LEDGER_OK) {
-        /* What else it shows is as it was in the midst of the batch, which is undone. */
+        /* Copy only the refusal. The other fields describe a state that is being rolled back. */
         const struct ledger_result *refused = &ledger->batch.items[ledger->batch.count - 1];
         result->words = refused->words;
         result->failed_lines = refused->failed_lines;
@@ -106,7 +107,7 @@ void ledger_execute_batch(struct ledger *ledger, const struct ledger_command *co
     ledger_forget_undo(ledger);
 }
 
-/* What the command at this place is answered. */
+/* Returns the result for the command at index `at`. */
 static struct ledger_result result_at(const struct ledger *ledger,
                                       const struct ledger_result *whole, uint32_t at)
 {

@@ -6,14 +6,15 @@
 
 #include "state.h"
 
-/* Gives the visitor a result for each of the batch's commands; returns how many. `whole` is the
- * batch's own. */
+/* Calls the visitor with a result for each command of the batch, and returns the number of
+ * commands. `whole` is the result of the batch itself. */
 uint32_t ledger_visit_batch(struct ledger *ledger, const struct ledger_command *command,
                             const struct ledger_result *whole, uint32_t position,
                             ledger_result_visit visit, void *context);
 
-/* The command that the result is about: of a batch the one that was refused, as it was executed.
- * Its lines stand where those of the entry's commands do. */
+/* Returns the command that the result refers to. For a batch in which a command was refused, this
+ * is the refused command, with the batch's request id and time. Its lines are decoded into
+ * ledger->command_lines. */
 struct ledger_command ledger_judged_command(struct ledger *ledger,
                                             const struct ledger_command *command,
                                             const struct ledger_result *result);

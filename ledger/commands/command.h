@@ -1,12 +1,13 @@
 /*
- * command.h - the frame of a command. ledger_execute_NAME builds a context on the stack and runs
- * two steps.
+ * command.h - the structure that all commands share. ledger_execute_NAME builds a context on the
+ * stack and runs two steps.
  *
- * `check` loads what it needs into the context and returns the verdict. It writes nothing, and
- * lists its refusals in order of precedence. A helper of it returns LEDGER_OK if it has no
- * objection.
+ * `check` loads the records that it needs into the context and returns the verdict. It writes
+ * nothing, and tests for refusals in order of precedence. Its helpers return LEDGER_OK if they find
+ * no reason to refuse.
  *
- * `apply` runs if ledger_should_apply. It cannot refuse, and asserts what `check` established.
+ * `apply` runs if ledger_should_apply returns true. It cannot refuse, and asserts the conditions
+ * that `check` established.
  *
  * Neither step handles storage errors, which are sticky (state.h).
  */

@@ -1,18 +1,20 @@
 /*
- * command_lines.h - a command's lines while it is executed: summed, with their stock levels, and
- * listed in a refusal. The memory is the ledger's, and the next command reuses it.
+ * command_lines.h - summing the lines of the current command, loading their stock levels, and
+ * listing the failed lines in a refusal. The ledger owns the memory, and reuses it for the next
+ * command.
  */
 #ifndef LEDGER_COMMANDS_COMMAND_LINES_H
 #define LEDGER_COMMANDS_COMMAND_LINES_H
 
 #include "state.h"
 
-/* The command's lines, summed and sorted. */
+/* Returns the command's lines, summed and sorted. */
 struct line_set *ledger_command_lines(struct ledger *ledger, const struct ledger_command *command);
 /* Sets the `stock` of each line. */
 void ledger_load_stocks(struct ledger *ledger, struct line_set *lines);
-/* LEDGER_OK if no line has a reason. Otherwise lists those that have one in the result, in the
- * order of the request, and returns the first reason; `lines` is then no longer sorted. */
+/* Returns LEDGER_OK if no line has a refusal reason. Otherwise lists the refused lines in the
+ * result, in request order, and returns the first line's reason. After a refusal, `lines` is no
+ * longer sorted by stock level. */
 enum ledger_verdict ledger_lines_verdict(struct ledger *ledger, struct line_set *lines,
                                          struct ledger_result *result);
 

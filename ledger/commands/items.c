@@ -44,7 +44,7 @@ static void item_record_encode(struct buffer *out, const struct item_record *ite
 
 /* ---- words ---- */
 
-/* Takes one UTF-8 character. Its bytes are in `encoded`. */
+/* Consumes one UTF-8 character and returns its code point. Sets `encoded` to its bytes. */
 static uint32_t take_character(struct bytes *text, struct bytes *encoded)
 {
     uint8_t first = text->data[0];
@@ -64,7 +64,7 @@ static bool within(uint32_t code, uint32_t first, uint32_t last)
     return code >= first && code <= last;
 }
 
-/* Spaces, punctuation and symbols. */
+/* Returns true for spaces, punctuation and symbols. */
 static bool is_separator(uint32_t code)
 {
     if (code < 0xc0) {
@@ -79,7 +79,7 @@ static bool stands_alone(uint32_t code)
     return within(code, 0x2e80, 0x9fff);
 }
 
-/* For Latin, Greek and Cyrillic letters. The result has the same length in UTF-8. */
+/* Converts a Latin, Greek or Cyrillic letter to lower case. Its length in UTF-8 does not change. */
 static uint32_t lowercase(uint32_t code)
 {
     if (within(code, 'A', 'Z') || within(code, 0xc0, 0xde) || within(code, 0x391, 0x3ab) ||

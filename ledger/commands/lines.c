@@ -1,6 +1,6 @@
 /*
- * lines.c - summing and sorting lines. O(n log n), and O(n) for lines that come sorted; ties are
- * broken by position, so that the result does not depend on the C library's sort.
+ * lines.c - summing and sorting lines. This takes O(n log n) time, or O(n) if the lines are already
+ * sorted. Ties are broken by position, so that the result does not depend on the C library's qsort.
  */
 #include "lines.h"
 
@@ -68,7 +68,8 @@ void line_set_add(struct line_set *set, struct bytes sku, uint32_t warehouse, in
     set->count++;
 }
 
-/* Neighbours of the same stock become one; the first keeps its place of appearance. */
+/* Merges adjacent items for the same stock level into the first of them. Returns false if a sum
+ * exceeds LIMIT_QUANTITY. */
 static bool sum_neighbours(struct line_set *set)
 {
     bool within = true;

@@ -1,9 +1,10 @@
 /*
- * lines.h - the lines of a command, summed: one item for each SKU and warehouse, sorted by SKU,
- * then warehouse. The form in which lines are compared, hashed, checked and stored.
+ * lines.h - the normalized form of a command's lines: one item for each stock level, with the
+ * quantities summed, sorted by SKU and then by warehouse. Lines are compared, hashed, checked and
+ * stored in this form.
  *
- * Ownership: items view the SKUs of the lines they were made from; the array belongs to the set and
- * is reused. Zero-initialise; free with line_set_free.
+ * The items borrow their SKUs from the original lines. The set owns the array and reuses it.
+ * Zero-initialize a set, and free it with line_set_free.
  */
 #ifndef LEDGER_LINES_H
 #define LEDGER_LINES_H
@@ -16,20 +17,20 @@ struct stock_slot;
 struct summed_line {
     struct bytes sku;
     uint32_t warehouse; /* never 0 */
-    uint32_t first;     /* where it first appeared among the lines */
+    uint32_t first;     /* index of its first occurrence in the command */
     int64_t quantity;
-    /* judged by whoever checks the lines: UNSPECIFIED is fine */
+    /* The refusal reason, set by the checks. UNSPECIFIED if the line is not refused. */
     enum ledger_verdict reason;
-    bool keeps_place; /* among those that wait, of an order that is replaced */
+    bool keeps_place; /* inherits the replaced order's position in the backorder queue */
     int64_t available;
-    int64_t backordered;      /* of the quantity: is not there, and may be promised */
-    int64_t confirmed;        /* of the quantity: stays confirmed until it is sold (deduct_now.c) */
-    struct stock_slot *stock; /* NULL until ledger_load_stocks */
+    int64_t backordered;         /* the part of `quantity` that is to be backordered */
+    int64_t confirmed;           /* the part that stays confirmed until it is sold (deduct_now.c) */
+    struct stock_slot *stock;    /* NULL until ledger_load_stocks */
     struct order_line *selected; /* set by ledger_select_units and ledger_merge_lines */
 };
 
-/* A command and a line in a log entry take at least this (entry_codec.c): how many an entry can
- * carry. */
+/* The minimum encoded sizes of a command and of a line (entry_codec.c). They bound the number of
+ * commands and lines in a log entry. */
 enum { LEDGER_COMMAND_LEAST_BYTES = 1 + 1 + 2 + 8 + 4 * 2 + 2 /* a RaiseVersion */ };
 enum { LEDGER_LINE_LEAST_BYTES = 2 + 4 + 8 };
 
@@ -39,32 +40,32 @@ struct line_set {
     uint32_t capacity;
 };
 
-/* Sums and sorts. False if a sum lies above LIMIT_QUANTITY; such items then stand at
- * LIMIT_QUANTITY + 1. Quantities must be at most LIMIT_QUANTITY. */
+/* Fills the set with the lines, summed and sorted. Returns false if a sum exceeds LIMIT_QUANTITY,
+ * and sets such a sum to LIMIT_QUANTITY + 1. Each input quantity must be at most LIMIT_QUANTITY. */
 bool line_set_sum(struct line_set *set, const struct ledger_line *lines, uint32_t count);
-/* An empty set with room for `count` items, to be filled in sorted order by the caller. */
+/* Empties the set and allocates space for `count` items. The caller adds them in sorted order. */
 void line_set_start(struct line_set *set, uint32_t count);
 void line_set_add(struct line_set *set, struct bytes sku, uint32_t warehouse, int64_t quantity);
-/* Returns the item of a sorted set, or NULL. */
+/* Returns the item for a stock level, or NULL if there is none. The set must be sorted. */
 struct summed_line *line_set_find(const struct line_set *set, struct stock_key level);
-/* Puts the items into order of first appearance, which is how refusals list them. */
+/* Sorts the items by first appearance in the command, the order in which refusals list them. */
 void line_set_sort_by_appearance(struct line_set *set);
 void line_set_free(struct line_set *set);
 
-/* Whether line `i` is the first of its SKU. The lines of a SKU are adjacent. */
+/* Returns true if line `i` is the first of its SKU. The lines of a SKU are adjacent. */
 static inline bool line_set_begins_sku(const struct line_set *set, uint32_t i)
 {
     return i == 0 || !bytes_equal(set->items[i].sku, set->items[i - 1].sku);
 }
 
-/* Refuses a line with OVERFLOW if it adds more than `room` units to a stock level. Returns the room
- * that is left. A line that was refused already takes none. */
+/* Refuses a line with OVERFLOW if its quantity exceeds `room`, the number of units that the stock
+ * level can still take. Returns the remaining capacity. A refused line uses none of it. */
 int64_t line_check_room(struct summed_line *line, int64_t room);
 
-/* The order of stock: by SKU, then warehouse. <0, 0, >0. */
+/* Compares stock keys by SKU and then by warehouse. Returns <0, 0 or >0, like strcmp. */
 int stock_compare(struct stock_key a, struct stock_key b);
 
-/* An array that may grow to `need` items: the new address; *capacity follows. */
+/* Grows an array to hold at least `need` items. Updates *capacity and returns the new address. */
 void *array_grow(void *items, uint32_t *capacity, uint32_t need, size_t item_bytes);
 
 #endif

@@ -1,35 +1,38 @@
 /*
- * repetition.c - telling a repetition by its request id, and keeping an answer final.
+ * repetition.c - detecting retries by their request id, and making verdicts final.
  *
- * Two kinds of command come here. Those that only their request id tells from their repetition: the
- * id is not known, the command is judged, and its verdict - a refusal too - is kept with a hash of
- * what was asked. And those that their order tells: what was granted stands in the order, so that a
- * repetition finds it there, and mostly nothing is kept. But a refusal leaves nothing in the order:
- * when one attempt of a request is refused, another one, sent earlier and held up on its way, would
- * be judged as new, and perhaps be granted, when its caller has long been told otherwise. Who sends
- * an attempt after another one says so (`resent`), and then a refusal is kept under the request's
- * id as above. The first attempt's refusal need not be: it is told only if there was no other.
+ * Some commands can be deduplicated only by their request id. If the id is unknown, the command is
+ * executed, and its verdict is stored with a hash of its fields. Refusals are stored too.
  *
- * The same id with the same fields gets the kept verdict again; with other fields
- * IDEMPOTENCY_MISMATCH. Fields are hashed decoded and normalised, so that a repetition may come
- * over another face of the API; who asked and remarks don't count. From ledger version 4 on, other
- * fields are a new request if both senders are authenticated and are different users
+ * Other commands are idempotent by order id. A retry finds the effect of a successful attempt in
+ * the order, so usually no request record is needed. A refusal, however, leaves no trace in the
+ * order. An earlier attempt that was delayed on the network could then succeed after the client has
+ * received the refusal. To prevent this, clients set `resent` on retries, and the refusal of a
+ * resent request is stored. The refusal of a first attempt need not be stored, because the client
+ * reports it only if it sent no other attempt.
+ *
+ * A request with a known id and the same fields gets the stored verdict. With different fields it
+ * gets IDEMPOTENCY_MISMATCH. Fields are decoded and normalized before they are hashed, so a retry
+ * may use another protocol. The actor and the remark are not hashed. From ledger version 4 on,
+ * different fields make a new request if the two senders are different authenticated users
  * (shared_ids.h).
  *
- * Invariant: of the attempts of one request none changes anything after the first one whose
- * refusal was told. Either that one was resent, and its refusal is kept; or it was the only one
- * until it was answered.
+ * Invariant: once a refusal has been reported to the caller, no attempt of that request changes
+ * anything. Either the refused attempt was resent and its refusal is stored, or it was the only
+ * attempt.
  *
- * Why it is exactly once: a record lives for the retention (a setting: settings.c tells what holds
- * when it changes) from the ledger time at which the
- * request was judged, and a request is judged as new only while requested_at - margin <= ledger
- * time <= requested_at + retention - margin (a command that is told by its order: may change
- * something only then). So the first try was judged at requested_at - margin or later, and whenever
- * a repetition (which keeps its requested_at) would be judged as new, the record of the first try,
- * if there was one, is still there. That is what the margin ahead is for. What is refused because
- * its requested_at lies further ahead than that is kept too where it was resent, for the same
- * retention: not for ever, since it may lie ahead of that as well. ledger_time.h extends this to
- * wrong clocks.
+ * Execution is exactly-once for the following reason. A record is kept for the request retention,
+ * counted from the ledger time of execution (settings.c covers changes of that setting). A request
+ * is executed as new, or allowed to change an order, only while
+ *
+ *     requested_at - margin <= ledger time <= requested_at + retention - margin
+ *
+ * The first attempt therefore ran no earlier than requested_at - margin, and its record lasts at
+ * least until the end of this window. A retry has the same requested_at, so within the window it
+ * always finds the record. ledger_time.h extends the argument to incorrect clocks.
+ *
+ * If a resent request is refused because requested_at is too far in the future, that refusal is
+ * stored too. It is kept only for the usual retention, even though requested_at may be later still.
  */
 #include "commands/repetition.h"
 
@@ -105,15 +108,16 @@ bool ledger_order_request_may_act(const struct ledger *ledger, const struct ledg
     return command->request_id.len == 0 || ledger_request_is_timely(ledger, command);
 }
 
-/* What stands in every hash, set or not, as ledger version 1 wrote it. */
+/* The fields that every hash includes, even if they are unset, as in ledger version 1. */
 static const ledger_field_set HASHED_ALWAYS =
     LEDGER_FIELD_SET(sku) | LEDGER_FIELD_SET(warehouse) | LEDGER_FIELD_SET(on_hand) |
     LEDGER_FIELD_SET(change) | LEDGER_FIELD_SET(expected_version) | LEDGER_FIELD_SET(order_id) |
     LEDGER_FIELD_SET(final) | LEDGER_FIELD_SET(reacquire) | LEDGER_FIELD_SET(mode) |
     LEDGER_FIELD_SET(lines);
 
-/* Where there are sources to choose from, a line without a warehouse is another wish than one that
- * names the first. Each SKU's units are weighed, so that their order does not count. */
+/* Writes a checksum of the lines that name no warehouse. If a command has sources, such a line
+ * differs from one that names warehouse 1, although both normalize to the same line. The checksum
+ * is a sum of quantities weighted by SKU, so it does not depend on the order of the lines. */
 static void write_unplaced(struct buffer *fields, const struct ledger_command *command)
 {
     uint64_t units = 0;
@@ -126,9 +130,10 @@ static void write_unplaced(struct buffer *fields, const struct ledger_command *c
     write_u64(fields, units);
 }
 
-/* The hash of the decoded, normalised fields that count; those of later versions count where they
- * are set, so that a request of version 1 has the hash that it had. (It left the ttl out: a longer
- * one was the same request.) `lines` are the command's. Uses ledger->value. */
+/* Returns the hash of the normalized fields that identify a request. Fields added after ledger
+ * version 1 are included only if they are set, so the hashes of version 1 requests stay valid.
+ * Version 1 did not hash the ttl. `lines` must be the command's summed lines. Overwrites
+ * ledger->value. */
 static struct hash128 summed_fields(struct ledger *ledger, const struct ledger_command *command,
                                     const struct line_set *lines)
 {
@@ -158,7 +163,7 @@ static struct hash128 summed_fields(struct ledger *ledger, const struct ledger_c
     return hash128_of(buffer_bytes(fields));
 }
 
-/* Of all that a batch asks, in its order. */
+/* Returns a hash of the fields of all commands in a batch. It depends on their order. */
 static struct hash128 batch_fields(struct ledger *ledger, const struct ledger_command *batch)
 {
     struct ledger_entry_reader reader = ledger_batch_open(&batch->commands);
@@ -190,7 +195,7 @@ struct order_request ledger_order_request(const struct order_context *context)
 {
     struct ledger *ledger = context->ledger;
     const struct ledger_command *command = ledger_as_sent(ledger, context->command);
-    /* A batch has its own record, and may hold more than one command for an order. */
+    /* A batch has its own request record, and may contain several commands for one order. */
     if (command->request_id.len == 0 || !ledger_has(ledger, FEATURE_ORDER_REQUESTS) ||
         ledger->undo.is_open) {
         return (struct order_request){0};
@@ -237,7 +242,8 @@ static void repeat_result(struct ledger *ledger, const struct request_record *re
     }
     if (record->verdict == LEDGER_REQUEST_EXPIRED) {
         if (ledger->state.request_floor.before_ms !=
-            0) { /* when was it judged? by which retention? */
+            /* The time and the retention that applied to the refusal are unknown. */
+            0) {
             result->words = "the request was too old for duplicate detection, or ahead of ledger "
                             "time; check that requested_at is in UTC";
             return;
@@ -253,8 +259,9 @@ static uint64_t owner_of(const struct ledger_command *command)
     return command->authenticated ? shared_id_owner(command->actor) : 0;
 }
 
-/* Loads the request that the command repeats. If there is none, loads one that forbids the command
- * to use its id. */
+/* Loads the record of the request that the command retries or, failing that, of a conflicting
+ * request with the same id. Returns false if there is neither. Sets ledger->is_id_taken if the id's
+ * first request is a different command of another user. */
 static bool load_request(struct ledger *ledger, const struct ledger_command *command,
                          struct request_record *record)
 {
@@ -288,7 +295,8 @@ bool ledger_repeat_request(struct ledger *ledger, const struct ledger_command *c
 {
     struct request_record record;
     struct import_record import = {0};
-    /* The count and the import first: the answer views what was read last. */
+    /* Load the import and the count first. The result points into the request record, which is
+     * valid only until the next read. */
     if (command->import_id.len != 0) {
         import = ledger_import_of(ledger, command);
     }
@@ -304,7 +312,7 @@ bool ledger_repeat_request(struct ledger *ledger, const struct ledger_command *c
     }
     repeat_result(ledger, &record, command, result);
     if (ledger_is_on_count(command->kind)) {
-        ledger_show_count(ledger_load_count(ledger, command->count_id), result); /* as it is now */
+        ledger_show_count(ledger_load_count(ledger, command->count_id), result); /* current state */
     }
     import_update_replay(&import, command, result);
     bool shows_hold = command->kind == LEDGER_RESERVE || command->kind == LEDGER_DEDUCT_NOW ||
@@ -312,7 +320,7 @@ bool ledger_repeat_request(struct ledger *ledger, const struct ledger_command *c
     if (shows_hold && record.verdict == LEDGER_OK) {
         const struct order_context context = ledger_order_context(ledger, command, result);
         if (context.order->found) {
-            ledger_show_hold(&context); /* as it is now */
+            ledger_show_hold(&context); /* current state */
         }
     }
     return true;
@@ -322,7 +330,7 @@ bool ledger_request_is_kept(const struct ledger *ledger, const struct ledger_com
                             const struct ledger_result *result)
 {
     if (result->verdict == LEDGER_IDEMPOTENCY_MISMATCH) {
-        return false; /* the id is another request's, which its order tells */
+        return false; /* the id belongs to the request that created the order */
     }
     if ((command->resent && result->verdict != LEDGER_OK) ||
         ledger_refusal_is_told(ledger, command, result)) {
@@ -332,19 +340,21 @@ bool ledger_request_is_kept(const struct ledger *ledger, const struct ledger_com
         return true;
     }
     if (ledger_is_feed_row(command) && result->verdict == LEDGER_OK && result->correction == 0) {
-        return false; /* most rows of a feed; the import's own record recognizes a retry */
+        /* This covers most rows of a feed. The import's record detects their retries. */
+        return false;
     }
     if (PLANTED(LATE_ATTEMPT_COUNTS) && command->order_id.len != 0) {
         return false;
     }
-    /* What is too old leaves nothing; but a batch that was judged may have a command that is. */
+    /* REQUEST_EXPIRED is not stored, unless it is the verdict on one command within a batch. */
     return ledger_command_needs_request_id(command) &&
            (result->verdict != LEDGER_REQUEST_EXPIRED || result->refused != 0);
 }
 
-/* A Deduct of a whole order names no lines, and as many may fail as the order has: a few bytes in
- * the log must not make a record that is hundreds of times as long (due.c). A PostCount that is
- * granted tells of lines that were submitted, and posted by it: each of them was in the log. */
+/* Returns how many failed lines to store in the request record. The record must stay proportional
+ * to the command's size in the log (due.c). A Deduct of a whole order lists no lines, but all lines
+ * of the order can fail, so only one is stored. A successful PostCount may store more, because each
+ * line that it reports was in the log when it was submitted. */
 static uint32_t kept_line_count(struct ledger *ledger, const struct ledger_command *command,
                                 const struct ledger_result *result)
 {
@@ -357,7 +367,7 @@ static uint32_t kept_line_count(struct ledger *ledger, const struct ledger_comma
 void ledger_keep_request(struct ledger *ledger, const struct ledger_command *command,
                          const struct ledger_result *result)
 {
-    /* What waits for a second person has an answer in the end, and that is remembered, too. */
+    /* Keep the record of a pending adjustment longer, so that retries can get its final verdict. */
     int64_t waits_ms = result->verdict == LEDGER_AWAITS_APPROVAL ? LEDGER_ADJUSTMENT_LIFE_MS : 0;
     struct request_record record = {
         .fields = request_fields(ledger, command),
@@ -366,7 +376,8 @@ void ledger_keep_request(struct ledger *ledger, const struct ledger_command *com
         .verdict = result->verdict,
         .order_state = result->order_state,
         .existed = result->existed,
-        .has_stock = result->has_stock && command->sku.len != 0, /* whose it is says the request */
+        /* The record omits the SKU, so a replay must be able to take it from the request. */
+        .has_stock = result->has_stock && command->sku.len != 0,
         .stock = result->stock,
         .failed_lines = result->failed_lines,
         .failed_line_count = kept_line_count(ledger, command, result),

@@ -1,6 +1,4 @@
-/*
- * repetition.h - recognizing retries by their request id, and keeping results for them.
- */
+/* repetition.h - recognizing retries by their request id, and storing results to replay to them. */
 #ifndef LEDGER_COMMANDS_REPETITION_H
 #define LEDGER_COMMANDS_REPETITION_H
 
@@ -8,26 +6,32 @@
 
 struct order_context;
 
-/* Whether the request is recent enough for a retry to be recognized. */
+/* Returns true if requested_at is unset or within the retry window, in which duplicates are
+ * detected. */
 bool ledger_request_is_timely(const struct ledger *ledger, const struct ledger_command *command);
-/* The same for a command whose request id is optional. */
+/* Like ledger_request_is_timely, but also returns true if the command has no request id. */
 bool ledger_order_request_may_act(const struct ledger *ledger,
                                   const struct ledger_command *command);
-/* Sets the message of a request that was too old, or too far ahead, at that ledger time. */
+/* Sets the result's message for a request that was too old, or too far in the future, at the ledger
+ * time `judged_ms`. */
 void ledger_explain_untimely(struct ledger *ledger, const struct ledger_command *command,
                              int64_t judged_ms, struct ledger_result *result);
 
-/* What an order keeps of the request that creates it; context->lines must be the command's. All 0
- * without a request id, in a batch, and at ledger version 1. */
+/* Returns the hashes that an order stores to recognize the request that created it. context->lines
+ * must be the command's lines. The hashes are 0 without a request id, in a batch, and at ledger
+ * version 1. */
 struct order_request ledger_order_request(const struct order_context *context);
-/* If the request has the id of the one that created the order, sets the result and returns true. */
+/* If the request has the same id as the one that created the order, sets the result to a replay or
+ * to IDEMPOTENCY_MISMATCH, and returns true. Returns false for a new request, including a different
+ * command that another authenticated user sends under that id. */
 bool ledger_answer_creator(const struct order_context *context, struct order_request request);
 
-/* If a result is kept under the request's id, sets the result and returns true. This function and
- * ledger_keep_request overwrite the lines of ledger_command_lines. */
+/* If a result is stored under the request's id, replays it or refuses the command with
+ * IDEMPOTENCY_MISMATCH, and returns true. This function and ledger_keep_request overwrite the set
+ * that ledger_command_lines returned. */
 bool ledger_repeat_request(struct ledger *ledger, const struct ledger_command *command,
                            struct ledger_result *result);
-/* Whether the result of a new request must be kept. */
+/* Returns true if the result of a new request must be stored for retries. */
 bool ledger_request_is_kept(const struct ledger *ledger, const struct ledger_command *command,
                             const struct ledger_result *result);
 void ledger_keep_request(struct ledger *ledger, const struct ledger_command *command,

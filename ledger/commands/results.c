@@ -1,6 +1,6 @@
 /*
- * results.c - four arrays that grow. They move while they do, so a result points into them only
- * when all are there (results_settle).
+ * results.c - collects copies of command results in four growable arrays. The arrays can move when
+ * they grow, so the pointers in the results are valid only after results_settle.
  */
 #include "ledger/results.h"
 
@@ -9,7 +9,8 @@
 
 #include "base/limits.h"
 
-/* Memory that one huge entry has taken is given back. */
+/* results_clear frees the arrays if one has more items than this, so that a very large entry does
+ * not keep its memory allocated. */
 #define KEPT_RESULTS 4096
 
 void results_free(struct results *results)
@@ -44,14 +45,15 @@ static void *grow(void *items, size_t *capacity, size_t count, size_t item_bytes
     return memory_realloc(items, *capacity * item_bytes);
 }
 
-/* An entry of ledger version 1 may refuse any number of lines: then the first of each command. */
+/* Returns how many failed lines of a result to copy. At ledger version 1 an entry can have any
+ * number of them. Beyond LIMIT_ENTRY_FAILED_LINES, only the first of each command is kept. */
 static uint32_t lines_to_keep(const struct results *results, const struct ledger_result *result)
 {
     bool is_full = results->line_count + result->failed_line_count > LIMIT_ENTRY_FAILED_LINES;
     return is_full && result->failed_line_count > 0 ? 1 : result->failed_line_count;
 }
 
-/* Those that are placed, or that are waited for. */
+/* Appends copies of a result's placed or backordered lines. */
 static void add_order_lines(struct results *results, const struct ledger_line *lines,
                             uint32_t line_count)
 {
@@ -92,7 +94,8 @@ void results_add(void *context, uint32_t position, const struct ledger_result *r
     }
 }
 
-/* So many of them, from there on; returns where the next ones begin. */
+/* Points the SKUs of `count` lines at their copies in *text, and advances *text. Returns the line
+ * after the last one. */
 static struct ledger_line *settle_order_lines(struct ledger_line *line, uint32_t count,
                                               const uint8_t **text)
 {

@@ -1,6 +1,4 @@
-/*
- * shared_ids.c - the keys and aliases of further requests under one id. See the header.
- */
+/* shared_ids.c - the keys and aliases of secondary requests. See shared_ids.h. */
 #include "shared_ids.h"
 
 #include <inttypes.h>
@@ -84,7 +82,7 @@ bool shared_id_find_adjustment(struct ledger_store store, uint64_t number,
     struct request_record request;
     struct failed_lines room = {0};
     struct bytes value;
-    struct error unreadable; /* the caller then finds a request that does not fit, and says so */
+    struct error unreadable; /* ignored: the caller detects and reports the mismatch */
     shared_id_result_key(key, adjustment->request_id, shared_id_owner(adjustment->actor));
     enum store_result result =
         store.ops->get(store.store, LEDGER_KIND_REQUEST, ledger_key_bytes(key), &value, error);
@@ -142,7 +140,7 @@ bool ledger_load_shared_request(struct ledger *ledger, struct bytes request_id,
     return found;
 }
 
-/* An alias holds only what never changes in its result. */
+/* Encodes the alias of a result. It contains only the fields of the result that never change. */
 static struct bytes encode_alias(struct ledger *ledger, const struct request_record *result)
 {
     const struct request_record alias = {.fields = result->fields,
