@@ -2,13 +2,16 @@
  * adjustments.c - pending adjustments, ApproveAdjustment and RejectAdjustment.
  *
  * With the setting larger_adjustments_wait, a SetStock or AdjustStock above largest_adjustment is
- * stored and gets a number. When another person approves it, it is evaluated against the stock
- * level as it is then, and stays pending if it is refused. It is an observation or a movement of
- * the time when it was requested, and a later observation ends it (observation.h). One that was
- * requested before ledger version 4 applies its difference at the time of approval.
+ * stored as a numbered pending adjustment. When another person approves it, the command is
+ * evaluated against the current stock level. If that evaluation refuses it, it stays pending.
  *
- * A retry of the original request learns the outcome: its request record outlives the adjustment,
- * and is rewritten when the adjustment ends.
+ * An approved adjustment is an observation or a movement, dated at the time that it states or else
+ * at the time of the request. A later observation ends a pending adjustment (observation.h). An
+ * adjustment that was requested before ledger version 4 applies its difference at the time of
+ * approval.
+ *
+ * A retry of the original request returns the outcome, because the request record outlives the
+ * adjustment and is rewritten when the adjustment ends.
  */
 #include "commands/stock/adjustments.h"
 
@@ -26,10 +29,11 @@ static const char SUPERSEDED[] =
     "the stock level was set or counted after this adjustment was requested, so the "
     "adjustment has ended; request it again if it is still needed";
 
-/* ---- who is who ---- */
+/* ---- comparing actors ---- */
 
-/* Takes the first character of a UTF-8 name, in lowercase if it is Latin, Greek or Cyrillic. Longer
- * sequences are taken byte by byte. Locales are not used, because all nodes must agree. */
+/* Reads the next character of a UTF-8 name, and returns it in lowercase if it is Latin, Greek or
+ * Cyrillic. Characters longer than two bytes are read byte by byte. Locales are not used, because
+ * all nodes must agree. */
 static unsigned take_lowercase(struct reader *name)
 {
     unsigned c = read_u8(name);
@@ -78,7 +82,7 @@ bool ledger_is_same_person(const struct ledger *ledger, const struct ledger_comm
 
 struct totals_slot {
     bool found;
-    struct hash128 hash; /* if found */
+    struct hash128 hash; /* valid if `found` */
     struct adjustments_record record;
 };
 
@@ -216,13 +220,13 @@ void ledger_explain_adjustment(struct ledger *ledger, const struct request_recor
     }
 }
 
-/* ---- its end ---- */
+/* ---- ending a pending adjustment ---- */
 
-/* What retries of the original request are answered. */
+/* The result that is returned to retries of the original request. */
 struct outcome {
     enum ledger_verdict verdict;
-    const struct stock_record *stock;       /* if approved */
-    const struct ledger_command *rejection; /* if rejected */
+    const struct stock_record *stock;       /* NULL unless approved */
+    const struct ledger_command *rejection; /* NULL unless rejected */
 };
 
 static void answer_request(struct ledger *ledger, const struct adjustment_slot *slot,
@@ -253,7 +257,7 @@ static void answer_request(struct ledger *ledger, const struct adjustment_slot *
     ledger_put(ledger, &key, &before, buffer_bytes(encoded), NULL);
 }
 
-/* It is no longer pending, but its record is left. */
+/* Ends the adjustment's pending state and stores the outcome, but keeps the adjustment's record. */
 static void close_pending(struct ledger *ledger, const struct adjustment_slot *slot,
                           struct outcome outcome)
 {
@@ -292,7 +296,7 @@ static void conclude(struct ledger *ledger, struct adjustment_slot *slot, struct
 
 static bool note_number(void *context, struct bytes key, struct bytes value)
 {
-    uint64_t number = 0; /* no adjustment has this one */
+    uint64_t number = 0; /* adjustment numbers start at 1 */
     (void)value;
     (void)ledger_key_read_pending(key, &number);
     write_u64(context, number);
@@ -336,7 +340,7 @@ void ledger_supersede_pending(struct ledger *ledger, const struct stock_slot *le
             ledger_inconsistent(ledger, "pending adjustment %" PRIu64 " is missing", slot->number);
             break;
         }
-        /* Of two with the same time, the one that was requested later wins. */
+        /* If the times are equal, the command that was requested later wins. */
         bool is_older = adjustment_time_ms(record) < time_ms ||
                         (adjustment_time_ms(record) == time_ms &&
                          (command->adjustment == 0 || slot->number < command->adjustment));
@@ -387,7 +391,7 @@ struct approval {
     struct ledger_result *result;
     struct adjustment_slot *slot;
     struct ledger_command requested; /* the SetStock or AdjustStock to execute */
-    struct observation observation;  /* of a SetStock */
+    struct observation observation;  /* used only for a SetStock */
 };
 
 static const struct stock_slot *show_stock(struct approval *approval)
@@ -399,7 +403,8 @@ static const struct stock_slot *show_stock(struct approval *approval)
     return level;
 }
 
-/* Works out the difference that an approved SetStock makes by now. */
+/* Computes the difference that an approved SetStock makes, allowing for the corrections and late
+ * movements that were booked since it was requested. */
 static enum ledger_verdict check_set(struct approval *approval)
 {
     const struct adjustment_record *record = &approval->slot->record;
@@ -478,7 +483,7 @@ void ledger_execute_approve_adjustment(struct ledger *ledger, const struct ledge
         }
         return;
     }
-    /* The requested command has a check of its own. */
+    /* The requested command runs its own checks, and may still be refused. */
     if (approval.requested.kind == LEDGER_SET_STOCK) {
         ledger_set_stock(ledger, &approval.requested, &approval.observation, result);
     } else {

@@ -10,7 +10,8 @@
 #include "commands/command.h"
 #include "commands/stock/late_movement.h"
 
-/* Sellable units are what is left of on_hand, so they have no counter. */
+/* Adds units to the counter for `condition`. Sellable units have no counter, because they are the
+ * remainder of on_hand. */
 static void add_units(struct stock_quantities *change, enum ledger_condition condition,
                       int64_t units)
 {

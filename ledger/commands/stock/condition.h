@@ -7,15 +7,15 @@
 
 #include "commands/stock/posting.h"
 
-/* Where the command's units go, if `planned` is the default. */
+/* Returns the warehouse that receives the units: the command's destination, or else `planned`. */
 static inline uint32_t ledger_destination(const struct ledger_command *command, uint32_t planned)
 {
     return command->has_destination ? ledger_warehouse(command->destination) : planned;
 }
 
-/* As ledger_post, for a posting that adds to on_hand. Units that are not sellable are marked
- * in the same row, so they are never available. Discarded units arrive as damaged and are written
- * off in a second row. */
+/* Applies a posting that adds to on_hand, like ledger_post. Units that are not sellable are marked
+ * in the same history row, so they are never available. Discarded units arrive as damaged and are
+ * written off in a second row. */
 void ledger_post_arrival(struct ledger *ledger, struct posting arrival);
 
 #endif

@@ -75,7 +75,8 @@ struct imported_level_slot ledger_load_imported(struct ledger *ledger, int64_t t
     return slot;
 }
 
-/* Also creates the import's own record. An import that is being purged records nothing more. */
+/* Saves a level record, and creates the import's own record if necessary. Does nothing if the
+ * import is being purged. */
 static void save_imported(struct ledger *ledger, int64_t tag, const struct stock_slot *level,
                           const struct imported_level_slot *slot)
 {
@@ -140,8 +141,9 @@ struct import_record ledger_import_of(struct ledger *ledger, const struct ledger
     return import.record;
 }
 
-/* A feed every few minutes would pile up records of rows that changed nothing. The next, newer
- * observation by an import removes such a record. */
+/* Removes the level record of an earlier feed row that changed nothing, when a newer observation
+ * from another import arrives. Otherwise a feed that runs every few minutes would pile up such
+ * records. */
 static void forget_unchanged(struct ledger *ledger, const struct stock_slot *level,
                              const struct observation *observation)
 {

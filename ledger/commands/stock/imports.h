@@ -1,9 +1,11 @@
 /*
- * imports.h - what an import changed, so that UndoImport (undo_import.c) can take it back.
+ * imports.h - records the changes that an import makes, so that UndoImport (undo_import.c) can
+ * reverse them.
  *
- * An import has one record, and one for each stock level that it touched, both under its tag. They
- * are purged order_retention after its first command. A stock level carries the tag of the import
- * that last observed it or set a policy, until something else does.
+ * An import has one record of its own, and one "level record" for each stock level that it touched.
+ * All are keyed by the import's tag, a hash of its id. They are purged order_retention after the
+ * import's first command. A stock level carries the tag of the import that last observed it or set
+ * a policy, until another command observes it or sets that policy.
  */
 #ifndef LEDGER_COMMANDS_STOCK_IMPORTS_H
 #define LEDGER_COMMANDS_STOCK_IMPORTS_H
@@ -13,36 +15,39 @@
 struct import_slot {
     int64_t tag;
     bool found;
-    struct hash128 hash; /* if found */
+    struct hash128 hash; /* valid if `found` */
     struct import_record record;
-    struct ledger_key next; /* record.next views it */
+    struct ledger_key next; /* storage for record.next */
 };
 
 struct imported_level_slot {
     bool found;
-    struct hash128 hash; /* if found */
+    struct hash128 hash; /* valid if `found` */
     struct imported_level record;
 };
 
-/* A positive hash of the id; 0 for the empty id. */
+/* Returns the import's tag, a positive hash of the id. Returns 0 for the empty id. */
 int64_t import_tag(struct bytes import_id);
 
 void ledger_load_import(struct ledger *ledger, int64_t tag, struct import_slot *import);
 void ledger_save_import(struct ledger *ledger, struct import_slot *import);
-/* The level's slot must be loaded: a stock level that does not exist has no such record. */
+/* Loads the import's level record for a stock level. `level` must be loaded, because the lookup is
+ * skipped if the stock level does not exist. */
 struct imported_level_slot ledger_load_imported(struct ledger *ledger, int64_t tag,
                                                 const struct stock_slot *level);
-/* Appends the import's next level records to `records`, each as a key (bytes16) and a value
- * (bytes32). Returns their number. */
+/* Appends up to `count` level records to `records`, starting at the import's cursor (record.next).
+ * Each is written as a key (bytes16) and a value (bytes32). Returns the number appended. */
 uint32_t ledger_list_imported(struct ledger *ledger, const struct import_slot *import,
                               uint32_t count, struct buffer *records);
-/* Makes the level record with this key the import's next one. */
+/* Moves the import's cursor to the level record with this key. */
 void import_set_next(struct import_slot *import, struct bytes key);
 
-/* The state of the command's import, without `next`; all 0 if there is none. */
+/* Returns the record of the command's import, with `next` cleared. Returns a zeroed record if there
+ * is no import. */
 struct import_record ledger_import_of(struct ledger *ledger, const struct ledger_command *command);
-/* Call these before the command changes the stock level. `slot` is what the import has recorded of
- * it so far. The second one also updates its tags. */
+/* These two functions record a stock level's previous state for undo. Call them before the command
+ * changes the stock level. `slot` is the import's existing level record, if any.
+ * ledger_note_imported_policy also updates the stock level's policy tags. */
 void ledger_note_imported_stock(struct ledger *ledger, const struct ledger_command *command,
                                 const struct stock_slot *level,
                                 const struct observation *observation,
@@ -53,7 +58,8 @@ void ledger_note_imported_policy(struct ledger *ledger, const struct ledger_comm
 /* Updates a stored result for a retry of a command that has an import_id. */
 void import_update_replay(const struct import_record *import, const struct ledger_command *command,
                           struct ledger_result *result);
-/* Purges a part of an import. *bytes_left falls; below 0 the rest is left for the next entry. */
+/* Purges a batch of an import's records, and subtracts their size from *bytes_left. A negative
+ * *bytes_left means that records remain for the next log entry. */
 void ledger_purge_import(struct ledger *ledger, int64_t when_ms, struct bytes id,
                          int64_t *bytes_left);
 

@@ -7,12 +7,13 @@
 
 #include "commands/stock/adjustments.h"
 
-/* Whether the observation that on_hand is based on includes the command's movement. */
+/* Returns whether the command's movement is already included in the observation that on_hand is
+ * based on. */
 static bool is_included(const struct ledger *ledger, const struct ledger_command *command,
                         const struct stock_record *stock)
 {
     int64_t occurred_ms = command->occurred_at_ms;
-    /* An unchanged feed row does not supersede an approval. */
+    /* A feed row that made no correction does not supersede an approved adjustment. */
     int64_t basis_ms =
         command->approved_by.len != 0 ? stock_observed_ms(stock) : stock_basis_ms(stock);
     return occurred_ms != 0 && occurred_ms < ledger_now_ms(ledger) && occurred_ms <= basis_ms;
@@ -34,8 +35,8 @@ void ledger_excuse_observed(const struct ledger *ledger, const struct ledger_com
     }
 }
 
-/* Units that arrived before a shortfall was booked are the ones whose absence caused it. Takes them
- * off the shortfall, and returns their number. */
+/* Reduces the shortfall by units that arrived before the shortfall was recorded, because their late
+ * booking is what caused it. Returns the number of units subtracted. */
 static int64_t repay_shortfall(struct stock_observed *observed, int64_t occurred_ms, int64_t net)
 {
     if (net <= 0 || occurred_ms > observed->shortfall_ms) {
@@ -47,15 +48,16 @@ static int64_t repay_shortfall(struct stock_observed *observed, int64_t occurred
     return repaid;
 }
 
-/* Whether the movement precedes a feed row that is the basis of on_hand but made no correction. The
- * movement then shows that the row did differ from the ledger. */
+/* Returns whether the movement precedes a feed row that is the basis of on_hand but made no
+ * correction. Such a movement shows that the feed row did differ from the ledger. */
 static bool contradicts_feed(const struct stock_observed *observed, int64_t occurred_ms,
                              int64_t net)
 {
     return net != 0 && occurred_ms > observed->time_ms && occurred_ms <= observed->basis_ms;
 }
 
-/* Such a row either wins, and becomes a full observation, or stops being the basis. */
+/* Resolves a contradicted feed row. If feed_wins, the row becomes a full observation. Otherwise it
+ * stops being the basis of on_hand. */
 static void settle_feed(struct stock_observed *observed, bool feed_wins)
 {
     assert(observed->basis_ms > observed->time_ms);
@@ -78,7 +80,8 @@ static void post_offset(struct ledger *ledger, const struct posting *movement, i
     ledger_post(ledger, &correction);
 }
 
-/* The posting that adds units comes first, so that on_hand is never negative in between. */
+/* Posts a movement and its offsetting correction, if any. The posting that adds units comes first,
+ * so that on_hand is never negative in between. */
 static void post_with_offset(struct ledger *ledger, struct posting movement, int64_t offset)
 {
     int64_t room = LIMIT_QUANTITY - movement.stock->record.on_hand;
@@ -109,7 +112,7 @@ void ledger_post_late_movement(struct ledger *ledger, struct posting movement)
                                  : repay_shortfall(observed, movement.occurred_ms, net);
     bool feed_wins = false;
     if (contradicts_feed(observed, movement.occurred_ms, net)) {
-        feed_wins = command->approved_by.len == 0; /* an approval overrules the row */
+        feed_wins = command->approved_by.len == 0; /* an approval overrules the feed row */
         settle_feed(observed, feed_wins);
     }
     post_with_offset(ledger, movement, -already_booked);

@@ -1,15 +1,16 @@
 /*
  * late_movement.h - movements that are booked after they occurred.
  *
- * An observation that was made in between has already seen such a movement. The movement is booked
- * anyway, and a correction offsets it, so that on_hand does not change twice (observation.h).
+ * An observation that was made between the movement and its booking already includes the movement.
+ * The movement is booked anyway, and a correction offsets it, so that on_hand does not change twice
+ * (observation.h).
  */
 #ifndef LEDGER_COMMANDS_STOCK_LATE_MOVEMENT_H
 #define LEDGER_COMMANDS_STOCK_LATE_MOVEMENT_H
 
 #include "commands/stock/posting.h"
 
-/* Whether the movements of a command, which may be NULL, occurred before now. */
+/* Returns whether the command's movements occurred in the past. `command` may be NULL. */
 static inline bool ledger_is_backdated(const struct ledger *ledger,
                                        const struct ledger_command *command)
 {
@@ -22,14 +23,15 @@ static inline bool ledger_is_backdated(const struct ledger *ledger,
            (command->pending_since_ms != 0 || command->occurred_at_ms < ledger_now_ms(ledger));
 }
 
-/* Posts the movement with its date, together with its offset. Only ledger_post calls it. */
+/* Posts the movement with the time when it occurred, and an offsetting correction if one is needed.
+ * Only ledger_post calls this function. */
 void ledger_post_late_movement(struct ledger *ledger, struct posting movement);
 
-/* Whether the newest observation already reflects that so many units left at the command's
- * occurred_at. Then on_hand will not change, and the units need not be there. */
+/* Returns whether the newest observation already reflects the departure of `units` at the command's
+ * occurred_at. If so, on_hand will not change, and the units need not be in stock. */
 bool ledger_departure_is_observed(const struct ledger *ledger, const struct ledger_command *command,
                                   const struct stock_slot *stock, int64_t units);
-/* Withdraws the line's refusal for lack of stock if that is so. */
+/* Clears the line's INSUFFICIENT_STOCK refusal if ledger_departure_is_observed is true for it. */
 void ledger_excuse_observed(const struct ledger *ledger, const struct ledger_command *command,
                             struct summed_line *line);
 

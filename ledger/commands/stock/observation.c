@@ -55,7 +55,8 @@ void correction_fit_marks(struct posting *correction)
     assert(missing == 0);
 }
 
-/* What the stock level remembers after the observation. */
+/* Returns the stock level's new `observed` state. is_weak means that the observation is a feed row
+ * that made no correction. */
 static struct stock_observed remember(const struct ledger *ledger, const struct stock_record *stock,
                                       const struct observation *observation, bool is_weak)
 {
@@ -78,8 +79,10 @@ static struct stock_observed remember(const struct ledger *ledger, const struct 
     return observed;
 }
 
-/* Nothing can come before a plain observation of the present, and counted_ms or created_ms has its
- * time. So a stock level that gets no others keeps the shorter record. */
+/* Returns whether the observation is of the present and has no import, net_of, shortfall or
+ * approval. Such an observation needs no `observed` state: older observations are stale, and
+ * counted_ms or created_ms holds its time. A stock level with only plain observations therefore
+ * keeps the shorter record format. */
 static bool is_plain(const struct ledger *ledger, const struct observation *observation,
                      const struct posting *correction)
 {

@@ -1,9 +1,10 @@
 /*
- * observation.h - the rule for on_hand from ledger version 4 on: it is the newest observation plus
- * the movements that occurred after it, whatever the order of arrival.
+ * observation.h - the rule for on_hand from ledger version 4 on: on_hand is the newest observation
+ * plus the movements that occurred after it, in whatever order they are reported.
  *
- * SetStock, count lines and approvals all work out a difference (past.h), and book it here as a
- * correction. docs/internals/observations.md explains the design.
+ * SetStock, count lines and approvals each compute the difference between the observed and the
+ * expected quantity (past.h), and book it here as a correction. docs/internals/observations.md
+ * explains the design.
  */
 #ifndef LEDGER_COMMANDS_STOCK_OBSERVATION_H
 #define LEDGER_COMMANDS_STOCK_OBSERVATION_H
@@ -16,7 +17,7 @@ struct observation {
     int64_t net_of;
     int64_t difference; /* observed minus expected */
     bool is_feed;
-    int64_t import; /* its tag; 0: none */
+    int64_t import; /* the import's tag, or 0 if there is no import */
 };
 
 static inline int64_t smaller(int64_t a, int64_t b)
@@ -29,7 +30,8 @@ static inline int64_t larger(int64_t a, int64_t b)
     return a > b ? a : b;
 }
 
-/* Whether as_of or occurred_at is too far ahead to mean now. Then the result gets a message. */
+/* Returns whether as_of or occurred_at is too far in the future to be treated as now. If so, sets
+ * the result's message. */
 bool ledger_has_future_time(const struct ledger *ledger, const struct ledger_command *command,
                             struct ledger_result *result);
 
@@ -39,15 +41,16 @@ static inline int64_t command_net_of(const struct ledger_command *command)
            (command->net_of_unsellable ? NET_OF_UNSELLABLE : 0);
 }
 
-/* A time that a command gives, or now. */
+/* Returns time_ms, or the current ledger time if time_ms is 0 or in the future. */
 static inline int64_t ledger_time_or_now(const struct ledger *ledger, int64_t time_ms)
 {
     return time_ms != 0 && time_ms < ledger_now_ms(ledger) ? time_ms : ledger_now_ms(ledger);
 }
 
-/* Whether the stock level has a newer observation that supersedes this one. */
+/* Returns whether the stock level has a newer observation that supersedes this one. */
 bool observation_is_stale(const struct observation *observation, const struct stock_record *stock);
-/* The change of on_hand: the difference, unless the result would be negative. */
+/* Returns the change of on_hand: the observation's difference, limited so that on_hand does not
+ * become negative. */
 int64_t observation_correction(const struct observation *observation,
                                const struct stock_record *stock);
 bool observation_overflows(const struct observation *observation, const struct stock_record *stock);
@@ -56,7 +59,8 @@ bool observation_overflows(const struct observation *observation, const struct s
 void ledger_observe(struct ledger *ledger, const struct observation *observation,
                     struct posting correction);
 
-/* Completes a correction: if too few units remain, the marks shrink (base/quantities.h). */
+/* Extends a correction to reduce the marked units (damaged, inspection) if they would exceed
+ * on_hand. See base/quantities.h. */
 void correction_fit_marks(struct posting *correction);
 
 #endif

@@ -15,7 +15,8 @@ static const char TOO_OLD[] = "the movements since that time are unknown because
 static const char TOO_MANY[] = "too many backdated movements and corrections were booked since "
                                "that time; observe the stock level again";
 
-/* Most observations are recent, so so many rows are tried from the end before a binary search. */
+/* Most observations are recent, so the newest RECENT_ROWS rows are scanned before a binary search
+ * is used. A search is charged to the entry's work budget as SEARCH_LINES order lines. */
 enum { RECENT_ROWS = 16, SEARCH_LINES = 4 };
 
 static bool is_movement(const struct history_record *row)
@@ -81,8 +82,8 @@ struct row_search {
     struct ledger *ledger;
     int64_t time_ms;
     uint32_t rows_left;
-    struct row_link at;        /* index 0: there is none */
-    struct history_record row; /* only its numbers outlive the scan */
+    struct row_link at;        /* index is 0 if no row was found */
+    struct history_record row; /* its strings are invalid after the scan */
 };
 
 static bool take_later_row(void *context, struct bytes key, struct bytes value)

@@ -1,23 +1,25 @@
 /*
- * past.h - what a stock level was at a past time, by when movements occurred.
+ * past.h - computes the quantity of a stock level at a past time, according to when movements
+ * occurred rather than when they were booked.
  *
- * The history has what was booked by then. It differs from the truth only by dated rows
- * (history_record.occurred_ms) that were booked later: movements that had already occurred, and
- * corrections. Dated rows form a chain, so the cost does not grow with ordinary movements.
+ * The history shows what had been booked by that time. Two kinds of rows that were booked later
+ * must be added: movements that had already occurred, and corrections. Both are "dated rows", which
+ * have history_record.occurred_ms set. Each dated row links to the previous one, so summing them
+ * does not read the ordinary movements.
  */
 #ifndef LEDGER_COMMANDS_STOCK_PAST_H
 #define LEDGER_COMMANDS_STOCK_PAST_H
 
 #include "state.h"
 
-/* on_hand, or a change of it, as an observation with these NET_OF flags sees it. */
+/* Returns on_hand, or a change of it, less the units that the NET_OF flags exclude. */
 static inline int64_t net_quantity(int64_t net_of, struct stock_quantities quantities)
 {
     return quantities.on_hand - ((net_of & NET_OF_CONFIRMED) != 0 ? quantities.confirmed : 0) -
            ((net_of & NET_OF_UNSELLABLE) != 0 ? STOCK_UNSELLABLE(&quantities) : 0);
 }
 
-/* The position of the next history row. */
+/* Returns the position of the next history row to be written. */
 static inline struct row_link ledger_next_row(const struct ledger *ledger)
 {
     return (struct row_link){(int64_t)ledger->index, ledger->state.sub};
@@ -28,31 +30,32 @@ static inline bool row_is_before(struct row_link a, struct row_link b)
     return a.index < b.index || (a.index == b.index && a.sub < b.sub);
 }
 
-/* Which dated rows to sum. */
+/* Selects the dated rows to sum. All corrections at or after `from` are included. */
 struct dated_range {
     struct row_link from;
-    int64_t time_ms;     /* movements that occurred by this time; all corrections */
-    int64_t approved_ms; /* the same for approved adjustments; 0: time_ms */
-    int64_t until_ms;    /* for has_between */
+    int64_t time_ms;     /* movements are included if they occurred by this time */
+    int64_t approved_ms; /* replaces time_ms for approved adjustments, unless 0 */
+    int64_t until_ms;    /* end of the interval for dated_sums.has_between */
     int64_t net_of;
 };
 
 struct dated_sums {
-    int64_t net;       /* of the movements and corrections, as net_quantity */
-    int64_t movements; /* as net_quantity */
+    int64_t net;       /* net_quantity of the movements and corrections */
+    int64_t movements; /* net_quantity of the movements alone */
     struct stock_quantities corrections;
     bool has_between; /* a movement occurred after time_ms, and by until_ms */
 };
 
-/* The functions below return NULL, or a message that says why the ledger cannot know. */
+/* Sums the dated rows in `range`. Like the functions below, returns NULL on success, or a message
+ * that explains why the answer cannot be determined. */
 
 const char *ledger_sum_dated(struct ledger *ledger, const struct stock_slot *level,
                              struct dated_range range, struct dated_sums *sums);
-/* What an observation at that time should have found. It may be negative. */
+/* Computes the quantity that an observation at time_ms should have found. It may be negative. */
 const char *ledger_expected_at(struct ledger *ledger, const struct stock_slot *level,
                                int64_t time_ms, int64_t net_of, int64_t *expected);
-/* Whether a movement occurred after time_ms and by until_ms. Rows that were booked in the very
- * millisecond time_ms count from `from` on. */
+/* Sets *moved to whether a movement occurred after time_ms and by until_ms. Rows that were booked
+ * exactly at time_ms are included if they are at or after `from`. */
 const char *ledger_moved_between(struct ledger *ledger, const struct stock_slot *level,
                                  int64_t time_ms, struct row_link from, int64_t until_ms,
                                  bool *moved);

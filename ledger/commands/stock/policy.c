@@ -1,8 +1,9 @@
 /*
- * policy.c - SetPolicy and RetireSku. Neither moves units, so the version stays.
+ * policy.c - SetPolicy and RetireSku. Neither moves units, so the stock level's version does not
+ * change.
  *
  * SetPolicy keeps the values that it does not specify. A retired SKU is not sold or listed until
- * SetStock revives it; existing holds stay.
+ * SetStock revives it, but its existing holds remain.
  */
 #include <assert.h>
 

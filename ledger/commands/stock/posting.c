@@ -2,12 +2,13 @@
  * posting.c - see posting.h.
  *
  * Invariants:
- * - Each quantity is between 0 and LIMIT_QUANTITY, and the marks do not exceed on_hand.
+ * - Each quantity is between 0 and LIMIT_QUANTITY, and the marked units do not exceed on_hand.
  * - Each posting has one history row, and `version` grows exactly when on_hand changes.
- * - After a command's last posting to a stock level, its alerts match its quantities.
+ * - After a command's last posting to a stock level, the level's alerts match its quantities.
  *
- * A posting that would break the first one is reported as a storage error. Commands have checked
- * their postings, so it means that an order holds units that its stock level does not know of.
+ * A posting that would break the first invariant is reported as a storage error. Commands check
+ * their postings beforehand, so such a posting means that an order and its stock level disagree
+ * about the units held.
  */
 #include "commands/stock/posting.h"
 
@@ -22,8 +23,8 @@
 
 /* ---- history rows ---- */
 
-/* Fills in the row from the stock level as it is before the posting. The functions for rows are
- * inline, because an order pays for them with each of its lines. */
+/* Fills in the row from the stock level as it is before the posting. The row functions are inline,
+ * because they run for every line of every order. */
 static inline void begin_row(struct history_record *row, const struct ledger *ledger,
                              const struct posting *posting)
 {
@@ -46,7 +47,8 @@ static inline void begin_row(struct history_record *row, const struct ledger *le
     }
     if (command != NULL) {
         if (ledger_command_needs_request_id(command)) {
-            row->request_id = command->request_id; /* otherwise the order id identifies it */
+            row->request_id =
+                command->request_id; /* otherwise the order id identifies the command */
         }
         row->actor = command->actor;
         row->reason = command->reason;
@@ -57,8 +59,9 @@ static inline void begin_row(struct history_record *row, const struct ledger *le
     }
 }
 
-/* The slot has the new values. Only a command's last row of a stock level can cross zero, so units
- * that pass from one order to another are never reported as back in stock. */
+/* Completes the row after the stock level has been updated. Only a command's last row for a stock
+ * level can set crossed_zero, so units that pass from one order to another are never reported as
+ * back in stock. */
 static inline void finish_row(struct history_record *row, const struct posting *posting)
 {
     struct stock_slot *slot = posting->stock;

@@ -14,16 +14,18 @@ struct posting {
     struct stock_slot *stock;
     enum history_op op;
     struct stock_quantities change;
-    struct bytes document;                /* the id of the order, transfer or count, if any */
-    const struct ledger_command *command; /* who and why; NULL: the ledger itself */
-    /* When it occurred, which makes its row a dated one (past.h); 0: now. A movement leaves this 0,
-     * and gets the time that its command states. */
+    struct bytes document; /* the id of the order, transfer or count, if any */
+    /* Source of the actor and reason. NULL if the ledger makes the change by itself. */
+    const struct ledger_command *command;
+    /* The time when the change occurred, or 0 for now. A nonzero time makes the row a dated row
+     * (past.h). Callers leave this 0 for a movement, which takes its time from the command. */
     int64_t occurred_ms;
-    bool more_comes; /* the command posts to this stock level again, and alerts wait for that */
+    /* True if the command will post to this stock level again. Alerts wait for the last posting. */
+    bool more_comes;
 };
 
 enum posting_kind {
-    POSTING_HOLD,       /* changes who has a claim on units, and nothing on the shelf */
+    POSTING_HOLD,       /* changes claims on units, but not the physical stock */
     POSTING_MOVEMENT,   /* units arrive, leave or change their condition */
     POSTING_CORRECTION, /* brings the books in line with an observation */
 };
@@ -37,8 +39,8 @@ static inline enum posting_kind posting_kind(const struct posting *posting)
                                                                                   : POSTING_HOLD;
 }
 
-/* Whether the posting creates or destroys more units than the setting largest_adjustment allows.
- * Sales, returns and transfers only move units, so they never do. */
+/* Returns whether the posting creates or destroys more units than the setting largest_adjustment
+ * allows. Sales, returns and transfers only move units, so the limit does not apply to them. */
 bool ledger_exceeds_adjustment_limit(const struct ledger *ledger, const struct posting *posting);
 
 /* Applies a posting that the command has checked, and creates the stock level if necessary. */
@@ -46,21 +48,24 @@ void ledger_post(struct ledger *ledger, const struct posting *posting);
 
 /* ---- history rows that change no quantity ---- */
 
-/* Saves a stock level whose policies or `retired` differ from `before`, with its row and alerts. */
+/* Saves a stock level whose policies or `retired` flag differ from `before`, and writes its history
+ * row and alerts. */
 void ledger_record_edit(struct ledger *ledger, struct stock_slot *slot,
                         const struct stock_record *before, const struct ledger_command *command,
                         bool more_comes);
-/* Units of the command's transfer were lost. They were not on hand anywhere. */
+/* Records that units of the command's transfer were lost in transit. No quantity changes, because
+ * the units were not on hand in any warehouse. */
 void ledger_record_lost(struct ledger *ledger, struct stock_slot *slot, int64_t units,
                         const struct ledger_command *command);
-/* A line of the command's order was refused for lack of stock. */
+/* Records that a line of the command's order was refused for lack of stock. */
 void ledger_record_refusal(struct ledger *ledger, struct stock_slot *slot,
                            const struct ledger_command *command,
                            const struct ledger_failed_line *line);
-/* The command rejected a pending adjustment. A stock level that does not exist gets no row. */
+/* Records that the command rejected a pending adjustment. Writes no row if the stock level does not
+ * exist. */
 void ledger_record_rejection(struct ledger *ledger, const struct adjustment_record *adjustment,
                              const struct ledger_command *command);
-/* A warehouse was enabled or disabled. */
+/* Records that a warehouse was enabled or disabled. */
 void ledger_record_warehouse(struct ledger *ledger, uint32_t warehouse, bool enabled,
                              const struct ledger_command *command);
 

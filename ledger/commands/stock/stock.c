@@ -9,7 +9,7 @@
 #include "commands/orders/cover.h"
 #include "records/store_access.h"
 
-/* The slot is zeroed, except for its key. */
+/* Reads a stock level into `slot`, which must be zeroed except for its key. */
 static void read_stock(struct ledger *ledger, const struct ledger_key *key, struct stock_slot *slot)
 {
     struct bytes value;
@@ -33,7 +33,7 @@ struct stock_slot *ledger_load_stock(struct ledger *ledger, struct stock_key lev
     ledger_key_stock(&key, level);
     struct cache_entry entry = record_cache_entry(&ledger->cache, &key, sizeof(struct stock_slot));
     struct stock_slot *slot = entry.slot;
-    if (entry.is_new) { /* the key begins with the SKU */
+    if (entry.is_new) { /* the cache's copy of the key begins with the SKU */
         slot->key = (struct stock_key){bytes_of(ledger_key_bytes(entry.key).data, level.sku.len),
                                        level.warehouse};
         slot->record_key = entry.key;
@@ -115,7 +115,7 @@ void ledger_judge_free(struct summed_line *line, struct own_units own)
 void ledger_judge_hold(struct summed_line *line, struct own_units own)
 {
     if (line->quantity <= own.held) {
-        return; /* it has them, whatever the stock has become */
+        return; /* the order already holds these units, and can always keep them */
     }
     ledger_judge_free(line, own);
     if (line->stock->record.disabled && line->reason != LEDGER_SKU_NOT_FOUND) {

@@ -1,10 +1,12 @@
 /*
- * stock_commands.c - SetStock, an observation, and AdjustStock, a movement (observation.h).
+ * stock_commands.c - SetStock, which is an observation, and AdjustStock, which is a movement
+ * (observation.h).
  *
  * A stock level that does not exist has version 0. A change above the setting largest_adjustment is
- * refused early, but becomes a pending adjustment (adjustments.c) only if nothing else refuses it.
- * The result shows the stock level after a refusal too, so that a client sees what it conflicted
- * with.
+ * refused with LIMIT_EXCEEDED, even if stock is also insufficient. If approvals are enabled, the
+ * change instead becomes a pending adjustment (adjustments.c), provided that no other check refuses
+ * it. The result includes the stock level even after a refusal, so that the client can see the
+ * cause of the conflict.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -21,8 +23,8 @@ struct stock_command {
     const struct ledger_command *command;
     struct ledger_result *result;
     struct posting posting;              /* for a SetStock, the check fills in the amount */
-    struct observation observation;      /* of a SetStock */
-    struct imported_level_slot imported; /* of a SetStock that belongs to an import */
+    struct observation observation;      /* used only for a SetStock */
+    struct imported_level_slot imported; /* used only for a SetStock with an import_id */
 };
 
 static struct stock_command begin(struct ledger *ledger, const struct ledger_command *command,
@@ -49,7 +51,8 @@ static bool is_large(const struct stock_command *context)
            ledger_exceeds_adjustment_limit(context->ledger, &context->posting);
 }
 
-/* Combines the size limit with the verdict on the quantities. */
+/* Applies the setting largest_adjustment, and returns the final verdict. `quantities` is the
+ * verdict of the checks on the stock level's quantities. */
 static enum ledger_verdict check_size(struct stock_command *context, enum ledger_verdict quantities)
 {
     struct ledger *ledger = context->ledger;
@@ -78,8 +81,8 @@ static void finish(struct stock_command *context)
 
 /* ---- SetStock ---- */
 
-/* Whether the observation would leave fewer sellable units than orders hold. One that gives its
- * time is recorded anyway, as a count is. */
+/* Returns whether the SetStock must be refused because it would leave fewer sellable units than
+ * orders hold. A SetStock with `force` or as_of is recorded anyway, like a count. */
 static bool is_below_reserved(const struct stock_command *set)
 {
     const struct stock_record *stock = &set->posting.stock->record;

@@ -1,9 +1,9 @@
 /*
  * undo_import.c - UndoImport: withdraws an import's observations and policies.
  *
- * Each stock level becomes what it would be without them, with all movements since. One that was
- * observed again is left alone and listed in the result. A command handles a bounded number of
- * stock levels, and the import's record has the place to go on from.
+ * Each stock level becomes what it would be without the import, including all movements since. A
+ * stock level that was observed again is left alone and listed in the result. One command handles a
+ * bounded number of stock levels, and the import's record stores the cursor for the next command.
  */
 #include <assert.h>
 
@@ -11,7 +11,8 @@
 #include "commands/command_lines.h"
 #include "commands/stock/imports.h"
 
-/* Imports that were undone while a later one covered them are withdrawn together with that one. */
+/* If an import is undone after a later import has overwritten its values, those values are
+ * withdrawn when the later import is undone. This limits the length of such a chain. */
 enum { MAX_COVERED_IMPORTS = 16 };
 
 struct undo {
@@ -21,7 +22,8 @@ struct undo {
     struct import_slot import;
 };
 
-/* What an import recorded of the stock level, if it was undone and the record has this flag. */
+/* Loads the level record of the import with this tag. Returns true if that import was undone and
+ * the record has `flag`. */
 static bool load_undone(struct ledger *ledger, int64_t tag, struct stock_slot *level, int64_t flag,
                         struct imported_level *imported)
 {
@@ -54,8 +56,8 @@ static void restore_policies(struct undo *undo, struct stock_slot *level,
     }
 }
 
-/* Works out the correction, and restores what the stock level remembers. Changes nothing unless it
- * returns LEDGER_OK. */
+/* Computes the correction that withdraws the import's observation, and restores the stock level's
+ * `observed` state. Changes nothing unless it returns LEDGER_OK. */
 static enum ledger_verdict withdraw(struct undo *undo, struct imported_level imported,
                                     struct posting *correction)
 {
@@ -102,7 +104,7 @@ static enum ledger_verdict withdraw(struct undo *undo, struct imported_level imp
     return LEDGER_OK;
 }
 
-/* Policies and retirement have a history row each. */
+/* Writes one history row if the policies changed, and another if the SKU was retired again. */
 static void save_edits(struct undo *undo, struct stock_slot *level,
                        const struct stock_record *before, bool more_comes)
 {
@@ -147,7 +149,9 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
     restore_policies(undo, level, &imported);
     save_edits(undo, level, &before, corrects);
     if (correction.change.on_hand != 0) {
-        /* A count from before ledger version 4 would apply the same difference again. */
+        /* Make earlier counts stale. Otherwise a count that was opened before ledger version 4
+         * would apply the same difference again. */
+
         ledger_note_counted(ledger, level, true);
     }
     if (corrects) {
@@ -170,7 +174,7 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
 static void apply(struct undo *undo)
 {
     struct ledger *ledger = undo->ledger;
-    struct buffer *records = &ledger->due; /* the result's lines view it */
+    struct buffer *records = &ledger->due; /* the result's lines point into this buffer */
     uint32_t touched_before = ledger->touched;
     assert(undo->import.found && !undo->import.record.is_purging);
     buffer_clear(records);
