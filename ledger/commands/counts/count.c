@@ -1,10 +1,11 @@
 /*
- * count.c - OpenCount, CancelCount, and what all commands on a count share.
+ * count.c - OpenCount, CancelCount, and the code shared by all commands on a count.
  *
  * A count is opened for a warehouse or some of its SKUs. People submit counted quantities in any
- * number of parts (count_submit.c), and no stock level changes until they are posted
- * (count_post.c). A count has one record and one for each line, so a command costs only what it
- * names. It is purged a fixed time after it was opened, so a forgotten count ends too.
+ * number of parts (count_submit.c), and no stock level changes until the quantities are posted
+ * (count_post.c). Each line has a record of its own, so the cost of a command depends only on the
+ * lines that it names. A count is purged a fixed time after it was opened, even if it is still
+ * open.
  */
 #include "commands/counts/count.h"
 
@@ -62,7 +63,7 @@ struct count_line_slot *ledger_load_count_line(struct ledger *ledger,
     return slot;
 }
 
-/* `by` is 1 or -1. */
+/* Adds the line to the totals if `by` is 1, or subtracts it if `by` is UINT32_MAX (-1). */
 static void add_to_totals(struct count_totals *totals, const struct count_line *line, uint32_t by)
 {
     totals->lines += by;
@@ -194,7 +195,9 @@ void ledger_execute_cancel_count(struct ledger *ledger, const struct ledger_comm
 /* ---- purging ---- */
 
 struct purged_lines {
-    struct buffer *records; /* key, value, key, value; after them the first that is left */
+    /* Key and value of each line to purge. If `more` is set, the first remaining line follows
+     * them. */
+    struct buffer *records;
     uint32_t count;
     bool more;
 };
@@ -248,7 +251,7 @@ bool ledger_trim_count(struct ledger *ledger, struct count_slot *count, struct b
     if (!ledger_key_read_count_line(read_bytes16(&in), &record->lines_from)) {
         ledger_inconsistent(ledger, "invalid count line key");
     }
-    if (record->state == COUNT_OPEN) { /* what is left is no longer a whole count */
+    if (record->state == COUNT_OPEN) { /* a partly purged count must not be posted */
         record->state = COUNT_CANCELLED;
         record->closed_ms = ledger_now_ms(ledger);
     }

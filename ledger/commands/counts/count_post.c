@@ -1,12 +1,13 @@
 /*
  * count_post.c - PostCount: applies counted lines to the stock levels, all of them or none.
  *
- * Each line is an observation of the time when it was counted (observation.h), so sales and
+ * Each line is an observation at the time when it was counted (observation.h), so sales and
  * transfers can continue during a count. A count that was opened before ledger version 4 adds the
- * differences that it found on submission. Without lines, the command posts as many unposted lines
- * as one command may touch, and closes the count when none are left.
+ * differences that it found on submission. If the command names no lines, it posts up to
+ * LIMIT_LINES unposted lines, and closes the count when none are left.
  *
- * A count may leave less than orders hold. The result lists such stock levels as failed lines.
+ * A count may leave fewer units than orders hold. The result lists such stock levels as failed
+ * lines.
  */
 #include <assert.h>
 #include <stdio.h>
@@ -18,7 +19,7 @@
 #include "commands/stock/adjustments.h"
 #include "records/store_access.h"
 
-/* ---- which lines ---- */
+/* ---- selecting the lines ---- */
 
 struct unposted_lines {
     struct ledger *ledger;
@@ -52,7 +53,7 @@ static void load_unposted(struct count_command *post)
     ledger_key_count_line(&from, count, count->waiting_from);
     struct ledger_key to;
     ledger_key_count_end(&to, count);
-    ledger_touch(ledger, count->totals.lines); /* the scan may pass any number of other lines */
+    ledger_touch(ledger, count->totals.lines); /* the scan may visit every line of the count */
     ledger_scan(ledger, LEDGER_KIND_COUNT, ledger_key_bytes(&from), ledger_key_bytes(&to),
                 note_unposted, &found);
     struct reader skus = reader_of(record_cache_copy(&ledger->cache, buffer_bytes(found.skus)));
@@ -70,7 +71,7 @@ static bool is_stale(const struct count_record *count, const struct count_line *
                      const struct stock_record *stock)
 {
     bool was_corrected = line->version < stock->counted_version;
-    if (count->observes) { /* within one millisecond, the versions tell which came first */
+    if (count->observes) { /* if the times are equal, the versions decide the order */
         was_corrected = line->counted_ms < stock_observed_ms(stock) ||
                         (was_corrected && line->counted_ms == stock->counted_ms &&
                          line->counted_ms == stock_observed_ms(stock));
@@ -115,7 +116,8 @@ static struct observation observation_of(const struct count_command *post,
     return observation;
 }
 
-/* The amount is the whole difference, even if on_hand is too small for it. */
+/* Returns the posting for a line. Its amount is the full difference, even if that would make
+ * on_hand negative. */
 static struct posting correction_of(const struct count_command *post, struct stock_slot *level,
                                     const struct count_line *line)
 {
@@ -136,7 +138,8 @@ static bool needs_second_person(const struct count_command *post, struct stock_s
             ledger_is_same_person(post->ledger, post->command, line->actor));
 }
 
-/* Returns a message if the line is stale. */
+/* Checks one line, and sets its refusal reason if it cannot be posted. Returns a message if the
+ * line is stale, and NULL otherwise. */
 static const char *check_line(struct count_command *post, struct summed_line *line)
 {
     struct stock_slot *level = line->stock;
@@ -213,7 +216,7 @@ static void post_line(struct count_command *post, const struct summed_line *line
     }
     ledger_observe(ledger, &observation, correction_of(post, level, &posted));
     posted.is_posted = true;
-    if (post->count->record.observes) { /* so that its own correction does not make it stale */
+    if (post->count->record.observes) { /* the line's own correction must not make it stale */
         posted.version = level->record.version;
     }
     ledger_save_count_line(ledger, post->count, line->sku, slot, &posted);

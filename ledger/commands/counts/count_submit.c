@@ -2,11 +2,12 @@
  * count_submit.c - SubmitCount: records counted quantities.
  *
  * Sales and transfers continue during a count, so each line stores the quantity that was expected
- * when it was counted: at `counted_at`, or now. The history has that quantity.
+ * when it was counted: at `counted_at`, or now. That quantity comes from the history.
  *
- * A line that is submitted again replaces the first. With `add` it is another shelf of the same
- * SKU, and has the earlier of the two times. If units moved between those, nobody can know on which
- * shelf, and it is refused. Counts from before ledger version 4 follow legacy_count.c.
+ * Submitting a SKU again replaces its line. With `add`, the quantity is instead added to the line
+ * as another shelf of the same SKU, and the line takes the earlier of the two times. If units moved
+ * between the two times, the submission is refused, because it is unknown which shelf they were on.
+ * Counts opened before ledger version 4 follow legacy_count.c.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -17,16 +18,18 @@
 #include "commands/counts/count.h"
 
 struct submission {
-    struct count_command base; /* first: count_command_run passes it on */
+    struct count_command base; /* must be first: the callbacks cast it to struct submission */
     int64_t counted_ms;
-    uint64_t later_index;        /* for legacy_count.c */
-    uint32_t replaced;           /* lines, and */
-    struct bytes replaced_later; /* the first of them that had been counted later */
+    uint64_t later_index; /* for legacy_count.c */
+    uint32_t replaced;    /* number of lines replaced */
+    /* SKU of the first replaced line that was counted more recently than its replacement. */
+    struct bytes replaced_later;
 };
 
 /* ---- lines ---- */
 
-/* Merges the times of two shelves. Returns NULL, or why they cannot be added. */
+/* Merges the times of two shelves into `line`. Returns NULL, or a message that explains why their
+ * quantities cannot be added. */
 static const char *add_shelf(struct count_command *submit, const struct stock_slot *level,
                              struct count_line earlier, struct count_line *line)
 {
@@ -64,7 +67,8 @@ static const char *observe_line(struct count_command *submit, const struct stock
     return refusal;
 }
 
-/* Makes the line that replaces the stored one. Returns NULL, or why it is refused. */
+/* Builds the line that replaces the stored one. Returns NULL, or a message that explains the
+ * refusal. */
 static const char *make_line(struct submission *submit, uint32_t i, const struct count_line *stored,
                              struct count_line *line)
 {
@@ -88,7 +92,8 @@ static const char *make_line(struct submission *submit, uint32_t i, const struct
 
 /* ---- check ---- */
 
-/* People write down the minute, so the one in which the count was opened is accepted. */
+/* People record times to the minute, so counted_at may be up to a minute before the count was
+ * opened. */
 enum { MINUTE_MS = 60000 };
 
 static enum ledger_verdict check_time(struct submission *submit)
@@ -119,7 +124,8 @@ static enum ledger_verdict check_time(struct submission *submit)
     return LEDGER_COUNT_STALE;
 }
 
-/* Returns a message if the line is refused as stale. */
+/* Checks one line, and sets its refusal reason if necessary. Returns a message if the line is
+ * stale, and NULL otherwise. */
 static const char *check_line(struct submission *submit, uint32_t i)
 {
     struct count_command *base = &submit->base;
@@ -174,7 +180,7 @@ static void submit_line(struct submission *submit, uint32_t i)
     struct count_line_slot *slot = ledger_load_count_line(base->ledger, &base->count->record, sku);
     struct count_line line;
     assert(base->lines->items[i].reason == LEDGER_VERDICT_UNSPECIFIED);
-    (void)make_line(submit, i, &slot->record, &line); /* the check has accepted it */
+    (void)make_line(submit, i, &slot->record, &line); /* cannot fail: check_line accepted it */
     if (slot->record.is_counted && !base->command->add) {
         submit->replaced++;
         if (slot->record.counted_ms > line.counted_ms && submit->replaced_later.len == 0) {
@@ -184,7 +190,7 @@ static void submit_line(struct submission *submit, uint32_t i)
     ledger_save_count_line(base->ledger, base->count, sku, slot, &line);
 }
 
-/* Reports what the sender may not have intended. */
+/* Sets a message about effects that the client may not have intended, such as replaced lines. */
 static void explain(const struct submission *submit)
 {
     struct ledger *ledger = submit->base.ledger;

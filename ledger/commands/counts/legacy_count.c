@@ -1,9 +1,9 @@
 /*
  * legacy_count.c - SubmitCount for a count that was opened before ledger version 4.
  *
- * Its lines are not observations. A line expects the on_hand that was booked when it was counted,
- * and ignores movements that are booked late. A line with several shelves keeps the time of the
- * first.
+ * The lines of such a count are not observations. A line's expected quantity is the on_hand that
+ * was booked when it was counted, and ignores movements that are booked late. A line that adds up
+ * several shelves keeps the time of the first submission.
  */
 #include <assert.h>
 
@@ -24,10 +24,10 @@ static bool note_change(void *context, struct bytes sku, uint32_t warehouse,
     return false;
 }
 
-/* The cost of the search below, in lines. */
+/* The search below is charged to the entry's work budget as this many order lines. */
 enum { SEARCH_LINES = 50 };
 
-/* A binary search in the change feed, from where the count was opened. */
+/* Uses a binary search in the change feed, starting at the index where the count was opened. */
 uint64_t legacy_count_later_index(struct ledger *ledger, const struct count_record *count,
                                   int64_t counted_ms)
 {
@@ -92,7 +92,7 @@ void legacy_count_complete_line(const struct count_command *submit, const struct
         (submit->count->record.strict && line->expected != stock->on_hand)) {
         line->version = 0;
     }
-    if (earlier->is_posted) { /* on_hand already has the first part */
+    if (earlier->is_posted) { /* on_hand already includes the posted quantity */
         line->expected = earlier->counted;
     } else if (earlier->is_counted) {
         line->expected = earlier->expected;
