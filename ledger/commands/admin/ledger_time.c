@@ -10,7 +10,7 @@
 #include "commands/admin/users.h"
 #include "records/store_access.h"
 
-/* An older jump is not taken for the reason why ledger time is ahead. */
+/* Maximum age of a jump that can explain why ledger time is ahead of the clocks. */
 #define SUSPECT_JUMP_MS (7 * SETTING_DAY_MS)
 #define EARLIEST_MS     (NEVER_OBSERVED_MS + 1)
 
@@ -44,7 +44,7 @@ static void save_times(struct ledger *ledger)
     ledger_overwrite(ledger, ledger_key_meta(&key, LEDGER_META_TIME), buffer_bytes(value));
 }
 
-/* Retention time without delays, which never decreases. */
+/* Returns the retention time with the purge delays added back. This value never decreases. */
 static int64_t counted_ms(const struct ledger *ledger)
 {
     return ledger_retention_now_ms(ledger) + ledger->times.delayed_ms;
@@ -100,7 +100,7 @@ int64_t ledger_elapsed_ms(const struct ledger *ledger, int64_t since_ms)
     return elapsed_ms;
 }
 
-/* The earliest time since which no more than elapsed_ms has elapsed. */
+/* Returns the earliest time since which no more than elapsed_ms has elapsed. */
 static int64_t time_before(const struct ledger *ledger, int64_t elapsed_ms)
 {
     int64_t time_ms = ledger_now_ms(ledger) - elapsed_ms;
@@ -118,12 +118,13 @@ static bool is_younger_than(const struct ledger *ledger, int64_t age_ms)
 
 /* The times that ledger time skipped when it went wrong: [from_ms, end_ms). */
 struct time_gap {
-    int64_t from_ms; /* 0 if there is none */
+    int64_t from_ms; /* 0 if there is no gap */
     int64_t end_ms;
 };
 
-/* Explains why ledger time is lead_ms ahead: by the last jump that is large enough, or else by the
- * creation of a new ledger. */
+/* Returns the gap that explains why ledger time is lead_ms ahead of the clocks. The cause is the
+ * last recent jump that is large enough, or else a recently created ledger that started with a
+ * wrong clock. */
 static struct time_gap explain_lead(const struct ledger *ledger, int64_t lead_ms)
 {
     for (uint32_t i = ledger->times.jump_count; i-- > 0;) {
@@ -143,7 +144,8 @@ static struct time_gap explain_lead(const struct ledger *ledger, int64_t lead_ms
 
 /* ---- requests ---- */
 
-/* How far ledger time is ahead of the voters' clocks, if requests may go by them; otherwise 0. */
+/* Returns how far ledger time is ahead of the voters' clocks, if requests with timestamps from
+ * those clocks are accepted. Otherwise returns 0. */
 static int64_t accepted_lead_ms(const struct ledger *ledger)
 {
     int64_t accepted_ms = ledger->times.accepted_lead_ms;
@@ -151,7 +153,8 @@ static int64_t accepted_lead_ms(const struct ledger *ledger)
     return accepted_ms != 0 && lead_ms <= accepted_ms + LIMIT_CLOCK_STEP_MS ? lead_ms : 0;
 }
 
-/* A first attempt was executed at requested_at minus the margin, or later (repetition.c). */
+/* Returns the oldest requested_at for which no record can have been purged. A first attempt is
+ * executed no earlier than requested_at minus the margin (repetition.c). */
 static int64_t oldest_kept_request_ms(const struct ledger *ledger, int64_t life_ms)
 {
     return time_before(ledger, life_ms) + LEDGER_REQUEST_MARGIN_MS;
@@ -175,8 +178,8 @@ bool ledger_accepts_request_time(const struct ledger *ledger, int64_t requested_
             requested_at_ms <= latest_ms - accepted_lead_ms(ledger));
 }
 
-/* How far the request is ahead of the slower of ledger time and the accepted clocks. It stays valid
- * for that much longer. */
+/* Returns how far the request is ahead of ledger time or the accepted clocks, whichever is earlier.
+ * The request stays valid for that much longer. */
 static int64_t request_lead_ms(const struct ledger *ledger, const struct ledger_command *command)
 {
     int64_t lead_ms = accepted_lead_ms(ledger);
@@ -205,8 +208,8 @@ int64_t ledger_order_purge_ms(const struct ledger *ledger, int64_t created_ms)
            ledger->state.settings.order_retention;
 }
 
-/* Ledger time has turned out to be lead_ms ahead. Any request so far may have been as far ahead, so
- * all existing records are kept for that much longer. */
+/* Keeps all existing records for lead_ms longer. Called when ledger time turns out to be lead_ms
+ * ahead, because any earlier request may have been equally far ahead. */
 static void delay_purges(struct ledger *ledger, int64_t lead_ms)
 {
     struct time_record *times = &ledger->times;
@@ -221,8 +224,9 @@ static void refuse_requests_before(struct ledger *ledger, int64_t time_ms)
     ledger->times.oldest_request_ms = larger(ledger->times.oldest_request_ms, time_ms);
 }
 
-/* Clocks that are behind ledger time are accepted only while no request of their time can have been
- * purged. From then on, the records of such requests last as long as the requests are valid. */
+/* Stores the offset of the voters' clocks from ledger time. Clocks that are behind ledger time are
+ * accepted only if no request with their time can have been purged. Once they are accepted, the
+ * records of such requests are kept for as long as the requests are valid. */
 static void set_wall_offset(struct ledger *ledger, int64_t offset_ms, bool is_known)
 {
     ledger->wall_offset_ms = offset_ms;
@@ -253,8 +257,8 @@ static void set_wall_offset(struct ledger *ledger, int64_t offset_ms, bool is_kn
 
 /* ---- times in commands ---- */
 
-/* Converts a time that lies in the future of ledger time, but not of the clocks. A movement counts
- * as occurring now, so that no observation offsets it. */
+/* Converts a time that is ahead of ledger time, but not ahead of the voters' clocks. A movement is
+ * treated as occurring now, so that no observation offsets it. */
 static void convert_from_ahead(const struct ledger *ledger, int64_t *time_ms, bool is_movement)
 {
     int64_t ahead_ms = *time_ms - ledger_now_ms(ledger) - LIMIT_TIME_AHEAD_MS;
@@ -273,8 +277,9 @@ static void convert_from_behind(const struct ledger *ledger, int64_t *time_ms)
     }
 }
 
-/* requested_at shows whether the sender has the time of the voters' clocks or ledger time. Without
- * it, the clocks are assumed, unless they are behind and nothing explains why. */
+/* Returns whether the sender's clock, as shown by requested_at, agrees with the voters' clocks
+ * rather than with ledger time. Without requested_at, the result is true unless the voters' clocks
+ * are behind and explain_lead finds no cause. */
 static bool sender_has_clocks_time(const struct ledger *ledger,
                                    const struct ledger_command *command)
 {
@@ -308,8 +313,9 @@ void ledger_convert_command_times(const struct ledger *ledger, struct ledger_com
 
 /* ---- jumps ---- */
 
-/* Moves the oldest jump up to the next one. What happened between them then seems more recent,
- * which is safe for the history but not for requests. */
+/* Merges the two oldest jumps by moving the older one forward. Events between them then appear more
+ * recent. That is safe for the history but not for requests, so requests from that period are
+ * refused. */
 static void merge_oldest_jumps(struct ledger *ledger)
 {
     struct time_jump *jumps = ledger->times.jumps;
@@ -332,7 +338,8 @@ static void note_jump(struct ledger *ledger, int64_t size_ms, bool is_confirmed)
         ledger_extend_tokens(ledger, size_ms);
     } else if (size_ms + ledger->state.settings.request_retention >
                ledger->state.settings.order_retention) {
-        /* Orders that were closed during the wait are purged before their requests are old. */
+        /* Orders that were closed while the jump awaited confirmation are purged before their
+         * requests expire, so those requests must be refused. */
         refuse_requests_before(ledger, now_ms);
     }
     save_times(ledger);
@@ -340,7 +347,8 @@ static void note_jump(struct ledger *ledger, int64_t size_ms, bool is_confirmed)
 
 /* ---- rewinds ---- */
 
-/* The times that the ledger keeps in memory. Those in records are converted when they are read. */
+/* Applies a rewind to the times that the ledger keeps in memory. Times in stored records are
+ * converted when they are read. */
 static void correct_times(struct ledger *ledger, const struct time_rewind *rewind)
 {
     struct trimmed_record *trimmed = &ledger->trimmed;
@@ -371,13 +379,13 @@ static void set_back(struct ledger *ledger, int64_t by_ms)
                                        .gap_end_ms = larger(smaller(gap.end_ms, to_ms), pivot_ms),
                                        .by_ms = by_ms,
                                        .to_ms = to_ms};
-    /* Requests that were too old stay so, but those from now on must be accepted. */
+    /* Requests that were too old must remain too old, but new requests must be accepted. */
     set_wall_offset(ledger, -by_ms, true);
     int64_t life_ms = ledger_request_life_ms(ledger, to_ms);
     refuse_requests_before(ledger, smaller(oldest_kept_request_ms(ledger, life_ms),
                                            oldest_by_clocks_ms(ledger, life_ms)));
     times->oldest_request_ms = smaller(times->oldest_request_ms, to_ms);
-    if (accepted_lead_ms(ledger) == 0) { /* accepting a lead has delayed them already */
+    if (accepted_lead_ms(ledger) == 0) { /* otherwise set_wall_offset has delayed the purges */
         delay_purges(ledger, by_ms);
     }
     times->accepted_lead_ms = 0;
@@ -392,8 +400,9 @@ static void set_back(struct ledger *ledger, int64_t by_ms)
 
 /* ---- an entry ---- */
 
-/* A stamp below the last one counts as the last one. A leader may not know the time of the last
- * entry, so its credit counts only up to the time that has passed since then. */
+/* Ledger time never decreases here except by a rewind: an earlier timestamp is raised to the
+ * current time. A leader may not know the time of the previous entry, so its outage credit is
+ * limited to the time that has passed since that entry. */
 void ledger_advance_time(struct ledger *ledger, const struct ledger_entry_header *header)
 {
     struct clock_record *clock = &ledger->clock;

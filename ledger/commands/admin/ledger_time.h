@@ -2,17 +2,17 @@
  * ledger_time.h - advancing ledger time, and the rules for wrong clocks from ledger version 5 on.
  * docs/internals/replication.md explains the design.
  *
- * - A credit of more than LIMIT_CLOCK_STEP_MS is a jump. Unless an operator confirmed it, it is not
- *   elapsed time, and so counts toward no retention and expires no token.
- * - A request is new only if no record of an earlier attempt can have been purged.
- * - While the voters' clocks differ from ledger time, either may be right, and clients of both
- *   kinds are served.
- * - An entry's header can set ledger time back.
+ * - An outage credit of more than LIMIT_CLOCK_STEP_MS is a "jump". Unless an operator confirmed it,
+ *   a jump is not elapsed time, so it counts toward no retention period and expires no token.
+ * - A request is accepted as new only if no record of an earlier attempt can have been purged.
+ * - While the voters' clocks differ from ledger time, either may be right, so the ledger serves
+ *   clients whose clocks agree with either.
+ * - An entry's header can set ledger time back. This is a "rewind".
  * - A client's clock may have been ahead together with ledger time. Its requests become valid again
- *   when the right clocks reach their time, so their records are kept until then.
+ *   when the correct time reaches their timestamps, so their records are kept until then.
  *
- * Below version 5 there are no jumps, rewinds or offsets, and these functions reduce to
- * differences of ledger time.
+ * Below version 5 there are no jumps, rewinds or offsets, and these functions reduce to differences
+ * of ledger time.
  */
 #ifndef LEDGER_COMMANDS_ADMIN_LEDGER_TIME_H
 #define LEDGER_COMMANDS_ADMIN_LEDGER_TIME_H
@@ -21,24 +21,26 @@
 
 /* Loads ledger->times. */
 bool ledger_load_times(struct ledger *ledger, struct error *error);
-/* The ledger is being raised to version 5 or later. */
+/* Initializes ledger->times when the ledger is raised to version 5 or later. */
 void ledger_begin_times(struct ledger *ledger);
-/* The first step of an entry. */
+/* Advances ledger time to the entry's timestamp. This is the first step in applying an entry. */
 void ledger_advance_time(struct ledger *ledger, const struct ledger_entry_header *header);
 
-/* The time since then, without jumps. Negative for the future. */
+/* Returns the time elapsed since since_ms, excluding unconfirmed jumps. The result is negative if
+ * since_ms is in the future. */
 int64_t ledger_elapsed_ms(const struct ledger *ledger, int64_t since_ms);
 
-/* Whether a request of that time, whose record is kept for life_ms, can be executed as a new one.
- */
+/* Returns whether a request made at requested_at_ms can be executed as a new request. life_ms is
+ * how long its record is kept. */
 bool ledger_accepts_request_time(const struct ledger *ledger, int64_t requested_at_ms,
                                  int64_t life_ms);
-/* The retention time after which the command's request id may be purged. */
+/* Returns the retention time after which the command's request id may be purged. */
 int64_t ledger_request_purge_ms(const struct ledger *ledger, const struct ledger_command *command);
-/* Whether the request is so far ahead that it stays valid for longer than an order is kept. */
+/* Returns whether the request's timestamp is so far ahead that the request stays valid for longer
+ * than an order is kept. */
 bool ledger_request_outlasts_order(const struct ledger *ledger,
                                    const struct ledger_command *command);
-/* The retention time after which an order that is closed now may be purged. */
+/* Returns the retention time after which an order that is closed now may be purged. */
 int64_t ledger_order_purge_ms(const struct ledger *ledger, int64_t created_ms);
 
 /* Converts as_of, counted_at and occurred_at to ledger time if the sender's clock agrees with the

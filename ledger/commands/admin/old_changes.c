@@ -1,13 +1,15 @@
 /*
- * old_changes.c - what ledger version 1 has done gets its place in the order of all changes.
+ * old_changes.c - backfills the change feed with the history rows that ledger version 1 wrote.
  *
- * Raising the ledger notes that there are such rows. From then on entries go through the history
- * stock by stock, some rows in each OLD_CHANGES_PAUSE_MS, and write for each row from before the
- * raise a record of the order that names it alone. An order is told the time, if nothing else would
- * tell it (order.c). Until all have their places the order begins where the ledger was raised
- * (ledger_oldest_change), and nothing ends by age.
+ * Raising the ledger version records that such rows exist. Later entries then scan the history one
+ * stock level at a time, with one batch of rows every OLD_CHANGES_PAUSE_MS. Each old row gets a
+ * change-feed record that lists only that row. If the row belongs to an order, its time is also
+ * stored in the order, unless the order has another source for it (order.c).
  *
- * What can fail: the store; a row that is damaged.
+ * Until the backfill is complete, the change feed starts where the version was raised
+ * (ledger_oldest_change), and no history is purged.
+ *
+ * The backfill fails only on a store error or a corrupt row.
  */
 #include "commands/admin/history_upkeep.h"
 #include "commands/orders/order.h"
@@ -32,12 +34,12 @@ bool ledger_has_unplaced_changes(const struct ledger *ledger)
     return ledger->trimmed.old_end.index != 0;
 }
 
-/* Some rows, one after the other. */
+/* The state of the scan for one batch of old rows. */
 struct old_rows {
     const struct ledger *ledger;
-    struct buffer *found; /* of each its key, its time and the order that it names */
+    struct buffer *found; /* key, time and order id of each row found */
     struct ledger_position end;
-    uint32_t left; /* to be looked at */
+    uint32_t left; /* number of rows that the batch may still examine */
     bool has_more;
     struct ledger_key next;
     struct error *error;
@@ -58,7 +60,7 @@ static bool take_row(void *context, struct bytes key, struct bytes value)
     if (!ledger_key_read_history(key, &level, &at.index, &at.sub)) {
         return ledger_contradiction(rows->error, "invalid history key");
     }
-    if (!ledger_position_is_before(at, rows->end)) { /* the rest of this stock's are newer still */
+    if (!ledger_position_is_before(at, rows->end)) { /* this level has no more old rows */
         ledger_key_history_end(&rows->next, level);
         return false;
     }
@@ -89,7 +91,7 @@ static void place_rows(struct ledger *ledger, struct bytes found)
     }
 }
 
-/* So many rows from ledger->old_from on. */
+/* Backfills up to rows->left rows, starting at ledger->old_from. */
 static void place_some(struct ledger *ledger, struct old_rows *rows)
 {
     rows->next = ledger->old_from;
@@ -126,7 +128,7 @@ void ledger_place_old_changes(struct ledger *ledger)
         history->old_end = (struct ledger_position){0};
         history->old_end_ms = 0;
         history->old_step_ms = 0;
-        ledger->history_due_ms = 0; /* some may be too old */
+        ledger->history_due_ms = 0; /* some rows may be due for purging */
     }
     ledger_touch(ledger, LIMIT_OLD_CHANGES_PER_STEP - rows.left);
     ledger_save_trimmed(ledger);

@@ -1,7 +1,8 @@
 /*
- * register_node.c - RegisterNode: the first incarnation registered under a node id stays. A node
- * that comes back with another one has lost its disk, and with it the promises that the cluster
- * counts on: it is refused.
+ * register_node.c - RegisterNode: binds a node id to the first incarnation that registers under it.
+ *
+ * A node that returns with a different incarnation is refused. It has lost its disk, and with it
+ * the votes and log entries that the cluster relies on.
  */
 #include <stdlib.h>
 
@@ -91,7 +92,7 @@ bool ledger_node_incarnation(struct ledger *ledger, uint64_t node_id, uint64_t *
     return ledger_take_error(ledger, error);
 }
 
-/* ---- another cluster ---- */
+/* ---- clearing the registrations for a new cluster ---- */
 
 struct node_hashes {
     uint64_t *ids;

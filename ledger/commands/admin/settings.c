@@ -1,24 +1,25 @@
 /*
- * settings.c - ChangeSettings: the numbers of the rules become others, for all nodes at one entry.
+ * settings.c - ChangeSettings: changes the ledger's settings on all nodes at the same log entry.
  *
- * What a command does not name stays as it is. What was granted stays so: a hold keeps its end, and
- * an order its lines. Refusals (LIMIT_EXCEEDED): settings that contradict each other.
+ * Settings that the command does not specify are unchanged. Changes are not retroactive: a hold
+ * keeps its expiry time, and an order keeps its lines. Settings that contradict each other are
+ * refused with LIMIT_EXCEEDED.
  *
- * Request ids and a retention that changes. A request is judged as new for as long as any attempt
- * at it would still be remembered (repetition.c), so both go by one number. What was judged before
- * the number grew is remembered for the old time, however: judged by the new one, an old request
- * would run twice. So the ledger keeps a floor: what was made before the change - or up to the
- * margin after it, as the clocks may differ - is told by the old number for good. A shorter one
- * needs none, and gets one all the same: there is one rule. Where a floor still counts when the
- * next one comes, the shorter of the two old numbers goes on: no request that was refused for its
- * age is ever granted.
+ * Changing request_retention needs care. A request is accepted as new only while the record of any
+ * earlier attempt would still exist (repetition.c). Records written before an increase still expire
+ * after the old retention, so applying the new one to an old request could execute it twice. The
+ * ledger therefore stores a "request floor": requests made before the change, plus a margin for
+ * clock skew, always use the old retention. A decrease needs no floor, but gets one to keep the
+ * rule uniform. If the previous floor still matters at the next change, the shorter of the two old
+ * retentions is kept, so a request that was refused as too old is never accepted later.
  *
- *   settings  each i64, in the order of settings.h, but for larger_adjustments_wait and read_only;
- *             the floor 2 x i64; changed i64; actor
- *   settings, the same, with these two; at the end, if it is read-only: since i64, actor, reason
- *   format 2
+ * The record has two formats:
  *
- * The older format is written where it can hold all.
+ *   format 1  each setting as i64 in the order of settings.h, except larger_adjustments_wait and
+ *             read_only; the floor as 2 x i64; time of the change i64; actor
+ *   format 2  the same with all settings; then, if read-only: since i64, actor, reason
+ *
+ * Format 1 is written whenever it can represent the settings.
  */
 #include "commands/admin/settings.h"
 
@@ -50,7 +51,7 @@ int64_t *ledger_setting_value(struct ledger_settings *settings, unsigned number)
     return (int64_t *)(void *)((char *)settings + offsets[number]);
 }
 
-/* ---- in words ---- */
+/* ---- validation and messages ---- */
 
 enum { VALUE_BYTES = 32 };
 
@@ -223,7 +224,8 @@ struct ledger_request_floor ledger_next_floor(const struct ledger *ledger)
 {
     int64_t now_ms = ledger_now_ms(ledger);
     int64_t life_ms = ledger->state.settings.request_retention;
-    /* Can a request from before the last floor still be taken as new? */
+    /* Keep the previous floor's retention if a request from before that floor could otherwise be
+     * accepted as new. */
     if (ledger->state.request_floor.before_ms != 0 &&
         ledger_elapsed_ms(ledger, ledger->state.request_floor.before_ms -
                                       LEDGER_REQUEST_MARGIN_MS) <= life_ms) {
@@ -247,8 +249,8 @@ static bool take_named(const struct ledger_command *command, struct ledger_setti
     return changes;
 }
 
-/* What does not go together; NULL: it does. An order and its tombstone must be known for as long as
- * an attempt at its Reserve can be taken as new. */
+/* Returns a message if the settings contradict each other, and NULL otherwise. An order and its
+ * tombstone must be kept for as long as a retry of its Reserve could be accepted as new. */
 static const char *contradiction(const struct ledger *ledger, const struct ledger_settings *wanted)
 {
     return wanted->default_ttl > wanted->longest_ttl    ? "default_ttl must not exceed longest_ttl"

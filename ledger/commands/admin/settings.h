@@ -8,14 +8,15 @@
 
 /* Reads ledger->state.settings from the store. */
 bool ledger_load_settings(struct ledger *ledger, struct error *error);
-/* How long a request that was made then is remembered. */
+/* Returns how long the record of a request made at requested_at_ms is kept. */
 int64_t ledger_request_life_ms(const struct ledger *ledger, int64_t requested_at_ms);
-/* What the floor becomes when that changes. */
+/* Returns the request floor to store if request_retention changes now (see settings.c). */
 struct ledger_request_floor ledger_next_floor(const struct ledger *ledger);
 /* Returns LIMIT_EXCEEDED, with a message that names the setting and its value. */
 enum ledger_verdict ledger_exceeds_setting(struct ledger *ledger, struct ledger_result *result,
                                            enum ledger_setting_number number);
-/* Recognize retries before these checks: the settings may have changed since the first attempt. */
+/* These two functions check a command against the settings. Detect retries before calling them,
+ * because the settings may have changed since the first attempt. */
 enum ledger_verdict ledger_check_ttl(struct ledger *ledger, const struct ledger_command *command,
                                      struct ledger_result *result);
 enum ledger_verdict ledger_check_line_count(struct ledger *ledger, uint32_t count,

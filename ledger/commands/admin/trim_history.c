@@ -1,23 +1,25 @@
 /*
- * trim_history.c - the changes of stocks end by age, if the setting history_retention says when:
- * oldest first, in the order that changes.c keeps. A record of that order goes as a whole, with all
- * rows that it names, once the last of them is too old. So what is left begins at one place, for
- * every stock alike.
+ * trim_history.c - purges history rows that are older than the setting history_retention.
  *
- * The newest record stays, whatever its age, and what is too new for a record: there is always a
- * first change, and who follows the changes from before it can be told (ledger_first_change).
+ * Rows are purged oldest first, in the order of the change feed (changes.c). A change-feed record
+ * is purged together with all the rows that it lists, once the newest of them has expired. The
+ * remaining history therefore starts at the same position for every stock level.
  *
- * Before all rows of ledger version 1 have their places in that order (old_changes.c), nothing
- * ends.
+ * The newest change-feed record is always kept, as are rows that are not yet in a record. There is
+ * thus always a first change, and a consumer whose position is before it can be notified
+ * (ledger_first_change). Nothing is purged until the rows of ledger version 1 have been added to
+ * the change feed (old_changes.c). With history_awaits_export, a row is kept until history_exported
+ * has passed it.
  *
- * Orders and stocks may outlive their rows: no rule looks at these but SubmitCount, which refuses a
- * moment whose rows may be gone. With history_awaits_export a row stays until history_exported has
- * passed it. What can fail: the store; a row that is named and not there.
+ * Orders and stock levels may outlive their rows. Commands that read past quantities (SubmitCount,
+ * and the users of past.h) refuse a time whose rows may have been purged. Purging fails only on a
+ * store error, or if a listed row is missing.
  *
- *   history  the last row in the order that is gone: index u64, sub u32, its time i64 (0: none is);
- *            where version 1 ended: index u64, sub u32 (0: all that it did has a place, or it did
- *            nothing), time i64; when rows of it got their places last: i64; the key of the first
- *            that has none
+ * Format of the progress record:
+ *
+ *   last purged row        index u64, sub u32, time i64 (0 if nothing was purged)
+ *   end of version 1 rows  index u64, sub u32, time i64 (0 if none remain to be backfilled)
+ *   backfill progress      time of the last batch i64, key of the next row
  */
 #include "commands/admin/history_upkeep.h"
 #include "commands/admin/ledger_time.h"
@@ -103,7 +105,7 @@ void ledger_save_trimmed(struct ledger *ledger)
     ledger_overwrite(ledger, ledger_key_meta(&key, LEDGER_META_HISTORY), buffer_bytes(encoded));
 }
 
-/* ---- when ---- */
+/* ---- purge times ---- */
 
 bool ledger_trimmed_history(const struct ledger *ledger, struct ledger_position *last,
                             int64_t *last_ms)
@@ -126,8 +128,9 @@ bool ledger_history_waits(const struct ledger *ledger)
     return ledger->history_waits;
 }
 
-/* Are changes of that time, up to that index, to go? Else ledger->history_due_ms tells when they
- * may be. */
+/* Returns whether the changes up to time_ms and `index` may be purged now. If they are too recent,
+ * lowers ledger->history_due_ms to the time when they expire. If they await export, sets
+ * ledger->history_waits. */
 static bool is_due(struct ledger *ledger, int64_t time_ms, uint64_t index)
 {
     const struct ledger_settings *settings = &ledger->state.settings;
@@ -142,14 +145,14 @@ static bool is_due(struct ledger *ledger, int64_t time_ms, uint64_t index)
     return !ledger->history_waits;
 }
 
-/* ---- what has a place in the order ---- */
+/* ---- purging change-feed records ---- */
 
-/* The oldest record of the order. */
+/* The oldest record of the change feed. */
 struct oldest {
-    struct buffer *record; /* empty: there is none */
+    struct buffer *record; /* empty if there is no record */
     struct ledger_position last;
     bool is_only;
-    bool has_summary; /* set by weigh */
+    bool has_summary; /* set by `weigh` */
     bool damaged;
 };
 
@@ -179,7 +182,8 @@ static void find_oldest(struct ledger *ledger, struct oldest *oldest)
     }
 }
 
-/* How many rows it names, one more for itself, and when the last one was written. */
+/* Sets *count to the number of rows that the record lists, plus one for the record itself. Sets
+ * *time_ms to the time of its last row. Returns false on error. */
 static bool weigh(struct ledger *ledger, struct oldest *oldest, uint32_t *count, int64_t *time_ms,
                   struct error *error)
 {
@@ -216,14 +220,15 @@ static void remove_oldest(struct ledger *ledger, const struct oldest *oldest)
         ledger_key_history(&key, change.level, change.at.index, change.at.sub);
         ledger_remove(ledger, &key, hash);
     }
-    /* A summary's rows leave the digest together with their record. */
+    /* If the record has a summary, the hashes of its rows are subtracted from the digest here,
+     * together with the record's own hash. */
     ledger_key_changes(&key, oldest->last.index, oldest->last.sub);
     struct hash128 hash = ledger_record_hash(&key, buffer_bytes(oldest->record));
     ledger_remove(ledger, &key, hash128_add(hash, reader.summary.rows_hash));
 }
 
-/* Purges at least one record if one is due, and more while `left` rows allow. Returns whether it
- * has purged any. */
+/* Purges at least one record if one is due, and more while they fit within `left` rows. Returns
+ * whether any were purged. */
 static bool trim_ordered(struct ledger *ledger, uint32_t left)
 {
     struct oldest oldest;
@@ -251,7 +256,7 @@ static bool trim_ordered(struct ledger *ledger, uint32_t left)
 
 void ledger_trim_history(struct ledger *ledger, uint32_t most_rows)
 {
-    ledger->history_due_ms = INT64_MAX; /* unless something turns up */
+    ledger->history_due_ms = INT64_MAX; /* lowered below if a record will become due */
     ledger->history_waits = false;
     if (ledger->state.settings.history_retention != 0 && trim_ordered(ledger, most_rows)) {
         ledger_save_trimmed(ledger);

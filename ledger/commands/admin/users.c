@@ -1,13 +1,16 @@
 /*
- * users.c - SetUser, RemoveUser, AddToken, RemoveToken: who may do what, for all nodes at one
- * entry.
+ * users.c - SetUser, RemoveUser, AddToken and RemoveToken, which change access rights on all nodes
+ * at the same log entry.
  *
- * SetUser makes a user, or gives one that is there other grants, limits and another remark; the
- * tokens stay. Each token has a row of its own, by its hash, which names the user. A token whose
- * end has come stays until another one is added, and takes no room from that.
+ * SetUser creates a user, or replaces the grants, limits and remark of an existing user and keeps
+ * the tokens. Each token has a row of its own, keyed by its hash, that names the user. An expired
+ * token is kept until the user's next token is added, and does not count toward the limit on
+ * tokens.
  *
- * Refusals: USER_NOT_FOUND, for a token that the user does not have, too; ALREADY_EXISTS, a token
- * that somebody has; LIMIT_EXCEEDED, too many users or tokens.
+ * Refusals:
+ * - USER_NOT_FOUND: the user does not exist, or does not have the token.
+ * - ALREADY_EXISTS: the token is already in use.
+ * - LIMIT_EXCEEDED: there are too many users or tokens, or the token's TTL is too long.
  */
 #include "commands/admin/users.h"
 
@@ -49,7 +52,8 @@ struct user_slot *ledger_load_user(struct ledger *ledger, struct bytes name)
     return user;
 }
 
-/* Counts users, and records the index of the change so that nodes refresh their caches. */
+/* Updates the number of users, and records the index of the change so that nodes refresh their
+ * caches. */
 static void note_change(struct ledger *ledger, int added)
 {
     struct ledger_key key;
@@ -88,7 +92,7 @@ static struct bytes token_row(struct ledger *ledger, const struct user_record *u
     return buffer_bytes(encoded);
 }
 
-/* The caller saves the user. */
+/* Removes the token at index `at`. The caller saves the user. */
 static void drop_token(struct ledger *ledger, struct user_record *user, uint32_t at)
 {
     struct ledger_key key;
@@ -148,7 +152,8 @@ static bool is_expired(const struct ledger *ledger, const struct user_token *tok
     return token->expires_ms != 0 && token->expires_ms <= ledger_now_ms(ledger);
 }
 
-/* The token whose hash begins with these digits; token_count if there is none. */
+/* Returns the index of the token whose hash begins with `digits`, or token_count if there is
+ * none. */
 static uint32_t find_token(const struct user_record *user, struct bytes digits)
 {
     uint32_t at = 0;
@@ -258,7 +263,8 @@ static bool note_name(void *context, struct bytes key, struct bytes value)
     return true;
 }
 
-/* Returns whether the user had a token that was valid at valid_ms and expires. */
+/* Postpones by by_ms the expiry of each token that expires after valid_ms. Returns whether there
+ * was such a token. */
 static bool extend_tokens(struct user_record *user, int64_t valid_ms, int64_t by_ms)
 {
     bool extended = false;

@@ -8,9 +8,9 @@
 
 /* Reads ledger->state.users from the store. */
 bool ledger_load_users(struct ledger *ledger, struct error *error);
-/* Ledger time was set back, so what nodes have cached about the expiry of tokens is outdated. */
+/* Makes nodes refresh their cached token expiry times, after ledger time was set back. */
 void ledger_note_token_times(struct ledger *ledger);
-/* Ledger time has just jumped. Extends the tokens that were valid before by as much. */
+/* Extends the tokens that were valid before a jump of ledger time by the size of the jump. */
 void ledger_extend_tokens(struct ledger *ledger, int64_t jump_ms);
 /* Returns the slot in the record cache. */
 struct user_slot *ledger_load_user(struct ledger *ledger, struct bytes name);

@@ -1,14 +1,14 @@
 /*
- * version.c - RaiseVersion, and which versions of the rules this program can go by.
+ * version.c - RaiseVersion, and checking that this program supports a ledger version.
  *
- * The ledger's version says what commands mean. It stands in the state, so that snapshots carry it,
- * begins with LEDGER_VERSION_FIRST, and is raised by a command in the log only: every replica
- * judges the commands after it by the same rules, whatever program it runs. An entry's header
- * names the version that its leader's state had; that may have been raised since, and never names
- * one that the state has not come to.
+ * The ledger version determines the meaning of commands. It is stored in the state, so snapshots
+ * include it. It starts at LEDGER_VERSION_FIRST, and only a command in the log can raise it, so
+ * every replica evaluates later commands by the same rules, whichever release it runs. An entry's
+ * header carries the version that the leader's state had. The state's version may have been raised
+ * since, but is never lower than the header's.
  *
- * What can fail: a program that does not know a version can't apply what comes after it. It must
- * stop then, and can't refuse with a verdict, for others do know it and go on.
+ * A program that does not support a version cannot apply the entries that follow. It must stop
+ * rather than refuse them with a verdict, because other nodes do support the version and continue.
  */
 #include "commands/admin/version.h"
 

@@ -8,7 +8,8 @@
 
 bool ledger_version_is_known(const struct ledger *ledger, const char *what, unsigned version,
                              struct error *error);
-/* The head of an entry: can it be applied? */
+/* Checks the ledger version in an entry's header. Returns false and sets `error` if the entry
+ * cannot be applied. */
 bool ledger_begin_version(struct ledger *ledger, const struct ledger_entry_header *header,
                           struct error *error);
 

@@ -1,11 +1,14 @@
 /*
- * warehouse.c - PutWarehouse: what a warehouse is called, and whether it takes new holds.
+ * warehouse.c - PutWarehouse: sets a warehouse's name and details, and whether it accepts new
+ * holds.
  *
- * What a command does not name stays as it is; a warehouse that is new takes holds unless it says
- * otherwise. Nothing is refused. One that is disabled has a row of its own besides its record: so
- * whoever holds units asks for that alone, and where there is no such row for nothing.
+ * Fields that the command does not specify are unchanged. A new warehouse is enabled by default.
+ * The command is never refused. A disabled warehouse has a marker row in addition to its record, so
+ * placing a hold looks up only the marker. If no warehouse is disabled, it looks up nothing.
  *
- *   warehouse  enabled u8, created, updated i64, last_index u64, name, address, contact, kind
+ * Record format:
+ *
+ *   enabled u8, created i64, updated i64, last_index u64, name, address, contact, kind
  */
 #include "commands/admin/warehouse.h"
 
@@ -14,7 +17,7 @@
 #include "records/record_parts.h"
 #include "records/store_access.h"
 
-/* ---- its record ---- */
+/* ---- the record ---- */
 
 void warehouse_record_encode(struct buffer *out, const struct warehouse_record *warehouse)
 {
@@ -47,7 +50,7 @@ bool warehouse_record_decode(struct bytes value, struct warehouse_record *wareho
     return read_end(&in, "warehouse", error);
 }
 
-/* ---- does it take new holds? ---- */
+/* ---- disabled warehouses ---- */
 
 bool ledger_load_disabled(struct ledger *ledger, struct error *error)
 {
@@ -79,7 +82,7 @@ static void set_enabled(struct ledger *ledger, const struct ledger_command *comm
 
 /* ---- the command ---- */
 
-/* The field becomes what is named. */
+/* Sets *field to `value` if `named` is true. Returns whether the field changed. */
 static bool take(bool named, struct bytes value, struct bytes *field)
 {
     bool changes = named && !bytes_equal(value, *field);
@@ -111,7 +114,8 @@ static void apply(struct ledger *ledger, const struct ledger_command *command)
     warehouse.updated_ms = ledger_now_ms(ledger);
     warehouse.last_index = ledger->index;
     struct buffer *encoded = ledger_value(ledger);
-    warehouse_record_encode(encoded, &warehouse); /* before the next read ends the views */
+    /* Encode now, because the next read of the store invalidates the record's strings. */
+    warehouse_record_encode(encoded, &warehouse);
     ledger_overwrite(ledger, &key, buffer_bytes(encoded));
     if (switched) {
         set_enabled(ledger, command, warehouse.enabled);
