@@ -1,16 +1,18 @@
 /*
- * audit.c - proof: reads every record of a store and checks every invariant that ledger.h names,
- * trusting nothing - neither keys nor sums nor the ledger's own code paths.
+ * audit.c - reads every record of a store and checks every invariant listed in ledger.h. The audit
+ * trusts neither keys, nor stored totals, nor the ledger's own code.
  *
- * Each kind is read once, in key order. Stock levels and history have the same order and are read
- * side by side: each level's rows, oldest first, must lead from nothing to what it is now, or from
- * the first row that is left if older ones were purged. The log's order of changes must name the
- * same rows: keys are summed up on both sides, from the first that is named. Orders, transfers and
- * the rows of expiry and purge are compared by audit_balances.c. If every record has its row and
- * there are as many rows as records, there is no other row. The digest is summed over everything
- * that was read.
+ * Each kind of record is read in key order. Stock levels and history rows sort alike, and are read
+ * side by side. A level's rows, oldest first, must lead from zero to its current quantities. If
+ * older rows were purged, the check starts at the first remaining row. The change feed must list
+ * the same rows, which is checked by comparing hash sums of their keys.
  *
- * Every violation is counted, the first hundred are put into words. What can fail: only the store.
+ * audit_balances.c checks orders, transfers, and the expiry and purge rows. If every record has its
+ * index row, and there are as many rows as records, then there are no stray rows. The digest is
+ * recomputed from all records read.
+ *
+ * Every violation is counted, and the first hundred get a message. The audit itself fails only if
+ * the store fails or the audit is cancelled.
  */
 #include "audit_run.h"
 
@@ -43,7 +45,7 @@ void audit_violation(struct audit_run *run, const char *format, ...)
 /* ---- paging ---- */
 
 struct page {
-    struct buffer records; /* key, value, key, value */
+    struct buffer records; /* alternating keys and values */
     uint32_t count;
     bool full;
 };
@@ -78,7 +80,7 @@ static void add_to_digest(struct audit_run *run, enum ledger_kind kind, struct b
 struct cursor {
     enum ledger_kind kind;
     struct page page;
-    struct reader rest; /* of the page */
+    struct reader rest; /* the unread part of the page */
     struct buffer next_key;
     bool has_record;
     struct bytes key;
@@ -104,7 +106,7 @@ static bool read_page(struct audit_run *run, struct cursor *cursor, struct error
     if (cursor->has_record) {
         buffer_clear(&cursor->next_key);
         buffer_append_bytes(&cursor->next_key, cursor->key);
-        write_u8(&cursor->next_key, 0); /* the least key after this one */
+        write_u8(&cursor->next_key, 0); /* the smallest key after this one */
     }
     buffer_clear(&cursor->page.records);
     cursor->page.count = 0;
@@ -163,7 +165,8 @@ static bool count_stocks(struct audit_run *run, struct error *error)
     return read;
 }
 
-/* A stock level's key is a prefix of those of its rows, so it comes just before them. */
+/* Checks stock levels and history rows in merged key order. A stock level's key is a prefix of its
+ * rows' keys, so it sorts just before them. */
 static bool check_stocks_and_history(struct audit_run *run, struct error *error)
 {
     struct cursor stocks = cursor_of(LEDGER_KIND_STOCK);
@@ -206,7 +209,7 @@ bool audit_is_id(struct bytes id)
     return ledger_id_check("id", id, &why);
 }
 
-/* ---- the rest ---- */
+/* ---- other records ---- */
 
 static bool check_node(struct audit_run *run, struct bytes key, struct bytes value,
                        struct error *error)
@@ -398,7 +401,8 @@ static bool check_records(struct audit_run *run, struct error *error)
            check_kind(run, LEDGER_KIND_PURGE, count_purge, error);
 }
 
-/* `suspects` are the buckets to examine, and afterwards those that a further run should. */
+/* Runs one pass of the audit. On entry, `suspects` marks the buckets to examine in detail. On
+ * return, it marks the buckets that another pass should examine. */
 static bool run_once(struct ledger_store store, const atomic_bool *stop,
                      bool suspects[AUDIT_BUCKETS], bool *has_suspects, struct ledger_audit *audit,
                      struct error *error)

@@ -1,6 +1,6 @@
 /*
- * audit_adjustments.c - what waits for a second person: as many as the ledger counts, none with a
- * number that is still to be given, and each known by the request that asked for it.
+ * audit_adjustments.c - audits pending adjustments. Their count must match the stored total, no
+ * adjustment number may exceed the last one assigned, and each must have a matching request record.
  */
 #include <inttypes.h>
 #include <stdio.h>

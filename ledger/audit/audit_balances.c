@@ -1,16 +1,16 @@
 /*
  * audit_balances.c - compares records that are stored far apart, in bounded memory and without a
- * read for each.
+ * lookup for each record.
  *
- * Orders and transfers must add up to what their stock levels say, and records must have their
- * expiry and purge rows. Each such fact is hashed to one of AUDIT_BUCKETS balances: one side adds
- * it with a weight taken from the hash, and the other subtracts it. In a sound state all balances
- * end at 0. Otherwise the audit runs again, and checks the facts of the unbalanced buckets one by
- * one, in order to name them.
+ * The units in orders and transfers must add up to the quantities of their stock levels, and
+ * records must have their expiry and purge rows. Each stock level or row is hashed to one of
+ * AUDIT_BUCKETS balances. One side of the comparison adds a weight derived from the hash, and the
+ * other subtracts it, so all balances end at 0 in a consistent state. Otherwise the audit runs
+ * again, and checks the records of the unbalanced buckets individually to identify the wrong ones.
  *
- * Whether a stock level exists is answered by a Bloom filter. It overlooks a reference to a missing
- * level about once in 200 times, and more often beyond 16 million levels. A level that was lost is
- * also reported by its history, by its open orders and by the digest.
+ * A Bloom filter tests whether a stock level exists. It misses about 1 in 200 references to a
+ * missing level, and more beyond 16 million levels. A lost level is also detected through its
+ * history, its open orders and the digest.
  */
 #include <inttypes.h>
 #include <stdlib.h>

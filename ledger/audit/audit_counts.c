@@ -1,6 +1,6 @@
 /*
- * audit_counts.c - stocktakings: each has as many lines as it says, all of stocks that are there,
- * and no line is left that belongs to none.
+ * audit_counts.c - audits counts (physical inventories). A count's totals must match its lines,
+ * each line's stock level must exist, and every line must belong to a count.
  */
 #include <inttypes.h>
 
@@ -23,7 +23,7 @@ static bool check_line(void *context, struct bytes key, struct bytes value)
     struct error why;
     check->found.lines++;
     if (!ledger_key_read_count_line(key, &sku) || !count_line_decode(value, &line, &why)) {
-        return true; /* audit_count tells */
+        return true; /* audit_count reports this */
     }
     if (!audit_refer_to_level(check->run, (struct stock_key){sku, count->warehouse},
                               (struct level_units){0})) {
@@ -68,7 +68,7 @@ static bool check_lines(struct audit_run *run, struct bytes id, const struct cou
     return true;
 }
 
-/* Lines come first. */
+/* Checks a count or a count line. The keys of lines begin with a zero byte, so they sort first. */
 bool audit_count(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
 {
     struct count_record count;

@@ -1,6 +1,6 @@
 /*
- * audit_imports.c - imports: each has its purge row, and each of its level records belongs to it
- * and to a stock level that exists.
+ * audit_imports.c - audits imports. Each import must have its purge row. Each level record must
+ * belong to an existing import and an existing stock level.
  */
 #include <inttypes.h>
 

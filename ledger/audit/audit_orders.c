@@ -1,6 +1,6 @@
 /*
- * audit_orders.c - what names stocks and moves their units: orders, transfers, and the requests
- * that are known again.
+ * audit_orders.c - audits orders, backorders, transfers, and the request records that detect
+ * retries.
  */
 #include "audit_run.h"
 
@@ -11,7 +11,7 @@
 
 /* ---- orders ---- */
 
-/* It has its place among those that wait. */
+/* Checks that a backordered line is in its stock level's backorder queue. */
 static bool check_waiting(struct audit_run *run, struct bytes id, const struct order_line *line,
                           struct error *error)
 {
@@ -81,7 +81,8 @@ static int64_t check_order_lines(struct audit_run *run, struct bytes id,
     return open_lines;
 }
 
-/* Units that the act which closed the order must have moved; ACTIVE: any. */
+/* Returns the line's units that were deducted, released or expired, according to the order's state
+ * `act`. Returns 1 for any other state, so that an active order passes the check. */
 static int64_t moved_by(enum order_state act, const struct order_line *line)
 {
     switch (act) {
@@ -96,7 +97,7 @@ static int64_t moved_by(enum order_state act, const struct order_line *line)
     }
 }
 
-/* Is what an order keeps of its past possible? */
+/* Checks that the order's state, times and version-specific fields are consistent. */
 static void check_past(struct audit_run *run, struct bytes id, const struct order_record *order)
 {
     bool has_moved = order->tombstone;
@@ -179,7 +180,8 @@ bool audit_order(struct audit_run *run, struct bytes id, struct bytes value, str
     return audit_due_row(run, &row, "the purge row of order", id, error);
 }
 
-/* Each place is looked up from its order, and each row from its stock: so they are counted. */
+/* Counts queue entries and allocation markers. Counting is enough, because each one is also looked
+ * up from its order or stock level. */
 bool audit_backorder(struct audit_run *run, struct bytes key, struct bytes value,
                      struct error *error)
 {
@@ -192,7 +194,8 @@ bool audit_backorder(struct audit_run *run, struct bytes key, struct bytes value
 
 /* ---- transfers and requests ---- */
 
-/* Both sides add units one way, whatever transfers have brought them together. */
+/* Returns the weight of a quantity in the arrival sums. The weight is linear in the quantity, so
+ * the sums match even if one arrival record combines several transfers. */
 static uint64_t weigh(struct bytes arrivals_key, int64_t quantity)
 {
     return (uint64_t)quantity * (hash128_of(arrivals_key).low | 1);
@@ -267,7 +270,7 @@ bool audit_arrivals(struct audit_run *run, struct bytes key, struct bytes value,
     return true;
 }
 
-/* A further request under a shared id and its alias name each other. */
+/* Checks that the result and alias records of a shared request id refer to each other. */
 static bool check_pair(struct audit_run *run, struct bytes key, const struct request_record *record,
                        struct error *error)
 {
@@ -305,7 +308,7 @@ bool audit_request(struct audit_run *run, struct bytes id, struct bytes value, s
         return false;
     }
     if (shared_id_is_alias(id)) {
-        return true; /* it has no purge row */
+        return true; /* an alias has no purge row */
     }
     struct ledger_key row;
     ledger_key_purge(&row, request.purge_ms, LEDGER_KIND_REQUEST, id);

@@ -1,6 +1,6 @@
 /*
- * audit_run.h - one audit: what audit.c reads, and audit_stocks.c and audit_orders.c check. Private
- * to them.
+ * audit_run.h - the state of one audit run. Private to ledger/audit: audit.c reads the records, and
+ * the other files check them.
  */
 #ifndef LEDGER_AUDIT_RUN_H
 #define LEDGER_AUDIT_RUN_H
@@ -11,36 +11,36 @@
 #include "state.h"
 #include "versions.h"
 
-/* What a stock's alarms of one kind say. */
+/* The state of one kind of alert, according to a stock level's history. */
 struct alarm {
-    bool is_on;    /* as the last one says, if that */
-    bool is_known; /* has not ended by age */
+    bool is_on;    /* state after the last alert row; valid if is_known */
+    bool is_known; /* false if the last alert row may have been purged */
 };
 
 enum {
     AUDIT_BUCKETS = 4096,
-    AUDIT_SUSPECT_LEVELS = 50000, /* about so many at most are compared one by one */
+    AUDIT_SUSPECT_LEVELS = 50000, /* approximate limit on levels compared individually */
 };
 
 /* The units of a stock level that orders and transfers account for. */
 struct level_units {
-    uint64_t held;      /* by open lines of orders */
-    uint64_t confirmed; /* of those, by confirmed orders */
-    uint64_t waiting;   /* units that they wait for */
-    uint64_t incoming;  /* by transfers */
+    uint64_t held;      /* held by open order lines */
+    uint64_t confirmed; /* the part of `held` for confirmed orders */
+    uint64_t waiting;   /* backordered by orders */
+    uint64_t incoming;  /* in transit in transfers */
 };
 
 struct suspect_level {
-    size_t key_at; /* in audit_run.keys */
+    size_t key_at; /* offset in audit_run.keys */
     size_t key_len;
-    struct level_units stated; /* by the stock level */
+    struct level_units stated; /* according to the stock level's record */
     struct level_units summed;
 };
 
 /* The stock level whose history is being read. */
 struct stock_total {
     struct stock_record stock;
-    /* what the history says, row by row */
+    /* Running values, according to the history rows read so far. */
     int64_t on_hand;
     int64_t reserved;
     int64_t backordered;
@@ -48,22 +48,26 @@ struct stock_total {
     uint64_t version;
     struct row_link last_dated;
     bool begun;
-    /* By so much orders may hold more than there is: since the entry that the last row was of */
+    /* The number of units by which the stock level may be overcommitted during the log entry
+     * `index`, which is the entry of the last row checked. */
     int64_t overcommitted;
     uint64_t index;
-    bool is_cut; /* its first rows may have ended by age */
+    bool is_cut; /* its first rows may have been purged */
     struct alarm low;
-    struct alarm short_of_units; /* overcommitted */
-    bool has_available;          /* the last row is of ledger version 4, and ends with these: */
+    struct alarm short_of_units; /* the overcommitted alert */
+    /* True if the last row is from ledger version 4 or later. The members below are then the values
+     * after that row. */
+    bool has_available;
     int64_t available;
     STOCK_MARKS(QUANTITY_MEMBER, )
 };
 
-/* Each sum is that of the summaries and their records with opposite signs: 0 if they match. */
+/* Hash sums to which summaries are added, and from which the records that they describe are
+ * subtracted, or the reverse. Each sum ends at 0 if the two sides match. */
 struct audit_summaries {
     struct hash128 rows;
     struct hash128 orders;
-    struct ledger_position rows_from; /* the history rows that have a summary */
+    struct ledger_position rows_from; /* start of the range of rows that have a summary */
     struct ledger_position rows_end;
     int64_t last_ms;
 };
@@ -71,45 +75,45 @@ struct audit_summaries {
 struct audit_run {
     struct ledger_store store;
     struct ledger_audit *audit;
-    const atomic_bool *stop; /* NULL: nobody will */
+    const atomic_bool *stop; /* cancels the audit when set; may be NULL */
     struct stock_total total;
-    struct buffer total_key; /* empty: there is no such stock level */
-    /* audit_balances.c */
-    uint64_t *balances;   /* AUDIT_BUCKETS of them */
-    const bool *suspects; /* for each balance: an earlier run did not end it at 0 */
-    uint64_t *filter;     /* of the stock levels' keys */
+    struct buffer total_key; /* key of the stock level in `total`; empty if none */
+    /* State of audit_balances.c. */
+    uint64_t *balances;   /* array of AUDIT_BUCKETS */
+    const bool *suspects; /* per bucket: an earlier run found it unbalanced */
+    uint64_t *filter;     /* Bloom filter of the stock levels' keys */
     uint64_t filter_words;
     struct suspect_level *levels; /* in key order */
     uint32_t level_count;
     uint32_t level_capacity;
     struct buffer keys;
-    struct buffer full_key; /* kind and key of the record at hand */
+    struct buffer full_key; /* kind and key of the current record */
     struct order_lines order_lines;
     struct failed_lines failed_lines;
     struct transfer_lines transfer_lines;
     struct clock_record clock;
     struct time_record times;
-    struct ledger_position old_end; /* rows from before it have places if their keys come before */
-    struct ledger_key old_from;     /* this one */
-    int64_t cut_ms; /* when the last change was made that may have ended by age; -1: none has */
+    struct ledger_position old_end; /* end of the history rows of ledger version 1 */
+    struct ledger_key old_from;     /* key of the first such row not yet in the change feed */
+    int64_t cut_ms;                 /* time of the last purged history row; -1 if none */
     bool has_clock;
     bool has_digest;
-    struct ledger_position named_from; /* the first row that the order of changes names, and */
-    struct hash128 rows_named;         /* sums over the keys of rows, from there on */
+    struct ledger_position named_from; /* position of the first row in the change feed */
+    struct hash128 rows_named;         /* hash sum of the row keys in the change feed */
     struct hash128 rows_found;
     struct audit_summaries summaries;
-    uint64_t units_shipped;   /* sums over units and the times at which they are expected: as */
-    uint64_t units_expected;  /* transfers say, and as the stocks' arrivals do */
-    uint64_t count_lines;     /* records, and */
-    uint64_t lines_of_counts; /* those that counts have */
-    struct adjustments_record adjustments; /* as the ledger counts them, and */
+    uint64_t units_shipped;   /* hash sum of the transfers' quantities and arrival times */
+    uint64_t units_expected;  /* the same sum over the arrival records */
+    uint64_t count_lines;     /* number of count line records */
+    uint64_t lines_of_counts; /* number of lines that belong to a count */
+    struct adjustments_record adjustments; /* the ledger's stored totals */
     uint64_t adjustments_found;
-    uint64_t adjustments_indexed; /* those that should have a PENDING row, and */
+    uint64_t adjustments_indexed; /* adjustments that should have a PENDING row */
     uint64_t rows_of_pending;
-    int64_t import_tag;     /* of the last import record */
-    uint64_t waiting_lines; /* and stocks that have units for those who wait */
+    int64_t import_tag;     /* tag of the last import record read */
+    uint64_t waiting_lines; /* backordered lines, plus levels with units to allocate */
     uint64_t backorder_records;
-    struct users_record users; /* as the ledger counts them, and */
+    struct users_record users; /* the ledger's stored totals */
     uint64_t users_found;
     uint64_t user_tokens;
     uint64_t token_rows;
@@ -121,24 +125,28 @@ struct audit_run {
     uint64_t records_to_purge;
 };
 
-/* Counts it, and keeps its words if there is room. */
+/* Counts a violation, and stores its message unless the list of messages is full. */
 void audit_violation(struct audit_run *run, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-/* Is the row there, as it should be? */
+/* Reports a violation if the index row is missing or has an invalid value. Returns false only if
+ * the store fails. */
 bool audit_row(struct audit_run *run, const struct ledger_key *row, const char *what,
                struct bytes id, struct error *error);
 bool audit_is_id(struct bytes id);
 
 /* ---- audit_summaries.c ---- */
 
-/* Each is called with the record at hand: a record of the change feed, then a history row. */
+/* Add the current record to the history's summary check. The first function takes a change-feed
+ * record, and the second a history row. */
 void audit_change_summary(struct audit_run *run, struct bytes record);
 void audit_summarized_row(struct audit_run *run, struct ledger_position at, struct bytes value);
-/* A closed order, then a purge row. */
+/* Add the current record to the orders' summary check. The first function takes a closed order, and
+ * the second a purge row. */
 void audit_closed_order(struct audit_run *run, const struct ledger_key *row, struct bytes value);
 bool audit_order_summary(struct audit_run *run, struct bytes key, struct bytes value,
                          struct error *error);
-/* True if this value is a summary, and the row may have one. The key begins with its kind. */
+/* Returns whether `value` is an order summary, in a row that may have one. row_key begins with the
+ * kind byte. */
 bool audit_is_order_summary(const struct audit_run *run, struct bytes row_key, struct bytes value);
 void audit_summary_sums(struct audit_run *run);
 
@@ -147,22 +155,23 @@ void audit_summary_sums(struct audit_run *run);
 /* Like audit_row, for the expiry and purge rows, which are too many to look up. */
 bool audit_due_row(struct audit_run *run, const struct ledger_key *row, const char *what,
                    struct bytes id, struct error *error);
-/* The record at hand is such a row. */
+/* Adds the current record, an expiry or purge row, to the balances. */
 void audit_due_row_found(struct audit_run *run, struct bytes value);
-/* First the number of stock levels, then each of them in key order, then the references. */
+/* Call audit_expect_levels first, then audit_level_found for each stock level in key order, and
+ * then audit_refer_to_level for each reference to a stock level. */
 void audit_expect_levels(struct audit_run *run, uint64_t count);
 void audit_level_found(struct audit_run *run, struct bytes key, const struct stock_record *stock);
 /* Returns false if the stock level does not exist. */
 bool audit_refer_to_level(struct audit_run *run, struct stock_key level, struct level_units units);
-/* Once all records are read: reports what does not balance. */
+/* Reports the balances that are not 0. Call it after all records have been read. */
 void audit_balances(struct audit_run *run);
-/* Chooses what a second run examines. Returns false if everything balances. */
+/* Selects the buckets for a second run to examine. Returns false if all balances are 0. */
 bool audit_select_suspects(const struct audit_run *run, bool suspects[AUDIT_BUCKETS]);
 
 /* ---- the records ---- */
 
-/* One record each, in the order of check_records. They are false only if the store has
- * failed. */
+/* Checks one record. check_records determines the order of the calls. Returns false only if the
+ * store fails. */
 typedef bool audit_record(struct audit_run *run, struct bytes key, struct bytes value,
                           struct error *error);
 audit_record audit_meta;
@@ -180,9 +189,9 @@ audit_record audit_import;
 audit_record audit_backorder;
 audit_record audit_user;
 audit_record audit_token;
-/* Once all are read. */
+/* Checks the numbers of users and tokens, after all records have been read. */
 void audit_user_sums(struct audit_run *run);
-/* Compares the last stock level with its history, all of which has been read. */
+/* Compares the current stock level with its history, after all its rows have been read. */
 void audit_end_stock(struct audit_run *run);
 
 #endif

@@ -1,6 +1,4 @@
-/*
- * audit_stocks.c - stocks, their history, and the log's order of their changes.
- */
+/* audit_stocks.c - audits stock levels, their history, the change feed and the metadata records. */
 #include "audit_run.h"
 
 #include <inttypes.h>
@@ -9,14 +7,15 @@
 #include "commands/orders/cover.h"
 #include "queries/changes.h"
 
-/* ---- the order of changes ---- */
+/* ---- the change feed ---- */
 
 static void add_key(struct hash128 *sum, struct bytes history_key)
 {
     *sum = hash128_add(*sum, hash128_of(history_key));
 }
 
-/* Returns the last one's place. */
+/* Adds the keys of the listed history rows to run->rows_named. Returns the position of the last
+ * row. */
 static struct ledger_position add_changes(struct audit_run *run, struct bytes changes)
 {
     struct change_reader reader = change_reader_of(changes);
@@ -64,7 +63,8 @@ static void note_trimmed(struct audit_run *run, struct bytes value)
     ledger_key_of(&run->old_from, LEDGER_KIND_HISTORY, trimmed.old_from);
 }
 
-/* The clock's record comes first. */
+/* Checks the time record against the clock record, which sorts earlier and has already been
+ * read. */
 static void note_times(struct audit_run *run, struct bytes value)
 {
     struct error why;
@@ -120,7 +120,7 @@ bool audit_meta(struct audit_run *run, struct bytes key, struct bytes value, str
     return true;
 }
 
-/* ---- stocks ---- */
+/* ---- stock levels ---- */
 
 bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
 {
@@ -175,8 +175,9 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
 
 /* ---- history ---- */
 
-/* Orders hold no more than there is, but for what people have said that there is; and by no other
- * way does that become more. One command may release and hold again: entries are compared. */
+/* Checks that only corrections, marks and write-offs make a stock level more overcommitted. The
+ * comparison is with the start of the log entry, because one command may release units and hold
+ * them again. */
 static void check_overcommitted(struct audit_run *run, struct stock_total *total,
                                 struct stock_key level, uint64_t index,
                                 const struct history_record *row)
@@ -201,7 +202,8 @@ static void check_overcommitted(struct audit_run *run, struct stock_total *total
     }
 }
 
-/* Alarms alternate, and what moves no unit says so. */
+/* Checks a row of a kind that moves no units. It must change no quantity, and alerts of each kind
+ * must alternate between on and off. */
 static void check_told(struct audit_run *run, struct stock_total *total, struct stock_key level,
                        uint64_t index, const struct history_record *row, bool has_moved)
 {
@@ -252,7 +254,7 @@ static void check_history_row(struct audit_run *run, struct stock_total *total,
                               const struct history_record *row)
 {
     bool is_first = !total->begun;
-    if (is_first && total->is_cut) { /* it begins where it begins */
+    if (is_first && total->is_cut) { /* earlier rows were purged, so start from this one */
         total->on_hand = row->on_hand_before;
         total->reserved = row->reserved_before;
         total->backordered = row->backordered_before;
@@ -301,7 +303,8 @@ static void check_history_row(struct audit_run *run, struct stock_total *total,
     total->confirmed = row->confirmed_after;
 }
 
-/* Dated rows form a chain, which begins again after a plain observation of the present. */
+/* Checks that a dated row links to the previous one. The chain restarts after a plain observation
+ * of the present. */
 static void check_dated(struct audit_run *run, struct stock_total *total, struct stock_key level,
                         struct ledger_position at, const struct history_record *row)
 {
@@ -368,7 +371,7 @@ bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, 
         return true;
     }
     run->audit->history_rows++;
-    /* The stock level's key is what stands before index and sub. */
+    /* The stock level's key is the row's key without index (8 bytes) and sub (4 bytes). */
     if (!bytes_equal(buffer_bytes(&run->total_key), bytes_of(key.data, key.len - 12))) {
         audit_violation(run, "history of " STOCK_KEY_FORMAT ": the stock level is missing",
                         STOCK_KEY_ARGUMENTS(level));
@@ -387,7 +390,7 @@ static void check_end(struct audit_run *run, const struct stock_total *total,
     const struct stock_record *stock = &total->stock;
     check_last_dated(run, total, level);
     if (total->is_cut && !total->begun) {
-        return; /* nothing is left that could tell */
+        return; /* no rows remain to compare with */
     }
     if (stock->on_hand != total->on_hand || stock->reserved != total->reserved) {
         audit_violation(run,

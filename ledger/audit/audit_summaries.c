@@ -1,8 +1,9 @@
 /*
- * audit_summaries.c - the summaries from which ledger version 4 purges must describe their records.
- * A wrong one would corrupt the digest, but only when it is due.
+ * audit_summaries.c - audits the purge summaries. From ledger version 4 on, purging takes the
+ * hashes of records from these summaries instead of reading the records. A wrong summary would
+ * corrupt the digest, but not until its records are purged.
  *
- * Both sides of each comparison are sums of hashes, so nothing is looked up.
+ * Both sides of each comparison are sums of hashes, so no lookups are needed.
  */
 #include "audit_run.h"
 
@@ -83,7 +84,8 @@ bool audit_is_order_summary(const struct audit_run *run, struct bytes row_key, s
            kind == LEDGER_KIND_ORDER;
 }
 
-/* A row from before the upgrade has no summary, so its order is read to balance the sum. */
+/* A purge row from before ledger version 4 has no summary, so its order is read to balance the
+ * sum. */
 bool audit_order_summary(struct audit_run *run, struct bytes key, struct bytes value,
                          struct error *error)
 {
@@ -99,7 +101,7 @@ bool audit_order_summary(struct audit_run *run, struct bytes key, struct bytes v
         struct ledger_key order;
         enum store_result result = run->store.ops->get(run->store.store, kind, id, &value, error);
         if (result != STORE_FOUND) {
-            return result != STORE_ERROR; /* the count of purge rows reports it */
+            return result != STORE_ERROR; /* the check of the number of purge rows reports this */
         }
         summary.hash = ledger_record_hash(ledger_key_order(&order, id), value);
         summary.bytes = (uint32_t)value.len;

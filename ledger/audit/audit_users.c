@@ -1,6 +1,6 @@
 /*
- * audit_users.c - users: as many as the ledger says, and each token has the row that names its
- * user, and no other has one.
+ * audit_users.c - audits users and tokens. The number of users must match the stored total. Each
+ * token must have a row that names its user, and there must be no other token rows.
  */
 #include <inttypes.h>
 
