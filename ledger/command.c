@@ -1,9 +1,10 @@
 /*
- * command.c - the rules of form: what can be said of a command without knowing any state.
+ * command.c - stateless validation of commands.
  *
- * The order is the domain's: arguments first, then sums that overflow. Admission refuses what fails
- * here, so that it costs no place in the log; apply judges again, since a log must not depend on
- * whoever wrote it. Nothing is allocated unless the quantities of a command could overflow.
+ * Arguments are checked first, and then sums for overflow. Admission refuses invalid commands, so
+ * that they take no space in the log. ledger_apply validates again, because the outcome of an entry
+ * must not depend on the node that wrote it. Nothing is allocated unless a command is a batch or
+ * its quantities could overflow.
  */
 #include "ledger/command.h"
 
@@ -12,7 +13,7 @@
 #include "base/limits.h"
 #include "commands/lines.h"
 
-/* Why the text is none of ours; NULL if it is fine. */
+/* Returns why the text is invalid, or NULL if it is valid. */
 static const char *text_fault(struct bytes text)
 {
     if (text.len > LIMIT_TEXT_BYTES) {
@@ -117,7 +118,7 @@ static bool check_choice(unsigned field_number, unsigned value, struct error *er
            error_set(error, "%s has the unknown value %u", ledger_fields[field_number].name, value);
 }
 
-/* Each line may be looked up in each of them. */
+/* Limits the product of lines and sources, because each line may be looked up in each source. */
 static bool check_sources(const struct ledger_command *command, struct error *error)
 {
     uint32_t count = command->sources.count;
@@ -146,7 +147,7 @@ bool ledger_member_check(const struct ledger_command *command, struct error *err
         return error_set(error, "a command in a batch must not set request_id, requested_at or "
                                 "resent; set them on the batch");
     }
-    member.request_id = BYTES_LITERAL("the batch's"); /* which is judged with the batch */
+    member.request_id = BYTES_LITERAL("the batch's"); /* the real id is validated with the batch */
     return ledger_command_check(&member, &form, error) || form.verdict == LEDGER_OVERFLOW;
 }
 
@@ -174,7 +175,7 @@ static bool check_batch(const struct ledger_command *batch, struct error *error)
                     error_set(error, "the commands have more than %d lines in total", LIMIT_LINES));
 }
 
-/* A field that is set, or must be. */
+/* Validates the value of a field that is set. */
 static bool check_field(const struct ledger_command *command, unsigned number, struct error *error)
 {
     const struct ledger_field *field = &ledger_fields[number];
@@ -259,7 +260,7 @@ static bool check_fields(const struct ledger_command *command, unsigned *since, 
            error_set(error, "%s requires sources", command->split ? "split" : "split_lines");
 }
 
-/* Of what goes from one place to another. */
+/* Validates the source and destination warehouses of a transfer. */
 static bool check_way(const struct ledger_command *command, struct error *error)
 {
     uint32_t to = ledger_warehouse(command->to_warehouse);
@@ -306,8 +307,8 @@ static bool check_condition(const struct ledger_command *command, struct error *
            error_set(error, "condition must differ from from_condition");
 }
 
-/* A count is of one warehouse, which its lines don't name. An empty shelf is counted, too; who
- * opens or posts a count names SKUs alone. */
+/* Validates the lines of a count command. They must not name a warehouse, because the count has
+ * one. Only SubmitCount has quantities, which may be 0 for an empty shelf. */
 static bool check_counted(const struct ledger_command *command, struct error *error)
 {
     for (uint32_t i = 0; ledger_is_on_count(command->kind) && i < command->line_count; i++) {
@@ -328,8 +329,8 @@ static bool check_counted(const struct ledger_command *command, struct error *er
     return true;
 }
 
-/* Who sends the token itself in its place has told it to whoever reads along: so it is refused here
- * without being repeated. */
+/* Validates the token hash. The error does not echo the value, because the client may have sent the
+ * token itself by mistake. */
 static bool check_token_hash(const struct ledger_command *command, struct error *error)
 {
     struct bytes hash = command->token_hash;
@@ -346,8 +347,9 @@ static bool check_token_hash(const struct ledger_command *command, struct error 
                      TOKEN_HASH_DIGITS, may_be_short ? ", or the first 8 of them" : "");
 }
 
-/* No sum of some lines exceeds the sum of all: only where that one is too large must they be told
- * apart by stock. With sources any of them may meet in one warehouse. */
+/* Returns true if no stock level's total exceeds LIMIT_QUANTITY. Lines are grouped by stock level
+ * only if the sum of all lines is too large. With sources, any lines may end up in the same
+ * warehouse, so the sum of all lines must fit. */
 static bool sums_fit(const struct ledger_command *command)
 {
     int64_t total = 0;

@@ -1,6 +1,6 @@
 /*
- * command_table.c - the rows of command_table.h as arrays, and what they tell of one command: which
- * fields it has, and since when one like it exists. Nothing here can fail.
+ * command_table.c - the tables of command_table.h as arrays, and functions that find the fields of
+ * a command and the ledger version that it requires. Nothing here can fail.
  */
 #include "ledger/command.h"
 
@@ -27,12 +27,12 @@ const struct ledger_command_row *ledger_command_row(unsigned kind)
     return kind < sizeof rows / sizeof rows[0] && rows[kind].name != NULL ? &rows[kind] : NULL;
 }
 
-/* ---- what a command says ---- */
+/* ---- the fields of a command ---- */
 
-/* Is a member of this type there, if nothing else tells? */
+/* Presence tests, by field type, for fields without a has_ member. */
 #define HAS_ID(value)        ((value).len != 0)
 #define HAS_TEXT(value)      ((value).len != 0)
-#define HAS_WAREHOUSE(value) ((value) > 1) /* 0 and 1 are the same one */
+#define HAS_WAREHOUSE(value) ((value) > 1) /* 0 and 1 are both the default */
 #define HAS_QUANTITY(value)  ((value) != 0)
 #define HAS_CHANGE(value)    ((value) != 0)
 #define HAS_NUMBER(value)    ((value) != 0)
@@ -63,7 +63,8 @@ fields_among(const struct ledger_command *command, ledger_field_set among)
     return (ledger_field_set)halves[1] << 64 | halves[0];
 }
 
-/* Nodes ask several times for every command, so the two of every order test only their own. */
+/* Nodes call this several times for every command. Reserve and Deduct are the most frequent
+ * commands, so they have fast paths that test only their own fields. */
 ledger_field_set ledger_command_fields(const struct ledger_command *command, ledger_field_set among)
 {
     const ledger_field_set of_deduct = LEDGER_COMMON_FIELDS | LEDGER_FIELDS_OF_DEDUCT;
@@ -105,7 +106,7 @@ static const ledger_field_set choice_fields = 0
 #undef X
     ;
 
-/* The latest of what the command has chosen. */
+/* Returns the ledger version that the values of the command's CHOICE fields require. */
 static unsigned choices_since(const struct ledger_command *command, ledger_field_set fields)
 {
     unsigned since = 0;
@@ -118,7 +119,7 @@ static unsigned choices_since(const struct ledger_command *command, ledger_field
     return since;
 }
 
-/* The latest of the commands in a batch. */
+/* Returns the highest ledger version that any command in the batch requires. */
 static unsigned batch_since(const struct ledger_commands *commands)
 {
     struct ledger_entry_reader reader = ledger_batch_open(commands);

@@ -1,28 +1,27 @@
 /*
- * entry_codec.c - the bytes of a log entry: header, then commands, each {kind, common fields,
- * fields of its kind}. Everything is little-endian.
+ * entry_codec.c - the encoding of a log entry: a header, followed by commands. All integers are
+ * little-endian.
  *
  *   header   format u16, ledger version u16, time_ms i64, outage_credit_ms i64, count u32;
  *            in format 2 also rewound_ms i64, wall_offset_ms i64, is_confirmed u8
  *   command  kind u8, flags u8, request_id, requested_at i64, actor, reason, remark, trace_id, then
- *            the fields that its kind had in ledger version 1, each in its place, set or not:
+ *            the fixed fields, which its kind had in ledger version 1, whether set or not:
  *     SetStock, AdjustStock      sku, warehouse u32, quantity i64, expected_version u64
  *     Reserve, Deduct, Release   order_id, ttl_ms i64, mode u8, line count u32, then for each line
  *                                sku, warehouse u32, quantity i64
  *     RegisterNode               node_id u64, incarnation u64
  *     RaiseVersion               version u16
  *     any other                  none
- *            then, with FLAG_FIELDS, the other fields that are set (command_table.h): their length
- *            u32, then by number: number u8, value
+ *            then, with FLAG_FIELDS, the other fields that are set (command_table.h): their total
+ *            length u32, then for each in ascending order: number u8, value
  *   texts and ids: length u16, bytes
  *
- * A command, field or choice that this program does not know is passed over, for its length is
- * known: the entry is of a ledger version that this program knows (ledger_begin_version), in which
- * there is no such thing, so that the command is malformed, whatever program judges it.
+ * The reader skips a command with an unknown kind, field or enum value, using its length. This
+ * program supports the entry's ledger version (ledger_begin_version), so that version cannot have
+ * such a command. Every release therefore treats the command as malformed.
  *
- * What can fail: a reader meets bytes that are cut, left over, or say what no writer of this format
- * says; or a newer format. Both end the reading with a reason. Whether a command makes sense is not
- * asked here (command.c).
+ * Reading fails with an error if the bytes are truncated, too long, invalid or in a newer format.
+ * The commands themselves are validated in command.c.
  */
 #include "entry_codec.h"
 
@@ -73,7 +72,7 @@ void ledger_entry_begin(struct buffer *out, const struct ledger_entry_header *he
 void ledger_entry_finish(struct buffer *out, uint32_t count)
 {
     assert(out->len >= HEADER_BYTES);
-    /* Over the place that ledger_entry_begin kept, through a view that can't grow beyond it. */
+    /* Overwrite the count that ledger_entry_begin wrote, through a 4-byte view of the header. */
     struct buffer place = {.data = out->data + HEADER_COUNT_AT, .capacity = 4};
     write_u32(&place, count);
 }
@@ -83,9 +82,9 @@ void ledger_entry_append_encoded(struct buffer *out, struct bytes encoded)
     buffer_append_bytes(out, encoded);
 }
 
-/* ---- the fields that have their places ---- */
+/* ---- fixed fields ---- */
 
-/* Has the kind places of its own for the fields that it began with? */
+/* Returns true if the kind stores its version 1 fields at fixed positions. */
 static bool has_places(enum ledger_command_kind kind)
 {
     return (kind >= LEDGER_SET_STOCK && kind <= LEDGER_RELEASE) || kind == LEDGER_REGISTER_NODE ||
@@ -157,7 +156,7 @@ static void write_places(struct buffer *out, const struct ledger_command *comman
     }
 }
 
-/* ---- the others ---- */
+/* ---- numbered fields ---- */
 
 static void write_sources(struct buffer *out, const struct ledger_sources *sources)
 {
@@ -197,7 +196,7 @@ static void write_value(struct buffer *out, const struct ledger_command *command
         write_u16(out, *(const uint16_t *)value);
         return;
     case FIELD_FLAG:
-        return; /* it is there */
+        return; /* the field's presence means true */
     case FIELD_SWITCH:
         write_u8(out, *(const bool *)value);
         return;
@@ -278,7 +277,8 @@ void ledger_command_lines_free(struct ledger_command_lines *lines)
     *lines = (struct ledger_command_lines){0};
 }
 
-/* header->time_ms is valid. */
+/* Reads the clock fields of format 2. Returns false if they are invalid. header->time_ms must
+ * already be validated. */
 static bool read_clocks(struct reader *in, struct ledger_entry_header *header)
 {
     struct ledger_entry_clocks *clocks = &header->clocks;
@@ -333,7 +333,7 @@ bool ledger_entry_open(struct ledger_entry_reader *reader, struct bytes entry, s
     return true;
 }
 
-/* It begins with its kind, and has no flags. */
+/* Searches for the first two bytes of a RegisterNode: its kind, and flags of 0. */
 bool ledger_entry_may_register(const struct ledger_entry_reader *reader)
 {
     const uint8_t *end = reader->rest.data + reader->rest.len;
@@ -353,7 +353,7 @@ static void read_lines(struct reader *in, struct ledger_command *command,
 {
     uint32_t count = read_u32(in);
     if (in->failed || count > reader_left(in) / LEDGER_LINE_LEAST_BYTES) {
-        in->failed = true; /* no room is made for more than the bytes can hold */
+        in->failed = true; /* never allocate more lines than the input can hold */
         return;
     }
     room->items = array_grow(room->items, &room->capacity, count, sizeof *room->items);
@@ -496,7 +496,7 @@ static void read_fields(struct reader *in, struct ledger_command *command,
     while (command->kind != LEDGER_OF_LATER_VERSION && reader_left(&fields) > 0) {
         unsigned number = read_u8(&fields);
         if (number >= LEDGER_FIELD_COUNT || (expected & LEDGER_FIELD_BIT(number)) == 0) {
-            command->kind = LEDGER_OF_LATER_VERSION; /* or out of turn, which no writer does */
+            command->kind = LEDGER_OF_LATER_VERSION; /* unknown or out of order */
             return;
         }
         expected &= -(LEDGER_FIELD_BIT(number) << 1);
@@ -547,7 +547,7 @@ bool ledger_entry_next(struct ledger_entry_reader *reader, struct ledger_command
     *command = (struct ledger_command){0};
     uint8_t kind = read_u8(&in);
     uint8_t flags = read_u8(&in);
-    /* What has neither places nor fields is no command at all. */
+    /* Every command has fixed fields, numbered fields or both. */
     bool possible = has_places((enum ledger_command_kind)kind) || (flags & FLAG_FIELDS) != 0;
     if (!in.failed &&
         (!possible || (flags & ~allowed_flags((enum ledger_command_kind)kind)) != 0)) {

@@ -1,15 +1,15 @@
 /*
- * entry_codec.h - what the hash of a request (repetition.c) shares with the bytes of log entries:
- * how the fields are written that a command has beside those of ledger version 1.
+ * entry_codec.h - the encoding of the command fields that were added after ledger version 1. Log
+ * entries and the request hash (repetition.c) both use it.
  */
 #ifndef LEDGER_ENTRY_CODEC_H
 #define LEDGER_ENTRY_CODEC_H
 
 #include "ledger/command.h"
 
-/* Those that the command has. */
+/* Returns the fields that are set in the command and have no fixed position in its encoding. */
 ledger_field_set ledger_command_later_fields(const struct ledger_command *command);
-/* Each with its number, in order. */
+/* Writes each field's number and value, in order of field number. */
 void ledger_command_write_fields(struct buffer *out, const struct ledger_command *command,
                                  ledger_field_set fields);
 

@@ -1,18 +1,19 @@
 /*
- * foresight.c - tells the store which records an entry's next commands will ask for.
+ * foresight.c - gives the store prefetch hints for the records that upcoming commands will read.
  *
- * A command waits for memory longer than it computes: its ids and its stocks lie anywhere in tables
- * of many megabytes. A store that knows them some commands earlier has them fetched meanwhile.
+ * A command spends more time on cache misses than on computation, because its ids and stock levels
+ * are scattered over tables of many megabytes. With a hint a few commands ahead, the store can
+ * fetch them in the meantime.
  *
- * Invariant: nothing that the ledger does or says depends on this. So it guesses: a line that names
- * no warehouse is taken for one of the first, and an atomic batch is not looked into. The commands
- * have not been checked yet; where the entry is damaged it stops, and whoever applies it says so.
+ * No result depends on the hints, so they may be guesses. ledger_foresee assumes warehouse 1 for a
+ * line without a warehouse, and skips atomic batches. The commands are not yet validated. If the
+ * entry is damaged, prefetching stops, and ledger_apply reports the damage.
  */
 #include "foresight.h"
 
 #include "state.h"
 
-/* Of one command: more would be out of the processor's cache again before they are asked for. */
+/* The lines prefetched per command. More would be evicted from the CPU cache before their use. */
 #define LINES_FORESEEN 16u
 
 static void expect(const struct ledger *ledger, enum ledger_kind kind, struct bytes key)
@@ -54,7 +55,7 @@ void ledger_foresee(struct ledger *ledger, struct ledger_entry_reader *ahead, ui
 struct stock_visitor {
     void (*visit)(void *context, struct bytes key);
     void *context;
-    uint32_t left; /* bounds the work, for lines multiply with sources */
+    uint32_t left; /* bounds the work, because each line is visited for each source */
 };
 
 static void visit_stock(struct stock_visitor *visitor, struct bytes sku, uint32_t warehouse)

@@ -7,7 +7,8 @@
 #include "ledger/ledger.h"
 
 #define LEDGER_COMMANDS_FORESEEN 3u
-/* Goes on with a reader of its own, until that has read so many commands. */
+/* Advances the look-ahead reader until it has read `until` commands, and prefetches their
+ * records. */
 void ledger_foresee(struct ledger *ledger, struct ledger_entry_reader *ahead, uint32_t until);
 
 #endif

@@ -1,14 +1,17 @@
 /*
  * ledger.c - opening the state machine and applying entries to it.
  *
- * One entry: read its header; set the clock; expire and trim what is due; judge each command in
- * order, each on its own; give those who wait for units what has come; store clock and digest. The
- * changes stand in the store, and its owner commits them together with the index.
+ * Applying an entry has these steps:
+ * 1. Read the header and advance the clock (commands/admin/ledger_time.h).
+ * 2. Expire holds and purge records that are due.
+ * 3. Execute each command, in order and independently.
+ * 4. Cover backorders with the units that became free.
+ * 5. Store the clock and the digest.
  *
- * Time: see commands/admin/ledger_time.h.
+ * The store's owner then commits the changes together with the index.
  *
- * What can fail: the store; an entry that is damaged or newer than this program; an index that has
- * been applied already. The ledger must not be used any more then, nor the changes be committed.
+ * Applying fails if the store fails, the entry is damaged or newer than this program, or the index
+ * was already applied. The ledger must then not be used, and the changes must not be committed.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -49,7 +52,7 @@ static bool load_clock(struct ledger *ledger, struct error *error)
         !ledger_load_changes(ledger, ledger->clock.changes, error)) {
         return false;
     }
-    ledger->clock.changes = (struct bytes){NULL, 0}; /* they grow in ledger->changes */
+    ledger->clock.changes = (struct bytes){NULL, 0}; /* kept in ledger->changes instead */
     ledger->clock.time_ms -= ledger->times.rewound_ms;
     ledger->clock.credits_ms -= ledger->times.rewound_ms;
     return true;
@@ -84,7 +87,7 @@ static struct ledger *new_ledger(struct ledger_store store, uint16_t version_kno
     return ledger;
 }
 
-/* Closes the ledger and returns NULL on failure. */
+/* Loads the cached state from the store. On failure, closes the ledger and returns NULL. */
 static struct ledger *load_ledger(struct ledger *ledger, struct error *error)
 {
     ledger_load_to_cover(ledger);
@@ -208,9 +211,9 @@ static void execute(struct ledger *ledger, const struct ledger_command *command,
     ledger->sent = NULL;
 }
 
-/* Arguments, overflow: what fails here leaves no trace, for it fails again whenever it is repeated.
- * So does what the ledger's version does not have yet, for admission lets none of it pass.
- * UNSPECIFIED: nothing to say against it. */
+/* Validates the command and checks that the ledger version supports it. Returns the refusal, or
+ * LEDGER_VERDICT_UNSPECIFIED if the command is valid. A refusal here is not stored, because an
+ * invalid command fails again on every retry, and admission stops commands of a later version. */
 static enum ledger_verdict judge_form(const struct ledger *ledger,
                                       const struct ledger_command *command)
 {
@@ -220,8 +223,8 @@ static enum ledger_verdict judge_form(const struct ledger *ledger,
     if (form.verdict == LEDGER_MALFORMED_COMMAND || form.since > ledger_version(ledger)) {
         return LEDGER_MALFORMED_COMMAND;
     }
-    /* From version 2 on that is a setting: it may be another one when the command is repeated, and
-     * so is asked after that. */
+    /* From version 2 on, longest_ttl is a setting that may change before a retry. It is therefore
+     * checked after duplicate detection. */
     if (command->has_ttl && command->ttl_ms > ledger->state.settings.longest_ttl &&
         !ledger_has(ledger, FEATURE_SETTINGS)) {
         return LEDGER_LIMIT_EXCEEDED;
@@ -238,7 +241,7 @@ void ledger_execute(struct ledger *ledger, const struct ledger_command *command,
     }
 }
 
-/* Executes the command, unless it is a retry of a request whose result was kept. */
+/* Executes the command, unless it is a retry of a request whose result is stored. */
 static void execute_once(struct ledger *ledger, const struct ledger_command *command,
                          struct ledger_result *result)
 {
@@ -303,7 +306,7 @@ static bool apply_commands(struct ledger *ledger, struct ledger_entry_reader *re
             visit(context, position, &result);
         }
     }
-    return error->text[0] == '\0'; /* else the entry is damaged */
+    return error->text[0] == '\0'; /* an error text means that the entry is damaged */
 }
 
 static void store_clock_and_digest(struct ledger *ledger)
@@ -322,8 +325,9 @@ static void store_clock_and_digest(struct ledger *ledger)
     ledger_store_digest(ledger);
 }
 
-/* What is due ends in proportion to what the entry's commands can make. From version 2 on that is
- * bounded, and goes by their bytes: a batch is one command of the entry, and has thousands. */
+/* Expires and purges due records, in proportion to how many records the entry can create. From
+ * version 2 on, that estimate is capped and based on the entry's size, because a batch counts as
+ * one command but may contain thousands. */
 static void sweep(struct ledger *ledger, const struct ledger_entry_reader *reader,
                   size_t entry_bytes)
 {

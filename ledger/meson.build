@@ -1,4 +1,4 @@
-# The rules: a deterministic state machine over a store interface. No I/O, clock, thread or randomness.
+# The ledger: a deterministic state machine over a store interface. It uses no I/O, clock, threads or randomness.
 subdir('include/ledger')
 ledger_sources = files(
   'command.c',

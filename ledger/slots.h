@@ -1,9 +1,9 @@
 /*
- * slots.h - records that were loaded to be changed. They live in the record cache
- * (records/record_cache.h), which also owns the memory that they view.
+ * slots.h - records that were loaded for modification. They live in the record cache
+ * (records/record_cache.h), which also owns the memory that they point to.
  *
- * In every slot, `found` says whether the store has the record. If so, `hash` is its share of the
- * digest, which saving or removing it subtracts.
+ * In every slot, `found` says whether the store has the record. If so, `hash` is the record's
+ * contribution to the digest, and is subtracted when the record is replaced or removed.
  */
 #ifndef LEDGER_SLOTS_H
 #define LEDGER_SLOTS_H
@@ -16,8 +16,8 @@ struct stock_slot {
     struct stock_key key;
     const struct ledger_key *record_key; /* in the cache */
     bool found;
-    /* What the history last reported. These three lag behind the record between the postings of a
-     * command that sets `more_comes`. */
+    /* The status that the history last reported. These three flags lag behind the record between
+     * the postings of a command that sets `more_comes`. */
     bool is_low;
     bool is_overcommitted;
     bool in_stock;

@@ -1,10 +1,10 @@
 /*
- * state.h - the state machine's memory: what it caches of the store, the entry being applied, and
- * buffers that commands reuse so that the steady state allocates nothing.
+ * state.h - the state machine's memory: caches of the store, the entry being applied, and buffers
+ * that commands reuse to avoid allocation.
  *
- * Storage errors are sticky. The first one stays in ledger->error. From then on reads find nothing
- * and writes do nothing, and ledger_apply reports it after the command. So the rules never pass
- * errors around. Queries and ledger_open return false with a struct error instead.
+ * Storage errors are sticky. The first one stays in ledger->error. From then on, reads find nothing
+ * and writes do nothing, and ledger_apply reports the error after the command. The rules therefore
+ * never pass errors around. Queries and ledger_open return false with a struct error instead.
  */
 #ifndef LEDGER_STATE_H
 #define LEDGER_STATE_H
@@ -20,19 +20,20 @@
 #include "slots.h"
 #include "versions.h"
 
-/* The META record "history". */
+/* The progress of history purging, stored as the META record "history". */
 struct trimmed_record {
-    struct ledger_position last; /* in the order of changes: up to it all rows are gone */
+    struct ledger_position last; /* all rows up to this position are purged */
     int64_t last_ms;
-    /* Rows of version 1 lie before it, and some of them have no place in that order; 0: all have */
+    /* The end of the rows from ledger version 1, while some are not yet in the change feed. 0 once
+     * all have been added. */
     struct ledger_position old_end;
     int64_t old_end_ms;    /* when version 1 ended */
-    int64_t old_step_ms;   /* when some got their places last */
-    struct bytes old_from; /* the key from which on they have none */
+    int64_t old_step_ms;   /* when such rows were last added to the change feed */
+    struct bytes old_from; /* the key of the first row that is still to be added */
 };
 
-/* What a command can change in memory. A refused batch restores it as a whole, so a member that is
- * added here needs no code of its own for that. It must not own memory. */
+/* The in-memory state that a command can change. A refused batch restores the whole struct, so a
+ * new member needs no rollback code. Members must not own memory. */
 struct ledger_state {
     struct hash128 digest;
     struct ledger_settings settings;
@@ -40,12 +41,12 @@ struct ledger_state {
     struct users_record users;
     bool has_disabled_warehouse; /* exact, so that orders need no lookup if there is none */
     uint32_t sub;                /* the position of the entry's next history row */
-    struct ledger_moves moves;   /* of the entry so far */
+    struct ledger_moves moves;   /* totals for the current entry */
     /* The rows in ledger->changes: */
     uint32_t changes_count;
-    uint32_t changes_loaded;     /* how many are from before the ledger was opened */
-    struct hash128 changes_hash; /* the sum of the hashes of the others */
-    uint64_t changes_index;      /* the entry of the last one, if that is the current entry */
+    uint32_t changes_loaded;     /* rows that were loaded when the ledger was opened */
+    struct hash128 changes_hash; /* the sum of the hashes of the other rows */
+    uint64_t changes_index;      /* the log index of the last row, if it is in the current entry */
 };
 
 /* What is needed to revert a batch (store_access.c). */
@@ -64,81 +65,83 @@ struct ledger {
     struct record_cache cache;
     bool has_looked_for_shared_ids; /* commands/shared_ids.h */
     bool may_have_shared_ids;
-    bool is_id_taken; /* another user's request has the id of the command that is being executed */
-    /* From version 2 on: no further command of an entry is executed once it has touched so many
-     * lines (ledger_apply). */
+    bool is_id_taken; /* another user's request has the current command's request id */
+    /* The work budget of an entry, in lines, from ledger version 2 on. See ledger_apply. */
     uint32_t entry_lines;
     uint16_t version_known;
-    struct clock_record clock; /* in ledger time, although it is stored in stored time */
+    struct clock_record clock; /* in ledger time; the stored record adds rewound_ms */
     bool clock_stored;
-    struct hash128 clock_hash; /* if stored */
-    uint64_t nodes_registered; /* since it was opened */
-    uint32_t counts_opened;    /* by the entry */
+    struct hash128 clock_hash; /* valid if clock_stored */
+    uint64_t nodes_registered; /* since the ledger was opened */
+    uint32_t counts_opened;    /* by the current entry */
 
-    /* Lower bounds of the first expiry and purge rows, INT64_MAX if there are none: a cache of the
-     * store that spares each entry a scan. Set exactly by each sweep, lowered by each put; removing
-     * the first row leaves it too low, which costs one scan for nothing. */
+    /* Lower bounds on the times of the first expiry and purge rows, or INT64_MAX if there are none.
+     * They save each entry a scan. A sweep makes them exact, and a put lowers them. Removing the
+     * first row leaves a bound too low, which costs one needless scan. */
     int64_t first_expiry_hold_ms;
     int64_t first_purge_ms;
-    /* When the oldest open confirmed order was confirmed, in stored time; INT64_MAX if there is
-     * none. Exact between entries; within one a lower bound, if the flag is set. */
+    /* When the oldest open confirmed order was confirmed, in stored time, or INT64_MAX if there is
+     * none. It is exact between entries, but only a lower bound while first_confirmed_changed is
+     * set. */
     int64_t first_confirmed_ms;
     bool first_confirmed_changed;
-    /* Those three times when ledger_try began, for ledger_reopen. */
+    /* The values of the three times above when ledger_try began, for ledger_reopen. */
     struct {
         int64_t expiry_hold_ms;
         int64_t purge_ms;
         int64_t confirmed_ms;
     } first_before_try;
     struct key_cache disabled_keys;
-    struct key_cache pending_keys; /* may include those of adjustments that have ended */
+    struct key_cache pending_keys; /* may include adjustments that are no longer pending */
     /* The import record that was read last, because each row of an import needs it. */
     struct {
-        int64_t tag; /* 0: none */
+        int64_t tag; /* 0 if nothing is cached */
         bool found;
         struct buffer value;
     } cached_import;
-    /* Is there a stock that has units for those who wait? Exact between entries. If earlier ones
-     * have left some, where their rows begin; else empty. And the keys of those that have got
-     * units by this entry, each with its length. */
+    /* has_to_cover is true if a stock level has units to cover backorders, and is exact between
+     * entries. to_cover_from is the first TO_COVER key left by earlier entries, or empty. to_cover
+     * holds the length-prefixed keys of the stock levels that gained units in this entry. */
     bool has_to_cover;
     struct ledger_key to_cover_from;
     struct buffer to_cover;
 
-    /* Whose the last history rows are: too few for a record (changes.c). */
+    /* Keys of the newest history rows, buffered until there are enough for a change-feed record
+     * (changes.c). */
     struct buffer changes;
 
-    /* What is gone of the history (trim_history.c). */
+    /* The progress of history purging (trim_history.c). */
     struct trimmed_record trimmed;
-    struct ledger_key old_from; /* trimmed.old_from views it */
-    /* Before this time there is nothing to do about the history, whatever the next entry has; and
-     * is a further record of changes all that is waited for? Exact, but for a ledger that was just
-     * opened. */
+    struct ledger_key old_from; /* trimmed.old_from points into this */
+    /* The history needs no maintenance before history_due_ms. awaits_changes is true if maintenance
+     * is waiting only for another change-feed record. Both are exact, except just after the ledger
+     * is opened. */
     int64_t history_due_ms;
     bool awaits_changes;
-    bool history_waits; /* for its export */
+    bool history_waits; /* purging is waiting for the history to be exported */
 
     /* The entry being applied. */
     uint64_t index;
     int64_t wall_offset_ms; /* from its header */
-    /* The command as it was sent, while a copy with other times is executed; otherwise NULL. */
+    /* The original command while a copy with converted times is executed; otherwise NULL. */
     const struct ledger_command *sent;
     uint32_t touched;      /* lines, as ledger_try counts them */
-    uint32_t touched_most; /* it is given up beyond; 0: never */
+    uint32_t touched_most; /* the limit of ledger_try; 0 for none */
     bool gave_up;
 
     /* Reused from command to command. */
     struct ledger_command_lines command_lines;
     struct ledger_command_lines foreseen_lines;
     struct line_set lines;
-    struct ledger_command_lines placed;  /* lines that have got their warehouses */
-    struct ledger_command_lines waiting; /* lines that a result tells of */
+    struct ledger_command_lines placed;  /* lines with their assigned warehouses */
+    struct ledger_command_lines waiting; /* backordered lines for a result */
     struct failed_lines failed;
-    struct results batch;                   /* of the commands of one */
-    struct buffer value;                    /* a record being encoded */
-    char words[640];                        /* of a result: may have two texts of a command */
-    struct buffer due;                      /* keys of rows that are due */
-    struct order_lines decoded_order_lines; /* these two: of the record that was decoded last */
+    struct results batch; /* results of a batch's commands */
+    struct buffer value;  /* a record being encoded */
+    char words[640];      /* a result's message; fits two text fields of a command */
+    struct buffer due;    /* keys of rows that are due */
+    struct order_lines
+        decoded_order_lines; /* this and the next hold the last decoded record's lines */
     struct transfer_lines decoded_transfer_lines;
     struct {
         struct ledger_stock_place *items;
@@ -147,7 +150,7 @@ struct ledger {
     struct {
         struct ledger_arrival *items;
         uint32_t capacity;
-    } arrivals; /* of one place after the other */
+    } arrivals; /* the arrivals of all `places`, in order */
 
     struct time_record times;
 };
@@ -162,26 +165,27 @@ static inline int64_t ledger_now_ms(const struct ledger *ledger)
     return ledger->clock.time_ms;
 }
 
-/* Ledger time without the outages: what expiries are kept in. Never negative, never runs back. */
+/* Returns hold time, which is ledger time minus outages. Expiries are stored in hold time. It is
+ * never negative and never decreases. */
 static inline int64_t ledger_hold_now_ms(const struct ledger *ledger)
 {
     return ledger->clock.time_ms - ledger->clock.credits_ms;
 }
 
-/* What purge times are kept in (records/time_record.h). */
+/* Returns retention time, in which purge times are stored (records/time_record.h). */
 static inline int64_t ledger_retention_now_ms(const struct ledger *ledger)
 {
     return ledger->clock.time_ms + ledger->times.rewound_ms - ledger->times.uncounted_ms -
            ledger->times.delayed_ms;
 }
 
-/* The ledger time at which retention time will be reached, if there is no further jump. */
+/* Returns the ledger time at which retention_ms will be reached, assuming no further clock jump. */
 static inline int64_t ledger_time_of_retention(const struct ledger *ledger, int64_t retention_ms)
 {
     return retention_ms + ledger_now_ms(ledger) - ledger_retention_now_ms(ledger);
 }
 
-/* A retry is recognized by the times that the client sent. */
+/* Returns the command with the times that the client sent, which identify a retry. */
 static inline const struct ledger_command *ledger_as_sent(const struct ledger *ledger,
                                                           const struct ledger_command *command)
 {
@@ -200,11 +204,11 @@ bool ledger_take_error(struct ledger *ledger, struct error *error);
 #define ledger_contradiction(error, ...)                                                           \
     (error_set(error, __VA_ARGS__),                                                                \
      error_wrap(error, "the state database is inconsistent (" ADVICE_STATE_LOST ")"))
-/* The same as a storage error of the ledger. */
+/* Like ledger_contradiction, but sets the ledger's sticky storage error. */
 #define ledger_inconsistent(ledger, ...)                                                           \
     ((void)(ledger_failed(ledger) || ledger_contradiction(&(ledger)->error, __VA_ARGS__)))
 
-/* Counts lines as work of the entry. Beyond the limit of ledger_try the entry fails. */
+/* Adds lines to the entry's work. Fails the entry if that exceeds the limit of ledger_try. */
 void ledger_touch(struct ledger *ledger, uint32_t lines);
 
 #endif

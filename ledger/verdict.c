@@ -1,6 +1,4 @@
-/*
- * verdict.c - names, words and HTTP statuses of verdicts, all from the one table.
- */
+/* verdict.c - the names, messages and HTTP statuses of verdicts, from the VERDICTS table. */
 #include "ledger/verdict.h"
 
 const char *ledger_verdict_name(enum ledger_verdict verdict)

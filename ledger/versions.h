@@ -29,12 +29,12 @@ enum ledger_feature {
     FEATURE_ORDER_REQUESTS = 2,
     /* An order did not record when its lines changed. */
     FEATURE_ORDER_TIMES = 2,
-    /* Replies showed the act that closed an order, even if another act had sold a part of it. */
+    /* Replies showed the action that closed an order, even if a part of the order had been sold. */
     FEATURE_ORDER_OUTCOME = 2,
     /* A closed order kept its expiry in hold time, so later outages still moved it. */
     FEATURE_FIXED_EXPIRY = 2,
-    /* A repeated Reserve was compared with the units ordered, including those given back since,
-     * and a conflict listed no lines. */
+    /* A retried Reserve was compared with the units ordered, including those released since, and a
+     * conflict listed no lines. */
     FEATURE_EXACT_RESERVE = 2,
     /* A Reserve never moved the expiry of an existing order. */
     FEATURE_RESERVE_PROLONGS = 2,

@@ -1,14 +1,15 @@
 /*
- * command.h - what the ledger can be told to do, the form it takes in a log entry, and the rules of
- * form that need no state.
+ * command.h - the ledger's commands, their encoding in log entries, and the validation that needs
+ * no state.
  *
- * An entry is {header, commands}. Commands have a fixed binary layout of our own, not protobuf:
- * three replicas decode each one, and a layout that can't carry an unknown field can't be read
- * differently by an older node (docs/internals/decisions.md, 1).
+ * An entry is a header followed by commands. Commands use a fixed binary layout instead of
+ * protobuf. Every replica decodes each command, and an older node must not silently ignore an
+ * unknown field (docs/internals/decisions.md, 1).
  *
- * Ownership: a decoded command views the entry's bytes; its `lines` array is owned by the struct
- * ledger_command_lines that was passed in. Threads: none. Errors: a decode that fails leaves why in
- * the error and nothing usable in the output.
+ * Ownership: a decoded command points into the entry's bytes. Its `lines` array belongs to the
+ * struct ledger_command_lines that was passed in.
+ * Threads: no shared state.
+ * Errors: a failed decode sets the error, and its output must not be used.
  */
 #ifndef LEDGER_COMMAND_H
 #define LEDGER_COMMAND_H
@@ -26,10 +27,10 @@ enum ledger_command_kind {
     LEDGER_COMMANDS(X)
 #undef X
 };
-/* The kind of a command of which this program does not know the number, a field or a choice: it is
- * of a later ledger version than its entry, and so malformed. */
+/* The kind given to a command with an unknown number, field or enum value. Such a command belongs
+ * to a later ledger version than its entry, so it is malformed. */
 #define LEDGER_OF_LATER_VERSION ((enum ledger_command_kind)0)
-/* What clients may send has a number below this one; from here on they are the cluster's own. */
+/* Clients may send only kinds below this value. The others are internal to the cluster. */
 #define LEDGER_CLIENT_KINDS LEDGER_REGISTER_NODE
 
 static inline bool ledger_is_on_count(enum ledger_command_kind kind)
@@ -57,23 +58,23 @@ enum ledger_condition {
 
 struct ledger_line {
     struct bytes sku;
-    uint32_t warehouse; /* 0 reads as 1: ledger_warehouse */
+    uint32_t warehouse; /* 0 means 1; see ledger_warehouse */
     int64_t quantity;
 };
 
-/* The warehouse that is meant where none is named (domain: ids begin with 1). */
+/* Returns the warehouse number, or the default warehouse 1 if `named` is 0. */
 static inline uint32_t ledger_warehouse(uint32_t named)
 {
     return named != 0 ? named : 1;
 }
 
-/* Warehouses to choose from, the best one first. */
+/* Warehouses to choose from, in order of preference. */
 struct ledger_sources {
     uint32_t count;
     uint32_t warehouses[LIMIT_SOURCES];
 };
 
-/* Commands one after the other, as in an entry. */
+/* A sequence of commands, encoded as in an entry. */
 struct ledger_commands {
     uint32_t count;
     struct bytes encoded;
@@ -83,9 +84,9 @@ struct ledger_commands {
 struct ledger_command {
     enum ledger_command_kind kind;
     /* every kind */
-    struct bytes request_id; /* empty: none */
-    bool resent; /* an earlier attempt, under this id, may have been executed, or may be yet */
-    int64_t requested_at_ms; /* Unix time; 0: not given */
+    struct bytes request_id; /* empty if none */
+    bool resent;             /* an earlier attempt with this id may have run, or may still run */
+    int64_t requested_at_ms; /* Unix time; 0 if not given */
     struct bytes actor;
     bool authenticated; /* the actor is the authenticated user, and owns the request id (version 4)
                          */
@@ -95,10 +96,10 @@ struct ledger_command {
     /* SetStock, AdjustStock, SetPolicy, RetireSku */
     struct bytes sku;
     uint32_t warehouse;
-    int64_t quantity; /* on_hand, or the change */
+    int64_t quantity; /* the new on_hand, or the change */
     bool has_expected_version;
     uint64_t expected_version;
-    /* those on orders; lines: transfers, too */
+    /* Order commands. Transfers also use `lines`. */
     struct bytes order_id;
     const struct ledger_line *lines;
     uint32_t line_count;
@@ -109,10 +110,10 @@ struct ledger_command {
     bool reacquire;
     struct bytes replaces;         /* Reserve, DeductNow: another order's id */
     struct ledger_sources sources; /* for lines that name no warehouse */
-    bool split;       /* where no source has all of these lines: each from the first that has it */
+    bool split;       /* if no source has all such lines, each uses the first source that has it */
     bool split_lines; /* a line may come from several sources */
     bool confirm;     /* Reserve; ReturnOrder with hold_again */
-    bool allow_backorder;    /* Reserve: what is not there may be promised */
+    bool allow_backorder;    /* Reserve: missing units may be backordered */
     struct bytes hold_again; /* ReturnOrder: a new order's id */
     /* SetPolicy */
     bool has_low_stock_threshold;
@@ -132,12 +133,12 @@ struct ledger_command {
     struct bytes warehouse_kind;
     bool has_enabled;
     bool enabled;
-    /* Transfer, ShipTransfer: the lines name where they are */
+    /* Transfer, ShipTransfer. The lines name the source warehouses. */
     uint32_t to_warehouse;
     /* ShipTransfer, ReceiveTransfer, CancelTransfer */
     struct bytes transfer_id;
-    bool from_outside;      /* the lines come from none of our warehouses, and name none */
-    int64_t expected_at_ms; /* 0: not said */
+    bool from_outside;      /* the units come from a supplier, so the lines name no warehouse */
+    int64_t expected_at_ms; /* 0 if unknown */
     bool lost;              /* CancelTransfer: write the units off */
     /* MarkStock, ReturnOrder, ReceiveTransfer */
     bool discard;
@@ -148,105 +149,113 @@ struct ledger_command {
     /* OpenCount, SubmitCount, PostCount, CancelCount: the lines name no warehouse */
     struct bytes count_id;
     bool strict;
-    int64_t counted_at_ms; /* 0: now */
-    bool add;              /* more of what has been counted already */
-    /* SetStock: even if orders hold more */
+    int64_t counted_at_ms; /* 0 means now */
+    bool add;              /* add to the quantities already counted */
+    /* SetStock: apply it even if orders hold more units */
     bool force;
-    /* ApproveAdjustment, RejectAdjustment: which of those that wait */
+    /* ApproveAdjustment, RejectAdjustment: the number of the pending adjustment */
     uint64_t adjustment;
-    /* SetStock, AdjustStock: who has approved it, once it has waited. Never in a log. */
+    /* SetStock, AdjustStock: the approver of a pending adjustment. Never stored in the log. */
     struct bytes approved_by;
-    int64_t pending_since_ms; /* an approved AdjustStock: when it occurred. Never in a log. */
-    /* SetStock; the id: SetPolicy and UndoImport, too */
-    int64_t as_of_ms; /* 0: now */
+    int64_t pending_since_ms; /* when an approved AdjustStock occurred; never in the log */
+    /* SetStock. SetPolicy and UndoImport also use import_id. */
+    int64_t as_of_ms; /* 0 means now */
     bool net_of_confirmed;
     bool net_of_unsellable;
     struct bytes import_id;
-    /* those that move units */
-    int64_t occurred_at_ms; /* 0: now */
+    /* Commands that move units */
+    int64_t occurred_at_ms; /* 0 means now */
     /* SetUser, RemoveUser, AddToken, RemoveToken */
     struct bytes user;
     struct ledger_grants grants;
     struct ledger_limits limits;
-    struct bytes token_hash; /* RemoveToken: its first digits suffice */
-    /* [Fields] in proto/methods.toml, by name: x, x_ms for a time, has_x if it is optional */
+    struct bytes token_hash; /* RemoveToken accepts a prefix */
+    /* Members generated from [Fields] in proto/methods.toml. A field x becomes x, or x_ms if it is
+     * a time. An optional field also gets has_x. */
     LEDGER_GENERATED_MEMBERS
     /* Batch */
-    struct ledger_commands commands; /* without request ids and times of their own */
+    struct ledger_commands commands; /* these have no request_id or requested_at */
     /* RegisterNode */
     uint64_t node_id;
     uint64_t incarnation;
     /* RaiseVersion */
     uint16_t version;
-    /* ChangeSettings: those that it names */
+    /* ChangeSettings: the has_ members mark the settings to change */
 #define X(name, ...) bool has_##name;
     LEDGER_SETTINGS(X)
 #undef X
     struct ledger_settings settings;
 };
 
-/* A feed row is a SetStock of an import that says when it was observed. */
+/* Returns true for a feed row, which is a SetStock with both as_of and an import id. */
 static inline bool ledger_is_feed_row(const struct ledger_command *command)
 {
     return command->as_of_ms != 0 && command->import_id.len != 0;
 }
 
-/* The rules of form: ids, texts, quantities, line counts, request ids where they are needed. True
- * if the ledger may judge the command; else why not, in words that name the field. Admission calls
- * it to refuse with INVALID_ARGUMENT; apply calls it again (MALFORMED_COMMAND).
- * `*form` (may be NULL) tells more. */
+/*
+ * ledger_command_check validates a command's ids, texts, quantities, line count and required
+ * request id. It returns true if the command is valid, and otherwise sets an error that names the
+ * field. If `form` is not NULL, it receives the details below.
+ *
+ * Admission calls it to refuse a command with INVALID_ARGUMENT. ledger_apply calls it again, and
+ * gives the verdict MALFORMED_COMMAND.
+ */
 struct ledger_command_form {
     enum ledger_verdict verdict; /* OK, OVERFLOW or MALFORMED_COMMAND */
-    unsigned since;              /* see ledger_command_since; not of a malformed one */
+    unsigned since;              /* see ledger_command_since; meaningless for a malformed command */
 };
 bool ledger_command_check(const struct ledger_command *command, struct ledger_command_form *form,
                           struct error *error);
-/* The same for one that stands in a batch: it has no identity of its own. A sum that overflows is
- * good here: the command is refused for it when its turn comes. */
+/* Validates a command in a batch, which must not have its own request id. An overflowing sum passes
+ * this check, and is refused when the command is executed. */
 bool ledger_member_check(const struct ledger_command *command, struct error *error);
-/* The same rules for what reads name: an id, and the lines of a check. */
+/* Apply the same validation to the ids, texts and lines of read requests. */
 bool ledger_id_check(const char *field, struct bytes id, struct error *error);
 bool ledger_text_check(const char *field, struct bytes text, struct error *error);
 bool ledger_lines_check(const struct ledger_line *lines, uint32_t count, struct error *error);
-/* Is the command one that is told from its repetition by its request id alone? (The others are by
- * the order's state.) */
+/* Returns true if only a request id can distinguish the command from its retry. Retries of other
+ * commands are recognized from the order's state. */
 bool ledger_command_needs_request_id(const struct ledger_command *command);
 
-/* How much there is to do, in lines: those that it names, and at least one; of a batch all of them.
- */
+/* Returns the command's cost: its number of lines, but at least 1. A batch costs the sum of its
+ * commands. */
 uint32_t ledger_command_weight(const struct ledger_command *command);
 
-/* The ledger version since which a command like this one exists, with all its fields and choices:
- * below it the command must not enter the log, and is malformed where it stands there. `fields` are
- * those that it has. */
+/* Returns the first ledger version that supports the command with all its fields and enum values.
+ * `fields` is the set of fields that it has. At an earlier version, the command must not enter the
+ * log, and is malformed if it does. */
 unsigned ledger_command_since(const struct ledger_command *command, ledger_field_set fields);
-/* Of these fields, those that the command has. */
+/* Returns the subset of `among` that is set in the command. */
 ledger_field_set ledger_command_fields(const struct ledger_command *command,
                                        ledger_field_set among);
-#define LEDGER_SINCE_LATER (UINT16_MAX + 1u) /* than any version */
-/* Of a value of a field that is a CHOICE. */
+#define LEDGER_SINCE_LATER (UINT16_MAX + 1u) /* greater than any ledger version */
+/* Returns the first ledger version with this value of a CHOICE field, or LEDGER_SINCE_LATER. */
 unsigned ledger_choice_since(unsigned field_number, unsigned value);
 
-/* The layout of the header and the commands. ledger_entry_begin writes the second one only if the
- * header needs it. */
+/* Entry formats, which define the layout of the header and commands. ledger_entry_begin writes
+ * format 2 only if the header needs it. */
 #define LEDGER_ENTRY_FORMAT        1
 #define LEDGER_ENTRY_FORMAT_CLOCKS 2
-/* Meaning of the commands: the newest that this program knows, and the one that a new ledger begins
- * with. Raised by a log command only, once every node knows it. */
+/* The newest ledger version that this program supports, and the version of a new ledger. The
+ * version defines the meaning of commands. Only a command in the log raises it, once every node
+ * supports the new version. */
 #define LEDGER_VERSION       5
 #define LEDGER_VERSION_FIRST 1
 /* The first version in which a command may be `authenticated`. */
 #define LEDGER_VERSION_REQUEST_OWNERS 4
-/* The first version that tells jumps of time from elapsed time (commands/admin/ledger_time.h). */
+/* The first version that distinguishes clock jumps from elapsed time
+ * (commands/admin/ledger_time.h). */
 #define LEDGER_VERSION_CLOCKS 5
 
 /* What the leader knows about the clocks. All 0 below LEDGER_VERSION_CLOCKS. */
 struct ledger_entry_clocks {
-    /* By how much ledger time was set back in total, as the leader knew or wants it. time_ms plus
-     * this never decreases. If it exceeds the state's total, the entry sets ledger time back. */
+    /* The total by which ledger time has been set back, according to the leader. The sum of time_ms
+     * and this value never decreases. If it exceeds the state's total, the entry sets ledger time
+     * back. */
     int64_t rewound_ms;
-    int64_t wall_offset_ms; /* the voters' clocks minus time_ms, if that is a step; otherwise 0 */
-    bool is_confirmed;      /* the credit is a step that an operator has confirmed */
+    int64_t wall_offset_ms; /* the voters' clocks minus time_ms after a clock step; otherwise 0 */
+    bool is_confirmed;      /* the outage credit is a clock step that an operator confirmed */
 };
 
 struct ledger_entry_header {
@@ -258,9 +267,9 @@ struct ledger_entry_header {
     struct ledger_entry_clocks clocks;
 };
 
-/* Building an entry in an empty buffer: the header first (its count is written as 0); then
- * commands; then the count. Commands must have passed ledger_command_check, or at least have texts
- * below 64 KiB and a known kind: asserted. */
+/* Starts an entry in an empty buffer by writing the header, with a count of 0. Append the commands
+ * next, and then call ledger_entry_finish. Each command must have a known kind and texts below 64
+ * KiB, which ledger_command_check guarantees and the encoder asserts. */
 void ledger_entry_begin(struct buffer *out, const struct ledger_entry_header *header);
 /* Appends commands that ledger_command_encode made earlier (on admission). */
 void ledger_entry_append_encoded(struct buffer *out, struct bytes encoded);
@@ -268,7 +277,7 @@ void ledger_entry_finish(struct buffer *out, uint32_t count);
 /* Appends one command to an entry, or to a buffer for ledger_entry_append_encoded. */
 void ledger_command_encode(struct buffer *out, const struct ledger_command *command);
 
-/* Room for one command's lines, reused from command to command. Zero-initialise; free with
+/* A buffer for one command's lines, reused across commands. Zero-initialize it, and free it with
  * ledger_command_lines_free. */
 struct ledger_command_lines {
     struct ledger_line *items;
@@ -282,12 +291,13 @@ struct ledger_entry_reader {
     uint32_t read;
 };
 bool ledger_entry_open(struct ledger_entry_reader *reader, struct bytes entry, struct error *error);
-/* False: none of its commands registers a node, which takes a fraction of reading them. */
+/* Returns false if the entry certainly has no RegisterNode. This is much faster than decoding the
+ * commands. */
 bool ledger_entry_may_register(const struct ledger_entry_reader *reader);
-/* The same for the commands of a batch. */
+/* Returns a reader for the commands of a batch. */
 struct ledger_entry_reader ledger_batch_open(const struct ledger_commands *commands);
-/* The next command. False with an empty error text at the end; false with a text when the entry is
- * damaged. */
+/* Decodes the next command. Returns false with an empty error text at the end, or with a message if
+ * the entry is damaged. */
 bool ledger_entry_next(struct ledger_entry_reader *reader, struct ledger_command *command,
                        struct ledger_command_lines *lines, struct error *error);
 

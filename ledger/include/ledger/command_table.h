@@ -14,11 +14,14 @@
 
 #include "ledger/command_list.h"
 
-/* Number and name, as in the message Command; how a retry is recognized; the required fields; all
- * fields; then {version, fields} for each ledger version that added some. Below that version,
- * admission refuses the command or field, and every node treats it as malformed in the log.
+/*
+ * Each row has a command's number and name (as in the message Command), how a retry is recognized,
+ * its required fields and all its fields. Then comes {version, fields} for each ledger version that
+ * added fields. Below that version, admission refuses the command or field, and every node treats
+ * it as malformed in the log.
  *
- * BATCH is an atomic Execute. Commands from 64 on come only from the cluster itself. */
+ * BATCH is an atomic Execute. Commands from 64 on come only from the cluster itself.
+ */
 #define LEDGER_COMMANDS(X)                                                                         \
     LEDGER_CLIENT_COMMANDS(X)                                                                      \
     LEDGER_OWN_COMMAND(X, 22, BATCH, batch, BY_REQUEST, 2, LEDGER_FIELD_SET(commands))             \
@@ -28,11 +31,12 @@
 #define LEDGER_OWN_COMMAND(X, number, NAME, name, identity, version, fields)                       \
     X(number, NAME, name, identity, fields, fields, {version, fields})
 
-/* Number; name, as in ledger.proto; type; member of struct ledger_command. Those of MAYBE tell by a
- * member has_<name> whether they are there, the others by not being 0 or empty. */
+/* Each row has a field's number, its name in ledger.proto, its type, and its member in struct
+ * ledger_command. A MAYBE field is present if its has_<name> member is true. Any other field is
+ * present if it is not 0 or empty. */
 #define LEDGER_FIELDS(X, MAYBE)                                                                    \
     LEDGER_GENERATED_FIELDS(X, MAYBE) /* [Fields] in proto/methods.toml */                         \
-    /* of every command */                                                                         \
+    /* common to all commands */                                                                   \
     X(0, request_id, ID, request_id)                                                               \
     X(1, resent, FLAG, resent)                                                                     \
     X(2, requested_at, TIME, requested_at_ms)                                                      \
@@ -40,7 +44,7 @@
     X(4, reason, TEXT, reason)                                                                     \
     X(5, remark, TEXT, remark)                                                                     \
     X(6, trace_id, TEXT, trace_id)                                                                 \
-    /* of those whose rows name them */                                                            \
+    /* specific to the commands that list them */                                                  \
     X(7, sku, ID, sku)                                                                             \
     X(8, warehouse, WAREHOUSE, warehouse)                                                          \
     X(9, on_hand, QUANTITY, quantity)                                                              \
@@ -87,7 +91,7 @@
     X(91, discard, FLAG, discard)                                                                  \
     MAYBE(92, destination, WAREHOUSE, destination)                                                 \
     X(93, lost, FLAG, lost)                                                                        \
-    /* of ChangeSettings; their bounds stand in settings.h */                                      \
+    /* ChangeSettings; the ranges are in settings.h */                                             \
     MAYBE(46, larger_adjustments_wait, SETTING, settings.larger_adjustments_wait)                  \
     MAYBE(47, default_ttl, SETTING_MS, settings.default_ttl)                                       \
     MAYBE(48, longest_ttl, SETTING_MS, settings.longest_ttl)                                       \
@@ -101,20 +105,20 @@
     MAYBE(56, history_exported, SETTING, settings.history_exported)                                \
     MAYBE(57, reserve_failed_events, SETTING, settings.reserve_failed_events)                      \
     MAYBE(40, read_only, SETTING, settings.read_only)                                              \
-    /* of observations and movements */                                                            \
+    /* observations and movements */                                                               \
     X(72, as_of, TIME, as_of_ms)                                                                   \
     X(73, occurred_at, TIME, occurred_at_ms)                                                       \
     X(74, net_of_confirmed, FLAG, net_of_confirmed)                                                \
     X(75, net_of_unsellable, FLAG, net_of_unsellable)                                              \
     X(76, import_id, ID, import_id)                                                                \
-    /* of commands on users */                                                                     \
+    /* user commands */                                                                            \
     X(58, user, ID, user)                                                                          \
     X(59, grants, GRANTS, grants)                                                                  \
     X(60, token_hash, ID, token_hash)                                                              \
     X(61, limits, LIMITS, limits)
 
-/* What a field that is a CHOICE may say: field; number, as in the field's enum in ledger.proto; the
- * ledger version since which it exists. */
+/* The values of CHOICE fields. Each row has the field, the value of its enum in ledger.proto, and
+ * the ledger version that added the value. */
 #define LEDGER_CHOICES(X)                                                                          \
     X(from_condition, 1, 4) /* SELLABLE */                                                         \
     X(from_condition, 2, 4) /* DAMAGED */                                                          \
@@ -127,16 +131,16 @@
     X(mode, 2, 2)           /* SET_LINES */
 
 enum ledger_field_type {
-    FIELD_NONE,      /* there is no field of this number */
+    FIELD_NONE,      /* unused field number */
     FIELD_ID,        /* struct bytes: 1 to 255 bytes of UTF-8 without NUL */
-    FIELD_TEXT,      /* struct bytes: the same, or empty */
-    FIELD_WAREHOUSE, /* uint32_t; 0 and 1 are the same one */
+    FIELD_TEXT,      /* struct bytes: like FIELD_ID, but may be empty */
+    FIELD_WAREHOUSE, /* uint32_t; 0 means 1 */
     FIELD_QUANTITY,  /* int64_t, 0 to 2^53-1 */
     FIELD_CHANGE,    /* int64_t, -(2^53-1) to 2^53-1 */
     FIELD_NUMBER,    /* uint64_t */
     FIELD_VERSION,   /* uint16_t */
     FIELD_FLAG,      /* bool */
-    FIELD_SWITCH,    /* bool, of a field that may be absent: both values say something */
+    FIELD_SWITCH,    /* optional bool, so false differs from absent */
     FIELD_CHOICE,    /* an enum; see LEDGER_CHOICES */
     FIELD_TIME,      /* int64_t, Unix milliseconds; a Timestamp in ledger.proto */
     FIELD_DURATION,  /* int64_t, milliseconds, at least 1; a Duration */
@@ -145,8 +149,8 @@ enum ledger_field_type {
     FIELD_COMMANDS,  /* struct ledger_commands */
     FIELD_GRANTS,    /* struct ledger_grants */
     FIELD_LIMITS,    /* struct ledger_limits */
-    FIELD_SETTING,   /* int64_t, within its own bounds (settings.h) */
-    FIELD_SETTING_MS /* the same in milliseconds; a Duration */
+    FIELD_SETTING,   /* int64_t, within the setting's range (settings.h) */
+    FIELD_SETTING_MS /* like FIELD_SETTING, in milliseconds; a Duration */
 };
 
 /* The rows may be in any order, and numbers may be unused. */
@@ -161,7 +165,7 @@ struct ledger_field {
     const char *name;
     enum ledger_field_type type;
     uint16_t offset;     /* in struct ledger_command */
-    uint16_t has_offset; /* of its has_ member; 0: it has none */
+    uint16_t has_offset; /* offset of its has_ member; 0 if it has none */
 };
 extern const struct ledger_field ledger_fields[LEDGER_FIELD_COUNT];
 
@@ -172,35 +176,35 @@ __extension__ typedef unsigned __int128 ledger_field_set;
 #define LEDGER_COMMON_FIELDS     (LEDGER_FIELD_SET(sku) - 1)
 #define LEDGER_ALL_FIELDS        (~(ledger_field_set)0)
 
-/* The lowest number in a set that is not empty. */
+/* Returns the lowest field number in `set`, which must not be empty. */
 static inline unsigned ledger_first_field(ledger_field_set set)
 {
     return (unsigned)((uint64_t)set != 0 ? __builtin_ctzll((uint64_t)set)
                                          : 64 + __builtin_ctzll((uint64_t)(set >> 64)));
 }
 
-/* What tells a command from its repetition. */
+/* How a retry of a command is recognized. */
 enum ledger_identity {
-    BY_ORDER,            /* its order's state; a request id is welcome, and not needed */
-    BY_REQUEST,          /* nothing but its request id */
-    BY_ORDER_IF_WHOLE,   /* its order where it names no lines, else its request id */
-    BY_ORDER_UNLESS_SET, /* its order; its request id with SET_LINES or reacquire, which can be
-                            undone */
+    BY_ORDER,          /* by the order's state; a request id is optional */
+    BY_REQUEST,        /* only by its request id */
+    BY_ORDER_IF_WHOLE, /* by the order if it has no lines, otherwise by request id */
+    /* By the order, but by request id with SET_LINES or reacquire, whose effects can be undone. */
+    BY_ORDER_UNLESS_SET,
 };
 
 #define LEDGER_ROW_VERSIONS 4
 struct ledger_command_row {
-    const char *name; /* "set_stock"; NULL: there is no such command */
+    const char *name; /* such as "set_stock"; NULL for an unused number */
     enum ledger_identity identity;
     ledger_field_set needed;
-    ledger_field_set fields; /* of all versions, without the common ones */
+    ledger_field_set fields; /* from all versions, excluding the common fields */
     struct {
-        uint16_t since; /* 0: no more */
+        uint16_t since; /* 0 ends the list */
         ledger_field_set fields;
     } versions[LEDGER_ROW_VERSIONS];
 };
 
-/* By the number that stands in a log entry; NULL: this program knows no such command. */
+/* Returns the row for a command number from a log entry, or NULL if the number is unknown. */
 const struct ledger_command_row *ledger_command_row(unsigned kind);
 
 #endif

@@ -28,10 +28,10 @@ struct item_word {
     uint8_t data[LIMIT_TEXT_BYTES];
 };
 
-/* Takes the next word from `text`, which has at most LIMIT_TEXT_BYTES. False: there is none. */
+/* Takes the next word from `text`, which has at most LIMIT_TEXT_BYTES. Returns false at the end. */
 bool item_next_word(struct bytes *text, struct item_word *word);
 
-/* The beginning of a word, or a hash of a barcode, padded with zeros. With a SKU it fits a key. */
+/* A prefix of a word, or a hash of a barcode, padded with zeros. A term and a SKU fit in a key. */
 struct item_term {
     uint8_t data[15];
 };
@@ -39,7 +39,8 @@ struct item_term {
 struct item_term item_word_term(const struct item_word *word);
 struct item_term item_barcode_term(struct bytes barcode);
 
-/* Sorted and distinct. Words are at least one byte apart, or three bytes long. */
+/* An item's terms, sorted and distinct. The array is large enough because each word either is
+ * followed by a separator or is at least three bytes long. */
 struct item_terms {
     size_t count;
     struct item_term items[LIMIT_TEXT_BYTES + 2];
@@ -59,23 +60,23 @@ bool item_index_key_read(struct bytes key, struct item_term *term, struct bytes 
 bool ledger_get_item(struct ledger *ledger, struct bytes sku, struct item_record *item, bool *found,
                      struct error *error);
 
-/* An item must match all that is not empty. */
+/* An item must match every member that is not empty. */
 struct item_filter {
-    struct bytes query; /* each of its words begins a word of the name or the barcode */
+    struct bytes query; /* each query word must be a prefix of a word in the name or barcode */
     struct bytes barcode;
     struct bytes sku_prefix;
 };
 
-/* The items that one call of ledger_search_items loads at most: some 10 ms. */
+/* The maximum number of items that one ledger_search_items call loads, which takes about 10 ms. */
 #define ITEM_SEARCH_CANDIDATES 2000
 
 /* Returns false to end the search. Must not call the ledger. */
 typedef bool (*ledger_item_visit)(void *context, struct bytes sku, const struct item_record *item,
                                   struct bytes cursor);
 
-/* Visits the matching items after `cursor`, each once. If the search ends at its limit of work,
- * `stopped` gets the cursor to continue from. ERROR_ARGUMENT: the query or the cursor is invalid.
- */
+/* Visits the matching items after `cursor`, each once. If the search reaches its work limit,
+ * `stopped` receives the cursor to continue from. Fails with ERROR_ARGUMENT if the query or cursor
+ * is invalid. */
 bool ledger_search_items(struct ledger *ledger, const struct item_filter *filter,
                          struct bytes cursor, ledger_item_visit visit, void *context,
                          struct buffer *stopped, struct error *error);

@@ -1,13 +1,15 @@
 /*
- * record.h - the records of the ledger and their fixed binary layouts, each with a format version
- * in its first byte.
+ * record.h - the ledger's records and their fixed binary layouts. The first byte of each record is
+ * its format version.
  *
- * Quantities, not the state, decide what can be done with an order; `state` is the act that closed
- * the last unit, and order_outcome() what became of it all.
+ * An order's quantities, not its state, decide which commands it accepts. `state` records the
+ * action that closed its last unit, and order_outcome() gives the overall outcome.
  *
- * Ownership: a decoded record views the bytes it was decoded from; arrays stand in the room that
- * was passed in. Threads: none. Errors: bytes that are cut, left over, of an unknown format or
- * impossible are refused, with a text that names the record.
+ * Ownership: a decoded record points into the bytes that it was decoded from. Its arrays are stored
+ * in a buffer that the caller passes in.
+ * Threads: no shared state.
+ * Errors: decoding fails if the bytes are truncated, too long, invalid or in an unknown format. The
+ * message names the record.
  */
 #ifndef LEDGER_RECORD_H
 #define LEDGER_RECORD_H
@@ -22,7 +24,7 @@
 #include "ledger/settings.h"
 #include "ledger/verdict.h"
 
-/* The ledger version of observations, stock conditions and history rows that have `available`. */
+/* The ledger version that added observations, stock conditions and `available` in history rows. */
 #define LEDGER_VERSION_SHELF 4
 
 /* Identifies a stock level. The SKU is a valid id, and the warehouse is never 0. */
@@ -40,7 +42,7 @@ struct stock_key {
 
 #define QUANTITY_MEMBER(name, suffix) int64_t name##suffix;
 
-/* The quantities of a stock level (base/quantities.h), or a change of them. */
+/* The quantities of a stock level (base/quantities.h), or a change in them. */
 struct stock_quantities {
     STOCK_QUANTITIES(QUANTITY_MEMBER, )
 };
@@ -48,15 +50,15 @@ struct stock_quantities {
 /* Units that an observed quantity leaves out. */
 enum { NET_OF_CONFIRMED = 1, NET_OF_UNSELLABLE = 2, NET_OF_ALL = 3 };
 
-/* The newest observations of a stock level (commands/stock/observation.h). All 0 if the newest one
- * is the one at counted_ms, or else the level's creation. */
+/* The newest observations of a stock level (commands/stock/observation.h). All members are 0 if the
+ * newest observation is the one at counted_ms or, without one, the level's creation. */
 struct stock_observed {
-    int64_t time_ms;   /* of the newest one, not counting feed rows that made no correction */
-    int64_t newest_ms; /* of the newest one of any kind, if that is later */
-    int64_t basis_ms;  /* of the one that on_hand is based on, if that is later than time_ms */
-    int64_t net_of;    /* of the basis */
-    int64_t import;    /* the tag of the import that made the last one; 0: none */
-    /* The last one gave a negative result: by how many units, and when it was booked. */
+    int64_t time_ms;   /* the newest observation, ignoring feed rows that made no correction */
+    int64_t newest_ms; /* the newest observation of any kind, if later than time_ms */
+    int64_t basis_ms;  /* the observation that on_hand is based on, if later than time_ms */
+    int64_t net_of;    /* the NET_OF flags of the observation that on_hand is based on */
+    int64_t import;    /* the tag of the import that made the last observation; 0 if none */
+    /* If the last observation gave a negative result: the missing units, and the booking time. */
     int64_t shortfall;
     int64_t shortfall_ms;
 };
@@ -64,7 +66,7 @@ struct stock_observed {
 /* The time_ms of a stock level that a movement created. */
 #define NEVER_OBSERVED_MS 1
 
-/* The position of a history row; index 0: none. */
+/* The position of a history row. Index 0 means no row. */
 struct row_link {
     int64_t index;
     int64_t sub;
@@ -75,29 +77,30 @@ enum stock_policy { POLICY_LOW_STOCK, POLICY_SAFETY_STOCK, POLICY_BACKORDER_LIMI
 struct stock_record {
     STOCK_QUANTITIES(QUANTITY_MEMBER, )
     int64_t low_stock_threshold;
-    uint64_t version; /* grows when on_hand changes; a new stock has 1 */
+    uint64_t version; /* starts at 1, and increases when on_hand changes */
     int64_t created_ms;
     int64_t updated_ms;
     uint64_t last_index;
-    int64_t safety_stock; /* units that are not sold */
-    int64_t incoming;     /* units on their way to it */
-    bool retired;         /* nothing of it is sold any more, and lists leave it out */
+    int64_t safety_stock; /* units withheld from sale */
+    int64_t incoming;     /* units in transit to the warehouse */
+    bool retired;         /* the SKU is no longer sold, and lists omit it */
     uint32_t waits_sub;   /* see waits_index */
-    /* When people last said how many there are, by a count or a SetStock of a stock that was there,
-     * and the version that it had then. 0: never. */
+    /* The time of the last count, or SetStock of an existing stock level, and the level's version
+     * at that time. 0 if there was none. */
     int64_t counted_ms;
     uint64_t counted_version;
     int64_t backorder_limit;
-    /* While units are backordered: no order line in the queue has an earlier position. */
+    /* While units are backordered, a lower bound on the position of the first queued order line. */
     uint64_t waits_index;
     /* From ledger version 4 on: */
     struct stock_observed observed;
-    struct row_link last_dated;            /* the last history row that has occurred_ms */
-    int64_t policy_import[STOCK_POLICIES]; /* the tag of the import that set each; 0: none */
-    bool disabled; /* its warehouse is; not stored, but set whenever the ledger reads the record */
+    struct row_link last_dated; /* the last history row that has occurred_ms */
+    /* For each policy, the tag of the import that set it, or 0. */
+    int64_t policy_import[STOCK_POLICIES];
+    bool disabled; /* the warehouse is disabled; not stored, but set on every read */
 };
 
-/* When the stock level was last observed, not counting feed rows that made no correction. */
+/* Returns when the stock level was last observed, ignoring feed rows that made no correction. */
 static inline int64_t stock_observed_ms(const struct stock_record *stock)
 {
     return stock->observed.time_ms != 0 ? stock->observed.time_ms
@@ -134,39 +137,41 @@ static inline int64_t stock_unsellable(const struct stock_record *stock)
     return STOCK_UNSELLABLE(stock);
 }
 
-/* The units on hand that are fit for sale, held or not. */
+/* Returns the units on hand that are fit for sale, whether or not they are held. */
 static inline int64_t stock_sellable(const struct stock_record *stock)
 {
     return STOCK_SELLABLE(stock);
 }
 
-/* Units that orders hold, and that are not there: after a count, or a SetStock with `force`. */
+/* Returns the reserved units that are missing or unsellable, for example after a count or a forced
+ * SetStock. */
 static inline int64_t stock_overcommitted(const struct stock_record *stock)
 {
     int64_t missing = stock->reserved - stock_sellable(stock);
     return missing > 0 ? missing : 0;
 }
 
-/* Units that nobody holds, for those who wait first of all. Below 0 where more are kept back. */
+/* Returns the sellable units beyond holds and safety stock. Backorders have first claim on them.
+ * The result may be negative. */
 static inline int64_t stock_free(const struct stock_record *stock)
 {
     return stock_sellable(stock) - stock->reserved - stock->safety_stock;
 }
 
-/* Alerts and transfers go by this quantity, which disabling a warehouse does not change. */
+/* Returns `available` as if the warehouse were enabled. Alerts and transfers use this quantity. */
 static inline int64_t stock_available_if_enabled(const struct stock_record *stock)
 {
     int64_t available = stock_free(stock) - stock->backordered;
     return available > 0 && !stock->retired ? available : 0;
 }
 
-/* What a new hold can take. Every reply that has `available` takes it from here. */
+/* Returns the units that a new hold can take. Every reply gets `available` from this function. */
 static inline int64_t stock_available(const struct stock_record *stock)
 {
     return stock->disabled ? 0 : stock_available_if_enabled(stock);
 }
 
-/* So little that somebody wants to know, if anybody has said from how many on. */
+/* Returns true if the stock level has a low-stock threshold and is at or below it. */
 static inline bool stock_is_low(const struct stock_record *stock)
 {
     return stock->low_stock_threshold != 0 && !stock->retired &&
@@ -185,14 +190,14 @@ enum order_state {
 struct order_line {
     struct bytes sku;
     uint32_t warehouse;
-    int64_t reserved; /* what was ordered; only SET_LINES changes it */
+    int64_t reserved; /* the ordered quantity; only SET_LINES changes it */
     int64_t deducted;
     int64_t released;
     int64_t expired;
     int64_t returned;
-    int64_t released_last; /* of the released units: by the Release that closed the order */
-    /* Of the open units: promised, and not there yet. While there are any, the line has its place
-     * among those that wait for the stock: that of the history row by which it began to wait. */
+    int64_t released_last; /* the part of `released` from the Release that closed the order */
+    /* The open units that are promised but not yet in stock. While there are any, the line is in
+     * the backorder queue, at the position of the history row that first backordered it. */
     int64_t backordered;
     uint64_t waits_index;
     uint32_t waits_sub;
@@ -208,57 +213,61 @@ static inline int64_t order_line_backordered(const struct order_line *line)
     return line->backordered;
 }
 
-/* Of the open units, those that are there for it. */
+/* Returns the open units that are held, as opposed to backordered. */
 static inline int64_t order_line_held(const struct order_line *line)
 {
     return order_line_open(line) - line->backordered;
 }
 
-/* What the end of the hold gave back, whoever ended it: a payment that comes late can have it. */
+/* Returns the units freed by the expiry or Release that ended the hold. A late payment can
+ * reacquire them. */
 static inline int64_t order_line_regainable(const struct order_line *line)
 {
     return line->expired + line->released_last;
 }
 
-/* The request that made an order, so that its repetition is known whatever has become of the order.
- * All 0: it had no request id, or the ledger was of version 1. */
+/* Identifies the request that created an order, so that a retry is recognized in any order state.
+ * All 0 if the request had no id, or the ledger was at version 1. */
 struct order_request {
     uint64_t id;     /* hash of the request id */
-    uint64_t fields; /* hash of what was asked (repetition.c) */
+    uint64_t fields; /* hash of the request's fields (repetition.c) */
 };
 
 /* The expiry that replies show for a confirmed order: 2200-01-01. Programs that keep times in
  * nanoseconds can still represent it. */
 #define ORDER_NEVER_EXPIRES_MS INT64_C(7258118400000)
-/* An open confirmed order has this plus confirmed_ms as its expires_hold_ms. So its expiry row is
- * never due, and lies behind all others, oldest first. */
+/* The expires_hold_ms of an open confirmed order is this value plus confirmed_ms. Its expiry row is
+ * therefore never due. Such rows sort after all others, oldest first. */
 #define ORDER_CONFIRMED_ROWS_MS (LIMIT_DUE_MS + 1)
 
 struct order_record {
-    enum order_state state; /* ACTIVE; DEDUCTED, RELEASED or EXPIRED: by that act it was closed */
-    bool tombstone;         /* released before it was ever reserved: no lines */
+    enum order_state state; /* ACTIVE, or the closing action: DEDUCTED, RELEASED or EXPIRED */
+    bool tombstone;         /* released before it was reserved, so it has no lines */
     int64_t created_ms;
-    /* When its hold ends. While it is open in hold time: ledger time minus credits. Once it is
-     * closed in ledger time, which outages don't move; 0 if the ledger was of version 1 then, which
-     * went on to keep it in hold time. */
+    /* When the hold expires. An open order uses expires_hold_ms, in hold time (ledger time minus
+     * outage credits). A closed order uses expires_ms, in ledger time, so that outages do not move
+     * it. An order closed at ledger version 1 still uses expires_hold_ms, and its expires_ms is
+     * 0. */
     int64_t expires_hold_ms;
     int64_t expires_ms;
-    int64_t closed_ms;        /* 0: open */
-    int64_t purge_ms;         /* retention time (records/time_record.h) of the purge; 0: open */
-    int64_t confirmed_ms;     /* when it was confirmed; 0: never */
+    int64_t closed_ms;        /* 0 while open */
+    int64_t purge_ms;         /* in retention time (records/time_record.h); 0 while open */
+    int64_t confirmed_ms;     /* 0 if never confirmed */
     struct bytes replaced_by; /* the first order that replaced it, from ledger version 4 on */
     struct order_request request;
     struct bytes actor;
     struct bytes reason;
-    /* When else units of it have moved, an i64 each, rising: the first LIMIT_ORDER_TIMES of these
-     * times. So its changes are found in the history (change_search.c). From version 2 on. */
+    /* The first LIMIT_ORDER_TIMES other times at which the order's units changed, as ascending i64
+     * values. change_search.c uses them to find the order's history rows. From ledger version 2
+     * on. */
     struct bytes changed;
     const struct order_line *lines; /* sorted by SKU, then warehouse */
     uint32_t line_count;
 };
 
-/* What became of the order: ACTIVE; else DEDUCTED if something was sold, in whatever order the rest
- * was given back, and RETURNED if all that was sold has come back; else RELEASED or EXPIRED. */
+/* Returns the order's overall state. An open order is ACTIVE. A closed order is DEDUCTED if any
+ * sold units were not returned, and RETURNED if all sold units were. If nothing was sold, it is
+ * RELEASED or EXPIRED. */
 enum order_state order_outcome(const struct order_record *order);
 
 enum history_op {
@@ -272,21 +281,21 @@ enum history_op {
     HISTORY_TRANSFER_OUT = 8,
     HISTORY_TRANSFER_IN = 9,
     HISTORY_COUNT = 10,
-    HISTORY_BACKORDER = 11, /* units are promised that are not there yet */
-    HISTORY_COVER = 12,     /* they are there, and reserved */
+    HISTORY_BACKORDER = 11, /* units were promised before they were in stock */
+    HISTORY_COVER = 12,     /* backordered units arrived and became reserved */
     HISTORY_CONFIRM = 15,   /* reserved units become confirmed */
     HISTORY_CORRECTION =
         13,            /* offsets a movement that an observation included, or undoes an import */
     HISTORY_MARK = 17, /* units changed their condition */
     HISTORY_WRITE_OFF = 18,
-    /* From here on no unit moves. Alarms: rows of their own after the change that made it so, or
-     * the policy. */
+    /* The operations below move no units. An alarm is a separate row that follows the stock or
+     * policy change that triggered it. */
     HISTORY_LOW_STOCK = 20,
     HISTORY_RECOVERED = 21,
-    HISTORY_OVERCOMMITTED = 22,  /* orders hold more than is there */
-    HISTORY_MADE_GOOD = 23,      /* it is enough for them again */
-    HISTORY_RESERVE_FAILED = 24, /* an order lacked stock (refusal.c) */
-    HISTORY_REJECTED = 25,       /* a change that waited for a second person (adjustments.c) */
+    HISTORY_OVERCOMMITTED = 22,  /* orders hold more units than are sellable */
+    HISTORY_MADE_GOOD = 23,      /* the stock level is no longer overcommitted */
+    HISTORY_RESERVE_FAILED = 24, /* an order was refused for lack of stock (refusal.c) */
+    HISTORY_REJECTED = 25,       /* a pending adjustment was rejected (adjustments.c) */
     /* From ledger version 4 on: */
     HISTORY_POLICY = 26,
     HISTORY_RETIRE = 27,
@@ -297,7 +306,7 @@ enum history_op {
     HISTORY_WAREHOUSE_ENABLED = 34,
     HISTORY_LOST = 35, /* units in transit were written off */
 };
-#define HISTORY_KINDS 40 /* above each of them */
+#define HISTORY_KINDS 40 /* greater than every enum history_op value */
 
 /* A warehouse's own rows are stored under this SKU, which no command can name because it is not
  * UTF-8. That gives them a position in the change feed, and purges them with the history. */
@@ -308,7 +317,7 @@ static inline bool history_op_is_of_warehouse(enum history_op op)
     return op == HISTORY_WAREHOUSE_DISABLED || op == HISTORY_WAREHOUSE_ENABLED;
 }
 
-/* Whether the row records a change of settings, rather than anything about units. */
+/* Returns true if the row records a change of policy or status, and not of units. */
 static inline bool history_op_is_edit(enum history_op op)
 {
     return op >= HISTORY_POLICY && op <= HISTORY_WAREHOUSE_ENABLED;
@@ -330,10 +339,8 @@ static inline bool history_op_is_alarm(enum history_op op)
     return !history_op_moves_units(op) && op < HISTORY_RESERVE_FAILED;
 }
 
-/* Is the row's order_id an order that this has happened to? Ids of transfers and counts stand
- * there, too; an alarm is its stock's, whoever has caused it; and an order that lacked stock is as
- * it was.
- */
+/* Returns true if the row records a change to the order in its order_id. Other rows use order_id
+ * for a transfer or count, or for an order that only triggered an alarm or was refused. */
 static inline bool history_op_is_of_order(enum history_op op)
 {
     switch (op) {
@@ -364,25 +371,25 @@ struct history_record {
     struct bytes reason;
     struct bytes remark;
     struct bytes trace_id;
-    int64_t low_stock_threshold; /* of alarms: as they were */
+    int64_t low_stock_threshold; /* for alarms, the policies at that time */
     int64_t safety_stock;
-    int64_t requested;        /* RESERVE_FAILED, LOST: units; REJECTED: the change, with its sign */
-    int64_t available;        /* RESERVE_FAILED: how many there were for the order */
-    struct bytes approved_by; /* SET and ADJUST that have waited for a second person: who it was */
-    struct bytes asked_by;    /* REJECTED: whose change it would have been */
+    int64_t requested;        /* RESERVE_FAILED, LOST: the units; REJECTED: the signed change */
+    int64_t available;        /* RESERVE_FAILED: the units available to the order */
+    struct bytes approved_by; /* SET, ADJUST: the approver, if approval was required */
+    struct bytes asked_by;    /* REJECTED: the actor who requested the adjustment */
     /* From ledger version 4 on: */
-    bool has_available;       /* the row is of that version */
-    int64_t available_before; /* these two: as stock_available_if_enabled */
+    bool has_available;       /* the row was written at version 4 or later */
+    int64_t available_before; /* before and after, from stock_available_if_enabled */
     int64_t available_after;
-    int64_t low_stock_threshold_before; /* these four: of policy changes */
+    int64_t low_stock_threshold_before; /* this and the next three are for policy changes */
     int64_t safety_stock_before;
     int64_t backorder_limit_before;
     int64_t backorder_limit;
     bool retired;
     bool warehouse_disabled;
-    bool crossed_zero; /* the command, which ends with this row, sold it out or restocked it */
-    /* When the movement occurred or the level was observed; 0: when it was booked. Rows that have
-     * it are called dated, and form a chain from stock_record.last_dated. */
+    bool crossed_zero; /* last row of a command that sold out or restocked the level */
+    /* When the movement occurred or the level was observed, or 0 if that is the booking time. Rows
+     * with this time are called dated, and form a chain from stock_record.last_dated. */
     int64_t occurred_ms;
     struct row_link previous_dated;
     struct bytes import_id;
@@ -458,8 +465,8 @@ static inline void history_set_quantities(struct history_record *row,
 #undef X
 }
 
-/* How many units the change is about, whichever way they go: what an order gives up it has held, or
- * has waited for; and what it could not have, it has asked for. */
+/* Returns the number of units in the change, regardless of direction. This includes the backordered
+ * units that an order gave up. For a refused order, it is the requested quantity. */
 static inline int64_t history_units(const struct history_record *row)
 {
     int64_t on_hand = row->on_hand_after - row->on_hand_before;
@@ -487,7 +494,7 @@ static inline int64_t history_units(const struct history_record *row)
     return given_up < 0 ? -given_up : given_up;
 }
 
-/* Why a line could not be had. */
+/* A line that was refused, and the reason. */
 struct ledger_failed_line {
     struct bytes sku;
     uint32_t warehouse;
@@ -496,44 +503,45 @@ struct ledger_failed_line {
     enum ledger_verdict reason;
 };
 
-/* What was asked under a request id, and the reply that was given: a repetition gets it again. */
+/* The fingerprint and result of the command with a given request id. A retry gets the same
+ * result. */
 struct request_record {
-    struct hash128 fields; /* of the decoded, normalised fields that count */
-    uint64_t owner;        /* hash of the authenticated user who sent it; 0: unknown */
-    int64_t purge_ms;      /* retention time after which it is trimmed */
+    struct hash128 fields; /* hash of the relevant fields, decoded and normalized */
+    uint64_t owner;        /* hash of the authenticated sender; 0 if unknown */
+    int64_t purge_ms;      /* in retention time */
     enum ledger_verdict verdict;
     enum order_state order_state;
     bool existed;
-    bool has_stock; /* of the SKU that the request names */
+    bool has_stock; /* `stock` is the stock level that the request names */
     struct stock_record stock;
     const struct ledger_failed_line *failed_lines; /* at most LIMIT_STORED_FAILED_LINES */
     uint32_t failed_line_count;
-    uint32_t refused; /* of a batch: which command, from 1 on; 0: none */
-    /* Of what waits for a second person, or has waited: its number; and who has turned it down, and
-     * why. */
+    uint32_t refused; /* 1-based position of a batch's refused command; 0 if none */
+    /* For an adjustment that needs or needed approval: its number and, if it was rejected, the
+     * rejecting actor and the reason. */
     uint64_t adjustment;
     struct bytes rejected_by;
     struct bytes rejected_why;
 };
 
-/* Where the ledger stands. */
+/* The ledger's version, time and log position. */
 struct clock_record {
-    uint16_t ledger_version; /* as it was raised to */
+    uint16_t ledger_version; /* the version set by the last RaiseVersion */
     int64_t time_ms;
     int64_t credits_ms;
     uint64_t last_index; /* the last entry applied */
-    /* The last changes, as a CHANGES record has them (changes.c): too few for one of their own.
-     * From version 2 on. */
+    /* The newest changes, buffered until there are enough for a CHANGES record, and in that
+     * record's format (changes.c). From ledger version 2 on. */
     struct bytes changes;
 };
 
-/* The numbers of the rules, as they were changed last. */
+/* The current ledger settings. */
 struct settings_record {
     struct ledger_settings settings;
     struct ledger_request_floor floor;
-    int64_t changed_ms; /* 0: never */
+    int64_t changed_ms; /* 0 if never changed */
     struct bytes actor;
-    /* While settings.read_only is on: who has switched it on, when and why. */
+    /* While settings.read_only is on: when it was turned on, by whom and why. */
     struct {
         int64_t since_ms;
         struct bytes actor;
@@ -546,9 +554,10 @@ struct node_record {
     int64_t registered_ms;
 };
 
-/* What was said of a warehouse. One that nobody has put has no record, and takes holds. */
+/* The attributes of a warehouse. A warehouse has no record until its first PutWarehouse, and is
+ * enabled until then. */
 struct warehouse_record {
-    bool enabled; /* it takes new holds */
+    bool enabled; /* it accepts new holds */
     int64_t created_ms;
     int64_t updated_ms;
     uint64_t last_index;
@@ -560,56 +569,56 @@ struct warehouse_record {
 
 struct transfer_line {
     struct bytes sku;
-    uint32_t warehouse; /* where it comes from */
+    uint32_t warehouse; /* the source */
     int64_t quantity;   /* in transit */
-    /* The rest of `shipped` was cancelled. */
+    /* The part of `shipped` that is not in transit, received or lost was cancelled. */
     int64_t shipped;
     int64_t received;
     int64_t lost;
 };
 
-/* A transfer in transit, or a closed one. Before ledger version 4 the record has only what is in
- * transit: no finished lines, no progress, and nothing once the transfer is closed. */
+/* A transfer that is in transit or closed. Before ledger version 4, the record has only the units
+ * in transit, and is removed when the transfer closes. */
 struct transfer_record {
     uint32_t to_warehouse;
     bool from_outside;
     bool has_progress; /* written at ledger version 4 or later */
     int64_t created_ms;
-    int64_t closed_ms; /* 0: in transit */
+    int64_t closed_ms; /* 0 while in transit */
     int64_t purge_ms;
-    int64_t expected_ms; /* 0: nobody has said */
+    int64_t expected_ms; /* 0 if unknown */
     struct bytes actor;
     struct bytes reason;
     const struct transfer_line *lines; /* sorted by SKU, then warehouse */
     uint32_t line_count;
 };
 
-/* A SetStock or AdjustStock that waits for a second person. */
+/* A pending adjustment: a SetStock or AdjustStock that awaits approval. */
 struct adjustment_record {
     bool is_set;
     bool force;
     struct bytes sku;
     uint32_t warehouse;
-    int64_t change;   /* by how many units */
-    int64_t on_hand;  /* what was there when it was asked for, and */
-    uint64_t version; /* the stock's version; 0: there was none */
+    int64_t change;   /* the change of on_hand */
+    int64_t on_hand;  /* at the time of the request */
+    uint64_t version; /* the stock level's version then; 0 if it did not exist */
     int64_t asked_ms;
-    int64_t purge_ms; /* retention time at which it lapses; ledger time in a query result */
+    int64_t purge_ms; /* its expiry, in retention time; in ledger time in a query result */
     struct bytes request_id;
     struct bytes actor;
     struct bytes reason;
     struct bytes remark;
     struct bytes trace_id;
     /* If it was requested at ledger version 4 or later: */
-    struct row_link from; /* the next history row at that moment; index 0: an earlier version */
+    struct row_link from; /* the position of the next history row then; index 0 before version 4 */
     int64_t given_ms;     /* the command's as_of or occurred_at */
-    int64_t quantity;     /* these three: of a SetStock */
+    int64_t quantity;     /* this and the next two are for a SetStock */
     int64_t net_of;
     struct bytes import_id;
-    bool is_superseded; /* no longer pending; kept so that an approval can be told why */
+    bool is_superseded; /* no longer pending; kept to explain why an approval is refused */
 };
 
-/* When it was observed, or occurred. */
+/* Returns when the adjustment's quantity was observed, or its movement occurred. */
 static inline int64_t adjustment_time_ms(const struct adjustment_record *adjustment)
 {
     return adjustment->given_ms != 0 && adjustment->given_ms < adjustment->asked_ms
@@ -626,16 +635,16 @@ struct undo_totals {
 
 /* An import that can be undone (commands/stock/imports.h). */
 struct import_record {
-    bool is_undone; /* from the first UndoImport on */
+    bool is_undone; /* set by the first UndoImport */
     bool is_purging;
     int64_t purge_ms;
     struct undo_totals undo;
-    struct bytes next; /* the key of the level record from which the undo or the purge goes on */
+    struct bytes next; /* the key of the imported_level at which the undo or purge resumes */
 };
 
 enum {
-    IMPORTED_STOCK = 1,  /* it observed the stock level, */
-    IMPORTED_CHANGE = 2, /* and that was more than a feed row without a correction */
+    IMPORTED_STOCK = 1,  /* the import observed the stock level */
+    IMPORTED_CHANGE = 2, /* the observation was not just a feed row without a correction */
     IMPORTED_REVIVAL = 4,
     IMPORTED_POLICY = 8, /* shifted left by enum stock_policy */
 };
@@ -643,64 +652,64 @@ enum {
 /* What an import did to one stock level. */
 struct imported_level {
     int64_t flags;
-    int64_t as_of_ms; /* these two: of its last SetStock */
+    int64_t as_of_ms; /* this and `quantity` are from the import's last SetStock */
     int64_t quantity;
-    struct row_link from; /* the next history row before its first one */
+    struct row_link from; /* the position of the next history row before its first SetStock */
     struct stock_observed before;
-    int64_t policies[STOCK_POLICIES]; /* before it changed them */
+    int64_t policies[STOCK_POLICIES]; /* the values before the import changed them */
     int64_t policy_import[STOCK_POLICIES];
 };
 
-/* Of all adjustments that have ever waited. */
+/* Counters for the adjustments that require approval. */
 struct adjustments_record {
-    uint64_t last; /* the number of the last one */
+    uint64_t last; /* the last number assigned */
     uint32_t waiting;
 };
 
 enum count_state { COUNT_OPEN = 1, COUNT_POSTED = 2, COUNT_CANCELLED = 3 };
 
-/* Records of a count: one of its own, and one for each line. */
+/* The numbers of lines in a count. A count has one record of its own, and one for each line. */
 struct count_totals {
-    uint32_t lines;   /* all */
-    uint32_t counted; /* of these: somebody has said how many there are */
-    uint32_t posted;  /* of these: it is what the stock has */
+    uint32_t lines;
+    uint32_t counted; /* lines that have a counted quantity */
+    uint32_t posted;  /* counted lines that were posted to the stock level */
 };
 
-/* A stocktaking, while it goes on and for a while after. */
+/* A count (a stocktake). The record is retained for a while after the count closes. */
 struct count_record {
     uint32_t warehouse;
     enum count_state state;
-    bool strict;   /* what has changed since it was counted is not posted */
-    bool whole;    /* it was opened for the whole warehouse, and not for some SKUs */
-    bool observes; /* it was opened at ledger version 4 or later: its lines are observations */
+    bool strict;   /* a line is not posted if its stock level changed after it was counted */
+    bool whole;    /* it covers the whole warehouse, not selected SKUs */
+    bool observes; /* opened at ledger version 4 or later, so its lines are observations */
     int64_t opened_ms;
     uint64_t opened_index;
-    uint32_t opened_sub; /* among the counts that were opened at this index */
-    int64_t closed_ms;   /* 0: open */
-    int64_t purge_ms;    /* retention time after which it is trimmed, open or not */
+    uint32_t opened_sub; /* its position among the counts opened by that entry */
+    int64_t closed_ms;   /* 0 while open */
+    int64_t purge_ms;    /* in retention time; applies to open counts too */
     struct count_totals totals;
     struct bytes actor;
     struct bytes reason;
-    struct bytes waiting_from; /* no line of a lesser SKU waits to be posted */
-    struct bytes lines_from;   /* once it is being trimmed: its first line that is left */
+    struct bytes waiting_from; /* no line with a smaller SKU is waiting to be posted */
+    struct bytes lines_from;   /* during the purge, the first remaining line */
 };
 
 struct count_line {
-    bool is_counted; /* else it is still to be counted, and has nothing else */
+    bool is_counted; /* if false, the other members are unset */
     bool is_posted;
     int64_t counted;
-    int64_t expected;   /* on_hand when it was counted */
-    uint64_t version;   /* of the stock then; 0: what was counted can't be compared any more */
-    int64_t counted_ms; /* when */
-    struct bytes actor; /* who */
-    /* If the count observes. Dated rows from this position on are not yet in `expected`, which may
-     * be negative. */
+    int64_t expected; /* on_hand when it was counted */
+    uint64_t version; /* the stock level's version then; 0 if it is no longer comparable */
+    int64_t counted_ms;
+    struct bytes actor;
+    /* Used if count_record.observes is set. Dated rows from this position on are not yet included
+     * in `expected`, which may be negative. */
     struct row_link from;
     int64_t until_ms; /* when the last of its shelves was counted */
 };
 
-/* Room for decoded arrays, reused from record to record. Zero-initialise; the _free calls leave
- * them ready for use again. */
+/* Buffers for decoded arrays, reused across records. Zero-initialize them. They can be used again
+ * after their _free function. */
 struct order_lines {
     struct order_line *items;
     uint32_t capacity;
@@ -717,15 +726,15 @@ void order_lines_free(struct order_lines *lines);
 void transfer_lines_free(struct transfer_lines *lines);
 void failed_lines_free(struct failed_lines *lines);
 
-/* The encoders append. */
+/* Each encoder appends to `out`. */
 void stock_record_encode(struct buffer *out, const struct stock_record *stock);
 bool stock_record_decode(struct bytes value, struct stock_record *stock, struct error *error);
 void order_record_encode(struct buffer *out, const struct order_record *order);
 bool order_record_decode(struct bytes value, struct order_record *order, struct order_lines *room,
                          struct error *error);
-/* Of what can be decoded: when it was made and closed, however many lines it has. */
+/* Reads the creation and closing times of a valid order record, without decoding its lines. */
 void order_record_read_times(struct bytes value, int64_t *created_ms, int64_t *closed_ms);
-/* index and sub stand in a history row's key: the decoder leaves them 0. */
+/* `index` and `sub` are stored in the row's key, so the decoder leaves them 0. */
 void history_record_encode(struct buffer *out, const struct history_record *row);
 bool history_record_decode(struct bytes value, struct history_record *row, struct error *error);
 void request_record_encode(struct buffer *out, const struct request_record *request);
@@ -744,7 +753,7 @@ bool warehouse_record_decode(struct bytes value, struct warehouse_record *wareho
 void transfer_record_encode(struct buffer *out, const struct transfer_record *transfer);
 bool transfer_record_decode(struct bytes value, struct transfer_record *transfer,
                             struct transfer_lines *room, struct error *error);
-/* So many units are expected at one time; never 0. */
+/* An arrivals record holds the number of units expected at one time, which is never 0. */
 void arrivals_record_encode(struct buffer *out, int64_t quantity);
 bool arrivals_record_decode(struct bytes value, int64_t *quantity, struct error *error);
 void adjustment_record_encode(struct buffer *out, const struct adjustment_record *adjustment);

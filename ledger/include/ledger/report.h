@@ -1,11 +1,12 @@
 /*
  * report.h - reports on sales, turnover, reordering and counts. docs/guides/reports.md defines the
- * figures.
+ * metrics.
  *
  * A report is computed from the stock levels, their history and the counts, and stores nothing. It
- * may read millions of records, so it runs on a frozen view, off the thread that applies entries.
+ * may read millions of records, so it runs on a snapshot, off the thread that applies entries.
  * Memory: one page of rows, and for ABC classes 8 bytes for each SKU that sold.
- * Errors: ERROR_ARGUMENT for an invalid request; any other error is the store's, or a break's.
+ * Errors: ERROR_ARGUMENT for an invalid request. Any other error means that the store failed or the
+ * `breaks` callback cancelled the read.
  */
 #ifndef LEDGER_REPORT_H
 #define LEDGER_REPORT_H
@@ -42,8 +43,7 @@ struct report_request {
     bool keep_safety_stock;
 };
 
-/* The figures of several stock levels or counts are the sums of their figures. A sum that does not
- * fit stays at INT64_MAX. */
+/* Each metric is additive across stock levels or counts. Sums saturate at INT64_MAX. */
 #define REPORT_INTEGERS(X)                                                                         \
     X(sold)                                                                                        \
     X(returned)                                                                                    \
@@ -87,7 +87,7 @@ static inline int64_t report_net_sold(const struct report_figures *figures)
     return figures->sold - figures->returned;
 }
 
-/* 0 unless both are positive. */
+/* Returns part / whole, or 0 unless both are positive. */
 static inline double report_ratio(double part, double whole)
 {
     return part > 0 && whole > 0 ? part / whole : 0;
@@ -103,7 +103,7 @@ static inline double report_stock_out_rate(const struct report_figures *figures)
     return report_ratio(figures->sold_out_ms, figures->on_sale_ms);
 }
 
-/* The place of a row: the highest rank first, then by id and warehouse. */
+/* The sort key of a row. Rows are sorted by descending rank, then by id and warehouse. */
 struct report_key {
     double rank;
     uint32_t warehouse;
@@ -118,7 +118,7 @@ static inline struct bytes report_key_id(const struct report_key *key)
 
 struct report_row {
     struct report_key key;
-    char abc_class; /* 0 in other reports */
+    char abc_class; /* 0 except in an ABC report */
     struct report_figures figures;
 };
 
@@ -143,7 +143,7 @@ enum { REPORT_CLASSES = 3 };
 struct report {
     int64_t since_ms;
     int64_t until_ms;
-    int64_t incomplete_until_ms; /* 0: the whole period is retained */
+    int64_t incomplete_until_ms; /* 0 if the history covers the whole period */
     struct report_rows page;
     struct buffer next_cursor; /* empty on the last page */
     uint64_t row_count;
@@ -154,12 +154,12 @@ struct report {
     struct report_rows low_stock;
 };
 
-/* `breaks` may be NULL. Free the report whether or not the call succeeds. */
+/* Computes a report. `breaks` may be NULL. Free the report whether or not the call succeeds. */
 bool ledger_report(struct ledger *ledger, const struct report_request *request,
                    const struct ledger_breaks *breaks, struct report *report, struct error *error);
 void report_free(struct report *report);
 
-/* Sums the current figures of all stock levels. It reads no history. */
+/* Sums the current metrics of all stock levels. It reads no history. */
 bool ledger_count_levels(struct ledger *ledger, const struct ledger_breaks *breaks,
                          struct report_figures *totals, struct error *error);
 

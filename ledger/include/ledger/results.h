@@ -1,8 +1,9 @@
 /*
- * results.h - results of commands that are kept: what the ledger shows of them is gone with its
- * next command. Of an entry until it is committed, of a batch until all of it is executed.
+ * results.h - a list of copied command results. The ledger's own result is valid only until its
+ * next command. This list keeps an entry's results until the entry is committed, and a batch's
+ * results until the whole batch is executed.
  *
- * Ownership: copies. Threads: one at a time. Memory: reused from entry to entry.
+ * Threads: one at a time. Memory: reused across entries.
  */
 #ifndef LEDGER_RESULTS_H
 #define LEDGER_RESULTS_H
@@ -14,20 +15,21 @@ struct results {
     struct ledger_result *items;
     size_t count;
     size_t capacity;
-    struct ledger_failed_line *lines; /* of all, one after the other */
+    struct ledger_failed_line *lines; /* the failed lines of all results, in order */
     size_t line_count;
     size_t line_capacity;
-    struct ledger_line *order_lines; /* the same */
+    struct ledger_line *order_lines; /* their placed and backordered lines */
     size_t order_line_count;
     size_t order_line_capacity;
-    struct buffer texts; /* words and SKU of each result, then the SKUs of its lines */
+    struct buffer texts; /* for each result: its message, its SKU and the SKUs of its lines */
 };
 
 void results_free(struct results *results);
 void results_clear(struct results *results);
-/* A ledger_result_visit; the context is the results. */
+/* Appends a copy of the result. This is a ledger_result_visit whose context is a struct results. */
 void results_add(void *context, uint32_t position, const struct ledger_result *result);
-/* All are here: from now on they can be read, until results_clear. */
+/* Finishes the list after the last results_add. The results are then readable until
+ * results_clear. */
 void results_settle(struct results *results);
 
 #endif

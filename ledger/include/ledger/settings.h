@@ -1,9 +1,9 @@
 /*
- * settings.h - the numbers of the rules that a shop may want otherwise, one a row. They stand in
- * the state and change by a command in the log (ChangeSettings, settings.c), the same on every
- * node: one with a setting of its own would judge differently from its peers.
+ * settings.h - the ledger settings, which are the configurable parameters of the rules. They are
+ * part of the replicated state, and change only through ChangeSettings (settings.c). A node with
+ * its own values would reach different verdicts than its peers.
  *
- * A setting is a field of that command, too, under the same name (command_table.h).
+ * Each setting is also a field of ChangeSettings, under the same name (command_table.h).
  */
 #ifndef LEDGER_SETTINGS_H
 #define LEDGER_SETTINGS_H
@@ -21,11 +21,13 @@
 /* As in ledger.proto. */
 enum ledger_setting_kind { SETTING_NUMBER, SETTING_DURATION, SETTING_SWITCH };
 
-/* read_only is the node's to enforce, before a command comes to the log
- * (node/requests/read_only.h): a refusal by the ledger would be the request's answer for good.
+/*
+ * Each row has a setting's name, kind, default, minimum and maximum, the meaning of 0 (NULL if 0 is
+ * not allowed), and a description.
  *
- * Name; kind; default; least and most that it may be set to; what 0 says, which then may be set,
- * too; what it is. */
+ * The node enforces read_only before a command enters the log (node/requests/read_only.h). If the
+ * ledger refused the command instead, every retry would get that refusal too.
+ */
 #define LEDGER_SETTINGS(X)                                                                         \
     X(default_ttl, DURATION, DEFAULT_TTL_MINUTES *INT64_C(60000), 1000, SETTING_YEAR_MS, NULL,     \
       "duration of a hold if the request has no ttl")                                              \
@@ -79,31 +81,32 @@ enum ledger_setting_number {
 struct ledger_setting {
     const char *name;
     enum ledger_setting_kind kind;
-    int64_t normal; /* unless somebody has set it */
+    int64_t normal; /* the default */
     int64_t least;
     int64_t most;
-    const char *zero; /* what 0 says; NULL: it can't be 0 */
+    const char *zero; /* the meaning of 0; NULL if 0 is not allowed */
     const char *about;
 };
 extern const struct ledger_setting ledger_setting_table[LEDGER_SETTING_COUNT];
-/* The value of the setting with this number. */
+/* Returns a pointer to the value of the setting with this number. */
 int64_t *ledger_setting_value(struct ledger_settings *settings, unsigned number);
-/* Within its bounds? Else why not, in words that name it. */
+/* Returns true if the value is in the setting's range. Otherwise sets an error that names the
+ * setting. */
 bool ledger_setting_check(const char *name, int64_t value, struct error *error);
 
-/* How much the clocks of who asks and of the ledger may differ: by so much less than it is
- * remembered a request may be old, and by so much it may lie ahead. */
+/* The allowed skew between a client's clock and ledger time. A request may be this far in the
+ * future. Its maximum age is the request retention minus this margin. */
 #define LEDGER_REQUEST_MARGIN_MS SETTING_HOUR_MS
 
-/* How long a stocktaking is kept, from when it was opened. */
+/* How long a count is retained after it was opened. */
 #define LEDGER_COUNT_RETENTION_MS (90 * SETTING_DAY_MS)
 
-/* How long an adjustment waits for a second person. */
+/* How long a pending adjustment waits for approval. */
 #define LEDGER_ADJUSTMENT_LIFE_MS (7 * SETTING_DAY_MS)
 
-/* Requests that were made before this time are remembered no longer than this (settings.c). */
+/* Requests made before before_ms are retained for at most retention_ms (settings.c). */
 struct ledger_request_floor {
-    int64_t before_ms; /* 0: the retention has always been what it is */
+    int64_t before_ms; /* 0 if the retention was never changed */
     int64_t retention_ms;
 };
 

@@ -1,16 +1,18 @@
 /*
- * store.h - what the ledger asks of whatever keeps its records. The ledger decides and encodes; a
- * store keeps bytes by (kind, key).
+ * store.h - the key-value interface through which the ledger stores its records. The ledger encodes
+ * the records, and a store keeps their bytes by (kind, key).
  *
- * The kind of a record is part of the interface, not hidden in the key, so that a store may treat
- * kinds differently (one keeps the stocks that orders ask for in memory, and has filters for those
- * kinds that are asked for by key) without the ledger knowing.
+ * The kind is a separate argument so that a store can treat kinds differently. For example, a store
+ * may cache hot stock levels in memory, and keep filters for the kinds that are looked up by key.
  *
- * Contract: a get or a scan sees every put and remove made before it. Nothing is durable before the
- * store's owner commits; the owner commits all changes of one log entry together with that entry's
- * index, or none (storage/state_db.h). Ownership: what get and scan show is valid until the next
- * call on the store; put copies. Threads: one at a time. Errors: a store that can't read or write
- * returns false / STORE_ERROR with the reason; the caller must stop the node.
+ * Contract: a get or scan sees every earlier put and remove. Nothing is durable until the store's
+ * owner commits. The owner commits all changes of a log entry atomically with that entry's index
+ * (storage/state_db.h).
+ * Ownership: the bytes from get and scan are valid until the next call on the store. put copies its
+ * arguments.
+ * Threads: one at a time.
+ * Errors: a store that cannot read or write sets the error and returns false or STORE_ERROR. The
+ * caller must then stop the node.
  */
 #ifndef LEDGER_STORE_H
 #define LEDGER_STORE_H
@@ -18,33 +20,34 @@
 #include "base/bytes.h"
 #include "base/error.h"
 
-/* The kind byte that stands in front of every key on disk: forever. 'A' is the database's own. */
+/* The byte that prefixes every key on disk. These values must never change, and 'A' is reserved for
+ * the database. Each comment gives the rest of the key and, after a colon, the content. */
 enum ledger_kind {
-    LEDGER_KIND_META = 'M',       /* a name: clock, digest */
+    LEDGER_KIND_META = 'M',       /* a name, such as "clock" or "digest" */
     LEDGER_KIND_STOCK = 'S',      /* sku NUL warehouse */
     LEDGER_KIND_ORDER = 'O',      /* order id */
     LEDGER_KIND_HISTORY = 'H',    /* sku NUL warehouse index sub */
     LEDGER_KIND_REQUEST = 'R',    /* request id, or a key of commands/shared_ids.h */
     LEDGER_KIND_EXPIRY = 'E',     /* expiry (hold time), order id: orders with an open line */
-    LEDGER_KIND_PURGE = 'P',      /* when (ledger time), kind, id: records that end by age */
+    LEDGER_KIND_PURGE = 'P',      /* retention time, kind, id: records to purge */
     LEDGER_KIND_NODE = 'N',       /* node id: its registered incarnation */
     LEDGER_KIND_WAREHOUSE = 'W',  /* warehouse */
-    LEDGER_KIND_TRANSFER = 'T',   /* transfer id: what is on its way */
-    LEDGER_KIND_ARRIVALS = 'I',   /* sku NUL warehouse, when: units that are expected then */
-    LEDGER_KIND_DISABLED = 'D',   /* warehouse: it takes no new holds */
-    LEDGER_KIND_CHANGES = 'C',    /* index sub: whose the history rows up to this one are */
-    LEDGER_KIND_COUNT = 'Q',      /* count id: a stocktaking; NUL index sub sku: a line */
-    LEDGER_KIND_ADJUSTMENT = 'J', /* number: what waits for a second person */
-    LEDGER_KIND_PENDING = 'j',    /* sku NUL warehouse number: the pending adjustments of a stock */
-    LEDGER_KIND_IMPORT = 'F',    /* tag: an import; tag sku NUL warehouse: what it did to a stock */
-    LEDGER_KIND_BACKORDER = 'B', /* sku NUL warehouse index sub: order lines that wait for units */
-    LEDGER_KIND_TO_COVER = 'b',  /* sku NUL warehouse: stocks that have units for those */
-    LEDGER_KIND_ITEM = 'G',      /* sku: its name and barcode */
-    LEDGER_KIND_ITEM_INDEX = 'g', /* term sku: for the search (item.h) */
+    LEDGER_KIND_TRANSFER = 'T',   /* transfer id: a transfer in transit */
+    LEDGER_KIND_ARRIVALS = 'I',   /* sku NUL warehouse time: units expected at that time */
+    LEDGER_KIND_DISABLED = 'D',   /* warehouse: marks it as disabled */
+    LEDGER_KIND_CHANGES = 'C',    /* index sub: stock keys of the history rows up to there */
+    LEDGER_KIND_COUNT = 'Q',      /* count id: a count; count id NUL index sub sku: a line */
+    LEDGER_KIND_ADJUSTMENT = 'J', /* number: a pending adjustment */
+    LEDGER_KIND_PENDING = 'j',    /* sku NUL warehouse number: index of pending adjustments */
+    LEDGER_KIND_IMPORT = 'F',     /* tag: an import; tag sku NUL warehouse: an imported_level */
+    LEDGER_KIND_BACKORDER = 'B',  /* sku NUL warehouse index sub: a backordered order line */
+    LEDGER_KIND_TO_COVER = 'b',   /* sku NUL warehouse: has units to cover backorders */
+    LEDGER_KIND_ITEM = 'G',       /* sku: its name and barcode */
+    LEDGER_KIND_ITEM_INDEX = 'g', /* term sku: the search index (item.h) */
     LEDGER_KIND_USER = 'U',       /* name */
-    LEDGER_KIND_TOKEN = 'K',      /* a token's hash: whose it is */
+    LEDGER_KIND_TOKEN = 'K',      /* token hash: the name of its user */
 
-    LEDGER_KIND_CLOSED_TRANSFER = 't', /* transfer id: the last one that was closed */
+    LEDGER_KIND_CLOSED_TRANSFER = 't', /* transfer id: the last closed transfer with that id */
 };
 
 enum store_result { STORE_FOUND, STORE_ABSENT, STORE_ERROR };
@@ -58,14 +61,14 @@ struct store_ops {
     bool (*put)(void *store, enum ledger_kind kind, struct bytes key, struct bytes value,
                 struct error *error);
     bool (*remove)(void *store, enum ledger_kind kind, struct bytes key, struct error *error);
-    /* All records of the kind with from <= key, and key < to unless `to` is empty. */
+    /* Visits the records of the kind with from <= key < to. An empty `to` means no upper bound. */
     bool (*scan)(void *store, enum ledger_kind kind, struct bytes from, struct bytes to,
                  store_visit visit, void *context, struct error *error);
-    /* The same records, the last one first. */
+    /* Like scan, but in descending key order. */
     bool (*scan_back)(void *store, enum ledger_kind kind, struct bytes from, struct bytes to,
                       store_visit visit, void *context, struct error *error);
-    /* A get of this key is likely to come soon; any bytes may stand in it. Changes nothing that a
-     * call shows, and waits for nothing. NULL: the store gains nothing by knowing. */
+    /* Hints that a get of this key is likely soon. The key may be any bytes. The call must not
+     * block or have a visible effect. NULL if the store does not prefetch. */
     void (*expect)(void *store, enum ledger_kind kind, struct bytes key);
 };
 

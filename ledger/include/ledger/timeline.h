@@ -1,10 +1,10 @@
 /*
- * timeline.h - what a restore or a forced new cluster changes in a state before the new cluster
- * starts with it. No log entry makes these changes, and no running replica may make them.
+ * timeline.h - the changes that a restore or a forced new cluster makes to a state before the new
+ * cluster starts. No log entry makes these changes, and no running replica may make them.
  *
  * A timeline is the history of one cluster, and has that cluster's id. Its record is not part of
- * the digest, so releases that do not know it carry it along. The changes are in the store, and
- * its owner commits them.
+ * the digest, so older releases preserve it without understanding it. These functions leave their
+ * changes in the store, for its owner to commit.
  */
 #ifndef LEDGER_TIMELINE_H
 #define LEDGER_TIMELINE_H
@@ -14,19 +14,19 @@
 
 struct ledger;
 
-/* The values are stored. */
+/* These values are stored on disk. */
 enum timeline_purpose {
     TIMELINE_SERVICE = 0,
-    TIMELINE_REHEARSAL = 1, /* it succeeds no cluster */
-    TIMELINE_READ_ONLY = 2, /* likewise; it also takes no commands, and its time stands still */
+    TIMELINE_REHEARSAL = 1, /* does not replace its predecessor */
+    TIMELINE_READ_ONLY = 2, /* a rehearsal that accepts no commands and whose time is frozen */
 };
 
 #define TIMELINE_ANCESTORS 32 /* older ones are dropped */
 
 struct ledger_ancestor {
     uint64_t id;
-    uint64_t known_index; /* its last entry that the recovery which left it knew of */
-    int64_t left_ms;      /* Unix time of that recovery; 0: an earlier release did not record it */
+    uint64_t known_index; /* its last log index known to the recovery that branched from it */
+    int64_t left_ms;      /* Unix time of that recovery; 0 if an older release did not record it */
 };
 
 /* All zero in a state that was never restored. */
@@ -40,7 +40,7 @@ struct ledger_timeline {
     uint32_t ancestor_count;
 };
 
-/* Gives a new timeline its ancestors: the cluster that the state comes from, and that one's. */
+/* Sets a new timeline's ancestors to `predecessor`, followed by the predecessor's ancestors. */
 bool ledger_timeline_inherit(struct ledger_store store, struct ledger_ancestor predecessor,
                              struct ledger_timeline *timeline, struct error *error);
 

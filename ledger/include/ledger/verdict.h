@@ -1,6 +1,4 @@
-/*
- * verdict.h - the ledger's answers (base/verdicts.h) as numbers, names and words.
- */
+/* verdict.h - the numbers, names and messages of the ledger's verdicts (base/verdicts.h). */
 #ifndef LEDGER_VERDICT_H
 #define LEDGER_VERDICT_H
 
@@ -13,7 +11,7 @@ enum ledger_verdict {
 #undef X
 };
 
-/* Above the number of each, for tables of them. */
+/* LEDGER_VERDICTS is greater than every verdict number, so it can size a table of verdicts. */
 enum {
     LEDGER_PLACE_OF_UNSPECIFIED,
 #define X(name, number, http, text) LEDGER_PLACE_OF_##name,
@@ -26,8 +24,8 @@ enum {
 VERDICTS(X)
 #undef X
 
-/* "INSUFFICIENT_STOCK" and "not enough stock is available"; for a number outside the table
- * "VERDICT_UNSPECIFIED" and "". */
+/* Return a verdict's name, such as "INSUFFICIENT_STOCK", its message and its HTTP status. For an
+ * unknown number, they return "VERDICT_UNSPECIFIED", "" and 500. */
 const char *ledger_verdict_name(enum ledger_verdict verdict);
 const char *ledger_verdict_text(enum ledger_verdict verdict);
 int ledger_verdict_http_status(enum ledger_verdict verdict);
