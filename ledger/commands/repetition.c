@@ -241,9 +241,8 @@ static void repeat_result(struct ledger *ledger, const struct request_record *re
         ledger_result_stock(result, command, &slot);
     }
     if (record->verdict == LEDGER_REQUEST_EXPIRED) {
-        if (ledger->state.request_floor.before_ms !=
+        if (ledger->state.request_floor.before_ms != 0) {
             /* The time and the retention that applied to the refusal are unknown. */
-            0) {
             result->words = "the request was too old for duplicate detection, or ahead of ledger "
                             "time; check that requested_at is in UTC";
             return;

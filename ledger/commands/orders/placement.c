@@ -176,7 +176,7 @@ static void divide(struct placement *placement, enum share share)
             int64_t missing = sum->quantity - sum->available;
             int64_t left = missing < line->quantity ? missing : line->quantity;
             assert(left >= 0 && left <= sum->quantity);
-            sum->quantity -= left; /* for further lines of the SKU */
+            sum->quantity -= left; /* reduces `missing` for later lines of the SKU */
             if (left == 0) {
                 line->warehouse = source;
             } else if (left < line->quantity) {

@@ -19,7 +19,8 @@ enum ledger_verdict ledger_check_departure(struct ledger *ledger,
 {
     uint32_t to = ledger_warehouse(command->to_warehouse);
     int64_t room = 0;
-    ledger_touch(ledger, lines->count); /* the destinations; the sources were counted already */
+    /* Count the destinations as work of the entry. The sources are already counted. */
+    ledger_touch(ledger, lines->count);
     for (uint32_t i = 0; i < lines->count; i++) {
         struct summed_line *line = &lines->items[i];
         if (line_set_begins_sku(lines, i)) {
