@@ -62,8 +62,8 @@ struct stock_total {
     STOCK_MARKS(QUANTITY_MEMBER, )
 };
 
-/* Hash sums to which summaries are added, and from which the records that they describe are
- * subtracted, or the reverse. Each sum ends at 0 if the two sides match. */
+/* Differences between the hashes in the purge summaries and the hashes of the records that they
+ * describe. `rows` and `orders` end at 0 if the summaries are correct. */
 struct audit_summaries {
     struct hash128 rows;
     struct hash128 orders;
@@ -100,7 +100,7 @@ struct audit_run {
     bool has_digest;
     struct ledger_position named_from; /* position of the first row in the change feed */
     struct hash128 rows_named;         /* hash sum of the row keys in the change feed */
-    struct hash128 rows_found;
+    struct hash128 rows_found;         /* the same sum over the history rows */
     struct audit_summaries summaries;
     uint64_t units_shipped;   /* hash sum of the transfers' quantities and arrival times */
     uint64_t units_expected;  /* the same sum over the arrival records */
@@ -161,7 +161,8 @@ void audit_due_row_found(struct audit_run *run, struct bytes value);
  * then audit_refer_to_level for each reference to a stock level. */
 void audit_expect_levels(struct audit_run *run, uint64_t count);
 void audit_level_found(struct audit_run *run, struct bytes key, const struct stock_record *stock);
-/* Returns false if the stock level does not exist. */
+/* Adds an order's or transfer's units to the stock level's balance. Returns false if the stock
+ * level does not exist. */
 bool audit_refer_to_level(struct audit_run *run, struct stock_key level, struct level_units units);
 /* Reports the balances that are not 0. Call it after all records have been read. */
 void audit_balances(struct audit_run *run);

@@ -202,7 +202,8 @@ bool ledger_request_outlasts_order(const struct ledger *ledger,
 
 int64_t ledger_order_purge_ms(const struct ledger *ledger, int64_t created_ms)
 {
-    /* An order that was open during a delay had no purge time that the delay could postpone. */
+    /* delay_purges postpones only the purge times that exist, and an open order has none yet. An
+     * order that was open during a delay therefore gets the delay here. */
     int64_t from_ms = created_ms <= ledger->times.delayed_at_ms ? ledger->times.delayed_from_ms : 0;
     return larger(ledger_retention_now_ms(ledger), from_ms) +
            ledger->state.settings.order_retention;
@@ -422,6 +423,7 @@ void ledger_advance_time(struct ledger *ledger, const struct ledger_entry_header
     if (rewind_ms > 0) {
         set_back(ledger, rewind_ms);
     }
-    /* A leader's first entry has no offset, and no commands. */
+    /* A leader's first entry has no commands and carries no offset, so the offset is known only if
+     * the entry has commands. */
     set_wall_offset(ledger, header->clocks.wall_offset_ms, header->count != 0);
 }

@@ -6,8 +6,8 @@
 
 #include "commands/stock/observation.h"
 
-/* Whether `actor` names the same person as the command's actor. From ledger version 4 on, names
- * that nobody has authenticated are compared without regard to case and surrounding spaces. */
+/* Returns whether `actor` names the same person as the command's actor. From ledger version 4 on,
+ * unauthenticated names are compared without regard to case and surrounding spaces. */
 bool ledger_is_same_person(const struct ledger *ledger, const struct ledger_command *command,
                            struct bytes actor);
 

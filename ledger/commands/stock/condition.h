@@ -1,6 +1,6 @@
 /*
- * condition.h - units that arrive by a return or a receipt, in the condition that the command
- * names.
+ * condition.h - booking units that arrive by a return or a receipt. The command specifies their
+ * condition: sellable, damaged or in inspection.
  */
 #ifndef LEDGER_COMMANDS_STOCK_CONDITION_H
 #define LEDGER_COMMANDS_STOCK_CONDITION_H

@@ -22,7 +22,7 @@ struct stock_command {
     struct ledger *ledger;
     const struct ledger_command *command;
     struct ledger_result *result;
-    struct posting posting;              /* for a SetStock, the check fills in the amount */
+    struct posting posting;              /* for a SetStock, check_set fills in the amount */
     struct observation observation;      /* used only for a SetStock */
     struct imported_level_slot imported; /* used only for a SetStock with an import_id */
 };
