@@ -431,7 +431,7 @@ struct ledger_past_stock {
 typedef bool (*ledger_past_visit)(void *context, struct bytes sku, uint32_t warehouse,
                                   const struct ledger_past_stock *stock, struct bytes cursor);
 /* Visit stock levels as they were after all changes up to and including at_ms.
- * ledger_get_past_stocks visits each distinct key once, and ignores the keys' quantities.
+ * ledger_get_past_stocks visits one for each element of `keys`, and ignores the keys' quantities.
  * ledger_list_past_stock lists all stock levels that existed then, like ledger_list_stock. */
 bool ledger_get_past_stocks(struct ledger *ledger, int64_t at_ms, const struct ledger_line *keys,
                             uint32_t count, ledger_past_visit visit, void *context,

@@ -36,7 +36,7 @@ enum ledger_kind {
     LEDGER_KIND_ARRIVALS = 'I',   /* sku NUL warehouse time: units expected at that time */
     LEDGER_KIND_DISABLED = 'D',   /* warehouse: marks it as disabled */
     LEDGER_KIND_CHANGES = 'C',    /* index sub: stock keys of the history rows up to there */
-    LEDGER_KIND_COUNT = 'Q',      /* count id: a count; count id NUL index sub sku: a line */
+    LEDGER_KIND_COUNT = 'Q',      /* count id: a count; NUL index sub sku: a count line */
     LEDGER_KIND_ADJUSTMENT = 'J', /* number: a pending adjustment */
     LEDGER_KIND_PENDING = 'j',    /* sku NUL warehouse number: index of pending adjustments */
     LEDGER_KIND_IMPORT = 'F',     /* tag: an import; tag sku NUL warehouse: an imported_level */
