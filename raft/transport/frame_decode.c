@@ -75,7 +75,7 @@ static struct peer_mark decode_mark(const Holdfast__Peer__V1__Mark *proto)
                               .term = proto->term};
 }
 
-/* Fields we don't know are let pass here: newer releases may add some, and must still be told why
+/* A hello may have unknown fields. Newer releases may add some, and must still be able to learn why
  * they are refused. */
 static bool decode_hello(const Hello *proto, struct hello *hello, struct error *error)
 {
