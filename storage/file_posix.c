@@ -32,11 +32,11 @@
 /* Descriptors that nftw may hold while it removes a tree. */
 #define TREE_DESCRIPTORS 16
 /* Some disks stall while they discard freed blocks (0.6 ms per MiB on one of them). A large file is
- * therefore truncated in steps of FREED_BYTES. The pause after a step is PAUSE_TIMES as long as the
- * step took, up to MOST_PAUSE_NS. */
-#define FREED_BYTES   (1 << 20)
-#define PAUSE_TIMES   10
-#define MOST_PAUSE_NS 8000000
+ * therefore truncated in steps of TRUNCATE_STEP_BYTES. The pause after a step is PAUSE_FACTOR as
+ * long as the step took, up to MAX_PAUSE_NS. */
+#define TRUNCATE_STEP_BYTES (1 << 20)
+#define PAUSE_FACTOR        10
+#define MAX_PAUSE_NS        8000000
 
 struct file {
     int fd;
@@ -45,19 +45,20 @@ struct file {
 
 static bool failed(struct error *error, const char *what, const char *path, int code)
 {
-    char words[128];
-    return error_set(error, "%s: cannot %s: %s%s", path, what,
-                     strerror_r(code, words, sizeof words), /* the GNU version returns the text */
-                     error_disk_advice(code));
+    char message[128];
+    return error_set(
+        error, "%s: cannot %s: %s%s", path, what,
+        strerror_r(code, message, sizeof message), /* the GNU version returns the text */
+        error_disk_advice(code));
 }
 
 /* Sets an error that includes the file offset. */
 static bool failed_at(struct error *error, const char *what, const struct file *file,
                       uint64_t offset, int code)
 {
-    char words[64];
-    snprintf(words, sizeof words, "%s at offset %" PRIu64, what, offset);
-    return failed(error, words, file->path, code);
+    char message[64];
+    snprintf(message, sizeof message, "%s at offset %" PRIu64, what, offset);
+    return failed(error, message, file->path, code);
 }
 
 static struct file *open_with(const char *path, int flags, const char *what, struct error *error)
@@ -113,13 +114,13 @@ static void posix_close_gently(struct file *file)
 {
     struct stat status;
     off_t size = fstat(file->fd, &status) == 0 && status.st_nlink == 0 ? status.st_size : 0;
-    for (size -= FREED_BYTES; size > 0; size -= FREED_BYTES) {
+    for (size -= TRUNCATE_STEP_BYTES; size > 0; size -= TRUNCATE_STEP_BYTES) {
         int64_t begin_ns = now_ns();
         if (ftruncate(file->fd, size) != 0) {
             break;
         }
-        int64_t pause_ns = (now_ns() - begin_ns) * PAUSE_TIMES;
-        nanosleep(&(struct timespec){0, pause_ns < MOST_PAUSE_NS ? pause_ns : MOST_PAUSE_NS}, NULL);
+        int64_t pause_ns = (now_ns() - begin_ns) * PAUSE_FACTOR;
+        nanosleep(&(struct timespec){0, pause_ns < MAX_PAUSE_NS ? pause_ns : MAX_PAUSE_NS}, NULL);
     }
     posix_close(file);
 }

@@ -35,7 +35,7 @@ static void digests_borne_out(void *context)
 {
     struct core *core = context;
     struct error error;
-    if (!data_directory_forget_lineage(core->directory, core->state_generation, &error)) {
+    if (!data_directory_clear_lineage(core->directory, core->state_generation, &error)) {
         core_fail(core, &error);
     }
 }

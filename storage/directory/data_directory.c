@@ -61,7 +61,7 @@ static bool refuse_foreign(const struct data_directory *directory, struct error 
     const struct file_system *files = &directory->files;
     struct directory_contents contents = {0};
     bool listed =
-        files->list(files->context, directory->path, directory_contents_note, &contents, error);
+        files->list(files->context, directory->path, directory_contents_add, &contents, error);
     if (listed && contents.foreign != NULL && !contents.manifest && !contents.log &&
         contents.generation_count == 0) {
         listed = error_set(error,
@@ -292,7 +292,7 @@ struct data_directory *data_directory_open(const struct data_directory_options *
     assert(result == 0);
     bool opened =
         take_lock(directory, error) &&
-        files->list(files->context, directory->path, directory_contents_note, &contents, error) &&
+        files->list(files->context, directory->path, directory_contents_add, &contents, error) &&
         load_manifest(directory, options, &contents, error) &&
         files->make_directory(files->context, directory->log_path, error) &&
         remove_leftovers(directory, &contents, error) &&
@@ -535,8 +535,8 @@ bool data_directory_begin_log(struct data_directory *directory, struct error *er
     return store_record(directory, &next, error);
 }
 
-bool data_directory_forget_lineage(struct data_directory *directory, uint64_t generation,
-                                   struct error *error)
+bool data_directory_clear_lineage(struct data_directory *directory, uint64_t generation,
+                                  struct error *error)
 {
     struct manifest next = next_record(directory);
     if (next.state_generation != generation || next.lineage.count == 0) {
@@ -578,7 +578,7 @@ static bool count_name(void *context, const char *name)
 
 /* Checks that the staging directory is not empty, and makes its directory entry durable. The
  * receiver has already synced its contents. */
-static bool settle_staging(const struct data_directory *directory, struct error *error)
+static bool sync_staging(const struct data_directory *directory, struct error *error)
 {
     const struct file_system *files = &directory->files;
     const char *path = directory->staging_path;
@@ -594,7 +594,7 @@ static bool settle_staging(const struct data_directory *directory, struct error 
 static bool store_staged(struct data_directory *directory, struct manifest *next,
                          const struct lineage *lineage, struct error *error)
 {
-    if (!directory->failed && !settle_staging(directory, error)) {
+    if (!directory->failed && !sync_staging(directory, error)) {
         directory->failed = true;
         pthread_mutex_unlock(directory->mutex);
         return false;
@@ -627,7 +627,7 @@ bool data_directory_remove_old(struct data_directory *directory, struct error *e
     struct directory_contents contents = {0};
     uint64_t generation = data_directory_generation(directory);
     bool removed =
-        files->list(files->context, directory->path, directory_contents_note, &contents, error) &&
+        files->list(files->context, directory->path, directory_contents_add, &contents, error) &&
         remove_generations(directory, &contents, 0, generation, error) &&
         files->sync_directory(files->context, directory->path, error);
     directory_contents_free(&contents);

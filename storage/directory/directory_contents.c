@@ -65,7 +65,7 @@ static bool number_of_name(const char *name, const char *prefix, uint64_t *numbe
     return digit > name + len && name[len] != '0';
 }
 
-bool directory_contents_note(void *context, const char *name)
+bool directory_contents_add(void *context, const char *name)
 {
     struct directory_contents *contents = context;
     uint64_t number;

@@ -27,7 +27,7 @@ struct directory_contents {
 
 /* Classifies one name. This is a visitor for file_system.list, and `context` is a struct
  * directory_contents. */
-bool directory_contents_note(void *context, const char *name);
+bool directory_contents_add(void *context, const char *name);
 void directory_contents_free(struct directory_contents *contents);
 /* Returns true if a state directory of this generation exists. */
 bool directory_contents_has(const struct directory_contents *contents, uint64_t generation);

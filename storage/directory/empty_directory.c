@@ -20,7 +20,7 @@ bool empty_directory_check(const char *path, struct error *error)
 {
     struct directory_contents contents = {0};
     bool is_empty = is_absent(path) ||
-                    files->list(files->context, path, directory_contents_note, &contents, error);
+                    files->list(files->context, path, directory_contents_add, &contents, error);
     if (is_empty && (contents.log || contents.generation_count > 0)) {
         is_empty = error_set(error,
                              "%s/manifest is missing, but the directory contains a node's data: "

@@ -10,12 +10,12 @@
 #include "base/hash.h"
 #include "base/limits.h"
 
-#define MAGIC          0x424c4648u /* "HFLB" */
-#define HEADER_MARK    0xa5c3965au /* contains no zero byte */
-#define END_MARK       0xa5u
-#define CHAINED_BYTES  52u
-#define HEADER_SUMMED  56u
-#define LONGEST_LENGTH (LIMIT_LOG_BATCH_BYTES)
+#define MAGIC           0x424c4648u /* "HFLB" */
+#define HEADER_MARK     0xa5c3965au /* contains no zero byte */
+#define END_MARK        0xa5u
+#define CHAINED_BYTES   52u
+#define HEADER_SUMMED   56u
+#define MAX_BATCH_BYTES (LIMIT_LOG_BATCH_BYTES)
 
 static const uint8_t zeros[LOG_SECTOR_BYTES];
 
@@ -60,7 +60,7 @@ static uint32_t chained_crc(struct bytes batch, uint32_t previous_crc)
 void log_batch_seal(struct buffer *out, struct log_batch_header *header)
 {
     size_t length = log_batch_length(out);
-    assert(length <= LONGEST_LENGTH);
+    assert(length <= MAX_BATCH_BYTES);
     size_t padding = length - out->len;
     uint8_t *end = buffer_reserve(out, padding);
     memset(end, 0, padding);
@@ -121,14 +121,14 @@ enum log_batch_finding log_batch_read_header(struct bytes input, struct log_batc
         return LOG_BATCH_OTHER_FORMAT;
     }
     bool sane = zero == 0 && header->count > 0 && header->first_index > 0 &&
-                header->length % LOG_BATCH_ALIGNMENT == 0 && header->length <= LONGEST_LENGTH &&
+                header->length % LOG_BATCH_ALIGNMENT == 0 && header->length <= MAX_BATCH_BYTES &&
                 header->length >= padded(LOG_BATCH_HEADER_BYTES + LOG_ENTRY_HEADER_BYTES);
     return sane ? LOG_BATCH_VALID : LOG_BATCH_DAMAGED;
 }
 
 /* Returns true if the batch looks incompletely written: it is cut short, its last byte is zero, or
  * its part of some sector is all zeros. */
-static bool misses_a_part(struct bytes batch, size_t length, uint64_t offset)
+static bool looks_torn(struct bytes batch, size_t length, uint64_t offset)
 {
     if (batch.len < length || batch.data[length - 1] == 0) {
         return true;
@@ -156,7 +156,7 @@ enum log_batch_finding log_batch_read(struct bytes input, uint64_t offset,
         chained_crc(bytes_of(input.data, header->length), header->previous_crc) == header->crc) {
         return LOG_BATCH_VALID;
     }
-    return misses_a_part(input, header->length, offset) ? LOG_BATCH_TORN : LOG_BATCH_DAMAGED;
+    return looks_torn(input, header->length, offset) ? LOG_BATCH_TORN : LOG_BATCH_DAMAGED;
 }
 
 struct log_batch_entries log_batch_entries_of(struct bytes batch,

@@ -8,7 +8,7 @@
 
 #include "base/bytes.h"
 
-#define LEAST_CAPACITY 256
+#define MIN_CAPACITY 256
 
 uint64_t log_index_first(const struct log_index *index)
 {
@@ -60,7 +60,7 @@ void log_index_put(struct log_index *index, const struct log_place *place)
     }
     if (index->count == index->capacity) {
         index->capacity =
-            index->capacity == 0 ? LEAST_CAPACITY : index->capacity + index->capacity / 2;
+            index->capacity == 0 ? MIN_CAPACITY : index->capacity + index->capacity / 2;
         index->places = memory_realloc(index->places, index->capacity * sizeof *index->places);
     }
     index->places[index->count++] = *place;
@@ -79,9 +79,9 @@ void log_index_drop(struct log_index *index, uint32_t segment)
     index->count -= dropped;
     memmove(index->places, index->places + dropped, index->count * sizeof *index->places);
     /* Shrink the array, but leave capacity for upcoming appends. */
-    if (index->capacity > LEAST_CAPACITY && index->count < index->capacity / 4) {
+    if (index->capacity > MIN_CAPACITY && index->count < index->capacity / 4) {
         size_t capacity = index->count * 2;
-        index->capacity = capacity > LEAST_CAPACITY ? capacity : LEAST_CAPACITY;
+        index->capacity = capacity > MIN_CAPACITY ? capacity : MIN_CAPACITY;
         index->places = memory_realloc(index->places, index->capacity * sizeof *index->places);
     }
 }

@@ -56,7 +56,7 @@
 #include "base/planted.h"
 #include "log_batch.h"
 
-#define WAY_BACK "do not delete any files; " ADVICE_NODE_LOST
+#define RECOVERY_ADVICE "do not delete any files; " ADVICE_NODE_LOST
 /* Number of zeros that are written or compared at a time. */
 #define ZERO_BYTES (1u << 16)
 static const uint8_t zeros[ZERO_BYTES];
@@ -87,7 +87,7 @@ static bool check_numbers(const struct log_store_options *options,
         if (segments->numbers[i] != expected) {
             char *path = log_segment_path(options->directory, expected);
             error_refuse(error, ERROR_DAMAGED, "%s is missing, but the log has later segments: %s",
-                         path, WAY_BACK);
+                         path, RECOVERY_ADVICE);
             free(path);
             return false;
         }
@@ -109,7 +109,7 @@ static bool read_segment(const struct log_store_options *options, const char *pa
     bool read = files->size(file, &size, error);
     if (read && size > LIMIT_LOG_SEGMENT_BYTES) {
         read = error_set(error, "%s is too large for a log segment (%" PRIu64 " bytes): %s", path,
-                         size, WAY_BACK);
+                         size, RECOVERY_ADVICE);
     }
     if (read) {
         buffer_clear(content);
@@ -124,7 +124,7 @@ static bool read_segment(const struct log_store_options *options, const char *pa
 static bool refuse(struct error *error, const char *path, uint64_t offset, const char *what)
 {
     return error_refuse(error, ERROR_DAMAGED, "%s is damaged at offset %" PRIu64 ": %s; %s", path,
-                        offset, what, WAY_BACK);
+                        offset, what, RECOVERY_ADVICE);
 }
 
 static bool refuse_followed(const struct recovery *recovery, const char *path, uint64_t offset,
@@ -134,7 +134,7 @@ static bool refuse_followed(const struct recovery *recovery, const char *path, u
     error_refuse(error, ERROR_DAMAGED,
                  "%s is damaged at offset %" PRIu64
                  ": the batch is invalid, but the log continues in %s at offset %" PRIu64 "; %s",
-                 end_path, recovery->end.offset, path, offset, WAY_BACK);
+                 end_path, recovery->end.offset, path, offset, RECOVERY_ADVICE);
     free(end_path);
     return false;
 }
@@ -198,9 +198,9 @@ static bool accept_batch(struct recovery *recovery, const char *path, uint64_t s
 }
 
 /* Passes the records of an accepted batch to the visitor. */
-static bool show_batch(const struct recovery *recovery, const char *path, uint64_t offset,
-                       struct bytes batch, const struct log_batch_header *header,
-                       struct error *error)
+static bool visit_batch(const struct recovery *recovery, const char *path, uint64_t offset,
+                        struct bytes batch, const struct log_batch_header *header,
+                        struct error *error)
 {
     struct log_batch_entries entries = log_batch_entries_of(batch, header);
     struct log_record record;
@@ -252,7 +252,7 @@ static size_t end_of_written(struct bytes content, size_t from)
 }
 
 /* Finds the first nonzero byte. Segments after the end of the chain must have none. */
-static bool find_anything(struct bytes content, uint64_t *offset)
+static bool find_nonzero(struct bytes content, uint64_t *offset)
 {
     size_t written = end_of_written(content, 0);
     for (size_t at = 0; at < written; at++) {
@@ -276,8 +276,8 @@ static bool follow_chain(struct recovery *recovery, uint64_t segment, const char
         switch (log_batch_read(here, offset, &header)) {
         case LOG_BATCH_VALID:
             if (!accept_batch(recovery, path, segment, offset, &header, error) ||
-                !show_batch(recovery, path, offset, bytes_of(here.data, header.length), &header,
-                            error)) {
+                !visit_batch(recovery, path, offset, bytes_of(here.data, header.length), &header,
+                             error)) {
                 return false;
             }
             offset += header.length;
@@ -307,7 +307,7 @@ static bool recover_segment(struct recovery *recovery, uint64_t segment, const c
 {
     uint64_t later;
     if (recovery->ended) {
-        return !find_anything(content, &later) || refuse_followed(recovery, path, later, error);
+        return !find_nonzero(content, &later) || refuse_followed(recovery, path, later, error);
     }
     if (!follow_chain(recovery, segment, path, content, error)) {
         return false;
@@ -399,7 +399,7 @@ static bool refuse_empty(const struct log_store_options *options,
 {
     if (segments->count == 0) {
         return error_set(error, "%s contains no segments, but the log previously had entries: %s",
-                         options->directory, WAY_BACK);
+                         options->directory, RECOVERY_ADVICE);
     }
     char *path = log_segment_path(options->directory, segments->numbers[0]);
     refuse(error, path, 0, "the log is empty but previously had entries");
@@ -409,9 +409,9 @@ static bool refuse_empty(const struct log_store_options *options,
 
 /* Checks that the log continues the snapshot. Succeeds with *replaced set if the snapshot
  * supersedes the log, which may then be discarded. */
-static bool hold_against_snapshot(const struct recovery *recovery,
-                                  const struct log_segments *segments, bool *replaced,
-                                  struct error *error)
+static bool check_against_snapshot(const struct recovery *recovery,
+                                   const struct log_segments *segments, bool *replaced,
+                                   struct error *error)
 {
     const struct log_store_options *options = recovery->options;
     const struct log_index *index = &recovery->out->index;
@@ -427,7 +427,7 @@ static bool hold_against_snapshot(const struct recovery *recovery,
                   "the first log segment %s begins at entry %" PRIu64
                   ", but the snapshot ends at entry %" PRIu64
                   ": the segments in between are missing; %s",
-                  path, first, options->snapshot_index, WAY_BACK);
+                  path, first, options->snapshot_index, RECOVERY_ADVICE);
         free(path);
         return false;
     }
@@ -449,7 +449,7 @@ static bool hold_against_snapshot(const struct recovery *recovery,
                      ", but not the snapshot's last entry (%" PRIu64 ", term %" PRIu64
                      "): the log is incomplete or belongs to another node; %s",
                      options->directory, first, last, options->snapshot_index,
-                     options->snapshot_term, WAY_BACK);
+                     options->snapshot_term, RECOVERY_ADVICE);
 }
 
 /* ---- updating the files ---- */
@@ -484,7 +484,7 @@ static bool rewrite_last_batch(const struct recovery *recovery, struct file *fil
 }
 
 /* Makes the tail segment durable as it was read, with zeros after its last batch. */
-static bool settle_tail(const struct recovery *recovery, struct error *error)
+static bool sync_tail(const struct recovery *recovery, struct error *error)
 {
     const struct file_system *files = recovery->options->files;
     char *path = log_segment_path(recovery->options->directory, recovery->out->tail.segment);
@@ -509,7 +509,7 @@ static bool settle_segments(const struct recovery *recovery, const struct log_se
 {
     const struct log_store_options *options = recovery->options;
     uint64_t tail = recovery->out->tail.segment;
-    if (tail != 0 && !settle_tail(recovery, error)) {
+    if (tail != 0 && !sync_tail(recovery, error)) {
         return false;
     }
     if (segments->count > 0 && segments->numbers[segments->count - 1] > tail &&
@@ -538,7 +538,7 @@ static bool discard(const struct recovery *recovery, const struct log_segments *
     return true;
 }
 
-static void tell_torn(const struct recovery *recovery, struct error *dropped)
+static void report_torn(const struct recovery *recovery, struct error *dropped)
 {
     char *path = log_segment_path(recovery->options->directory, recovery->end.segment);
     error_set(dropped,
@@ -548,7 +548,7 @@ static void tell_torn(const struct recovery *recovery, struct error *dropped)
     free(path);
 }
 
-static void tell_replaced(const struct recovery *recovery, struct error *dropped)
+static void report_replaced(const struct recovery *recovery, struct error *dropped)
 {
     error_set(dropped,
               "%s: dropped a log ending at entry %" PRIu64
@@ -563,7 +563,7 @@ static bool settle(const struct recovery *recovery, const struct log_segments *s
 {
     struct log_recovered *out = recovery->out;
     if (replaced) {
-        tell_replaced(recovery, dropped);
+        report_replaced(recovery, dropped);
         return discard(recovery, segments, error);
     }
     if (out->tail.segment == 0) {
@@ -573,7 +573,7 @@ static bool settle(const struct recovery *recovery, const struct log_segments *s
         out->first_segment = segments->numbers[0];
     }
     if (recovery->end.torn_bytes > 0) {
-        tell_torn(recovery, dropped);
+        report_torn(recovery, dropped);
     }
     return settle_segments(recovery, segments, error);
 }
@@ -590,7 +590,7 @@ bool log_recover(const struct log_store_options *options, log_store_visit visit,
     bool found = log_segments_list(options->files, options->directory, &segments, error) &&
                  (segments.count == 0 || check_numbers(options, &segments, error)) &&
                  recover_segments(&recovery, &segments, error) &&
-                 hold_against_snapshot(&recovery, &segments, &replaced, error) &&
+                 check_against_snapshot(&recovery, &segments, &replaced, error) &&
                  settle(&recovery, &segments, replaced, dropped, error);
     free(segments.numbers);
     return found;
@@ -632,7 +632,7 @@ static bool is_sound_log(const struct log_store_options *options,
     bool replaced;
     bool is_sound = check_numbers(options, segments, error) &&
                     recover_segments(&recovery, segments, error) &&
-                    hold_against_snapshot(&recovery, segments, &replaced, error);
+                    check_against_snapshot(&recovery, segments, &replaced, error);
     log_index_free(&recovered.index);
     return is_sound;
 }

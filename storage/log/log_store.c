@@ -36,7 +36,7 @@
 #include "log_recovery.h"
 
 /* Zeros are written ahead in units of this fraction of a segment: 256 KiB by default. */
-#define PARTS_OF_A_SEGMENT 256u
+#define ZERO_AHEAD_DIVISOR 256u
 
 struct log_store {
     const struct file_system *files;
@@ -96,7 +96,7 @@ static bool open_tail(struct log_store *store, struct error *error)
 
 /* Records durably that the log has held an entry, so that a later start treats an empty log as
  * lost. */
-static bool note_begun(struct log_store *store, struct error *error)
+static bool mark_begun(struct log_store *store, struct error *error)
 {
     if (!store->begun && store->begin != NULL && !store->begin(store->begin_context, error)) {
         return false;
@@ -105,7 +105,7 @@ static bool note_begun(struct log_store *store, struct error *error)
     return true;
 }
 
-static void note_range(struct log_store *store)
+static void publish_range(struct log_store *store)
 {
     atomic_store(&store->first_index, log_index_first(&store->index));
     atomic_store(&store->last_index, log_index_last(&store->index));
@@ -139,12 +139,12 @@ struct log_store *log_store_open(const struct log_store_options *options, log_st
     atomic_init(&store->first_index, 0);
     atomic_init(&store->last_index, 0);
     atomic_init(&store->disk_bytes, recovered.disk_bytes);
-    note_range(store);
+    publish_range(store);
     int result = pthread_mutex_init(&store->lock, NULL);
     assert(result == 0);
     result = pthread_mutex_init(&store->removal, NULL);
     assert(result == 0);
-    if (!open_tail(store, error) || (store->index.count > 0 && !note_begun(store, error))) {
+    if (!open_tail(store, error) || (store->index.count > 0 && !mark_begun(store, error))) {
         log_store_close(store);
         return NULL;
     }
@@ -170,14 +170,14 @@ void log_store_close(struct log_store *store)
 
 /* Creates the next segment, and makes the file and its directory entry durable before any batch is
  * written to it. */
-static bool roll_segment(struct log_store *store, size_t least_bytes, struct error *error)
+static bool roll_segment(struct log_store *store, size_t min_bytes, struct error *error)
 {
     const struct file_system *files = store->files;
     if (store->file != NULL) {
         files->close(store->file);
         store->file = NULL;
     }
-    uint64_t size = store->segment_bytes > least_bytes ? store->segment_bytes : least_bytes;
+    uint64_t size = store->segment_bytes > min_bytes ? store->segment_bytes : min_bytes;
     char *path = log_segment_path(store->directory, store->tail.segment + 1);
     store->file = files->open(files->context, path, true, error);
     free(path);
@@ -218,7 +218,7 @@ static bool write_batch(struct log_store *store, struct error *error)
     uint64_t end = store->tail.offset + batch->len;
     if (end > store->written_bytes) {
         uint64_t left = store->file_bytes - end;
-        uint64_t part = store->segment_bytes / PARTS_OF_A_SEGMENT;
+        uint64_t part = store->segment_bytes / ZERO_AHEAD_DIVISOR;
         size_t zeros = (size_t)(left < part ? left : part);
         memset(buffer_reserve(batch, zeros), 0, zeros);
         batch->len += zeros;
@@ -242,7 +242,7 @@ static void publish_batch(struct log_store *store, const struct log_batch_header
     pthread_mutex_lock(&store->lock);
     log_index_put(&store->index, &place);
     store->end = (struct log_end){last->index, last->term, header->number};
-    note_range(store);
+    publish_range(store);
     pthread_mutex_unlock(&store->lock);
     store->tail.offset += header->length;
     store->tail.next_number++;
@@ -278,7 +278,7 @@ bool log_store_append(struct log_store *store, const struct log_record *records,
         log_batch_seal(&store->batch, &header);
         bool durable = write_batch(store, error) &&
                        (PLANTED(LOG_NOT_SYNCED) || store->files->sync(store->file, error));
-        durable = durable && note_begun(store, error);
+        durable = durable && mark_begun(store, error);
         if (!durable && !PLANTED(FAILED_WRITE_IGNORED)) {
             return fail(store);
         }
@@ -474,7 +474,7 @@ static uint64_t drop_places(struct log_store *store, uint64_t up_to_index)
         uint64_t kept = up_to_index < last ? up_to_index + 1 : last;
         uint32_t first_kept = log_index_find(index, kept)->segment;
         log_index_drop(index, first_kept);
-        note_range(store);
+        publish_range(store);
         segment = first_kept;
     }
     pthread_mutex_unlock(&store->lock);
@@ -511,7 +511,7 @@ bool log_store_reset(struct log_store *store, uint64_t index, struct error *erro
     pthread_mutex_lock(&store->lock);
     log_index_begin(&store->index, index + 1);
     store->end = (struct log_end){0};
-    note_range(store);
+    publish_range(store);
     pthread_mutex_unlock(&store->lock);
     if (store->file != NULL) {
         store->files->close(store->file);

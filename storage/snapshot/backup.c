@@ -31,7 +31,7 @@ void backup_description_encode(const struct backup_description *description, str
     buffer_free(&list);
 }
 
-static bool has_own_sum(struct bytes encoded)
+static bool has_valid_checksum(struct bytes encoded)
 {
     size_t summed = encoded.len - sizeof(uint32_t);
     struct reader sum = reader_of(bytes_of(encoded.data + summed, sizeof(uint32_t)));
@@ -61,7 +61,7 @@ bool backup_description_decode(struct bytes encoded, struct backup_description *
     description->taken_ms = read_i64(&in);
     struct bytes list = read_bytes32(&in);
     read_u32(&in);
-    if (!reader_finished(&in) || !has_own_sum(encoded) || description->index == 0) {
+    if (!reader_finished(&in) || !has_valid_checksum(encoded) || description->index == 0) {
         return error_set(error, "the file is truncated or was modified");
     }
     return checkpoint_list_decode(list, &description->list, error);

@@ -36,18 +36,18 @@ char *checkpoint_path(const char *directory, const char *name)
     return (char *)path.data;
 }
 
-bool checkpoint_sum(const struct file_system *files, struct file *file, const char *path,
-                    uint64_t *size, uint32_t *crc, struct error *error)
+bool checkpoint_checksum(const struct file_system *files, struct file *file, const char *path,
+                         uint64_t *size, uint32_t *crc, struct error *error)
 {
     *crc = 0;
     if (!files->size(file, size, error)) {
         return false;
     }
-    size_t most = *size < CHECKPOINT_READ_BYTES ? (size_t)*size : CHECKPOINT_READ_BYTES;
-    uint8_t *part = memory_alloc(most);
+    size_t buffer_size = *size < CHECKPOINT_READ_BYTES ? (size_t)*size : CHECKPOINT_READ_BYTES;
+    uint8_t *part = memory_alloc(buffer_size);
     bool summed = true;
     for (uint64_t at = 0; summed && at < *size;) {
-        size_t wanted = *size - at < most ? (size_t)(*size - at) : most;
+        size_t wanted = *size - at < buffer_size ? (size_t)(*size - at) : buffer_size;
         size_t got = 0;
         summed = files->read(file, at, part, wanted, &got, error);
         if (summed && got < wanted) {
@@ -134,9 +134,10 @@ static bool measure(const struct file_system *files, const char *directory, bool
 {
     char *path = checkpoint_path(directory, entry->name);
     struct file *file = files->open(files->context, path, false, error);
-    bool measured = file != NULL &&
-                    (is_summed ? checkpoint_sum(files, file, path, &entry->size, &entry->crc, error)
-                               : files->size(file, &entry->size, error));
+    bool measured =
+        file != NULL &&
+        (is_summed ? checkpoint_checksum(files, file, path, &entry->size, &entry->crc, error)
+                   : files->size(file, &entry->size, error));
     if (file != NULL) {
         files->close(file);
     }

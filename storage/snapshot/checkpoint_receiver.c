@@ -24,9 +24,9 @@ struct checkpoint_receiver {
     const struct file_system *files;
     char *directory;
     struct checkpoint_list list;
-    bool *there;    /* for each file, whether it is complete */
-    uint64_t bytes; /* bytes received, including those of the partial file */
-    size_t current; /* first incomplete file; list.count if all are complete */
+    bool *is_complete; /* for each file, whether it is complete */
+    uint64_t bytes;    /* bytes received, including those of the partial file */
+    size_t current;    /* first incomplete file; list.count if all are complete */
     uint64_t offset;
     uint32_t crc; /* checksum of the current file up to `offset` */
     struct file *file;
@@ -45,7 +45,7 @@ struct names {
     size_t count;
 };
 
-static bool note_name(void *context, const char *name)
+static bool add_name(void *context, const char *name)
 {
     struct names *names = context;
     names->list = memory_realloc((void *)names->list, (names->count + 1) * sizeof *names->list);
@@ -76,7 +76,7 @@ static bool check_file(const struct checkpoint_receiver *receiver, const char *p
     bool checked = files->size(file, &size, error);
     *right = checked && size == entry->size;
     if (*right) {
-        checked = checkpoint_sum(files, file, path, &size, &crc, error);
+        checked = checkpoint_checksum(files, file, path, &size, &crc, error);
         *right = checked && crc == entry->crc;
     }
     checked = checked && (!*right || files->sync(file, error));
@@ -95,18 +95,18 @@ static bool keep_or_remove(struct checkpoint_receiver *receiver, const char *nam
                    (right || files->remove(files->context, path, error));
     free(path);
     if (settled && right) {
-        receiver->there[entry - receiver->list.files] = true;
+        receiver->is_complete[entry - receiver->list.files] = true;
         receiver->bytes += entry->size;
     }
     return settled;
 }
 
-static bool look_around(struct checkpoint_receiver *receiver, struct error *error)
+static bool scan_existing_files(struct checkpoint_receiver *receiver, struct error *error)
 {
     const struct file_system *files = receiver->files;
     struct names names = {0};
     bool settled = files->make_directory(files->context, receiver->directory, error) &&
-                   files->list(files->context, receiver->directory, note_name, &names, error);
+                   files->list(files->context, receiver->directory, add_name, &names, error);
     for (size_t i = 0; settled && i < names.count; i++) {
         settled = keep_or_remove(receiver, names.list[i], error);
     }
@@ -139,7 +139,7 @@ static bool open_file(struct checkpoint_receiver *receiver, struct error *error)
 }
 
 /* Syncs and closes the current file, which has been verified, and marks it complete. */
-static bool settle_file(struct checkpoint_receiver *receiver, struct error *error)
+static bool complete_file(struct checkpoint_receiver *receiver, struct error *error)
 {
     if (!PLANTED(STAGED_FILES_NOT_SYNCED) && !receiver->files->sync(receiver->file, error)) {
         return false;
@@ -148,7 +148,7 @@ static bool settle_file(struct checkpoint_receiver *receiver, struct error *erro
     receiver->file = NULL;
     receiver->offset = 0;
     receiver->crc = 0;
-    receiver->there[receiver->current] = true;
+    receiver->is_complete[receiver->current] = true;
     return true;
 }
 
@@ -157,13 +157,13 @@ static bool settle_file(struct checkpoint_receiver *receiver, struct error *erro
 static bool advance(struct checkpoint_receiver *receiver, struct error *error)
 {
     for (; receiver->current < receiver->list.count; receiver->current++) {
-        if (receiver->there[receiver->current]) {
+        if (receiver->is_complete[receiver->current]) {
             continue;
         }
         if (receiver->list.files[receiver->current].size > 0) {
             return true;
         }
-        if (!open_file(receiver, error) || !settle_file(receiver, error)) {
+        if (!open_file(receiver, error) || !complete_file(receiver, error)) {
             return false;
         }
     }
@@ -180,8 +180,8 @@ struct checkpoint_receiver *checkpoint_receiver_open(const struct file_system *f
     receiver->directory = memory_strdup(directory);
     receiver->list = *list;
     receiver->list.files = memory_copy(list->files, list->count * sizeof *list->files);
-    receiver->there = memory_zalloc(list->count * sizeof *receiver->there);
-    if (!look_around(receiver, error) || !advance(receiver, error)) {
+    receiver->is_complete = memory_zalloc(list->count * sizeof *receiver->is_complete);
+    if (!scan_existing_files(receiver, error) || !advance(receiver, error)) {
         checkpoint_receiver_close(receiver);
         return NULL;
     }
@@ -194,7 +194,7 @@ void checkpoint_receiver_close(struct checkpoint_receiver *receiver)
         receiver->files->close(receiver->file);
     }
     checkpoint_list_free(&receiver->list);
-    free(receiver->there);
+    free(receiver->is_complete);
     free(receiver->directory);
     free(receiver);
 }
@@ -272,7 +272,7 @@ enum checkpoint_taken checkpoint_receiver_take(struct checkpoint_receiver *recei
     if (receiver->crc != entry->crc) {
         return refuse_file(receiver, error);
     }
-    receiver->failed = !settle_file(receiver, error) || !advance(receiver, error);
+    receiver->failed = !complete_file(receiver, error) || !advance(receiver, error);
     return receiver->failed ? CHECKPOINT_FAILED : CHECKPOINT_TAKEN;
 }
 

@@ -34,15 +34,15 @@ static void free_chunk(const struct chunks *chunks, struct chunk *chunk)
     }
 }
 
-static struct chunk *new_chunk(struct chunks *chunks, size_t least)
+static struct chunk *new_chunk(struct chunks *chunks, size_t min_size)
 {
     struct chunk *chunk = chunks->spare;
-    if (chunk != NULL && chunk->size >= least) {
+    if (chunk != NULL && chunk->size >= min_size) {
         chunks->spare = chunk->next;
         chunks->spare_bytes -= chunk->size;
     } else {
-        size_t size = least > usual_size(chunks) ? least : usual_size(chunks);
-        chunk = (chunks->are_large ? large_pages_take : memory_alloc)(sizeof *chunk + size);
+        size_t size = min_size > usual_size(chunks) ? min_size : usual_size(chunks);
+        chunk = (chunks->are_large ? large_pages_alloc : memory_alloc)(sizeof *chunk + size);
         chunk->size = size;
     }
     chunk->used = 0;
@@ -51,7 +51,7 @@ static struct chunk *new_chunk(struct chunks *chunks, size_t least)
     return chunk;
 }
 
-void *chunks_take(struct chunks *chunks, size_t size)
+void *chunks_alloc(struct chunks *chunks, size_t size)
 {
     size_t aligned = (size + sizeof(void *) - 1) & ~(sizeof(void *) - 1);
     struct chunk *chunk = chunks->filled;

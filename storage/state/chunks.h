@@ -1,7 +1,7 @@
 /*
  * chunks.h - an arena allocator: memory is allocated in pieces and released all at once.
  *
- * Memory from chunks_take is valid until chunks_clear. Cleared chunks are kept for reuse, up to
+ * Memory from chunks_alloc is valid until chunks_clear. Cleared chunks are kept for reuse, up to
  * kept_bytes. Threads: one at a time.
  */
 #ifndef STORAGE_CHUNKS_H
@@ -21,7 +21,7 @@ struct chunks {
     bool are_large;    /* use huge pages; set before the first allocation */
 };
 
-void *chunks_take(struct chunks *chunks, size_t size);
+void *chunks_alloc(struct chunks *chunks, size_t size);
 void chunks_clear(struct chunks *chunks);
 void chunks_free(struct chunks *chunks);
 

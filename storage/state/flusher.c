@@ -17,13 +17,13 @@
 #include "applied_record.h"
 #include "base/codec.h"
 #include "base/limits.h"
-#include "pace.h"
 #include "state_read.h"
 #include "storage/state_db.h"
+#include "throttle.h"
 
 /* Number of records fetched from a memtable at a time. Commits may be blocked during a fetch. */
-#define FETCHED      ID_FILTER_ADDED
-#define FLUSHED_NAME "flushed.sst"
+#define FETCH_RECORDS ID_FILTER_BATCH_RECORDS
+#define FLUSHED_NAME  "flushed.sst"
 
 struct flusher {
     rocksdb_t *db;
@@ -31,10 +31,10 @@ struct flusher {
     struct buffer file_path; /* NUL-terminated */
     rocksdb_envoptions_t *environment;
     const rocksdb_options_t *options;
-    rocksdb_ingestexternalfileoptions_t *take_over;
-    struct recent *recent;
+    rocksdb_ingestexternalfileoptions_t *ingest;
+    struct memtables *memtables;
     struct id_filter *ids; /* may be NULL */
-    struct merging *merging;
+    struct compaction *compaction;
     pthread_t thread;
 };
 
@@ -52,9 +52,9 @@ static const char *file_path(const struct flusher *flusher)
     return (const char *)flusher->file_path.data;
 }
 
-static bool file_failed(const struct sorted_file *file, char *words)
+static bool file_failed(const struct sorted_file *file, char *message)
 {
-    return state_fail(file->error, file->flusher->path, "written", words);
+    return state_fail(file->error, file->flusher->path, "written", message);
 }
 
 /* Removes the previous flush file, which must never be overwritten because it may be a live table.
@@ -71,11 +71,11 @@ static bool remove_last_file(const struct flusher *flusher, struct error *error)
 static bool begin_file(struct sorted_file *file)
 {
     const char *path = file_path(file->flusher);
-    char *words = NULL;
+    char *message = NULL;
     file->writer = rocksdb_sstfilewriter_create(file->flusher->environment, file->flusher->options);
-    rocksdb_sstfilewriter_open(file->writer, path, &words);
-    if (words != NULL) {
-        return file_failed(file, words);
+    rocksdb_sstfilewriter_open(file->writer, path, &message);
+    if (message != NULL) {
+        return file_failed(file, message);
     }
     file->fd = open(path, O_WRONLY | O_CLOEXEC);
     return file->fd >= 0 || error_set(file->error, "cannot open %s: %s%s", path, strerror(errno),
@@ -98,14 +98,14 @@ static bool sync_piece(struct sorted_file *file)
 static bool add_record(struct sorted_file *file, const struct overlay_record *record)
 {
     const char *key = (const char *)record->kind_and_key.data;
-    char *words = NULL;
+    char *message = NULL;
     if (record->removed) {
-        rocksdb_sstfilewriter_delete(file->writer, key, record->kind_and_key.len, &words);
+        rocksdb_sstfilewriter_delete(file->writer, key, record->kind_and_key.len, &message);
     } else {
         rocksdb_sstfilewriter_put(file->writer, key, record->kind_and_key.len,
-                                  (const char *)record->value.data, record->value.len, &words);
+                                  (const char *)record->value.data, record->value.len, &message);
     }
-    return words == NULL || file_failed(file, words);
+    return message == NULL || file_failed(file, message);
 }
 
 /* Adds the applied index. It must be the first record, because its kind sorts before all of the
@@ -128,20 +128,21 @@ static bool add_applied_index(struct sorted_file *file, uint64_t applied_index)
 /* Yields the processor unless flushing is urgent. Otherwise a thread that wakes on this processor
  * would wait for milliseconds. A low priority would also work, but could not be raised again when
  * the flusher falls behind. */
-static void give_way(const struct flusher *flusher)
+static void yield_unless_urgent(const struct flusher *flusher)
 {
-    if (!recent_is_urgent(flusher->recent)) {
+    if (!memtables_is_urgent(flusher->memtables)) {
         sched_yield();
     }
 }
 
-static bool add_kind(struct sorted_file *file, const struct recent_part *part, uint8_t kind)
+static bool add_kind(struct sorted_file *file, const struct memtable_part *part, uint8_t kind)
 {
     struct overlay_range range = {.kind = kind};
-    struct overlay_record records[FETCHED];
+    struct overlay_record records[FETCH_RECORDS];
     size_t count;
     do {
-        count = recent_fetch_part(file->flusher->recent, part, &range, records, FETCHED);
+        count =
+            memtables_fetch_part(file->flusher->memtables, part, &range, records, FETCH_RECORDS);
         for (size_t i = 0; i < count; i++) {
             if (!add_record(file, &records[i])) {
                 return false;
@@ -154,16 +155,16 @@ static bool add_kind(struct sorted_file *file, const struct recent_part *part, u
             struct bytes last = records[count - 1].kind_and_key;
             range.from = bytes_of(last.data + 1, last.len - 1);
             range.after_from = true;
-            give_way(file->flusher);
+            yield_unless_urgent(file->flusher);
         }
         if (!sync_piece(file)) {
             return false;
         }
-    } while (count == FETCHED);
+    } while (count == FETCH_RECORDS);
     return true;
 }
 
-static bool write_part(struct sorted_file *file, const struct recent_part *part)
+static bool write_part(struct sorted_file *file, const struct memtable_part *part)
 {
     if (!begin_file(file) || !add_applied_index(file, part->applied_index)) {
         return false;
@@ -173,29 +174,29 @@ static bool write_part(struct sorted_file *file, const struct recent_part *part)
             return false;
         }
     }
-    char *words = NULL;
-    rocksdb_sstfilewriter_finish(file->writer, &words); /* also syncs the file */
-    return words == NULL || file_failed(file, words);
+    char *message = NULL;
+    rocksdb_sstfilewriter_finish(file->writer, &message); /* also syncs the file */
+    return message == NULL || file_failed(file, message);
 }
 
-static bool fit_files(const struct flusher *flusher, struct error *error)
+static bool update_file_size(const struct flusher *flusher, struct error *error)
 {
     uint64_t bytes = 0;
     (void)rocksdb_property_int(flusher->db, "rocksdb.live-sst-files-size",
                                &bytes); /* this property always exists */
-    char *words = merging_fit_files(flusher->merging, flusher->db, bytes);
-    return words == NULL || state_fail(error, flusher->path, "written", words);
+    char *message = compaction_update_file_size(flusher->compaction, flusher->db, bytes);
+    return message == NULL || state_fail(error, flusher->path, "written", message);
 }
 
-static bool take_over(const struct flusher *flusher, struct error *error)
+static bool ingest(const struct flusher *flusher, struct error *error)
 {
     const char *paths[] = {file_path(flusher)};
-    char *words = NULL;
-    rocksdb_ingest_external_file(flusher->db, paths, 1, flusher->take_over, &words);
-    return words == NULL || state_fail(error, flusher->path, "written", words);
+    char *message = NULL;
+    rocksdb_ingest_external_file(flusher->db, paths, 1, flusher->ingest, &message);
+    return message == NULL || state_fail(error, flusher->path, "written", message);
 }
 
-static bool flush_part(const struct flusher *flusher, const struct recent_part *part,
+static bool flush_part(const struct flusher *flusher, const struct memtable_part *part,
                        struct error *error)
 {
     struct sorted_file file = {.flusher = flusher, .fd = -1, .error = error};
@@ -211,12 +212,12 @@ static bool flush_part(const struct flusher *flusher, const struct recent_part *
         unlink(file_path(flusher));
         return false;
     }
-    pace_await_room(flusher->db);
-    return fit_files(flusher, error) && take_over(flusher, error);
+    throttle_await_compaction(flusher->db);
+    return update_file_size(flusher, error) && ingest(flusher, error);
 }
 
-static bool flush_and_tell(const struct flusher *flusher, const struct recent_part *part,
-                           struct error *error)
+static bool flush_with_id_filter(const struct flusher *flusher, const struct memtable_part *part,
+                                 struct error *error)
 {
     if (flusher->ids == NULL) {
         return flush_part(flusher, part, error);
@@ -230,22 +231,22 @@ static bool flush_and_tell(const struct flusher *flusher, const struct recent_pa
 static void *thread_main(void *argument)
 {
     struct flusher *flusher = argument;
-    struct recent_part part;
+    struct memtable_part part;
     struct error error;
     state_db_enter_thread();
-    while (recent_await_part(flusher->recent, &part)) {
-        if (!flush_and_tell(flusher, &part, &error)) {
-            recent_fail(flusher->recent, &error);
+    while (memtables_await_part(flusher->memtables, &part)) {
+        if (!flush_with_id_filter(flusher, &part, &error)) {
+            memtables_fail(flusher->memtables, &error);
             break;
         }
-        recent_part_flushed(flusher->recent, &part);
+        memtables_part_flushed(flusher->memtables, &part);
     }
     return NULL;
 }
 
 static void free_flusher(struct flusher *flusher)
 {
-    rocksdb_ingestexternalfileoptions_destroy(flusher->take_over);
+    rocksdb_ingestexternalfileoptions_destroy(flusher->ingest);
     rocksdb_envoptions_destroy(flusher->environment);
     buffer_free(&flusher->file_path);
     free(flusher);
@@ -254,9 +255,9 @@ static void free_flusher(struct flusher *flusher)
 /* Finds the table that RocksDB's error message names under `path`. Returns a pointer to the table's
  * number and sets *digits to its length, or to 0 if no table is named. RocksDB 7.8 reports N.ldb,
  * the last name that it tried. Later versions report N.sst. */
-static const char *table_in_words(const char *path, const char *words, size_t *digits)
+static const char *table_in_message(const char *path, const char *message, size_t *digits)
 {
-    const char *name = strstr(words, path);
+    const char *name = strstr(message, path);
     *digits = 0;
     if (name != NULL && name[strlen(path)] == '/') {
         name += strlen(path) + 1;
@@ -267,10 +268,10 @@ static const char *table_in_words(const char *path, const char *words, size_t *d
     return name;
 }
 
-bool flusher_give_back(const char *path, const char *words)
+bool flusher_restore_table(const char *path, const char *message)
 {
     size_t digits;
-    const char *name = table_in_words(path, words, &digits);
+    const char *name = table_in_message(path, message, &digits);
     if (digits == 0) {
         return false;
     }
@@ -287,23 +288,23 @@ bool flusher_give_back(const char *path, const char *words)
 }
 
 struct flusher *flusher_start(rocksdb_t *db, const rocksdb_options_t *options, const char *path,
-                              struct recent *recent, struct id_filter *ids, struct merging *merging,
-                              struct error *error)
+                              struct memtables *memtables, struct id_filter *ids,
+                              struct compaction *compaction, struct error *error)
 {
     struct flusher *flusher = memory_zalloc(sizeof *flusher);
     flusher->db = db;
     flusher->options = options;
     flusher->path = path;
-    flusher->recent = recent;
+    flusher->memtables = memtables;
     flusher->ids = ids;
-    flusher->merging = merging;
+    flusher->compaction = compaction;
     buffer_printf(&flusher->file_path, "%s/" FLUSHED_NAME, path);
     buffer_append(&flusher->file_path, "", 1);
     unlink(file_path(flusher)); /* frees the disk space of a leftover file */
     flusher->environment = rocksdb_envoptions_create();
-    flusher->take_over = rocksdb_ingestexternalfileoptions_create();
-    rocksdb_ingestexternalfileoptions_set_move_files(flusher->take_over, 1);
-    if (!fit_files(flusher, error)) {
+    flusher->ingest = rocksdb_ingestexternalfileoptions_create();
+    rocksdb_ingestexternalfileoptions_set_move_files(flusher->ingest, 1);
+    if (!update_file_size(flusher, error)) {
         free_flusher(flusher);
         return NULL;
     }
@@ -319,7 +320,7 @@ struct flusher *flusher_start(rocksdb_t *db, const rocksdb_options_t *options, c
 
 void flusher_stop(struct flusher *flusher)
 {
-    recent_stop(flusher->recent);
+    memtables_stop(flusher->memtables);
     pthread_join(flusher->thread, NULL);
     free_flusher(flusher);
 }

@@ -1,12 +1,12 @@
 /*
- * flusher.h - the thread that flushes memtables (recent.h) to the state database. Each flush writes
- * one sorted file, which RocksDB ingests.
+ * flusher.h - the thread that flushes memtables (memtables.h) to the state database. Each flush
+ * writes one sorted file, which RocksDB ingests.
  *
  * The file also contains the applied index. Ingestion is atomic and durable, so the database is
  * always at the index of either this file or the previous one.
  *
- * Errors: the first error stops all flushing. It is reported by recent_check and by every call that
- * waits for the flusher.
+ * Errors: the first error stops all flushing. It is reported by memtables_check and by every call
+ * that waits for the flusher.
  *
  * Ownership: all arguments of flusher_start, except `error`, must outlive the flusher.
  */
@@ -15,9 +15,9 @@
 
 #include <rocksdb/c.h>
 
+#include "compaction.h"
 #include "id_filter.h"
-#include "merging.h"
-#include "recent.h"
+#include "memtables.h"
 
 struct flusher;
 
@@ -25,8 +25,8 @@ struct flusher;
  * options. The flushed ids are added to `ids`, which may be NULL. Returns NULL if the disk fails or
  * the thread cannot be created. */
 struct flusher *flusher_start(rocksdb_t *db, const rocksdb_options_t *options, const char *path,
-                              struct recent *recent, struct id_filter *ids, struct merging *merging,
-                              struct error *error);
+                              struct memtables *memtables, struct id_filter *ids,
+                              struct compaction *compaction, struct error *error);
 void flusher_stop(struct flusher *flusher);
 
 /*
@@ -35,9 +35,9 @@ void flusher_stop(struct flusher *flusher);
  * record may still have reached the disk, and then refers to a missing table. The flusher's own
  * link still exists, so this function restores the table from it.
  *
- * `words` is RocksDB's error message from opening the database. Returns true if the table was
+ * `message` is RocksDB's error message from opening the database. Returns true if the table was
  * restored and opening should be retried.
  */
-bool flusher_give_back(const char *path, const char *words);
+bool flusher_restore_table(const char *path, const char *message);
 
 #endif

@@ -18,7 +18,7 @@ struct shard {
 struct hot_records {
     size_t bytes; /* size limit of one overlay */
     uint8_t kind;
-    uint64_t expected; /* hash of the last key passed to hot_records_expect */
+    uint64_t expected; /* hash of the last key passed to hot_records_prefetch */
     size_t shard_count;
     struct shard shards[];
 };
@@ -56,7 +56,7 @@ static bool is_full(const struct hot_records *hot, const struct shard *shard)
 
 /* Returns the young overlay for this hash, after swapping the overlays if it is full. This
  * invalidates values returned by hot_records_find. */
-static struct overlay *overlay_with_room(void *context, uint64_t hash)
+static struct overlay *writable_overlay(void *context, uint64_t hash)
 {
     struct shard *shard = shard_of(context, hash);
     if (is_full(context, shard)) {
@@ -83,35 +83,35 @@ enum overlay_found hot_records_find(struct hot_records *hot, const struct overla
     return found;
 }
 
-bool hot_records_expect(struct hot_records *hot, const struct overlay_key *key)
+bool hot_records_prefetch(struct hot_records *hot, const struct overlay_key *key)
 {
     if (key->kind != hot->kind) {
         return false;
     }
-    overlay_expect_place(shard_of(hot, key->hash)->young, key->hash);
+    overlay_prefetch_slot(shard_of(hot, key->hash)->young, key->hash);
     /* The previous key's slot should be in the CPU cache by now, so prefetch its entry. */
-    overlay_expect_entry(shard_of(hot, hot->expected)->young, hot->expected);
+    overlay_prefetch_entry(shard_of(hot, hot->expected)->young, hot->expected);
     hot->expected = key->hash;
     return true;
 }
 
-void hot_records_note(struct hot_records *hot, const struct overlay_key *key, struct bytes value)
+void hot_records_put(struct hot_records *hot, const struct overlay_key *key, struct bytes value)
 {
     if (key->kind == hot->kind) {
-        overlay_put(overlay_with_room(hot, key->hash), key, value);
+        overlay_put(writable_overlay(hot, key->hash), key, value);
     }
 }
 
-void hot_records_note_absent(struct hot_records *hot, const struct overlay_key *key)
+void hot_records_put_absent(struct hot_records *hot, const struct overlay_key *key)
 {
     if (key->kind == hot->kind) {
-        overlay_remove(overlay_with_room(hot, key->hash), key);
+        overlay_remove(writable_overlay(hot, key->hash), key);
     }
 }
 
 void hot_records_commit(struct hot_records *hot, const struct overlay *changes)
 {
-    overlay_distribute(changes, hot->kind, overlay_with_room, hot);
+    overlay_distribute(changes, hot->kind, writable_overlay, hot);
 }
 
 size_t hot_records_bytes(const struct hot_records *hot)

@@ -28,11 +28,11 @@ enum overlay_found hot_records_find(struct hot_records *hot, const struct overla
                                     struct bytes *value);
 /* Prefetches the memory for an upcoming lookup into the CPU cache. Returns false if the key is of
  * another kind. */
-bool hot_records_expect(struct hot_records *hot, const struct overlay_key *key);
+bool hot_records_prefetch(struct hot_records *hot, const struct overlay_key *key);
 /* Caches a record that was read from elsewhere. Records of other kinds are ignored. Neither `key`
  * nor `value` may point into a result of hot_records_find. */
-void hot_records_note(struct hot_records *hot, const struct overlay_key *key, struct bytes value);
-void hot_records_note_absent(struct hot_records *hot, const struct overlay_key *key);
+void hot_records_put(struct hot_records *hot, const struct overlay_key *key, struct bytes value);
+void hot_records_put_absent(struct hot_records *hot, const struct overlay_key *key);
 void hot_records_commit(struct hot_records *hot, const struct overlay *changes);
 /* Returns the memory used by the cached records. */
 size_t hot_records_bytes(const struct hot_records *hot);

@@ -5,7 +5,7 @@
  * There are up to two such sets of filters: the active set, which answers lookups, and the set that
  * is being built. The flusher adds its ids to both. The builder thread adds the ids that were in
  * the files when the build began. A build never begins during a flush. Only the owner thread
- * switches to the new set (id_filter_turn), so a lookup never uses a set that has been freed.
+ * switches to the new set (id_filter_switch), so a lookup never uses a set that has been freed.
  *
  * Bits are set under the mutex but read without it, so they are atomic. A key whose bits are not
  * visible yet is still in the memtables, which are searched first. The memtables' mutex ensures
@@ -24,25 +24,25 @@
 #include "ledger/store.h"
 #include "storage/state_db.h"
 
-#define BLOCK_WORDS  8u
-#define BITS_OF_KEY  6u
-#define BITS_PER_KEY 10u
-#define PARTS        16u
-#define LOOK_KEYS    1024u /* keys added between checks for whether to stop building */
-#define KEYS_AHEAD   8u    /* prefetch distance when adding keys */
+#define BLOCK_WORDS      8u
+#define BITS_OF_KEY      6u
+#define BITS_PER_KEY     10u
+#define PARTS            16u
+#define BUILD_BATCH_KEYS 1024u /* keys added between checks for whether to stop building */
+#define KEYS_AHEAD       8u    /* prefetch distance when adding keys */
 /* Nice value of the builder thread. */
-#define MAKER_PRIORITY 10
+#define BUILDER_NICE 10
 
 /* A series of Bloom filters ("parts") of increasing size. */
 struct id_set {
     atomic_uint_fast64_t *parts[PARTS];
     uint64_t block_counts[PARTS];
     atomic_size_t part_count;
-    uint64_t room; /* remaining capacity of the last part, in keys */
+    uint64_t capacity_left; /* remaining capacity of the last part, in keys */
     uint64_t keys;
-    uint64_t forgotten; /* ids purged since the build began */
+    uint64_t purged; /* ids purged since the build began */
     size_t bytes;
-    atomic_bool is_too_small; /* the memory limit was reached, so some keys are missing */
+    atomic_bool has_overflowed; /* the memory limit was reached, so some keys are missing */
 };
 
 struct id_filter {
@@ -51,14 +51,14 @@ struct id_filter {
     pthread_mutex_t file; /* held during a flush; taken before `mutex` */
     /* The active set, or NULL before the first build. Only the owner thread replaces it, under the
      * mutex. */
-    struct id_set *asked;
-    atomic_bool is_made;    /* `made` is complete and can become active */
-    pthread_mutex_t mutex;  /* guards the members below, and all changes to the sets */
-    pthread_cond_t changed; /* wakes the builder thread */
-    struct id_set *made;    /* the set being built, or waiting to become active */
-    struct id_set *used_up;
-    uint64_t made_first; /* number of keys in `made` when its build finished */
-    uint64_t asked_first;
+    struct id_set *active;
+    atomic_bool is_next_ready; /* `next_set` is complete and can become active */
+    pthread_mutex_t mutex;     /* guards the members below, and all changes to the sets */
+    pthread_cond_t changed;    /* wakes the builder thread */
+    struct id_set *next_set;   /* the set being built, or waiting to become active */
+    struct id_set *retired;
+    uint64_t next_initial_keys; /* number of keys in `next_set` when its build finished */
+    uint64_t active_initial_keys;
     bool stopping;
 };
 
@@ -84,21 +84,21 @@ static void add_part(struct id_set *set, const struct id_filter_options *options
 {
     uint64_t keys = options->first_keys << set->part_count;
     uint64_t blocks = keys * BITS_PER_KEY / (UINT64_C(64) * BLOCK_WORDS) + 1;
-    uint64_t most_blocks = (options->most_bytes - set->bytes) / (BLOCK_WORDS * sizeof(uint64_t));
-    if (blocks > most_blocks) { /* the last part gets the remaining memory */
-        blocks = most_blocks;
+    uint64_t max_blocks = (options->max_bytes - set->bytes) / (BLOCK_WORDS * sizeof(uint64_t));
+    if (blocks > max_blocks) { /* the last part gets the remaining memory */
+        blocks = max_blocks;
         keys = blocks * UINT64_C(64) * BLOCK_WORDS / BITS_PER_KEY;
     }
     size_t bytes = (size_t)blocks * BLOCK_WORDS * sizeof(uint64_t);
     if (set->part_count == PARTS || keys < options->first_keys) {
-        set->is_too_small = true;
+        set->has_overflowed = true;
         return;
     }
     set->block_counts[set->part_count] = blocks;
-    set->parts[set->part_count] = large_pages_take(bytes);
+    set->parts[set->part_count] = large_pages_alloc(bytes);
     atomic_fetch_add(&set->part_count, 1); /* publishes the part to readers */
     set->bytes += bytes;
-    set->room = keys;
+    set->capacity_left = keys;
 }
 
 static atomic_uint_fast64_t *block_of(const struct id_set *set, size_t part, uint64_t hash)
@@ -109,7 +109,7 @@ static atomic_uint_fast64_t *block_of(const struct id_set *set, size_t part, uin
 
 /* Derives the positions of a key's bits within its block. Each position takes nine bits of the
  * result. */
-static uint64_t places_of(uint64_t hash)
+static uint64_t bit_positions(uint64_t hash)
 {
     return hash * UINT64_C(0x9e3779b97f4a7c15) >> 8;
 }
@@ -117,7 +117,7 @@ static uint64_t places_of(uint64_t hash)
 static bool has_bits(const struct id_set *set, size_t part, uint64_t hash)
 {
     const atomic_uint_fast64_t *block = block_of(set, part, hash);
-    uint64_t places = places_of(hash);
+    uint64_t places = bit_positions(hash);
     for (unsigned i = 0; i < BITS_OF_KEY; i++, places >>= 9) {
         uint64_t word = atomic_load_explicit(&block[places >> 6 & 7], memory_order_relaxed);
         if ((word >> (places & 63) & 1) == 0) {
@@ -139,7 +139,7 @@ static bool has_key(const struct id_set *set, uint64_t hash)
 }
 
 /* Prefetches the blocks that has_key will read. */
-static void expect_key(const struct id_set *set, uint64_t hash)
+static void prefetch_key(const struct id_set *set, uint64_t hash)
 {
     size_t count = set->part_count;
     for (size_t i = 0; i < count; i++) {
@@ -149,19 +149,19 @@ static void expect_key(const struct id_set *set, uint64_t hash)
 
 static void set_bits(struct id_set *set, const struct id_filter_options *options, uint64_t hash)
 {
-    if (!set->is_too_small && has_key(set, hash)) {
+    if (!set->has_overflowed && has_key(set, hash)) {
         return; /* already present, such as an updated order */
     }
     set->keys++;
-    if (set->room == 0 && !set->is_too_small) {
+    if (set->capacity_left == 0 && !set->has_overflowed) {
         add_part(set, options);
     }
-    if (set->is_too_small) {
+    if (set->has_overflowed) {
         return;
     }
-    set->room--;
+    set->capacity_left--;
     atomic_uint_fast64_t *block = block_of(set, set->part_count - 1, hash);
-    uint64_t places = places_of(hash);
+    uint64_t places = bit_positions(hash);
     for (unsigned i = 0; i < BITS_OF_KEY; i++, places >>= 9) {
         atomic_fetch_or_explicit(&block[places >> 6 & 7], UINT64_C(1) << (places & 63),
                                  memory_order_relaxed);
@@ -173,7 +173,7 @@ static void add_keys(struct id_set *set, const struct id_filter_options *options
 {
     for (size_t i = 0; i < count; i++) {
         if (i + KEYS_AHEAD < count) {
-            expect_key(set, hashes[i + KEYS_AHEAD]);
+            prefetch_key(set, hashes[i + KEYS_AHEAD]);
         }
         set_bits(set, options, hashes[i]);
     }
@@ -197,36 +197,36 @@ static uint64_t hash_of(struct bytes kind_and_key)
  * the active set have been purged. A set that has overflowed is useless, so it is rebuilt after
  * fewer purges. Growth alone is no reason, because a rebuild would give the same result. The caller
  * holds the mutex. */
-static bool is_wanted(const struct id_filter *filter)
+static bool needs_rebuild(const struct id_filter *filter)
 {
-    const struct id_set *asked = filter->asked;
-    if (filter->made != NULL) {
+    const struct id_set *active = filter->active;
+    if (filter->next_set != NULL) {
         return false;
     }
-    if (asked == NULL) {
+    if (active == NULL) {
         return true;
     }
-    uint64_t first = filter->asked_first;
-    return asked->forgotten >
-           (asked->is_too_small ? first / 4 : first) + filter->options.first_keys;
+    uint64_t first = filter->active_initial_keys;
+    return active->purged >
+           (active->has_overflowed ? first / 4 : first) + filter->options.first_keys;
 }
 
-/* Adds the next LOOK_KEYS keys from the iterator. Returns false if there are no more keys, the set
- * has overflowed, or the filter is stopping. */
+/* Adds the next BUILD_BATCH_KEYS keys from the iterator. Returns false if there are no more keys,
+ * the set has overflowed, or the filter is stopping. */
 static bool add_some(struct id_filter *filter, rocksdb_iterator_t *iterator)
 {
-    uint64_t hashes[LOOK_KEYS];
+    uint64_t hashes[BUILD_BATCH_KEYS];
     size_t count = 0;
-    for (; count < LOOK_KEYS && rocksdb_iter_valid(iterator); rocksdb_iter_next(iterator)) {
+    for (; count < BUILD_BATCH_KEYS && rocksdb_iter_valid(iterator); rocksdb_iter_next(iterator)) {
         size_t len;
         const char *key = rocksdb_iter_key(iterator, &len);
         hashes[count++] = hash_of(bytes_of(key, len));
     }
     pthread_mutex_lock(&filter->mutex);
-    add_keys(filter->made, &filter->options, hashes, count);
-    bool wanted = !filter->stopping && !filter->made->is_too_small;
+    add_keys(filter->next_set, &filter->options, hashes, count);
+    bool wanted = !filter->stopping && !filter->next_set->has_overflowed;
     pthread_mutex_unlock(&filter->mutex);
-    return wanted && count == LOOK_KEYS;
+    return wanted && count == BUILD_BATCH_KEYS;
 }
 
 /* Adds all keys of one kind. Returns false on a read error. */
@@ -239,22 +239,22 @@ static bool add_kind(struct id_filter *filter, rocksdb_readoptions_t *options, u
     rocksdb_iter_seek(iterator, from, sizeof from);
     while (add_some(filter, iterator)) {
     }
-    char *words = NULL;
-    rocksdb_iter_get_error(iterator, &words);
+    char *message = NULL;
+    rocksdb_iter_get_error(iterator, &message);
     rocksdb_iter_destroy(iterator);
-    bool ok = words == NULL;
-    rocksdb_free(words);
+    bool ok = message == NULL;
+    rocksdb_free(message);
     return ok;
 }
 
 /* Builds a new set. The caller holds the mutex, which is released during the build. Returns false
  * on a read error, or if the filter is stopping. */
-static bool make_set(struct id_filter *filter)
+static bool build_set(struct id_filter *filter)
 {
     pthread_mutex_unlock(&filter->mutex);
     pthread_mutex_lock(&filter->file);
     pthread_mutex_lock(&filter->mutex);
-    filter->made = memory_zalloc(sizeof *filter->made);
+    filter->next_set = memory_zalloc(sizeof *filter->next_set);
     pthread_mutex_unlock(&filter->mutex);
     /* The snapshot contains all ids flushed so far. The flusher adds all later ones. */
     const rocksdb_snapshot_t *snapshot = rocksdb_create_snapshot(filter->options.db);
@@ -269,8 +269,8 @@ static bool make_set(struct id_filter *filter)
     rocksdb_readoptions_destroy(options);
     rocksdb_release_snapshot(filter->options.db, snapshot);
     pthread_mutex_lock(&filter->mutex);
-    if (filter->made->is_too_small) {
-        empty_set(filter->made); /* an overflowed set is never consulted */
+    if (filter->next_set->has_overflowed) {
+        empty_set(filter->next_set); /* an overflowed set is never consulted */
     }
     return ok && !filter->stopping;
 }
@@ -279,17 +279,17 @@ static void *thread_main(void *argument)
 {
     struct id_filter *filter = argument;
     /* Run at low priority, because commands work without the filter. */
-    setpriority(PRIO_PROCESS, (id_t)gettid(), MAKER_PRIORITY);
+    setpriority(PRIO_PROCESS, (id_t)gettid(), BUILDER_NICE);
     state_db_enter_thread();
     pthread_mutex_lock(&filter->mutex);
     while (!filter->stopping) {
-        free_set(filter->used_up);
-        filter->used_up = NULL;
-        if (!is_wanted(filter)) {
+        free_set(filter->retired);
+        filter->retired = NULL;
+        if (!needs_rebuild(filter)) {
             pthread_cond_wait(&filter->changed, &filter->mutex);
-        } else if (make_set(filter)) {
-            filter->made_first = filter->made->keys;
-            atomic_store(&filter->is_made, true);
+        } else if (build_set(filter)) {
+            filter->next_initial_keys = filter->next_set->keys;
+            atomic_store(&filter->is_next_ready, true);
         } else {
             break;
         }
@@ -302,9 +302,9 @@ static void *thread_main(void *argument)
 
 static void free_filter(struct id_filter *filter)
 {
-    free_set(filter->asked);
-    free_set(filter->made);
-    free_set(filter->used_up);
+    free_set(filter->active);
+    free_set(filter->next_set);
+    free_set(filter->retired);
     pthread_cond_destroy(&filter->changed);
     pthread_mutex_destroy(&filter->mutex);
     pthread_mutex_destroy(&filter->file);
@@ -337,32 +337,32 @@ void id_filter_stop(struct id_filter *filter)
 
 bool id_filter_is_absent(const struct id_filter *filter, const struct overlay_key *key)
 {
-    const struct id_set *set = filter->asked;
-    if (set == NULL || set->is_too_small ||
+    const struct id_set *set = filter->active;
+    if (set == NULL || set->has_overflowed ||
         (key->kind != LEDGER_KIND_ORDER && key->kind != LEDGER_KIND_REQUEST)) {
         return false;
     }
     return !has_key(set, key->hash);
 }
 
-void id_filter_expect(const struct id_filter *filter, const struct overlay_key *key)
+void id_filter_prefetch(const struct id_filter *filter, const struct overlay_key *key)
 {
-    if (filter->asked != NULL && !filter->asked->is_too_small) {
-        expect_key(filter->asked, key->hash);
+    if (filter->active != NULL && !filter->active->has_overflowed) {
+        prefetch_key(filter->active, key->hash);
     }
 }
 
-void id_filter_turn(struct id_filter *filter)
+void id_filter_switch(struct id_filter *filter)
 {
-    if (!atomic_load(&filter->is_made)) {
+    if (!atomic_load(&filter->is_next_ready)) {
         return;
     }
     pthread_mutex_lock(&filter->mutex);
-    filter->used_up = filter->asked;
-    filter->asked = filter->made;
-    filter->asked_first = filter->made_first;
-    filter->made = NULL;
-    atomic_store(&filter->is_made, false);
+    filter->retired = filter->active;
+    filter->active = filter->next_set;
+    filter->active_initial_keys = filter->next_initial_keys;
+    filter->next_set = NULL;
+    atomic_store(&filter->is_next_ready, false);
     pthread_cond_signal(&filter->changed); /* the builder thread frees the old set */
     pthread_mutex_unlock(&filter->mutex);
 }
@@ -374,26 +374,26 @@ void id_filter_begin_file(struct id_filter *filter)
 
 void id_filter_add(struct id_filter *filter, const struct overlay_record *records, size_t count)
 {
-    uint64_t hashes[ID_FILTER_ADDED];
+    uint64_t hashes[ID_FILTER_BATCH_RECORDS];
     size_t ids = 0;
-    size_t forgotten = 0;
-    assert(count <= ID_FILTER_ADDED);
+    size_t purged = 0;
+    assert(count <= ID_FILTER_BATCH_RECORDS);
     for (size_t i = 0; i < count; i++) {
         if (!is_id(records[i].kind_and_key)) {
             continue;
         }
         if (records[i].removed) {
-            forgotten++;
+            purged++;
         } else {
             hashes[ids++] = hash_of(records[i].kind_and_key);
         }
     }
     pthread_mutex_lock(&filter->mutex);
-    struct id_set *sets[] = {filter->asked, filter->made};
+    struct id_set *sets[] = {filter->active, filter->next_set};
     for (size_t i = 0; i < 2; i++) {
         if (sets[i] != NULL) {
             add_keys(sets[i], &filter->options, hashes, ids);
-            sets[i]->forgotten += forgotten;
+            sets[i]->purged += purged;
         }
     }
     pthread_mutex_unlock(&filter->mutex);

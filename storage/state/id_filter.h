@@ -10,11 +10,11 @@
  * absent. The flusher adds new ids before RocksDB ingests them. Purged ids stay in the filter but
  * are counted, and the filter is rebuilt when there are too many.
  *
- * Memory: up to most_bytes, and twice that during a rebuild. If the ids do not fit, the filter is
+ * Memory: up to max_bytes, and twice that during a rebuild. If the ids do not fit, the filter is
  * disabled and lookups are slower.
  *
- * Threads: the thread that owns the database calls id_filter_is_absent, id_filter_expect and
- * id_filter_turn. The flusher calls id_filter_begin_file, id_filter_add and id_filter_end_file.
+ * Threads: the thread that owns the database calls id_filter_is_absent, id_filter_prefetch and
+ * id_filter_switch. The flusher calls id_filter_begin_file, id_filter_add and id_filter_end_file.
  *
  * Errors: a read error silently stops the build. The next reader of that file reports the error.
  */
@@ -32,7 +32,7 @@ struct id_filter_options {
     /* Capacity of the first Bloom filter. Each additional one has twice the capacity of the
      * previous one. At least this many ids must be purged before a rebuild. */
     uint64_t first_keys;
-    size_t most_bytes;
+    size_t max_bytes;
 };
 
 /* Returns NULL if the thread cannot be created. The database then works without a filter. */
@@ -42,13 +42,13 @@ void id_filter_stop(struct id_filter *filter);
 /* Returns true if the key is certainly not in any file. */
 bool id_filter_is_absent(const struct id_filter *filter, const struct overlay_key *key);
 /* Prefetches the memory for an upcoming id_filter_is_absent into the CPU cache. */
-void id_filter_expect(const struct id_filter *filter, const struct overlay_key *key);
+void id_filter_prefetch(const struct id_filter *filter, const struct overlay_key *key);
 /* Switches to a newly built filter, if one is ready. Call it regularly. */
-void id_filter_turn(struct id_filter *filter);
+void id_filter_switch(struct id_filter *filter);
 /* For each file, the flusher calls id_filter_begin_file and passes all records to id_filter_add. It
  * calls id_filter_end_file once ingestion has succeeded or failed. */
 void id_filter_begin_file(struct id_filter *filter);
-#define ID_FILTER_ADDED 256u /* maximum number of records per id_filter_add */
+#define ID_FILTER_BATCH_RECORDS 256u /* maximum number of records per id_filter_add */
 void id_filter_add(struct id_filter *filter, const struct overlay_record *records, size_t count);
 void id_filter_end_file(struct id_filter *filter);
 

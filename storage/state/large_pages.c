@@ -24,7 +24,7 @@ static size_t round_up(size_t size, size_t unit)
     return (size + unit - 1) / unit * unit;
 }
 
-void *large_pages_take(size_t size)
+void *large_pages_alloc(size_t size)
 {
     if (!is_mapped(size)) {
         return memory_zalloc(size);

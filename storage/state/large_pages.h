@@ -17,7 +17,7 @@
 
 /* Returns zeroed memory. It comes from the heap if `size` is less than a huge page, or under
  * AddressSanitizer. */
-void *large_pages_take(size_t size);
+void *large_pages_alloc(size_t size);
 void large_pages_free(void *memory, size_t size);
 
 #endif

@@ -25,18 +25,18 @@
 #include "overlay_entry.h"
 #include "overlay_order.h"
 
-#define KINDS        256
-#define FIRST_PLACES 1024u
+#define KINDS         256
+#define INITIAL_SLOTS 1024u
 /* The minimum size assumed for a change when a hash table is sized in advance. */
-#define BYTES_A_PLACE 64u
+#define BYTES_PER_SLOT 64u
 /* Smaller overlays use ordinary chunks, because one huge page could exceed their whole size. */
 #define LARGE_FROM_BYTES (4 * LARGE_PAGE_BYTES)
 
 struct overlay {
     uint8_t *tags; /* 0 marks an empty slot */
     struct overlay_entry **entries;
-    size_t place_count; /* a power of two */
-    size_t least_places;
+    size_t slot_count; /* a power of two */
+    size_t min_slots;
     size_t count;
     uint32_t epoch;
     bool has_changed;                    /* true if the current epoch has a change */
@@ -55,16 +55,16 @@ struct overlay_key overlay_key_of(uint8_t kind, struct bytes key)
 
 /* ---- the table ---- */
 
-static size_t table_bytes(size_t place_count)
+static size_t table_bytes(size_t slot_count)
 {
-    return place_count * (1 + sizeof(struct overlay_entry *));
+    return slot_count * (1 + sizeof(struct overlay_entry *));
 }
 
 /* Allocates the tags, followed by the entry pointers, in one block. */
-static void new_places(struct overlay *overlay, size_t count)
+static void allocate_slots(struct overlay *overlay, size_t count)
 {
-    overlay->place_count = count;
-    overlay->tags = large_pages_take(table_bytes(count));
+    overlay->slot_count = count;
+    overlay->tags = large_pages_alloc(table_bytes(count));
     overlay->entries = (void *)(overlay->tags + count);
 }
 
@@ -81,9 +81,9 @@ static bool is_key(const struct overlay_entry *entry, const struct overlay_key *
 }
 
 /* Returns the slot of the key's entry, or the empty slot where it would be inserted. */
-static size_t place_of(const struct overlay *overlay, const struct overlay_key *key)
+static size_t slot_of(const struct overlay *overlay, const struct overlay_key *key)
 {
-    size_t mask = overlay->place_count - 1;
+    size_t mask = overlay->slot_count - 1;
     size_t at = (size_t)key->hash & mask;
     uint8_t tag = tag_of(key->hash);
     while (overlay->tags[at] != 0 &&
@@ -97,9 +97,9 @@ static void grow(struct overlay *overlay)
 {
     uint8_t *old_tags = overlay->tags;
     struct overlay_entry **old_entries = overlay->entries;
-    size_t old_count = overlay->place_count;
-    new_places(overlay, old_count * 2);
-    size_t mask = overlay->place_count - 1;
+    size_t old_count = overlay->slot_count;
+    allocate_slots(overlay, old_count * 2);
+    size_t mask = overlay->slot_count - 1;
     for (size_t i = 0; i < old_count; i++) {
         if (old_tags[i] != 0) {
             size_t at = (size_t)old_entries[i]->hash & mask;
@@ -119,7 +119,7 @@ static struct overlay_entry *new_entry(struct overlay *overlay, const struct ove
 {
     size_t key_len = key->key.len + 1;
     struct overlay_entry *entry =
-        chunks_take(&overlay->memory, sizeof *entry + key_len + value.len);
+        chunks_alloc(&overlay->memory, sizeof *entry + key_len + value.len);
     uint8_t *memory = entry->kind_and_key + key_len;
     *entry = (struct overlay_entry){
         .now = {.value = memory, .value_len = (uint32_t)value.len, .epoch = overlay->epoch},
@@ -140,7 +140,7 @@ static struct overlay_entry *new_entry(struct overlay *overlay, const struct ove
 /* Starts a new version of the entry, and preserves the current one for readers of its epoch. */
 static void begin_version(struct overlay *overlay, struct overlay_entry *entry)
 {
-    struct overlay_version *older = chunks_take(&overlay->memory, sizeof *older);
+    struct overlay_version *older = chunks_alloc(&overlay->memory, sizeof *older);
     *older = entry->now;
     entry->now = (struct overlay_version){.older = older, .epoch = overlay->epoch};
     entry->value_capacity = 0;
@@ -151,7 +151,7 @@ static void set_value(struct overlay *overlay, struct overlay_entry *entry, stru
     if (entry->value_capacity < value.len) {
         /* Leave spare capacity, because records with lines or texts vary slightly in length. */
         size_t capacity = value.len + value.len / 4;
-        uint8_t *memory = chunks_take(&overlay->memory, capacity);
+        uint8_t *memory = chunks_alloc(&overlay->memory, capacity);
         memcpy(memory, value.data, value.len);
         entry->now.value = memory;
         entry->value_capacity = (uint32_t)capacity;
@@ -165,22 +165,22 @@ static void change(struct overlay *overlay, const struct overlay_key *key, struc
                    bool removed)
 {
     assert(key->key.len < UINT32_MAX && value.len < UINT32_MAX / 2);
-    size_t place = place_of(overlay, key);
+    size_t slot = slot_of(overlay, key);
     struct overlay_entry *entry;
-    if (overlay->tags[place] == 0) {
+    if (overlay->tags[slot] == 0) {
         entry = new_entry(overlay, key, value);
-        overlay->tags[place] = tag_of(key->hash);
-        overlay->entries[place] = entry;
+        overlay->tags[slot] = tag_of(key->hash);
+        overlay->entries[slot] = entry;
         if (overlay->orders[key->kind] == NULL) {
             overlay->orders[key->kind] = order_new();
         }
         order_add(overlay->orders[key->kind], entry);
         overlay->count++;
-        if (overlay->count * 2 > overlay->place_count) {
+        if (overlay->count * 2 > overlay->slot_count) {
             grow(overlay);
         }
     } else {
-        entry = overlay->entries[place];
+        entry = overlay->entries[slot];
         if (entry->now.epoch != overlay->epoch) {
             begin_version(overlay, entry);
         }
@@ -192,11 +192,11 @@ static void change(struct overlay *overlay, const struct overlay_key *key, struc
 
 /* ---- the interface ---- */
 
-static struct overlay *new_overlay(size_t kept_bytes, size_t least_places)
+static struct overlay *new_overlay(size_t kept_bytes, size_t min_slots)
 {
     struct overlay *overlay = memory_zalloc(sizeof *overlay);
-    overlay->least_places = least_places;
-    new_places(overlay, least_places);
+    overlay->min_slots = min_slots;
+    allocate_slots(overlay, min_slots);
     overlay->memory.kept_bytes = kept_bytes;
     overlay->epoch = 1;
     return overlay;
@@ -204,16 +204,16 @@ static struct overlay *new_overlay(size_t kept_bytes, size_t least_places)
 
 struct overlay *overlay_new(size_t kept_bytes)
 {
-    return new_overlay(kept_bytes, FIRST_PLACES);
+    return new_overlay(kept_bytes, INITIAL_SLOTS);
 }
 
 struct overlay *overlay_new_large(size_t bytes)
 {
-    size_t places = FIRST_PLACES;
-    while (places < bytes / BYTES_A_PLACE) {
-        places *= 2;
+    size_t slots = INITIAL_SLOTS;
+    while (slots < bytes / BYTES_PER_SLOT) {
+        slots *= 2;
     }
-    struct overlay *overlay = new_overlay(bytes, places);
+    struct overlay *overlay = new_overlay(bytes, slots);
     overlay->memory.are_large = bytes >= LARGE_FROM_BYTES;
     return overlay;
 }
@@ -226,7 +226,7 @@ void overlay_free(struct overlay *overlay)
         }
     }
     chunks_free(&overlay->memory);
-    large_pages_free(overlay->tags, table_bytes(overlay->place_count));
+    large_pages_free(overlay->tags, table_bytes(overlay->slot_count));
     free(overlay);
 }
 
@@ -245,12 +245,11 @@ void overlay_reset(struct overlay *overlay)
         return;
     }
     /* Shrink a mostly empty table, which an earlier, very large log entry may have grown. */
-    if (overlay->count < overlay->place_count / 16 &&
-        overlay->place_count > overlay->least_places) {
-        large_pages_free(overlay->tags, table_bytes(overlay->place_count));
-        new_places(overlay, overlay->least_places);
+    if (overlay->count < overlay->slot_count / 16 && overlay->slot_count > overlay->min_slots) {
+        large_pages_free(overlay->tags, table_bytes(overlay->slot_count));
+        allocate_slots(overlay, overlay->min_slots);
     } else {
-        memset(overlay->tags, 0, overlay->place_count);
+        memset(overlay->tags, 0, overlay->slot_count);
     }
     for (size_t kind = 0; kind < KINDS; kind++) {
         if (overlay->orders[kind] != NULL) {
@@ -272,23 +271,23 @@ void overlay_remove(struct overlay *overlay, const struct overlay_key *key)
     change(overlay, key, bytes_of(NULL, 0), true);
 }
 
-void overlay_expect(const struct overlay *overlay, uint64_t hash)
+void overlay_prefetch_tag(const struct overlay *overlay, uint64_t hash)
 {
-    __builtin_prefetch(&overlay->tags[(size_t)hash & (overlay->place_count - 1)]);
+    __builtin_prefetch(&overlay->tags[(size_t)hash & (overlay->slot_count - 1)]);
 }
 
-void overlay_expect_place(const struct overlay *overlay, uint64_t hash)
+void overlay_prefetch_slot(const struct overlay *overlay, uint64_t hash)
 {
-    overlay_expect(overlay, hash);
-    __builtin_prefetch(&overlay->entries[(size_t)hash & (overlay->place_count - 1)]);
+    overlay_prefetch_tag(overlay, hash);
+    __builtin_prefetch(&overlay->entries[(size_t)hash & (overlay->slot_count - 1)]);
 }
 
-void overlay_expect_entry(const struct overlay *overlay, uint64_t hash)
+void overlay_prefetch_entry(const struct overlay *overlay, uint64_t hash)
 {
-    size_t mask = overlay->place_count - 1;
+    size_t mask = overlay->slot_count - 1;
     for (size_t at = (size_t)hash & mask; overlay->tags[at] != 0; at = (at + 1) & mask) {
         if (overlay->tags[at] == tag_of(hash)) {
-            overlay_entry_expect(overlay->entries[at]);
+            overlay_entry_prefetch(overlay->entries[at]);
             return;
         }
     }
@@ -302,13 +301,13 @@ static void copy_entry(struct overlay *overlay, const struct overlay_entry *entr
 
 /* Copies the entries of a run. Their target slots are rarely in the CPU cache, so all of them are
  * prefetched first. */
-static void take_over_run(struct overlay *overlay, const struct order_run *run)
+static void merge_run(struct overlay *overlay, const struct order_run *run)
 {
     for (size_t i = 0; i < run->count; i++) {
-        overlay_expect_place(overlay, run->items[i].entry->hash);
+        overlay_prefetch_slot(overlay, run->items[i].entry->hash);
     }
     for (size_t i = 0; i < run->count; i++) {
-        overlay_expect_entry(overlay, run->items[i].entry->hash);
+        overlay_prefetch_entry(overlay, run->items[i].entry->hash);
     }
     for (size_t i = 0; i < run->count; i++) {
         copy_entry(overlay, run->items[i].entry);
@@ -317,20 +316,20 @@ static void take_over_run(struct overlay *overlay, const struct order_run *run)
 
 /* Copies the entries of one kind, roughly in insertion order. Keys that begin with a timestamp then
  * arrive almost sorted. */
-static void take_over_kind(struct overlay *overlay, const struct overlay_order *from)
+static void merge_kind(struct overlay *overlay, const struct overlay_order *from)
 {
     if (from != NULL) {
         for (size_t i = 0; i < from->run_count; i++) {
-            take_over_run(overlay, &from->runs[i]);
+            merge_run(overlay, &from->runs[i]);
         }
-        take_over_run(overlay, &from->fresh);
+        merge_run(overlay, &from->fresh);
     }
 }
 
-void overlay_take_over(struct overlay *overlay, const struct overlay *from)
+void overlay_merge(struct overlay *overlay, const struct overlay *from)
 {
     for (size_t each = 0; each < KINDS; each++) {
-        take_over_kind(overlay, from->orders[each]);
+        merge_kind(overlay, from->orders[each]);
     }
 }
 
@@ -371,9 +370,9 @@ static const struct overlay_version *version_at(const struct overlay_entry *entr
 enum overlay_found overlay_find(const struct overlay *overlay, const struct overlay_key *key,
                                 uint32_t epoch, struct bytes *value)
 {
-    size_t place = place_of(overlay, key);
+    size_t slot = slot_of(overlay, key);
     const struct overlay_version *version =
-        overlay->tags[place] != 0 ? version_at(overlay->entries[place], epoch) : NULL;
+        overlay->tags[slot] != 0 ? version_at(overlay->entries[slot], epoch) : NULL;
     if (version == NULL) {
         return OVERLAY_UNCHANGED;
     }
@@ -388,12 +387,12 @@ size_t overlay_count(const struct overlay *overlay)
 
 size_t overlay_bytes(const struct overlay *overlay)
 {
-    return overlay->memory.bytes + table_bytes(overlay->place_count) +
+    return overlay->memory.bytes + table_bytes(overlay->slot_count) +
            overlay->count * sizeof(struct order_item);
 }
 
 /* Narrows the range to the keys that follow this entry in scan order. */
-static void leave_rest(struct overlay_range *range, const struct overlay_entry *entry)
+static void narrow_range(struct overlay_range *range, const struct overlay_entry *entry)
 {
     *(range->back ? &range->to : &range->from) = overlay_entry_key(entry);
     range->after_from = !range->back || range->after_from;
@@ -411,7 +410,7 @@ size_t overlay_fetch_some(struct overlay *overlay, struct overlay_range *range,
     struct order_walk walk;
     order_walk_begin(&walk, order, &keys);
     size_t count = 0;
-    size_t passed = 0;
+    size_t skipped = 0;
     const struct overlay_entry *entry;
     while (count < limit && (entry = order_walk_next(&walk)) != NULL) {
         const struct overlay_version *version = version_at(entry, range->epoch);
@@ -421,8 +420,8 @@ size_t overlay_fetch_some(struct overlay *overlay, struct overlay_range *range,
                 .value = bytes_of(version->value, version->value_len),
                 .removed = version->removed,
             };
-        } else if (++passed == OVERLAY_PASSED && overlay_entry_key(entry).len > 0) {
-            leave_rest(range, entry);
+        } else if (++skipped == OVERLAY_MAX_SKIPPED && overlay_entry_key(entry).len > 0) {
+            narrow_range(range, entry);
             *more = true;
             break;
         }

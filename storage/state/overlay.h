@@ -4,7 +4,7 @@
  *
  * An overlay lets gets and scans see changes before they are written. A record is also written only
  * once, however often it has changed. One overlay holds the uncommitted changes, and larger ones
- * serve as memtables (recent.h).
+ * serve as memtables (memtables.h).
  *
  * Epochs: overlay_freeze ends the current epoch. Readers can use the epoch's number to see the
  * overlay as it was at that time, while changes continue.
@@ -48,7 +48,7 @@ struct overlay_key overlay_key_of(uint8_t kind, struct bytes key);
 void overlay_put(struct overlay *overlay, const struct overlay_key *key, struct bytes value);
 void overlay_remove(struct overlay *overlay, const struct overlay_key *key);
 /* Applies all changes in `from` to `overlay`. */
-void overlay_take_over(struct overlay *overlay, const struct overlay *from);
+void overlay_merge(struct overlay *overlay, const struct overlay *from);
 /* Applies each change of one kind to the overlay that `pick` returns for the hash of its key. */
 void overlay_distribute(const struct overlay *from, uint8_t kind,
                         struct overlay *(*pick)(void *context, uint64_t hash), void *context);
@@ -63,11 +63,11 @@ enum overlay_found overlay_find(const struct overlay *overlay, const struct over
                                 uint32_t epoch, struct bytes *value);
 
 /* These prefetch the memory for an upcoming overlay_find into the CPU cache. For a key that is
- * probably absent, call overlay_expect. For a key that is probably present, call
- * overlay_expect_place, and a little later overlay_expect_entry. */
-void overlay_expect(const struct overlay *overlay, uint64_t hash);
-void overlay_expect_place(const struct overlay *overlay, uint64_t hash);
-void overlay_expect_entry(const struct overlay *overlay, uint64_t hash);
+ * probably absent, call overlay_prefetch_tag. For a key that is probably present, call
+ * overlay_prefetch_slot, and a little later overlay_prefetch_entry. */
+void overlay_prefetch_tag(const struct overlay *overlay, uint64_t hash);
+void overlay_prefetch_slot(const struct overlay *overlay, uint64_t hash);
+void overlay_prefetch_entry(const struct overlay *overlay, uint64_t hash);
 
 size_t overlay_count(const struct overlay *overlay);
 /* Returns the memory used by the changes and the hash table. */
@@ -94,9 +94,9 @@ struct overlay_range {
 size_t overlay_fetch(struct overlay *overlay, const struct overlay_range *range,
                      struct overlay_record *records, size_t limit);
 /* overlay_fetch_some is like overlay_fetch, but bounds the time for which the caller holds a lock.
- * It stops after skipping OVERLAY_PASSED entries of other epochs. It then sets *more, and narrows
- * *range to the remaining keys. */
-#define OVERLAY_PASSED 1024u
+ * It stops after skipping OVERLAY_MAX_SKIPPED entries of other epochs. It then sets *more, and
+ * narrows *range to the remaining keys. */
+#define OVERLAY_MAX_SKIPPED 1024u
 size_t overlay_fetch_some(struct overlay *overlay, struct overlay_range *range,
                           struct overlay_record *records, size_t limit, bool *more);
 

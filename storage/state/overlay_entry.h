@@ -32,7 +32,7 @@ static inline struct bytes overlay_entry_key(const struct overlay_entry *entry)
 }
 
 /* Prefetches three cache lines, which cover a typical entry with its key and value. */
-static inline void overlay_entry_expect(const struct overlay_entry *entry)
+static inline void overlay_entry_prefetch(const struct overlay_entry *entry)
 {
     const size_t cache_line = 64;
     for (size_t line = 0; line < 3; line++) {

@@ -16,9 +16,9 @@
 #include "overlay_entry.h"
 
 /* Maximum number of unsorted entries, and maximum combined size of two runs in a regular merge. */
-#define SORTED_MOST 4096u
-#define FIRST_ITEMS 64u
-#define FEW         256u
+#define MAX_SORT_ITEMS    4096u
+#define FIRST_ITEMS       64u
+#define MIN_SETTLED_ITEMS 256u
 /* A walk prefetches the entry this many positions ahead in the same run. */
 #define WALK_AHEAD 4
 
@@ -41,9 +41,9 @@ static uint64_t prefix_of(const struct overlay_order *order, struct bytes key)
 
 static size_t common_length(struct bytes a, struct bytes b)
 {
-    size_t least = a.len < b.len ? a.len : b.len;
+    size_t shorter = a.len < b.len ? a.len : b.len;
     size_t len = 0;
-    while (len < least && a.data[len] == b.data[len]) {
+    while (len < shorter && a.data[len] == b.data[len]) {
         len++;
     }
     return len;
@@ -80,35 +80,35 @@ static inline bool is_below(const struct order_item *a, const struct order_item 
 
 /* ---- sorting ---- */
 
-/* Merges the sorted ranges items[0, half) and items[half, count). `room` is scratch space for
+/* Merges the sorted ranges items[0, half) and items[half, count). `scratch` is scratch space for
  * `half` items. */
 static void merge_halves(struct order_item *items, size_t half, size_t count,
-                         struct order_item *room)
+                         struct order_item *scratch)
 {
     if (is_below(&items[half - 1], &items[half])) {
         return;
     }
-    memcpy(room, items, half * sizeof *items);
+    memcpy(scratch, items, half * sizeof *items);
     size_t left = 0;
     size_t right = half;
     while (left < half && right < count) {
-        bool is_left = is_below(&room[left], &items[right]);
-        items[left + right - half] = *(is_left ? &room[left] : &items[right]);
+        bool is_left = is_below(&scratch[left], &items[right]);
+        items[left + right - half] = *(is_left ? &scratch[left] : &items[right]);
         left += is_left;
         right += !is_left;
     }
-    memcpy(items + left + right - half, room + left, (half - left) * sizeof *items);
+    memcpy(items + left + right - half, scratch + left, (half - left) * sizeof *items);
 }
 
 /* A merge sort. qsort would make a function call for each comparison, and would be no faster on
  * nearly sorted input. */
-static void sort_items(struct order_item *items, size_t count, struct order_item *room)
+static void sort_items(struct order_item *items, size_t count, struct order_item *scratch)
 {
     if (count > 1) {
         size_t half = count / 2;
-        sort_items(items, half, room);
-        sort_items(items + half, count - half, room);
-        merge_halves(items, half, count, room);
+        sort_items(items, half, scratch);
+        sort_items(items + half, count - half, scratch);
+        merge_halves(items, half, count, scratch);
     }
 }
 
@@ -158,19 +158,19 @@ static bool is_merge_due(const struct overlay_order *order)
     const struct order_run *last = &order->runs[order->run_count - 1];
     const struct order_run *before = last - 1;
     return order->run_count == ORDER_RUNS ||
-           (before->count <= 2 * last->count && before->count + last->count <= SORTED_MOST) ||
+           (before->count <= 2 * last->count && before->count + last->count <= MAX_SORT_ITEMS) ||
            is_below(&before->items[before->count - 1], &last->items[0]);
 }
 
 /* If the runs hold only a few items, moves them back to the unsorted list so that the common prefix
  * is chosen again. A prefix taken from a few keys predicts later keys poorly. */
-static void take_back_few(struct overlay_order *order)
+static void unsort_if_few(struct overlay_order *order)
 {
     size_t count = 0;
     for (size_t i = 0; i < order->run_count; i++) {
         count += order->runs[i].count;
     }
-    if (count < FEW) {
+    if (count < MIN_SETTLED_ITEMS) {
         while (order->run_count > 0) {
             struct order_run *run = &order->runs[--order->run_count];
             run_append(&order->fresh, run->items, run->count);
@@ -185,7 +185,7 @@ void order_settle(struct overlay_order *order)
     if (fresh->count == 0) {
         return;
     }
-    take_back_few(order);
+    unsort_if_few(order);
     if (order->run_count == 0) {
         choose_common(order);
         for (size_t i = 0; i < fresh->count; i++) {
@@ -226,7 +226,7 @@ void order_free(struct overlay_order *order)
 void order_add(struct overlay_order *order, const struct overlay_entry *entry)
 {
     struct order_run *fresh = &order->fresh;
-    if (fresh->count == SORTED_MOST) {
+    if (fresh->count == MAX_SORT_ITEMS) {
         order_settle(order);
     }
     run_reserve(fresh, fresh->count + 1);
@@ -313,7 +313,7 @@ const struct overlay_entry *order_walk_next(struct order_walk *walk)
     if (rest->first == rest->end) {
         *rest = walk->rests[--walk->rest_count];
     } else if (rest->end - rest->first > WALK_AHEAD) {
-        overlay_entry_expect(
+        overlay_entry_prefetch(
             (walk->back ? rest->end - 1 - WALK_AHEAD : rest->first + WALK_AHEAD)->entry);
     }
     sift_down(walk, 0);

@@ -107,10 +107,10 @@ size_t prefetch_take(struct prefetch *prefetch, struct hot_records *hot)
         const struct overlay_key key =
             overlay_key_of(bytes[0], bytes_of(bytes + 1, prefetch->key_lens[i] - 1));
         if (hot != NULL && prefetch->values[i] != NULL) {
-            hot_records_note(hot, &key, bytes_of(prefetch->values[i], prefetch->value_lens[i]));
+            hot_records_put(hot, &key, bytes_of(prefetch->values[i], prefetch->value_lens[i]));
             found++;
         } else if (hot != NULL && prefetch->errors[i] == NULL) {
-            hot_records_note_absent(hot, &key);
+            hot_records_put_absent(hot, &key);
         }
         rocksdb_free(prefetch->values[i]);
         rocksdb_free(prefetch->errors[i]);

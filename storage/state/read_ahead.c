@@ -52,7 +52,7 @@ void read_ahead_free(struct read_ahead *ahead)
     free(ahead);
 }
 
-void read_ahead_forget(struct read_ahead *ahead)
+void read_ahead_invalidate(struct read_ahead *ahead)
 {
     for (size_t i = 0; i < WINDOWS; i++) {
         buffer_clear(&ahead->windows[i].from);

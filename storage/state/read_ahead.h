@@ -7,7 +7,7 @@
  * that compaction has replaced, so the records are copied instead.
  *
  * A flush makes the copies outdated. That is harmless while the flushed memtable is still in
- * memory, because its changes take precedence. The owner must call read_ahead_forget when a
+ * memory, because its changes take precedence. The owner must call read_ahead_invalidate when a
  * memtable is dropped.
  *
  * Threads: one at a time.
@@ -24,7 +24,7 @@ struct read_ahead;
 
 struct read_ahead *read_ahead_new(rocksdb_t *db);
 void read_ahead_free(struct read_ahead *ahead);
-void read_ahead_forget(struct read_ahead *ahead);
+void read_ahead_invalidate(struct read_ahead *ahead);
 
 bool read_ahead_has_kind(uint8_t kind);
 

@@ -27,12 +27,12 @@
 #include "applied_record.h"
 #include "base/codec.h"
 #include "base/limits.h"
+#include "compaction.h"
 #include "flusher.h"
-#include "merging.h"
-#include "pace.h"
 #include "prefetch.h"
 #include "state_options.h"
 #include "state_read.h"
+#include "throttle.h"
 
 /* Marks a disk failure in RocksDB's messages (Status::IOError). It appears at the beginning, or
  * after "Corruption: " if a table cannot be opened. */
@@ -46,18 +46,18 @@ struct state_db {
     char *path;
     rocksdb_t *db;
     rocksdb_options_t *options;
-    struct overlay *pending; /* changes since the last commit */
-    struct hot_records *hot; /* NULL if the database is read-only, as are the next three */
-    struct recent *recent;   /* the memtables */
-    struct id_filter *ids;   /* also NULL if its thread could not be started */
+    struct overlay *pending;     /* changes since the last commit */
+    struct hot_records *hot;     /* NULL if the database is read-only, as are the next three */
+    struct memtables *memtables; /* the memtables */
+    struct id_filter *ids;       /* also NULL if its thread could not be started */
     struct flusher *flusher;
-    struct merging *merging;
+    struct compaction *compaction;
     struct prefetch *prefetch;
     uint64_t prefetch_index;       /* the applied index when the current prefetch began */
     uint64_t recent_misses;        /* count of stock cache misses; decays with each commit */
     _Atomic uint64_t stock_misses; /* this total and the next are readable by any thread */
     _Atomic uint64_t stock_prefetched;
-    struct pace pace;
+    struct throttle throttle;
     struct state_reader reader;
     uint64_t applied_index;
     bool is_read_only;
@@ -68,7 +68,7 @@ struct state_db {
 struct state_db_view {
     struct state_db *owner;
     const rocksdb_snapshot_t *snapshot;
-    struct recent_view recent;
+    struct memtables_view memtables;
     struct state_reader reader;
     uint64_t applied_index;
 };
@@ -80,10 +80,10 @@ static bool is_empty(const struct state_reader *reader, bool *empty, struct erro
     rocksdb_iterator_t *iterator = rocksdb_create_iterator(reader->db, reader->options);
     rocksdb_iter_seek_to_first(iterator);
     *empty = !rocksdb_iter_valid(iterator);
-    char *words = NULL;
-    rocksdb_iter_get_error(iterator, &words);
+    char *message = NULL;
+    rocksdb_iter_get_error(iterator, &message);
     rocksdb_iter_destroy(iterator);
-    return words == NULL || state_fail(error, reader->path, "read", words);
+    return message == NULL || state_fail(error, reader->path, "read", message);
 }
 
 /* Reads the stored applied index, which is 0 for a new database. */
@@ -129,7 +129,7 @@ static bool read_applied_index(struct state_reader *reader, uint64_t *applied_in
 
 /* Removes RocksDB's info log. RocksDB creates one whenever it opens a database, even read-only, but
  * the file does not belong in a checkpoint or a copy. */
-static void remove_text_log(const char *path)
+static void remove_info_log(const char *path)
 {
     struct buffer log = {0};
     buffer_printf(&log, "%s/LOG", path);
@@ -146,10 +146,10 @@ static void free_db(struct state_db *db)
     if (db->ids != NULL) {
         id_filter_stop(db->ids);
     }
-    if (db->recent != NULL) {
+    if (db->memtables != NULL) {
         prefetch_free(db->prefetch);
         read_ahead_free(db->reader.front.ahead);
-        recent_free(db->recent);
+        memtables_free(db->memtables);
         hot_records_free(db->hot);
     }
     if (db->db != NULL) {
@@ -157,10 +157,10 @@ static void free_db(struct state_db *db)
         rocksdb_close(db->db);
     }
     if (db->is_read_only) {
-        remove_text_log(db->path);
+        remove_info_log(db->path);
     }
     rocksdb_options_destroy(db->options);
-    merging_free(db->merging);
+    compaction_free(db->compaction);
     overlay_free(db->pending);
     free(db->path);
     free(db);
@@ -193,16 +193,16 @@ static bool check_space(const char *path, size_t write_buffer_bytes, struct erro
                      path, available, write_buffer_bytes);
 }
 
-/* Sets the error for a failed open, and frees `words`. If an unusable state came from elsewhere,
+/* Sets the error for a failed open, and frees `message`. If an unusable state came from elsewhere,
  * the error gives no recovery advice, because the node's own state is unaffected. */
-static void tell_unopened(const struct state_db_options *options, bool is_foreign, char *words,
-                          struct error *error)
+static void report_open_failure(const struct state_db_options *options, bool is_foreign,
+                                char *message, struct error *error)
 {
     if (is_foreign && options->is_foreign != NULL) {
-        error_set(error, "the state database %s cannot be opened: %s", options->path, words);
-        rocksdb_free(words);
+        error_set(error, "the state database %s cannot be opened: %s", options->path, message);
+        rocksdb_free(message);
     } else {
-        state_fail(error, options->path, "opened", words);
+        state_fail(error, options->path, "opened", message);
     }
 }
 
@@ -219,18 +219,18 @@ void state_db_enter_thread(void)
  * nonexistent key and flushes that. */
 static bool drop_empty_logs(const struct state_db *db, struct error *error)
 {
-    const char nobodys = OWN_KIND;
-    char *words = NULL;
+    const char unused_key = OWN_KIND;
+    char *message = NULL;
     rocksdb_writeoptions_t *write = rocksdb_writeoptions_create();
     rocksdb_flushoptions_t *flush = rocksdb_flushoptions_create();
     rocksdb_writeoptions_disable_WAL(write, 1);
-    rocksdb_delete(db->db, write, &nobodys, 1, &words);
-    if (words == NULL) {
-        rocksdb_flush(db->db, flush, &words); /* blocks until the flush is done */
+    rocksdb_delete(db->db, write, &unused_key, 1, &message);
+    if (message == NULL) {
+        rocksdb_flush(db->db, flush, &message); /* blocks until the flush is done */
     }
     rocksdb_flushoptions_destroy(flush);
     rocksdb_writeoptions_destroy(write);
-    return words == NULL || state_fail(error, db->path, "written", words);
+    return message == NULL || state_fail(error, db->path, "written", message);
 }
 
 static size_t size_or(size_t given, size_t otherwise)
@@ -238,32 +238,32 @@ static size_t size_or(size_t given, size_t otherwise)
     return given != 0 ? given : otherwise;
 }
 
-static bool begin_recent(struct state_db *db, size_t write_buffer_bytes,
-                         const struct state_db_options *options, struct error *error)
+static bool start_memtables(struct state_db *db, size_t write_buffer_bytes,
+                            const struct state_db_options *options, struct error *error)
 {
-    db->recent = recent_new(write_buffer_bytes, options->node_id, db->applied_index);
-    db->pace.free_bytes = STATE_WRITE_BUFFERS * write_buffer_bytes;
+    db->memtables = memtables_new(write_buffer_bytes, options->node_id, db->applied_index);
+    db->throttle.exempt_bytes = STATE_WRITE_BUFFERS * write_buffer_bytes;
     db->hot = hot_records_new(LEDGER_KIND_STOCK,
                               size_or(options->stock_cache_bytes, STATE_STOCK_CACHE_BYTES) / 2);
     db->prefetch = prefetch_new(db->db);
     db->reader.front.ahead = read_ahead_new(db->db);
     db->reader.front.hot = db->hot;
-    db->reader.front.recent = db->recent;
-    db->reader.front.view = recent_newest(db->recent);
+    db->reader.front.memtables = db->memtables;
+    db->reader.front.view = memtables_newest(db->memtables);
     const struct id_filter_options ids = {db->db, ID_FILTER_FIRST_KEYS,
                                           size_or(options->id_filter_bytes, LIMIT_ID_FILTER_BYTES)};
     db->ids = id_filter_start(&ids);
     db->reader.front.ids = db->ids;
     db->flusher =
-        flusher_start(db->db, db->options, db->path, db->recent, db->ids, db->merging, error);
+        flusher_start(db->db, db->options, db->path, db->memtables, db->ids, db->compaction, error);
     return db->flusher != NULL;
 }
 
 struct state_db *state_db_open(const struct state_db_options *options, struct error *error)
 {
     size_t write_buffer_bytes = size_or(options->write_buffer_bytes, STATE_WRITE_BUFFER_BYTES);
-    bool nobody_asks;
-    bool *is_foreign = options->is_foreign != NULL ? options->is_foreign : &nobody_asks;
+    bool unused_is_foreign;
+    bool *is_foreign = options->is_foreign != NULL ? options->is_foreign : &unused_is_foreign;
     *is_foreign = false;
     if (!options->is_read_only && !check_space(options->path, write_buffer_bytes, error)) {
         return NULL;
@@ -276,26 +276,26 @@ struct state_db *state_db_open(const struct state_db_options *options, struct er
     atomic_init(&db->views, 0);
     db->options = state_options_new(options->node_id, write_buffer_bytes,
                                     size_or(options->block_cache_bytes, STATE_BLOCK_CACHE_BYTES));
-    db->merging = merging_new(db->options);
-    char *words = NULL;
-    db->db = db->is_read_only ? rocksdb_open_for_read_only(db->options, db->path, 0, &words)
-                              : rocksdb_open(db->options, db->path, &words);
-    if (words != NULL && !db->is_read_only && flusher_give_back(db->path, words)) {
-        rocksdb_free(words);
-        words = NULL;
-        db->db = rocksdb_open(db->options, db->path, &words);
+    db->compaction = compaction_new(db->options);
+    char *message = NULL;
+    db->db = db->is_read_only ? rocksdb_open_for_read_only(db->options, db->path, 0, &message)
+                              : rocksdb_open(db->options, db->path, &message);
+    if (message != NULL && !db->is_read_only && flusher_restore_table(db->path, message)) {
+        rocksdb_free(message);
+        message = NULL;
+        db->db = rocksdb_open(db->options, db->path, &message);
     }
-    if (words != NULL) {
+    if (message != NULL) {
         db->db = NULL;
-        *is_foreign = strstr(words, IO_ERROR) == NULL;
-        tell_unopened(options, *is_foreign, words, error);
+        *is_foreign = strstr(message, IO_ERROR) == NULL;
+        report_open_failure(options, *is_foreign, message, error);
         free_db(db);
         return NULL;
     }
     state_reader_open(&db->reader, db->db, db->path, &(struct state_front){.pending = db->pending});
     if (!read_applied_index(&db->reader, &db->applied_index, is_foreign, error) ||
-        !(db->is_read_only ||
-          (drop_empty_logs(db, error) && begin_recent(db, write_buffer_bytes, options, error)))) {
+        !(db->is_read_only || (drop_empty_logs(db, error) &&
+                               start_memtables(db, write_buffer_bytes, options, error)))) {
         free_db(db);
         return NULL;
     }
@@ -306,7 +306,7 @@ bool state_db_close(struct state_db *db, struct error *error)
 {
     assert(atomic_load(&db->views) == 0);
     /* Do not try to flush after a failure. The log has all the changes. */
-    bool flushed = !db->failed && (db->is_read_only || recent_flush(db->recent, error));
+    bool flushed = !db->failed && (db->is_read_only || memtables_flush(db->memtables, error));
     if (db->failed) {
         error_set(error, "the state database %s was not flushed because of an earlier failure",
                   db->path);
@@ -349,7 +349,7 @@ void state_db_list_tables(const struct state_db *db, state_db_table_visit visit,
 
 uint64_t state_db_slowed_us(const struct state_db *db)
 {
-    return atomic_load(&db->pace.slowed_us);
+    return atomic_load(&db->throttle.slowed_us);
 }
 
 /* ---- the store ---- */
@@ -413,12 +413,12 @@ static void db_expect(void *store, enum ledger_kind kind, struct bytes key)
 {
     struct state_db *db = store;
     const struct overlay_key hashed = overlay_key_of((uint8_t)kind, key);
-    if (db->is_read_only || hot_records_expect(db->hot, &hashed)) {
+    if (db->is_read_only || hot_records_prefetch(db->hot, &hashed)) {
         return;
     }
-    recent_expect(db->recent, &hashed);
+    memtables_prefetch(db->memtables, &hashed);
     if (db->ids != NULL) {
-        id_filter_expect(db->ids, &hashed);
+        id_filter_prefetch(db->ids, &hashed);
     }
 }
 
@@ -452,20 +452,20 @@ bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *
         return refuse_failed(db, error);
     }
     state_reader_release(&db->reader);
-    db->failed = !recent_commit(db->recent, db->pending, applied_index, error);
-    if (recent_has_dropped_table(db->recent)) {
-        read_ahead_forget(db->reader.front.ahead);
+    db->failed = !memtables_commit(db->memtables, db->pending, applied_index, error);
+    if (memtables_has_dropped_table(db->memtables)) {
+        read_ahead_invalidate(db->reader.front.ahead);
     }
     hot_records_commit(db->hot, db->pending);
     if (db->ids != NULL) {
-        id_filter_turn(db->ids);
+        id_filter_switch(db->ids);
     }
     overlay_reset(db->pending);
     count_misses(db);
     if (!db->failed) {
         db->applied_index = applied_index;
-        pace_commit(&db->pace, db->db, recent_added_bytes(db->recent));
-        merging_tell(db->merging, db->pace.young_files);
+        throttle_commit(&db->throttle, db->db, memtables_added_bytes(db->memtables));
+        compaction_set_backlog(db->compaction, db->throttle.level0_files);
     }
     return !db->failed;
 }
@@ -473,16 +473,16 @@ bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *
 /* Returns the message of RocksDB's background error, which any write reports, even an empty one.
  * Returns NULL if the error has been cleared: RocksDB recovers from a full disk by itself once
  * space is available. */
-static char *background_words(const struct state_db *db)
+static char *background_error(const struct state_db *db)
 {
-    char *words = NULL;
+    char *message = NULL;
     rocksdb_writebatch_t *nothing = rocksdb_writebatch_create();
     rocksdb_writeoptions_t *options = rocksdb_writeoptions_create();
     rocksdb_writeoptions_disable_WAL(options, 1);
-    rocksdb_write(db->db, options, nothing, &words);
+    rocksdb_write(db->db, options, nothing, &message);
     rocksdb_writeoptions_destroy(options);
     rocksdb_writebatch_destroy(nothing);
-    return words;
+    return message;
 }
 
 bool state_db_check(struct state_db *db, struct error *error)
@@ -491,7 +491,7 @@ bool state_db_check(struct state_db *db, struct error *error)
     if (db->failed) {
         return refuse_failed(db, error);
     }
-    if (!recent_check(db->recent, error)) {
+    if (!memtables_check(db->memtables, error)) {
         db->failed = true;
         return false;
     }
@@ -502,9 +502,9 @@ bool state_db_check(struct state_db *db, struct error *error)
         return true;
     }
     db->failed = true;
-    char *words = background_words(db);
-    return words != NULL
-               ? state_fail(error, db->path, "flushed or compacted", words)
+    char *message = background_error(db);
+    return message != NULL
+               ? state_fail(error, db->path, "flushed or compacted", message)
                : error_set(error,
                            "the state database %s failed to flush or compact its files for an "
                            "unknown reason; if the disk was full, " ADVICE_DISK_FULL
@@ -579,9 +579,9 @@ struct state_db_view *state_db_view_open(struct state_db *db)
      * still visible through the memtables, which take precedence. */
     view->snapshot = rocksdb_create_snapshot(db->db);
     struct state_front front = {0};
-    if (db->recent != NULL) {
-        recent_freeze(db->recent, &view->recent);
-        front = (struct state_front){.recent = db->recent, .view = &view->recent};
+    if (db->memtables != NULL) {
+        memtables_freeze(db->memtables, &view->memtables);
+        front = (struct state_front){.memtables = db->memtables, .view = &view->memtables};
     }
     state_reader_open(&view->reader, db->db, db->path, &front);
     rocksdb_readoptions_set_snapshot(view->reader.options, view->snapshot);
@@ -596,8 +596,8 @@ void state_db_view_close(struct state_db_view *view)
     struct state_db *owner = view->owner;
     state_reader_close(&view->reader);
     rocksdb_release_snapshot(owner->db, view->snapshot);
-    if (owner->recent != NULL) {
-        recent_release(owner->recent, &view->recent);
+    if (owner->memtables != NULL) {
+        memtables_release(owner->memtables, &view->memtables);
     }
     free(view);
     atomic_fetch_sub(&owner->views, 1);
@@ -662,26 +662,26 @@ uint64_t state_db_view_applied_index(const struct state_db_view *view)
 
 static bool make_checkpoint(struct state_db *db, const char *path, struct error *error)
 {
-    char *words = NULL;
-    rocksdb_checkpoint_t *checkpoint = rocksdb_checkpoint_object_create(db->db, &words);
-    if (words != NULL) {
-        return state_fail(error, db->path, "copied", words);
+    char *message = NULL;
+    rocksdb_checkpoint_t *checkpoint = rocksdb_checkpoint_object_create(db->db, &message);
+    if (message != NULL) {
+        return state_fail(error, db->path, "copied", message);
     }
     /* The log size threshold (0) is irrelevant, because there is no write-ahead log. */
-    rocksdb_checkpoint_create(checkpoint, path, 0, &words);
+    rocksdb_checkpoint_create(checkpoint, path, 0, &message);
     rocksdb_checkpoint_object_destroy(checkpoint);
-    return words == NULL || state_fail(error, path, "created", words);
+    return message == NULL || state_fail(error, path, "created", message);
 }
 
 /* Reads the applied index from the checkpoint itself, because commits continued while it was
  * created. */
-static bool ask_checkpoint(const struct state_db *db, const char *path, uint64_t *applied_index,
-                           struct error *error)
+static bool read_checkpoint_index(const struct state_db *db, const char *path,
+                                  uint64_t *applied_index, struct error *error)
 {
-    char *words = NULL;
-    rocksdb_t *copy = rocksdb_open_for_read_only(db->options, path, 0, &words);
-    if (words != NULL) {
-        return state_fail(error, path, "opened", words);
+    char *message = NULL;
+    rocksdb_t *copy = rocksdb_open_for_read_only(db->options, path, 0, &message);
+    if (message != NULL) {
+        return state_fail(error, path, "opened", message);
     }
     struct state_reader reader;
     state_reader_open(&reader, copy, path, &(struct state_front){0});
@@ -689,7 +689,7 @@ static bool ask_checkpoint(const struct state_db *db, const char *path, uint64_t
     bool read = read_applied_index(&reader, applied_index, &is_foreign, error);
     state_reader_close(&reader);
     rocksdb_close(copy);
-    remove_text_log(path);
+    remove_info_log(path);
     return read;
 }
 
@@ -697,8 +697,8 @@ bool state_db_checkpoint(struct state_db *db, const char *path, uint64_t *applie
                          struct error *error)
 {
     atomic_fetch_add(&db->views, 1);
-    bool made = recent_flush(db->recent, error) && make_checkpoint(db, path, error) &&
-                ask_checkpoint(db, path, applied_index, error);
+    bool made = memtables_flush(db->memtables, error) && make_checkpoint(db, path, error) &&
+                read_checkpoint_index(db, path, applied_index, error);
     atomic_fetch_sub(&db->views, 1);
     return made;
 }

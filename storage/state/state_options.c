@@ -5,8 +5,8 @@
 
 #include "base/limits.h"
 #include "ledger/store.h"
-#include "pace.h"
-#include "turn.h"
+#include "stagger.h"
+#include "throttle.h"
 
 /* Table parameters. storage/check/table.c can parse only this table format. */
 #define BLOOM_BITS   10
@@ -19,25 +19,25 @@
 /* Level-0 files are also compacted when there are this many, because each one costs a read another
  * lookup. With a lower trigger, RocksDB under load keeps compacting into the base level, and never
  * gets to move that data further down. */
-#define YOUNG_FILES 16
+#define LEVEL0_TRIGGER_FILES 16
 /* At this number of level-0 files, RocksDB would make opening and checkpoints wait for a
  * compaction. Write throttling ensures that it is never reached. */
-#define STALLING_FILES (2 * (int)PACE_MOST_FILES)
+#define STALLING_FILES (2 * (int)THROTTLE_STOP_FILES)
 /* Size ratio between levels, for states of up to 40 GiB. In each level, a record is rewritten about
- * LEVEL_TIMES / 2 times. Obsolete records add a third to the disk usage. */
-#define LEVEL_TIMES 4
-#define LEVELS      7
-#define READ_BYTES  (256u << 10) /* read-ahead size for compaction */
+ * LEVEL_MULTIPLIER / 2 times. Obsolete records add a third to the disk usage. */
+#define LEVEL_MULTIPLIER 4
+#define LEVELS           7
+#define READ_BYTES       (256u << 10) /* read-ahead size for compaction */
 /* Options that the C API has no setters for. The first puts only one kind of record in each file.
  * Records whose keys grow with time then overlap no older files, and move down the levels without
  * being rewritten. The second prevents the periodic compactions that a compaction filter
- * (merging.c) would otherwise enable. */
-#define OPTIONS_IN_WORDS                                                                           \
+ * (compaction.c) would otherwise enable. */
+#define OPTIONS_STRING                                                                             \
     "sst_partitioner_factory={id=SstPartitionerFixedPrefixFactory;length=1};"                      \
     "periodic_compaction_seconds=0"
 /* The cache of open files has 2^n shards. Keep n small, because a full shard closes a file even if
  * the other shards are empty. */
-#define OPEN_FILE_PART_BITS 1
+#define TABLE_CACHE_SHARD_BITS 1
 /* Limits RocksDB's info log to the lines that it writes on opening. In Debian's build (7.8.3, with
  * assertions), logging another line after a failed write aborts the process, so a full disk would
  * kill the node without a message. The API calls return all important errors. */
@@ -46,14 +46,15 @@
 /* Size of RocksDB's own memtable. It stays unused, because data arrives only as ingested files. */
 #define UNUSED_BUFFER_BYTES (1u << 20)
 
-_Static_assert(YOUNG_FILES < PACE_SLOW_FILES, "nobody is slowed before merging has begun");
+_Static_assert(LEVEL0_TRIGGER_FILES < THROTTLE_SLOWDOWN_FILES,
+               "nobody is slowed before merging has begun");
 
 /* ---- Bloom filter keys ---- */
 
 /* Selects the keys for the Bloom filters: those that are looked up individually and are often
  * absent from a file. History rows qualify because a lookup checks every file that is newer than
  * the row's own. The other kinds have few records, or are only scanned. */
-static unsigned char is_asked_for(void *context, const char *key, size_t len)
+static unsigned char is_filtered_key(void *context, const char *key, size_t len)
 {
     (void)context;
     return len > 0 && (key[0] == LEDGER_KIND_ORDER || key[0] == LEDGER_KIND_REQUEST ||
@@ -106,7 +107,7 @@ static void set_table_options(rocksdb_options_t *options, size_t block_cache_byt
         table, rocksdb_filterpolicy_create_bloom_full(BLOOM_BITS));
     rocksdb_block_based_options_set_whole_key_filtering(table, 0);
     rocksdb_options_set_prefix_extractor(
-        options, rocksdb_slicetransform_create(NULL, nothing_to_free, whole_key, is_asked_for,
+        options, rocksdb_slicetransform_create(NULL, nothing_to_free, whole_key, is_filtered_key,
                                                is_in_range, filter_rule_name));
     rocksdb_block_based_options_set_format_version(table, TABLE_FORMAT);
     rocksdb_options_set_block_based_table_factory(options, table); /* copies `table` */
@@ -114,13 +115,13 @@ static void set_table_options(rocksdb_options_t *options, size_t block_cache_byt
     rocksdb_cache_destroy(cache); /* the table factory keeps a reference */
 }
 
-static rocksdb_options_t *new_options_of_words(void)
+static rocksdb_options_t *new_options_from_string(void)
 {
-    char *words = NULL;
+    char *message = NULL;
     rocksdb_options_t *defaults = rocksdb_options_create();
     rocksdb_options_t *options = rocksdb_options_create();
-    rocksdb_get_options_from_string(defaults, OPTIONS_IN_WORDS, options, &words);
-    assert(words == NULL);
+    rocksdb_get_options_from_string(defaults, OPTIONS_STRING, options, &message);
+    assert(message == NULL);
     rocksdb_options_destroy(defaults);
     return options;
 }
@@ -131,12 +132,12 @@ static void set_levels(rocksdb_options_t *options, uint64_t node_id, size_t writ
                                                                   : STATE_WRITE_BUFFER_BYTES;
     rocksdb_options_set_num_levels(options, LEVELS);
     rocksdb_options_set_level_compaction_dynamic_level_bytes(options, 1);
-    rocksdb_options_set_level0_file_num_compaction_trigger(options, YOUNG_FILES);
+    rocksdb_options_set_level0_file_num_compaction_trigger(options, LEVEL0_TRIGGER_FILES);
     rocksdb_options_set_level0_slowdown_writes_trigger(options, STALLING_FILES);
     rocksdb_options_set_level0_stop_writes_trigger(options, STALLING_FILES);
     rocksdb_options_set_max_bytes_for_level_base(options, FIRST_LEVEL_BUFFERS * buffer +
-                                                              turn_part(buffer, node_id));
-    rocksdb_options_set_max_bytes_for_level_multiplier(options, LEVEL_TIMES);
+                                                              stagger_offset(buffer, node_id));
+    rocksdb_options_set_max_bytes_for_level_multiplier(options, LEVEL_MULTIPLIER);
     rocksdb_options_compaction_readahead_size(options, READ_BYTES);
     /* All levels use the same compression, so that a file can move to the next level without being
      * rewritten. LZ4 shrinks the data to between a quarter and a half, which reduces writes to the
@@ -147,7 +148,7 @@ static void set_levels(rocksdb_options_t *options, uint64_t node_id, size_t writ
 rocksdb_options_t *state_options_new(uint64_t node_id, size_t write_buffer_bytes,
                                      size_t block_cache_bytes)
 {
-    rocksdb_options_t *options = new_options_of_words();
+    rocksdb_options_t *options = new_options_from_string();
     rocksdb_options_set_create_if_missing(options, 1);
     rocksdb_options_set_paranoid_checks(options, 1);
 
@@ -155,7 +156,7 @@ rocksdb_options_t *state_options_new(uint64_t node_id, size_t write_buffer_bytes
     rocksdb_options_set_max_background_jobs(options, STATE_BACKGROUND_JOBS);
     rocksdb_options_set_bytes_per_sync(options, STATE_SYNC_BYTES);
     rocksdb_options_set_max_open_files(options, STATE_OPEN_FILES);
-    rocksdb_options_set_table_cache_numshardbits(options, OPEN_FILE_PART_BITS);
+    rocksdb_options_set_table_cache_numshardbits(options, TABLE_CACHE_SHARD_BITS);
     set_levels(options, node_id, write_buffer_bytes);
 
     rocksdb_options_set_info_log_level(options, INFO_LOG_FATAL);

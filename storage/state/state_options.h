@@ -5,8 +5,8 @@
 #include <rocksdb/c.h>
 #include <stdint.h>
 
-/* Creates the options. node_id staggers compactions between nodes (turn.h). The caller destroys the
- * options after closing the database. */
+/* Creates the options. node_id staggers compactions between nodes (stagger.h). The caller destroys
+ * the options after closing the database. */
 rocksdb_options_t *state_options_new(uint64_t node_id, size_t write_buffer_bytes,
                                      size_t block_cache_bytes);
 

@@ -14,31 +14,31 @@
 /* Derives the advice and the error kind from RocksDB's message, which is all that the C API
  * provides. A missing table counts as damage. Disk errors are checked first, because they can also
  * cause reports of corruption. */
-static const char *advice_of(const char *words, enum error_kind *kind)
+static const char *advice_of(const char *message, enum error_kind *kind)
 {
     *kind = ERROR_OTHER;
-    if (strstr(words, strerror(EIO)) != NULL) {
+    if (strstr(message, strerror(EIO)) != NULL) {
         return error_disk_advice(EIO);
     }
-    if (strstr(words, strerror(EROFS)) != NULL) {
+    if (strstr(message, strerror(EROFS)) != NULL) {
         return error_disk_advice(EROFS);
     }
-    if (strstr(words, strerror(ENOSPC)) != NULL) {
+    if (strstr(message, strerror(ENOSPC)) != NULL) {
         return error_disk_advice(ENOSPC);
     }
-    bool lost = strncmp(words, "Corruption", strlen("Corruption")) == 0 ||
-                strstr(words, strerror(ENOENT)) != NULL;
+    bool lost = strncmp(message, "Corruption", strlen("Corruption")) == 0 ||
+                strstr(message, strerror(ENOENT)) != NULL;
     *kind = lost ? ERROR_DAMAGED : ERROR_OTHER;
     return lost ? "; " ADVICE_STATE_LOST : "";
 }
 
-bool state_fail(struct error *error, const char *path, const char *what, char *words)
+bool state_fail(struct error *error, const char *path, const char *what, char *message)
 {
     enum error_kind kind;
-    const char *advice = advice_of(words, &kind);
-    error_refuse(error, kind, "the state database %s cannot be %s: %s%s", path, what, words,
+    const char *advice = advice_of(message, &kind);
+    error_refuse(error, kind, "the state database %s cannot be %s: %s%s", path, what, message,
                  advice);
-    rocksdb_free(words);
+    rocksdb_free(message);
     return false;
 }
 
@@ -88,8 +88,8 @@ static enum overlay_found find_change(const struct state_front *front,
     if (found == OVERLAY_UNCHANGED && front->hot != NULL) {
         found = hot_records_find(front->hot, hashed, value);
     }
-    if (found == OVERLAY_UNCHANGED && front->recent != NULL) {
-        found = recent_find(front->recent, front->view, hashed, value);
+    if (found == OVERLAY_UNCHANGED && front->memtables != NULL) {
+        found = memtables_find(front->memtables, front->view, hashed, value);
     }
     return found;
 }
@@ -115,11 +115,11 @@ enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, st
     /* Copy the key before releasing the last value, because the key may point into that value. */
     set_key(&reader->key, kind, key);
     state_reader_release(reader);
-    char *words = NULL;
+    char *message = NULL;
     reader->pinned = rocksdb_get_pinned(reader->db, reader->options, (char *)reader->key.data,
-                                        reader->key.len, &words);
-    if (words != NULL) {
-        state_fail(error, reader->path, "read", words);
+                                        reader->key.len, &message);
+    if (message != NULL) {
+        state_fail(error, reader->path, "read", message);
         return STORE_ERROR;
     }
     if (reader->pinned == NULL) {
@@ -131,7 +131,7 @@ enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, st
     if (reader->front.hot != NULL) {
         const struct overlay_key own = {hashed.hash,
                                         bytes_of(reader->key.data + 1, reader->key.len - 1), kind};
-        hot_records_note(reader->front.hot, &own, *value);
+        hot_records_put(reader->front.hot, &own, *value);
         reader->stock_misses += kind == LEDGER_KIND_STOCK;
     }
     return STORE_FOUND;
@@ -141,7 +141,7 @@ enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, st
 
 /* Changes are fetched in batches. The first batch is small, because many scans need few records. */
 #define FIRST_FETCH 8u
-#define MOST_FETCH  64u
+#define MAX_FETCH   64u
 #define SOURCES     (1 + STATE_WRITE_BUFFERS)
 
 /* A scan's position in one overlay, with the current batch of changes. */
@@ -150,7 +150,7 @@ struct source {
     size_t at;
     size_t count;
     size_t fetched; /* requested batch size; a smaller `count` means the end */
-    struct overlay_record records[MOST_FETCH];
+    struct overlay_record records[MAX_FETCH];
 };
 
 struct walk {
@@ -177,8 +177,8 @@ static void fetch(const struct walk *walk, size_t index, struct source *source, 
     source->fetched = limit;
     source->count = has_pending && index == 0
                         ? overlay_fetch(front->pending, &source->range, source->records, limit)
-                        : recent_fetch(front->recent, front->view, index - has_pending,
-                                       &source->range, source->records, limit);
+                        : memtables_fetch(front->memtables, front->view, index - has_pending,
+                                          &source->range, source->records, limit);
 }
 
 /* Returns the next change of a source, fetching another batch if necessary. Returns NULL at the
@@ -193,7 +193,7 @@ static const struct overlay_record *first_of(struct walk *walk, size_t index)
         }
         *(walk->back ? &source->range.to : &source->range.from) = last;
         source->range.after_from = !walk->back;
-        fetch(walk, index, source, MOST_FETCH);
+        fetch(walk, index, source, MAX_FETCH);
     }
     return source->at < source->count ? &source->records[source->at] : NULL;
 }
@@ -230,7 +230,7 @@ static void begin_changes(struct walk *walk, const struct state_front *front,
     walk->front = front;
     walk->back = range->back;
     walk->source_count =
-        (front->pending != NULL) + (front->recent != NULL ? front->view->count : 0);
+        (front->pending != NULL) + (front->memtables != NULL ? front->view->count : 0);
     for (size_t i = 0; i < walk->source_count; i++) {
         walk->sources[i].range = (struct overlay_range){
             .kind = range->kind,
@@ -333,12 +333,12 @@ static char *merge_with_iterator(const struct state_reader *reader, struct walk 
         rocksdb_iter_seek(walk->iterator, (char *)reader->key.data, reader->key.len);
     }
     merge(walk, visit, context);
-    char *words = NULL;
-    rocksdb_iter_get_error(walk->iterator, &words);
+    char *message = NULL;
+    rocksdb_iter_get_error(walk->iterator, &message);
     rocksdb_iter_destroy(walk->iterator);
     rocksdb_readoptions_set_iterate_lower_bound(options, NULL, 0);
     rocksdb_readoptions_set_iterate_upper_bound(options, NULL, 0);
-    return words;
+    return message;
 }
 
 /* Like merge_with_iterator, but uses the read-ahead cache. */
@@ -373,7 +373,7 @@ bool state_reader_scan(struct state_reader *reader, const struct state_range *ra
     begin_changes(&walk, &reader->front, &own);
     bool reads_ahead =
         reader->front.ahead != NULL && !range->back && read_ahead_has_kind(range->kind);
-    char *words = reads_ahead ? merge_with_cursor(reader, &walk, visit, context)
-                              : merge_with_iterator(reader, &walk, visit, context);
-    return words == NULL || state_fail(error, reader->path, "read", words);
+    char *message = reads_ahead ? merge_with_cursor(reader, &walk, visit, context)
+                                : merge_with_iterator(reader, &walk, visit, context);
+    return message == NULL || state_fail(error, reader->path, "read", message);
 }

@@ -16,17 +16,17 @@
 #include "hot_records.h"
 #include "id_filter.h"
 #include "ledger/store.h"
+#include "memtables.h"
 #include "read_ahead.h"
-#include "recent.h"
 
 /* The in-memory layers that are consulted before RocksDB. NULL layers are skipped. */
 struct state_front {
     struct overlay *pending;
     struct hot_records *hot; /* cache of the latest committed stock levels */
-    struct recent *recent;
-    const struct recent_view *view; /* the view of `recent` to read */
-    const struct id_filter *ids;    /* filter of the ids in the files; consulted last */
-    struct read_ahead *ahead;       /* replaces RocksDB's iterator in forward scans of queues */
+    struct memtables *memtables;
+    const struct memtables_view *view; /* the view of `memtables` to read */
+    const struct id_filter *ids;       /* filter of the ids in the files; consulted last */
+    struct read_ahead *ahead;          /* replaces RocksDB's iterator in forward scans of queues */
 };
 
 struct state_reader {
@@ -61,8 +61,8 @@ struct state_range {
 bool state_reader_scan(struct state_reader *reader, const struct state_range *range,
                        store_visit visit, void *context, struct error *error);
 
-/* Sets an error with the directory, RocksDB's message and the remedy. Frees `words` and returns
+/* Sets an error with the directory, RocksDB's message and the remedy. Frees `message` and returns
  * false. */
-bool state_fail(struct error *error, const char *path, const char *what, char *words);
+bool state_fail(struct error *error, const char *path, const char *what, char *message);
 
 #endif

@@ -97,8 +97,8 @@ bool data_directory_store_snapshot(struct data_directory *directory,
 bool data_directory_begin_log(struct data_directory *directory, struct error *error);
 /* Clears the lineage after the state of `generation` has been verified. Does nothing if that
  * generation has been replaced, or if the lineage is already empty. */
-bool data_directory_forget_lineage(struct data_directory *directory, uint64_t generation,
-                                   struct error *error);
+bool data_directory_clear_lineage(struct data_directory *directory, uint64_t generation,
+                                  struct error *error);
 
 /* Rewrites the current record to both slots. The damaged slot (0 or 1) is written first, so that a
  * crash cannot break both. The record in memory is the newest, so no vote is lost. */

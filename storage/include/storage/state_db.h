@@ -32,7 +32,7 @@ struct state_db_options {
     size_t stock_cache_bytes;
     size_t block_cache_bytes;
     size_t id_filter_bytes;
-    /* Staggers flushes and compactions between nodes (turn.h). 0 disables staggering. */
+    /* Staggers flushes and compactions between nodes (stagger.h). 0 disables staggering. */
     uint64_t node_id;
     /*
      * NULL for the node's own state. An error from state_db_open then advises how to replace the
@@ -62,7 +62,7 @@ bool state_db_close(struct state_db *db, struct error *error);
 struct ledger_store state_db_store(struct state_db *db);
 /* Commits all changes since the last commit, together with the applied index, which must increase.
  * The changes become durable when they are flushed; until then, the log holds them. May block if
- * flushing or compaction is falling behind (storage/state/pace.h). */
+ * flushing or compaction is falling behind (storage/state/throttle.h). */
 bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *error);
 /* Returns false if a flush or a compaction has failed in the background. Nothing is written after
  * that. The next commit would also report a failed flush, but a failed compaction might never be

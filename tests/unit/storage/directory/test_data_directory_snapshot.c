@@ -95,16 +95,16 @@ static void test_lineage_is_kept(void **state)
     assert_true(install(directory, 50, &error));
     assert_true(store_snapshot(directory, 60));
     assert_true(data_directory_store_hard_state(directory, 4, 2, &error));
-    assert_true(data_directory_forget_lineage(directory, 1, &error)); /* of the state before */
+    assert_true(data_directory_clear_lineage(directory, 1, &error)); /* of the state before */
     data_directory_close(directory);
     sim_disk_crash(disk, SIM_LOSE_ALL);
     directory = directory_must_open(&options);
     data_directory_lineage(directory, &lineage);
     assert_true(lineage_is_equal(&lineage, &sample_lineage));
-    assert_true(data_directory_forget_lineage(directory, 2, &error));
+    assert_true(data_directory_clear_lineage(directory, 2, &error));
     expect_lineage(directory, 0);
     uint64_t writes = sim_disk_count(disk, SIM_WRITE);
-    assert_true(data_directory_forget_lineage(directory, 2, &error));
+    assert_true(data_directory_clear_lineage(directory, 2, &error));
     assert_int_equal(sim_disk_count(disk, SIM_WRITE), writes);
     data_directory_close(directory);
     sim_disk_crash(disk, SIM_LOSE_ALL);

@@ -45,7 +45,7 @@ static void test_against_an_array(void **state)
         if (found == OVERLAY_UNCHANGED) {
             unknown++;
             if (stored[id] != 0) {
-                hot_records_note(hot, &key, bytes_of(&stored[id], sizeof stored[id]));
+                hot_records_put(hot, &key, bytes_of(&stored[id], sizeof stored[id]));
             }
         } else {
             shown++;
@@ -80,7 +80,7 @@ static void test_other_kinds_are_ignored(void **state)
     struct bytes value;
     overlay_put(changes, &order, BYTES_LITERAL("x"));
     hot_records_commit(hot, changes);
-    hot_records_note(hot, &order, BYTES_LITERAL("x"));
+    hot_records_put(hot, &order, BYTES_LITERAL("x"));
     assert_int_equal(hot_records_find(hot, &order, &value), OVERLAY_UNCHANGED);
     overlay_free(changes);
     hot_records_free(hot);
@@ -95,7 +95,7 @@ static void test_reads_alone_take_no_more_memory(void **state)
     struct bytes value;
     for (uint64_t id = 0; id < 900; id++) {
         const struct overlay_key key = key_of(text, 'S', id);
-        hot_records_note(hot, &key, BYTES_LITERAL("x"));
+        hot_records_put(hot, &key, BYTES_LITERAL("x"));
         assert_int_equal(hot_records_find(hot, &key, &value), OVERLAY_PUT);
     }
     const struct overlay_key first = key_of(text, 'S', 0);

@@ -46,9 +46,9 @@ static int close_database(void **state)
     return !file_system_posix.remove_tree(NULL, directory, &error);
 }
 
-static struct id_filter *must_start(size_t most_bytes)
+static struct id_filter *must_start(size_t max_bytes)
 {
-    const struct id_filter_options ids = {db, FIRST_KEYS, most_bytes};
+    const struct id_filter_options ids = {db, FIRST_KEYS, max_bytes};
     struct id_filter *filter = id_filter_start(&ids);
     assert_non_null(filter);
     return filter;
@@ -119,7 +119,7 @@ static void await_absent(struct id_filter *filter)
     for (int ms = 0; count_absent(filter) < UNKNOWNS * 4 / 5; ms++) {
         assert_true(ms < PATIENCE_MS);
         nanosleep(&pause, NULL);
-        id_filter_turn(filter);
+        id_filter_switch(filter);
     }
 }
 
@@ -134,7 +134,7 @@ static void test_known_ids_are_never_absent(void **state)
             filter = must_start(MOST_BYTES);
         }
         write_file(filter, file * IN_FILE, IN_FILE, 0);
-        id_filter_turn(filter);
+        id_filter_switch(filter);
         for (uint64_t id = 0; id < (file + 1) * IN_FILE; id++) {
             assert_false(is_absent(filter, id));
         }
@@ -156,7 +156,7 @@ static void test_growth_alone_reads_no_files(void **state)
     id_filter_end_file(filter);
     for (uint64_t file = 0; file < FILES; file++) {
         write_file(filter, file * IN_FILE, IN_FILE, 0);
-        id_filter_turn(filter);
+        id_filter_switch(filter);
         assert_false(is_absent(filter, NEVER_WRITTEN));
     }
     id_filter_stop(filter);
@@ -170,7 +170,7 @@ static void test_forgotten_ids_go(void **state)
     struct id_filter *filter = must_start(20000);
     for (uint64_t file = 1; file <= FILES; file++) {
         write_file(filter, file * IN_FILE, IN_FILE, IN_FILE);
-        id_filter_turn(filter);
+        id_filter_switch(filter);
         await_absent(filter); /* it never gets too small for all that ever were */
         for (uint64_t id = file * IN_FILE; id < (file + 1) * IN_FILE; id++) {
             assert_false(is_absent(filter, id));
@@ -195,7 +195,7 @@ static void test_many_live_on(void **state)
         if (file % 20 == 19) {
             await_absent(filter);
         }
-        id_filter_turn(filter);
+        id_filter_switch(filter);
         for (uint64_t id = first + IN_FILE - LIVE; id < first + IN_FILE; id++) {
             assert_false(is_absent(filter, id));
         }

@@ -25,7 +25,7 @@ static void test_blocks(void **state)
     const size_t sizes[] = {1, LARGE_PAGE_BYTES - 1, LARGE_PAGE_BYTES, 2 * LARGE_PAGE_BYTES + 1};
     for (size_t i = 0; i < sizeof sizes / sizeof sizes[0]; i++) {
         size_t size = sizes[i];
-        uint8_t *block = large_pages_take(size);
+        uint8_t *block = large_pages_alloc(size);
         assert_int_equal(block[0], 0);
         assert_int_equal(memcmp(block, block + 1, size - 1), 0);
         memset(block, 1, size);
@@ -42,14 +42,14 @@ static void test_chunks_are_kept_up_to_their_bound(void **state)
 {
     (void)state;
     struct chunks chunks = {.are_large = true, .kept_bytes = LARGE_PAGE_BYTES};
-    uint8_t *first = chunks_take(&chunks, LARGE_PAGE_BYTES / 2);
-    uint8_t *second = chunks_take(&chunks, LARGE_PAGE_BYTES / 2);
-    uint8_t *huge = chunks_take(&chunks, 3 * LARGE_PAGE_BYTES);
+    uint8_t *first = chunks_alloc(&chunks, LARGE_PAGE_BYTES / 2);
+    uint8_t *second = chunks_alloc(&chunks, LARGE_PAGE_BYTES / 2);
+    uint8_t *huge = chunks_alloc(&chunks, 3 * LARGE_PAGE_BYTES);
     memset(huge, 1, 3 * LARGE_PAGE_BYTES);
     chunks_clear(&chunks);
     assert_false(is_mapped(huge));
     assert_false(is_mapped(first));
-    assert_ptr_equal(chunks_take(&chunks, 1), second);
+    assert_ptr_equal(chunks_alloc(&chunks, 1), second);
     chunks_free(&chunks);
     assert_false(is_mapped(second));
 }

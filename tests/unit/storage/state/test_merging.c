@@ -11,16 +11,16 @@
 
 #include "base/limits.h"
 #include "ledger/store.h"
-#include "state/merging.h"
-#include "state/pace.h"
+#include "state/compaction.h"
 #include "state/state_options.h"
+#include "state/throttle.h"
 #include "storage/file.h"
 
 #define MIB (UINT64_C(1) << 20)
 
 static char directory[64];
 static rocksdb_options_t *options;
-static struct merging *merging;
+static struct compaction *compaction;
 static rocksdb_t *db;
 
 static int set_up(void **state)
@@ -30,7 +30,7 @@ static int set_up(void **state)
     snprintf(directory, sizeof directory, "/tmp/holdfast-merging-XXXXXX");
     assert_non_null(mkdtemp(directory));
     options = state_options_new(1, 1 << 20, 1 << 20);
-    merging = merging_new(options);
+    compaction = compaction_new(options);
     db = rocksdb_open(options, directory, &words);
     assert_null(words);
     return 0;
@@ -42,7 +42,7 @@ static int tear_down(void **state)
     struct error error;
     rocksdb_close(db);
     rocksdb_options_destroy(options);
-    merging_free(merging);
+    compaction_free(compaction);
     return !file_system_posix.remove_tree(NULL, directory, &error);
 }
 
@@ -113,22 +113,23 @@ static bool has(char kind, unsigned number)
 static void test_the_more_files_wait_the_less_it_rests(void **state)
 {
     (void)state;
-    assert_true(merging_stretch(0) > 0);
-    for (unsigned long files = 1; files < PACE_SLOW_FILES; files++) {
-        assert_true(merging_stretch(files) >= merging_stretch(files - 1));
+    assert_true(compaction_records_per_pause(0) > 0);
+    for (unsigned long files = 1; files < THROTTLE_SLOWDOWN_FILES; files++) {
+        assert_true(compaction_records_per_pause(files) >= compaction_records_per_pause(files - 1));
     }
-    assert_true(merging_stretch(PACE_SLOW_FILES - 1) >= 8 * merging_stretch(0));
+    assert_true(compaction_records_per_pause(THROTTLE_SLOWDOWN_FILES - 1) >=
+                8 * compaction_records_per_pause(0));
     /* No commit waits for a thread that rests. */
-    assert_int_equal(merging_stretch(PACE_SLOW_FILES), 0);
-    assert_int_equal(merging_stretch(ULONG_MAX), 0);
+    assert_int_equal(compaction_records_per_pause(THROTTLE_SLOWDOWN_FILES), 0);
+    assert_int_equal(compaction_records_per_pause(ULONG_MAX), 0);
 }
 
-static long sleeps_of_a_merge(unsigned long young_files, unsigned records)
+static long sleeps_of_a_merge(unsigned long level0_files, unsigned records)
 {
     struct rusage before;
     struct rusage after;
     add_file("O", records, 8);
-    merging_tell(merging, young_files);
+    compaction_set_backlog(compaction, level0_files);
     getrusage(RUSAGE_SELF, &before);
     merge_all();
     getrusage(RUSAGE_SELF, &after);
@@ -139,11 +140,11 @@ static void test_a_merge_rests_and_keeps_each_record(void **state)
 {
     (void)state;
     const unsigned rests = 600;
-    unsigned records = rests * merging_stretch(0);
+    unsigned records = rests * compaction_records_per_pause(0);
     add_file("O", 1, 8);
-    assert_in_range(sleeps_of_a_merge(PACE_SLOW_FILES, records), 0, rests / 2);
+    assert_in_range(sleeps_of_a_merge(THROTTLE_SLOWDOWN_FILES, records), 0, rests / 2);
     assert_true(sleeps_of_a_merge(0, records) > rests / 2);
-    for (unsigned i = 0; i < 3 * merging_stretch(0); i++) {
+    for (unsigned i = 0; i < 3 * compaction_records_per_pause(0); i++) {
         assert_true(has('O', 2 * i));
     }
 }
@@ -160,17 +161,17 @@ static void test_a_merged_file_holds_one_kind(void **state)
 static void test_files_grow_with_the_state(void **state)
 {
     (void)state;
-    assert_int_equal(merging_file_bytes(0), 8 * MIB);
-    assert_int_equal(merging_file_bytes(1024 * MIB), 8 * MIB);
-    assert_int_equal(merging_file_bytes(1100 * MIB), 16 * MIB);
-    assert_int_equal(merging_file_bytes(LIMIT_CHECKPOINT_BYTES),
+    assert_int_equal(compaction_file_bytes(0), 8 * MIB);
+    assert_int_equal(compaction_file_bytes(1024 * MIB), 8 * MIB);
+    assert_int_equal(compaction_file_bytes(1100 * MIB), 16 * MIB);
+    assert_int_equal(compaction_file_bytes(LIMIT_CHECKPOINT_BYTES),
                      LIMIT_CHECKPOINT_BYTES / LIMIT_CHECKPOINT_FILES);
 
     add_file("O", 1, 8);
     add_file("O", 100, 100 << 10);
     merge_all();
     assert_int_equal(count_files(), 2);
-    assert_null(merging_fit_files(merging, db, 1100 * MIB));
+    assert_null(compaction_update_file_size(compaction, db, 1100 * MIB));
     add_file("O", 100, 8 << 10);
     add_file("O", 100, 100 << 10);
     merge_all();
@@ -199,8 +200,9 @@ static void test_rocksdb_has_nobody_wait_for_a_merge(void **state)
 {
     (void)state;
     assert_true(rocksdb_options_get_level0_slowdown_writes_trigger(options) >
-                (int)PACE_MOST_FILES + 2);
-    assert_true(rocksdb_options_get_level0_stop_writes_trigger(options) > (int)PACE_MOST_FILES + 2);
+                (int)THROTTLE_STOP_FILES + 2);
+    assert_true(rocksdb_options_get_level0_stop_writes_trigger(options) >
+                (int)THROTTLE_STOP_FILES + 2);
 }
 
 static void test_nodes_begin_to_merge_at_sizes_of_their_own(void **state)
@@ -224,15 +226,15 @@ static void test_what_a_start_applies_again_is_not_slowed(void **state)
     rocksdb_set_options(db, 1, (const char *[]){"disable_auto_compactions"},
                         (const char *[]){"true"}, &words);
     assert_null(words);
-    for (unsigned i = 0; i <= PACE_SLOW_FILES + 1; i++) {
+    for (unsigned i = 0; i <= THROTTLE_SLOWDOWN_FILES + 1; i++) {
         add_file("O", 1, 8);
     }
-    struct pace pace = {.free_bytes = 2000 * MIB};
-    pace_commit(&pace, db, 1000 * MIB);
-    pace_commit(&pace, db, 1000 * MIB);
-    assert_int_equal(pace.slowed_us, 0);
-    pace_commit(&pace, db, 1000 * MIB);
-    assert_int_equal(pace.slowed_us, PACE_MOST_WAIT_US);
+    struct throttle throttle = {.exempt_bytes = 2000 * MIB};
+    throttle_commit(&throttle, db, 1000 * MIB);
+    throttle_commit(&throttle, db, 1000 * MIB);
+    assert_int_equal(throttle.slowed_us, 0);
+    throttle_commit(&throttle, db, 1000 * MIB);
+    assert_int_equal(throttle.slowed_us, THROTTLE_MAX_DELAY_US);
 }
 
 #define WITH_DB(test) cmocka_unit_test_setup_teardown(test, set_up, tear_down)

@@ -266,18 +266,18 @@ static void test_take_over(void **state)
 {
     (void)state;
     static struct expected expected;
-    struct overlay *recent = overlay_new(KEPT_BYTES);
+    struct overlay *memtables = overlay_new(KEPT_BYTES);
     struct overlay *pending = overlay_new(0);
     uint64_t random = 9;
     uint64_t stamp = 0;
     for (int round = 0; round < 50; round++) {
         change_some(pending, &expected, &stamp, &random, next_random(&random) % 2000);
-        overlay_take_over(recent, pending);
+        overlay_merge(memtables, pending);
         overlay_reset(pending);
-        check_range(recent, &expected, OVERLAY_NEWEST, &random);
+        check_range(memtables, &expected, OVERLAY_NEWEST, &random);
     }
     overlay_free(pending);
-    overlay_free(recent);
+    overlay_free(memtables);
 }
 
 /* Epochs are numbered, and an idle node may be read for years. */
@@ -331,7 +331,7 @@ static void test_many_keys_in_no_order(void **state)
 static void test_a_fetch_in_pieces(void **state)
 {
     (void)state;
-    enum { MANY = 10 * OVERLAY_PASSED };
+    enum { MANY = 10 * OVERLAY_MAX_SKIPPED };
     struct overlay *overlay = overlay_new(0);
     char text[16];
     for (unsigned i = 0; i < MANY; i++) {

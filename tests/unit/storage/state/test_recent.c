@@ -17,7 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "state/recent.h"
+#include "state/memtables.h"
 
 enum { IDS = 400, VIEWS = 3, READERS = 3, TABLE_BYTES = 64 << 10 };
 
@@ -27,7 +27,7 @@ struct records {
 };
 
 struct database {
-    struct recent *recent;
+    struct memtables *memtables;
     pthread_t thread;
     pthread_mutex_t mutex;
     struct records records;
@@ -51,14 +51,14 @@ static struct bytes key_of(char text[16], uint64_t id)
 
 /* ---- the flusher ---- */
 
-static void write_part(struct database *database, const struct recent_part *part)
+static void write_part(struct database *database, const struct memtable_part *part)
 {
     struct overlay_record records[7];
     struct overlay_range range = {.kind = 'S'};
     size_t count;
     pthread_mutex_lock(&database->mutex);
     do {
-        count = recent_fetch_part(database->recent, part, &range, records, 7);
+        count = memtables_fetch_part(database->memtables, part, &range, records, 7);
         for (size_t i = 0; i < count; i++) {
             unsigned id;
             char text[4] = {0};
@@ -83,16 +83,16 @@ static void write_part(struct database *database, const struct recent_part *part
 static void *flush(void *argument)
 {
     struct database *database = argument;
-    struct recent_part part;
-    while (recent_await_part(database->recent, &part)) {
+    struct memtable_part part;
+    while (memtables_await_part(database->memtables, &part)) {
         if (++database->parts == database->fail_at) {
             struct error reason;
             error_set(&reason, "no room");
-            recent_fail(database->recent, &reason);
+            memtables_fail(database->memtables, &reason);
             break;
         }
         write_part(database, &part);
-        recent_part_flushed(database->recent, &part);
+        memtables_part_flushed(database->memtables, &part);
     }
     return NULL;
 }
@@ -100,17 +100,17 @@ static void *flush(void *argument)
 static void begin(struct database *database, uint64_t fail_at)
 {
     *database = (struct database){.fail_at = fail_at};
-    database->recent = recent_new(TABLE_BYTES, 0, 0);
+    database->memtables = memtables_new(TABLE_BYTES, 0, 0);
     assert_int_equal(pthread_mutex_init(&database->mutex, NULL), 0);
     assert_int_equal(pthread_create(&database->thread, NULL, flush, database), 0);
 }
 
 static void end(struct database *database)
 {
-    recent_stop(database->recent);
+    memtables_stop(database->memtables);
     assert_int_equal(pthread_join(database->thread, NULL), 0);
     pthread_mutex_destroy(&database->mutex);
-    recent_free(database->recent);
+    memtables_free(database->memtables);
 }
 
 /* ---- the owner ---- */
@@ -132,13 +132,13 @@ static bool commit_some(struct database *database, struct overlay *pending,
         }
         expected->writers[id] = removed ? 0 : index;
     }
-    bool ok = recent_commit(database->recent, pending, index, &error);
+    bool ok = memtables_commit(database->memtables, pending, index, &error);
     overlay_reset(pending);
     return ok;
 }
 
 /* `stored` is what the database had when the view was made, or NULL: what it has now. */
-static void check(struct database *database, const struct recent_view *view,
+static void check(struct database *database, const struct memtables_view *view,
                   const struct records *stored, const struct records *expected)
 {
     char text[16];
@@ -146,7 +146,7 @@ static void check(struct database *database, const struct recent_view *view,
         const struct overlay_key key = overlay_key_of('S', key_of(text, id));
         struct bytes value;
         uint64_t writer = 0;
-        switch (recent_find(database->recent, view, &key, &value)) {
+        switch (memtables_find(database->memtables, view, &key, &value)) {
         case OVERLAY_PUT:
             memcpy(&writer, value.data, sizeof writer);
             break;
@@ -163,7 +163,7 @@ static void check(struct database *database, const struct recent_view *view,
 }
 
 struct frozen {
-    struct recent_view view;
+    struct memtables_view view;
     struct records stored;
     struct records expected;
 };
@@ -173,7 +173,7 @@ static void freeze(struct database *database, struct frozen *frozen, const struc
     pthread_mutex_lock(&database->mutex);
     frozen->stored = database->records;
     pthread_mutex_unlock(&database->mutex);
-    recent_freeze(database->recent, &frozen->view);
+    memtables_freeze(database->memtables, &frozen->view);
     frozen->expected = *expected;
 }
 
@@ -189,20 +189,20 @@ static void test_states_are_whole(void **state)
     for (uint64_t index = 1; index <= 6000; index++) {
         assert_true(commit_some(&database, pending, &expected, index, &random));
         if (index % 11 == 0) {
-            check(&database, recent_newest(database.recent), NULL, &expected);
+            check(&database, memtables_newest(database.memtables), NULL, &expected);
         }
         struct frozen *one = &frozen[next_random(&random) % VIEWS];
         if (next_random(&random) % 20 == 0) {
             if (one->view.count > 0) {
                 check(&database, &one->view, &one->stored, &one->expected);
-                recent_release(database.recent, &one->view);
+                memtables_release(database.memtables, &one->view);
             } else {
                 freeze(&database, one, &expected);
                 assert_int_equal(one->view.applied_index, index);
             }
         }
         if (next_random(&random) % 200 == 0) {
-            assert_true(recent_flush(database.recent, &error));
+            assert_true(memtables_flush(database.memtables, &error));
             assert_int_equal(database.applied_index, index);
             assert_memory_equal(&database.records, &expected, sizeof expected);
         }
@@ -210,7 +210,7 @@ static void test_states_are_whole(void **state)
     for (size_t i = 0; i < VIEWS; i++) {
         if (frozen[i].view.count > 0) {
             check(&database, &frozen[i].view, &frozen[i].stored, &frozen[i].expected);
-            recent_release(database.recent, &frozen[i].view);
+            memtables_release(database.memtables, &frozen[i].view);
         }
     }
     assert_true(database.parts > 100);
@@ -242,14 +242,14 @@ static void put_writer(struct records *records, const struct overlay_record *rec
 }
 
 /* The oldest table first: what a later one has counts. */
-static void read_tables(struct recent *recent, struct frozen *frozen)
+static void read_tables(struct memtables *memtables, struct frozen *frozen)
 {
     struct overlay_record records[7];
     for (size_t table = frozen->view.count; table > 0; table--) {
         struct overlay_range range = {.kind = 'S'};
         size_t count;
         do {
-            count = recent_fetch(recent, &frozen->view, table - 1, &range, records, 7);
+            count = memtables_fetch(memtables, &frozen->view, table - 1, &range, records, 7);
             for (size_t i = 0; i < count; i++) {
                 put_writer(&frozen->stored, &records[i]);
             }
@@ -270,9 +270,9 @@ static void *read_states(void *argument)
             continue;
         }
         struct frozen *frozen = &reader->frozen;
-        read_tables(reader->database->recent, frozen);
+        read_tables(reader->database->memtables, frozen);
         reader->wrong += memcmp(&frozen->stored, &frozen->expected, sizeof frozen->stored) != 0;
-        recent_release(reader->database->recent, &frozen->view);
+        memtables_release(reader->database->memtables, &frozen->view);
         atomic_store(&reader->is_given, false);
     }
     return NULL;
@@ -329,10 +329,10 @@ static void test_a_failure_ends_all_waiting(void **state)
     }
     assert_string_equal(error.text, "no room");
     error.text[0] = '\0';
-    assert_false(recent_flush(database.recent, &error));
+    assert_false(memtables_flush(database.memtables, &error));
     assert_string_equal(error.text, "no room");
     error.text[0] = '\0';
-    assert_false(recent_check(database.recent, &error));
+    assert_false(memtables_check(database.memtables, &error));
     assert_string_equal(error.text, "no room");
     end(&database);
     overlay_free(pending);
@@ -341,24 +341,24 @@ static void test_a_failure_ends_all_waiting(void **state)
 /* ---- when tables are flushed ---- */
 
 /* A record that is new. */
-static void commit_one(struct recent *recent)
+static void commit_one(struct memtables *memtables)
 {
     static const uint8_t value[100];
-    uint64_t index = recent_newest(recent)->applied_index + 1;
+    uint64_t index = memtables_newest(memtables)->applied_index + 1;
     const struct overlay_key key = overlay_key_of('S', bytes_of(&index, sizeof index));
     struct overlay *pending = overlay_new(0);
     overlay_put(pending, &key, bytes_of(value, sizeof value));
-    assert_true(recent_commit(recent, pending, index, &error));
+    assert_true(memtables_commit(memtables, pending, index, &error));
     overlay_free(pending);
 }
 
 /* Until there are so many tables; gives the last index. */
-static uint64_t fill(struct recent *recent, size_t tables)
+static uint64_t fill(struct memtables *memtables, size_t tables)
 {
-    while (recent_newest(recent)->count < tables) {
-        commit_one(recent);
+    while (memtables_newest(memtables)->count < tables) {
+        commit_one(memtables);
     }
-    return recent_newest(recent)->applied_index;
+    return memtables_newest(memtables)->applied_index;
 }
 
 static void test_nodes_flush_in_turns(void **state)
@@ -368,11 +368,11 @@ static void test_nodes_flush_in_turns(void **state)
     uint64_t first[NODES + 1];
     uint64_t whole = 0;
     for (uint64_t id = 0; id <= NODES; id++) {
-        struct recent *recent = recent_new(TABLE_BYTES, id, 0);
-        first[id] = fill(recent, 2);
+        struct memtables *memtables = memtables_new(TABLE_BYTES, id, 0);
+        first[id] = fill(memtables, 2);
         whole = id == 0 ? first[id] : whole;
-        assert_int_equal(fill(recent, 3) - first[id], whole);
-        recent_free(recent);
+        assert_int_equal(fill(memtables, 3) - first[id], whole);
+        memtables_free(memtables);
         for (uint64_t other = 1; other < id; other++) {
             uint64_t apart = (first[id] + whole - first[other]) % whole;
             assert_in_range(apart, whole / 8, whole - whole / 8);
@@ -383,32 +383,32 @@ static void test_nodes_flush_in_turns(void **state)
 static void test_flushing_gets_urgent_as_the_next_table_fills(void **state)
 {
     (void)state;
-    struct recent *recent = recent_new(TABLE_BYTES, 0, 0);
-    uint64_t whole = fill(recent, 2);
+    struct memtables *memtables = memtables_new(TABLE_BYTES, 0, 0);
+    uint64_t whole = fill(memtables, 2);
     for (uint64_t i = 0; i < whole / 4; i++) {
-        assert_false(recent_is_urgent(recent));
-        commit_one(recent);
+        assert_false(memtables_is_urgent(memtables));
+        commit_one(memtables);
     }
     for (uint64_t i = 0; i < whole / 4; i++) {
-        commit_one(recent);
+        commit_one(memtables);
     }
-    assert_true(recent_is_urgent(recent));
-    fill(recent, 3); /* an empty one, but the last that there is */
-    assert_true(recent_is_urgent(recent));
-    recent_free(recent);
+    assert_true(memtables_is_urgent(memtables));
+    fill(memtables, 3); /* an empty one, but the last that there is */
+    assert_true(memtables_is_urgent(memtables));
+    memtables_free(memtables);
 }
 
 static void test_flushing_is_urgent_for_whoever_waits(void **state)
 {
     (void)state;
-    struct recent *recent = recent_new(TABLE_BYTES, 0, 0);
-    fill(recent, 2);
+    struct memtables *memtables = memtables_new(TABLE_BYTES, 0, 0);
+    fill(memtables, 2);
     error_set(&error, "so that nobody waits here");
-    recent_fail(recent, &error);
-    assert_false(recent_is_urgent(recent));
-    assert_false(recent_flush(recent, &error));
-    assert_true(recent_is_urgent(recent));
-    recent_free(recent);
+    memtables_fail(memtables, &error);
+    assert_false(memtables_is_urgent(memtables));
+    assert_false(memtables_flush(memtables, &error));
+    assert_true(memtables_is_urgent(memtables));
+    memtables_free(memtables);
 }
 
 int main(void)

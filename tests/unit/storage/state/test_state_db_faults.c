@@ -24,7 +24,7 @@
 
 #include "../../../lib/test_mode.h"
 #include "base/error.h"
-#include "state/pace.h"
+#include "state/throttle.h"
 #include "storage/file.h"
 #include "storage/state_db.h"
 
@@ -239,7 +239,7 @@ static void test_a_slow_compaction_is_waited_for(void **state)
     for (uint64_t i = 1; i <= 4 * COMMITS_BEFORE; i++) {
         assert_true(commit_one(db, i));
         /* With those that it has just done with. */
-        assert_in_range(count_tables(), 0, 2 * PACE_MOST_FILES + 2);
+        assert_in_range(count_tables(), 0, 2 * THROTTLE_STOP_FILES + 2);
     }
     set_fault("");
     assert_true(state_db_close(db, &error));

@@ -1,38 +1,40 @@
 /*
- * merging.h - paces RocksDB's compaction so that it barely affects request latency.
+ * compaction.h - paces RocksDB's compaction so that it barely affects request latency.
  *
  * The compaction thread runs at low priority and pauses after every few records. The more level-0
  * files there are, the less often it pauses. Compaction thus runs steadily, instead of occupying a
  * processor and the disk for seconds at a time. Its output files are kept as small as the state's
  * size allows, because a disk may stall while a large file is removed.
  *
- * Threads: the committing thread calls merging_tell, and the flusher calls merging_fit_files.
+ * Threads: the committing thread calls compaction_set_backlog, and the flusher calls
+ * compaction_update_file_size.
  *
  * Ownership: this object must outlive every database that is opened with its options.
  */
-#ifndef STORAGE_MERGING_H
-#define STORAGE_MERGING_H
+#ifndef STORAGE_COMPACTION_H
+#define STORAGE_COMPACTION_H
 
 #include <rocksdb/c.h>
 #include <stdint.h>
 
-struct merging;
+struct compaction;
 
 /* Installs the pacing in `options`, and starts the process's compaction thread at low priority.
  * Call it before opening a database, which would start that thread at normal priority. */
-struct merging *merging_new(rocksdb_options_t *options);
-void merging_free(struct merging *merging);
+struct compaction *compaction_new(rocksdb_options_t *options);
+void compaction_free(struct compaction *compaction);
 
 /* Adjusts the pauses to the current number of level-0 files. */
-void merging_tell(struct merging *merging, unsigned long young_files);
+void compaction_set_backlog(struct compaction *compaction, unsigned long level0_files);
 /* Returns the number of records between pauses for this number of level-0 files. 0 means no
  * pauses. */
-unsigned merging_stretch(unsigned long young_files);
+unsigned compaction_records_per_pause(unsigned long level0_files);
 
 /* Raises the size of compaction's output files to suit the state's size. Call it at startup and as
  * the state grows. Returns NULL, or RocksDB's error message if the option could not be stored. */
-char *merging_fit_files(struct merging *merging, rocksdb_t *db, uint64_t state_bytes);
+char *compaction_update_file_size(struct compaction *compaction, rocksdb_t *db,
+                                  uint64_t state_bytes);
 /* Returns the target file size for a state of state_bytes. */
-uint64_t merging_file_bytes(uint64_t state_bytes);
+uint64_t compaction_file_bytes(uint64_t state_bytes);
 
 #endif

@@ -1,9 +1,9 @@
 /*
- * merging.c - implements the pauses in a compaction filter that keeps every record, because that is
- * the only callback that RocksDB makes during compaction. If the low-priority thread cannot be
+ * compaction.c - implements the pauses in a compaction filter that keeps every record, because that
+ * is the only callback that RocksDB makes during compaction. If the low-priority thread cannot be
  * created, RocksDB starts its own.
  */
-#include "merging.h"
+#include "compaction.h"
 
 #include <inttypes.h>
 #include <pthread.h>
@@ -15,28 +15,28 @@
 
 #include "base/bytes.h"
 #include "base/limits.h"
-#include "pace.h"
 #include "storage/state_db.h"
+#include "throttle.h"
 
 /* With this nice value, compaction gets a seventh of a processor that it shares with a busy thread.
  * At the lowest priority, it would starve on a busy machine. */
-#define MERGING_NICE 8
+#define COMPACTION_NICE 8
 
-/* Compaction pauses for REST_NS after every STRETCH_RECORDS records, which take about 0.1 ms. It
+/* Compaction pauses for PAUSE_NS after every RECORDS_PER_PAUSE records, which take about 0.1 ms. It
  * thus uses a third of a processor. Each level-0 file beyond EASY_FILES adds another
- * STRETCH_RECORDS between pauses. Tombstones do not count, because RocksDB does not pass them to
+ * RECORDS_PER_PAUSE between pauses. Tombstones do not count, because RocksDB does not pass them to
  * the filter. */
-#define STRETCH_RECORDS 128u
-#define REST_NS         150000
-#define EASY_FILES      14u
+#define RECORDS_PER_PAUSE 128u
+#define PAUSE_NS          150000
+#define EASY_FILES        14u
 
 /* One compaction reads at most this multiple of the target file size. This is RocksDB's default,
  * but RocksDB computes the limit only when it opens a database. */
-#define FILES_OF_A_MERGE 25u
+#define FILES_PER_COMPACTION 25u
 
-struct merging {
+struct compaction {
     rocksdb_compactionfilter_t *filter;
-    atomic_uint stretch;
+    atomic_uint records_per_pause;
     uint64_t file_bytes; /* the target file size last set in RocksDB */
 };
 
@@ -46,8 +46,8 @@ struct merging {
  * its creator's priority, and a thread cannot raise its own priority again. */
 static void *start_as_nice(void *argument)
 {
-    int priority = nice(MERGING_NICE); /* affects only this thread */
-    (void)priority;                    /* a failure only makes requests slightly slower */
+    int priority = nice(COMPACTION_NICE); /* affects only this thread */
+    (void)priority;                       /* a failure only makes requests slightly slower */
     rocksdb_env_t *environment = rocksdb_create_default_env();
     rocksdb_env_set_low_priority_background_threads(environment, 1);
     rocksdb_env_destroy(environment); /* frees only the handle; the threads keep running */
@@ -64,18 +64,19 @@ static void start_thread(void)
 
 /* ---- pauses ---- */
 
-unsigned merging_stretch(unsigned long young_files)
+unsigned compaction_records_per_pause(unsigned long level0_files)
 {
-    if (young_files >= PACE_SLOW_FILES) {
+    if (level0_files >= THROTTLE_SLOWDOWN_FILES) {
         return 0;
     }
-    unsigned beyond = young_files > EASY_FILES ? (unsigned)young_files - EASY_FILES : 0;
-    return STRETCH_RECORDS * (1 + beyond);
+    unsigned beyond = level0_files > EASY_FILES ? (unsigned)level0_files - EASY_FILES : 0;
+    return RECORDS_PER_PAUSE * (1 + beyond);
 }
 
-void merging_tell(struct merging *merging, unsigned long young_files)
+void compaction_set_backlog(struct compaction *compaction, unsigned long level0_files)
 {
-    atomic_store_explicit(&merging->stretch, merging_stretch(young_files), memory_order_relaxed);
+    atomic_store_explicit(&compaction->records_per_pause,
+                          compaction_records_per_pause(level0_files), memory_order_relaxed);
 }
 
 /* NOLINTBEGIN(readability-non-const-parameter): RocksDB's signature */
@@ -85,15 +86,16 @@ static unsigned char keep_record(void *context, int level, const char *key, size
 /* NOLINTEND(readability-non-const-parameter) */
 {
     static _Thread_local unsigned records; /* records since the last pause */
-    struct merging *merging = context;
+    struct compaction *compaction = context;
     (void)level, (void)key, (void)key_len, (void)value, (void)value_len;
     (void)new_value, (void)new_len, (void)is_changed;
     if (records++ == 0) {
         state_db_enter_thread();
     }
-    unsigned stretch = atomic_load_explicit(&merging->stretch, memory_order_relaxed);
-    if (stretch != 0 && records >= stretch) {
-        nanosleep(&(struct timespec){.tv_nsec = REST_NS}, NULL);
+    unsigned records_per_pause =
+        atomic_load_explicit(&compaction->records_per_pause, memory_order_relaxed);
+    if (records_per_pause != 0 && records >= records_per_pause) {
+        nanosleep(&(struct timespec){.tv_nsec = PAUSE_NS}, NULL);
         records = 0;
     }
     return 0;
@@ -112,7 +114,7 @@ static void nothing_to_free(void *context)
 
 /* ---- file size ---- */
 
-uint64_t merging_file_bytes(uint64_t state_bytes)
+uint64_t compaction_file_bytes(uint64_t state_bytes)
 {
     uint64_t bytes = STATE_LEAST_FILE_BYTES;
     while (bytes < STATE_MOST_FILE_BYTES && state_bytes / bytes > STATE_OPEN_FILES / 2) {
@@ -121,40 +123,41 @@ uint64_t merging_file_bytes(uint64_t state_bytes)
     return bytes;
 }
 
-char *merging_fit_files(struct merging *merging, rocksdb_t *db, uint64_t state_bytes)
+char *compaction_update_file_size(struct compaction *compaction, rocksdb_t *db,
+                                  uint64_t state_bytes)
 {
-    uint64_t bytes = merging_file_bytes(state_bytes);
-    if (bytes <= merging->file_bytes) {
+    uint64_t bytes = compaction_file_bytes(state_bytes);
+    if (bytes <= compaction->file_bytes) {
         return NULL;
     }
     char file[24];
     char merge[24];
     snprintf(file, sizeof file, "%" PRIu64, bytes);
-    snprintf(merge, sizeof merge, "%" PRIu64, bytes * FILES_OF_A_MERGE);
+    snprintf(merge, sizeof merge, "%" PRIu64, bytes * FILES_PER_COMPACTION);
     const char *const names[] = {"target_file_size_base", "max_compaction_bytes"};
     const char *const values[] = {file, merge};
-    char *words = NULL;
-    rocksdb_set_options(db, 2, names, values, &words);
-    merging->file_bytes = bytes;
-    return words;
+    char *message = NULL;
+    rocksdb_set_options(db, 2, names, values, &message);
+    compaction->file_bytes = bytes;
+    return message;
 }
 
 /* ---- lifecycle ---- */
 
-struct merging *merging_new(rocksdb_options_t *options)
+struct compaction *compaction_new(rocksdb_options_t *options)
 {
-    struct merging *merging = memory_zalloc(sizeof *merging);
-    merging->filter =
-        rocksdb_compactionfilter_create(merging, nothing_to_free, keep_record, filter_name);
-    rocksdb_options_set_compaction_filter(options, merging->filter);
-    merging->file_bytes = STATE_LEAST_FILE_BYTES;
-    rocksdb_options_set_target_file_size_base(options, merging->file_bytes);
+    struct compaction *compaction = memory_zalloc(sizeof *compaction);
+    compaction->filter =
+        rocksdb_compactionfilter_create(compaction, nothing_to_free, keep_record, filter_name);
+    rocksdb_options_set_compaction_filter(options, compaction->filter);
+    compaction->file_bytes = STATE_LEAST_FILE_BYTES;
+    rocksdb_options_set_target_file_size_base(options, compaction->file_bytes);
     start_thread();
-    return merging;
+    return compaction;
 }
 
-void merging_free(struct merging *merging)
+void compaction_free(struct compaction *compaction)
 {
-    rocksdb_compactionfilter_destroy(merging->filter);
-    free(merging);
+    rocksdb_compactionfilter_destroy(compaction->filter);
+    free(compaction);
 }

@@ -1,5 +1,5 @@
 /*
- * pace.h - write throttling: slows commits to the rate that compaction can sustain.
+ * throttle.h - write throttling: slows commits to the rate that compaction can sustain.
  *
  * RocksDB throttles ordinary writes when there are too many level-0 files, but it does not throttle
  * ingestion. This module does so in two stages. First, each commit is delayed by some milliseconds,
@@ -8,40 +8,40 @@
  *
  * Threads: only the committing thread uses this state, except that any thread may read slowed_us.
  */
-#ifndef STORAGE_PACE_H
-#define STORAGE_PACE_H
+#ifndef STORAGE_THROTTLE_H
+#define STORAGE_THROTTLE_H
 
 #include <rocksdb/c.h>
 #include <stdatomic.h>
 #include <stddef.h>
 #include <stdint.h>
 
-/* Numbers of level-0 files. Commits are throttled from PACE_SLOW_FILES on. At PACE_MOST_FILES, the
- * flusher adds no more files. */
-#define PACE_SLOW_FILES 24u
-#define PACE_MOST_FILES 36u
+/* Numbers of level-0 files. Commits are throttled from THROTTLE_SLOWDOWN_FILES on. At
+ * THROTTLE_STOP_FILES, the flusher adds no more files. */
+#define THROTTLE_SLOWDOWN_FILES 24u
+#define THROTTLE_STOP_FILES     36u
 /* Maximum delay of one commit. It is far below the default election timeout. */
-#define PACE_MOST_WAIT_US 50000u
+#define THROTTLE_MAX_DELAY_US 50000u
 
-/* Zero-initialize, except for free_bytes. */
-struct pace {
+/* Zero-initialize, except for exempt_bytes. */
+struct throttle {
     /* Bytes that may still be committed without throttling. This allowance covers the log replay at
      * startup, when no clients are served. */
-    size_t free_bytes;
+    size_t exempt_bytes;
     size_t bytes; /* bytes committed since the time since_us */
     uint64_t since_us;
-    unsigned long young_files;  /* number of level-0 files at since_us */
+    unsigned long level0_files; /* number of level-0 files at since_us */
     _Atomic uint64_t slowed_us; /* total of all delays */
 };
 
 /* Accounts for the bytes that a commit has added, and sleeps if throttling is needed. Call it after
  * each commit. */
-void pace_commit(struct pace *pace, rocksdb_t *db, size_t bytes);
+void throttle_commit(struct throttle *throttle, rocksdb_t *db, size_t bytes);
 /* Returns the delay for this number of level-0 files, after `bytes` were committed within
  * took_us. */
-uint64_t pace_wait_us(unsigned long files, size_t bytes, uint64_t took_us);
+uint64_t throttle_delay_us(unsigned long files, size_t bytes, uint64_t took_us);
 
-/* Waits until there are fewer than PACE_MOST_FILES level-0 files, or compaction has failed. */
-void pace_await_room(rocksdb_t *db);
+/* Waits until there are fewer than THROTTLE_STOP_FILES level-0 files, or compaction has failed. */
+void throttle_await_compaction(rocksdb_t *db);
 
 #endif

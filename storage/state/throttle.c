@@ -1,0 +1,83 @@
+/*
+ * throttle.c - limits commits to a byte rate that halves with every two additional level-0 files.
+ * Commits below that rate are never delayed.
+ */
+#include "throttle.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <time.h>
+
+/* Bytes per second allowed at THROTTLE_SLOWDOWN_FILES, which is more than a node can apply. Two
+ * files below THROTTLE_STOP_FILES, the rate is 4 MiB, or about 7,000 orders, per second. A
+ * compaction thus has half a minute to finish before the flusher must wait for it. */
+#define FIRST_RATE (UINT64_C(128) << 20)
+/* The number of files is queried once per this many committed bytes. */
+#define STEP_BYTES (64u << 10)
+/* Polling interval. RocksDB has no callback for a finished compaction. */
+#define POLL_INTERVAL_US 10000u
+
+/* Returns the number of level-0 files. RocksDB provides this property only as text. */
+static unsigned long level0_files(rocksdb_t *db)
+{
+    char *text = rocksdb_property_value(db, "rocksdb.num-files-at-level0");
+    assert(text != NULL);
+    unsigned long files = strtoul(text, NULL, 10);
+    rocksdb_free(text);
+    return files;
+}
+
+static uint64_t now_us(void)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
+}
+
+/* `us` must be less than a second. A signal may end the sleep early, which is harmless. */
+static void sleep_us(uint64_t us)
+{
+    const struct timespec pause = {.tv_nsec = (long)us * 1000};
+    nanosleep(&pause, NULL);
+}
+
+uint64_t throttle_delay_us(unsigned long files, size_t bytes, uint64_t took_us)
+{
+    if (files < THROTTLE_SLOWDOWN_FILES) {
+        return 0;
+    }
+    unsigned long beyond =
+        (files < THROTTLE_STOP_FILES ? files : THROTTLE_STOP_FILES) - THROTTLE_SLOWDOWN_FILES;
+    uint64_t due_us = (uint64_t)bytes * 1000000 / (FIRST_RATE >> (beyond / 2));
+    uint64_t wait_us = due_us > took_us ? due_us - took_us : 0;
+    return wait_us < THROTTLE_MAX_DELAY_US ? wait_us : THROTTLE_MAX_DELAY_US;
+}
+
+void throttle_commit(struct throttle *throttle, rocksdb_t *db, size_t bytes)
+{
+    throttle->bytes += bytes;
+    if (throttle->bytes < STEP_BYTES && throttle->since_us != 0) {
+        return;
+    }
+    throttle->level0_files = level0_files(db);
+    uint64_t wait_us =
+        throttle_delay_us(throttle->level0_files, throttle->bytes, now_us() - throttle->since_us);
+    if (throttle->exempt_bytes > 0) {
+        throttle->exempt_bytes -=
+            throttle->bytes < throttle->exempt_bytes ? throttle->bytes : throttle->exempt_bytes;
+    } else if (wait_us > 0) {
+        sleep_us(wait_us);
+        atomic_fetch_add(&throttle->slowed_us, wait_us);
+    }
+    throttle->bytes = 0;
+    throttle->since_us = now_us();
+}
+
+void throttle_await_compaction(rocksdb_t *db)
+{
+    uint64_t failures = 0;
+    while (level0_files(db) >= THROTTLE_STOP_FILES &&
+           rocksdb_property_int(db, "rocksdb.background-errors", &failures) == 0 && failures == 0) {
+        sleep_us(POLL_INTERVAL_US);
+    }
+}
