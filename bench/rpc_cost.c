@@ -189,7 +189,7 @@ static void write_file(const char *path, const struct buffer *text)
 static void use_tls(struct bench *bench)
 {
     static const char *const hosts[] = {"127.0.0.1"};
-    const struct tls_wish wish = {
+    const struct tls_certificate_spec wish = {
         .holder = TLS_NODE, .name = "bench", .hosts = hosts, .host_count = 1, .days = 1};
     char directory[] = "/tmp/rpc_cost-XXXXXX";
     char certificate[64];

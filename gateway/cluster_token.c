@@ -40,7 +40,7 @@ bool cluster_token_open(struct cluster_token *token, hf_client *client, const ch
 {
     struct buffer text = {0};
     *token = (struct cluster_token){.file.path = path, .client = client};
-    bool good = path == NULL || (kept_file_read(&token->file, TOKEN_FILE_BYTES, &text, error) &&
+    bool good = path == NULL || (watched_file_read(&token->file, TOKEN_FILE_BYTES, &text, error) &&
                                  use(token, &text, error));
     buffer_free(&text);
     return good;
@@ -50,10 +50,11 @@ void cluster_token_look(struct cluster_token *token, uint64_t now_ms)
 {
     struct buffer text = {0};
     struct error why;
-    enum kept_news news = kept_file_look(&token->file, now_ms, TOKEN_FILE_BYTES, &text, &why);
-    if (news == KEPT_CHANGED && use(token, &text, &why)) {
+    enum watched_file_status news =
+        watched_file_poll(&token->file, now_ms, TOKEN_FILE_BYTES, &text, &why);
+    if (news == WATCHED_FILE_CHANGED && use(token, &text, &why)) {
         log_info("token", LOG_TEXT("message", "loaded a new token"));
-    } else if (news != KEPT_AS_IT_WAS) {
+    } else if (news != WATCHED_FILE_UNCHANGED) {
         error_wrap(&why, "cannot load the new token; keeping the previous one");
         log_warning("token", LOG_TEXT("message", why.text));
     }

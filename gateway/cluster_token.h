@@ -6,7 +6,7 @@
 #define GATEWAY_CLUSTER_TOKEN_H
 
 #include "base/limits.h"
-#include "daemon/kept_file.h"
+#include "daemon/watched_file.h"
 #include "holdfast/holdfast.h"
 #include "options.h"
 
@@ -21,7 +21,7 @@ hf_client *cluster_client_open(const struct gateway_options *options, struct err
 const char *token_text(struct buffer *text);
 
 struct cluster_token {
-    struct kept_file file;
+    struct watched_file file;
     hf_client *client;
 };
 

@@ -223,8 +223,8 @@ static bool read_token(const struct door *door, const char *name, struct buffer 
     if (len <= 0 || len >= (int)sizeof path || (access(path, F_OK) != 0 && errno == ENOENT)) {
         return false;
     }
-    struct kept_file file = {.path = path};
-    if (!kept_file_read(&file, TOKEN_FILE_BYTES, token, &why)) {
+    struct watched_file file = {.path = path};
+    if (!watched_file_read(&file, TOKEN_FILE_BYTES, token, &why)) {
         log_warning("access", LOG_TEXT("message", why.text));
         return false;
     }
@@ -368,7 +368,7 @@ struct door *door_open(const struct door_config *config)
 
 void door_look(struct door *door)
 {
-    audit_log_look(&door->audit);
+    audit_log_tick(&door->audit);
 }
 
 bool door_is_idle(const struct door *door)

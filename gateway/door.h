@@ -56,7 +56,7 @@ void door_enter(struct door *door, struct rpc_call *call, struct bytes message);
 /* Records in the audit log that a node has denied this call. */
 void door_note_refusal(struct door *door, const struct rpc_call *call, enum rpc_status status,
                        const char *why);
-/* Runs the audit log's maintenance (audit_log_look). Call this periodically. */
+/* Runs the audit log's maintenance (audit_log_tick). Call this periodically. */
 void door_look(struct door *door);
 
 /* Returns true if no identity lookup is in flight, and so no call is waiting for one. */

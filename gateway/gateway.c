@@ -21,7 +21,7 @@
 #include "cluster_token.h"
 #include "daemon/log.h"
 #include "daemon/log_file.h"
-#include "daemon/process_figures.h"
+#include "daemon/process_metrics.h"
 #include "daemon/server_certificate.h"
 #include "door.h"
 #include "jobs.h"
@@ -161,7 +161,7 @@ static void on_probe_due(uv_timer_t *timer)
     const hf_stock_key key = {PROBE_SKU, 0};
     const hf_call_options options = {.timeout_ms = GATEWAY_PROBE_MS};
     if (gateway->tls != NULL) {
-        (void)certificate_look(gateway->tls, uv_now(gateway->loop), &gateway->warned_day);
+        (void)certificate_poll(gateway->tls, uv_now(gateway->loop), &gateway->warned_day);
     }
     if (gateway->door != NULL) {
         door_look(gateway->door);
@@ -218,11 +218,11 @@ static void make_metrics(void *context, struct buffer *out)
                  "Information about this gateway, in labels. Always 1.");
     metric_label(&text, "version", HOLDFAST_VERSION);
     metric_number(&text, 1);
-    process_tell(&text, gateway->started_ms);
+    process_write_metrics(&text, gateway->started_ms);
     metric_gauge(&text, "holdfast_gateway_cluster_answers",
                  "1 if the cluster is responding to this gateway.", gateway->answers);
     call_times_tell(gateway->call_times, NULL, &text);
-    tracer_tell(gateway->tracer, &text);
+    tracer_write_metrics(gateway->tracer, &text);
     rpc_server_tell(gateway->server, &text);
     own_tls_tell(gateway->tls, &text);
     if (gateway->queues != NULL) {

@@ -366,10 +366,10 @@ static void begin_asking(struct job *job)
 void jobs_begin(struct jobs *jobs, struct rpc_call *call, const struct job_method *method,
                 hf_client *client, struct bytes message)
 {
-    if (method->method->asks && jobs->asking >= LIMIT_GATEWAY_ASKING) {
+    if (method->method->asks && jobs->asking >= LIMIT_GATEWAY_POOL_CALLS) {
         rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED,
                       "too many queries in progress (limit: %d). Try again later",
-                      LIMIT_GATEWAY_ASKING);
+                      LIMIT_GATEWAY_POOL_CALLS);
         return;
     }
     ProtobufCMessage *input =

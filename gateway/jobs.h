@@ -2,8 +2,8 @@
  * jobs.h - runs the gateway's jobs (job.h). It dispatches calls from the RPC server to their
  * handlers, and passes the replies back to the event-loop thread.
  *
- * The server's call limit bounds the number of jobs, and LIMIT_GATEWAY_ASKING bounds the number of
- * blocking jobs. Every job eventually completes, because each call to the ledger has a deadline.
+ * The server's call limit bounds the number of jobs, and LIMIT_GATEWAY_POOL_CALLS bounds the number
+ * of blocking jobs. Every job eventually completes, because each call to the ledger has a deadline.
  */
 #ifndef GATEWAY_JOBS_H
 #define GATEWAY_JOBS_H

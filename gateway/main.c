@@ -13,7 +13,7 @@
 #include "base/limits.h"
 #include "daemon/exposure.h"
 #include "daemon/log_file.h"
-#include "daemon/option_holds.h"
+#include "daemon/option_report.h"
 #include "daemon/process.h"
 #include "daemon/service_manager.h"
 #include "gateway.h"
@@ -35,7 +35,7 @@ static void on_stopped(void *context)
 static void on_ending(void *context)
 {
     struct daemon *daemon = context;
-    service_manager_tell(SERVICE_STOPPING);
+    service_manager_notify(SERVICE_STOPPING);
     gateway_stop(daemon->gateway, on_stopped, daemon);
 }
 
@@ -50,7 +50,7 @@ static int check(struct gateway_options *options)
     struct error error;
     bool is_good = gateway_check(options, &error);
     if (is_good) {
-        told_print(&options->told);
+        raw_options_print(&options->raw_options);
     } else {
         log_error("start", LOG_TEXT("message", error.text));
     }
@@ -87,7 +87,7 @@ static void run(struct gateway_options *options, int argc, char **argv)
              LOG_NUMBER("port", gateway_port(daemon.gateway)),
              LOG_TEXT("endpoints", options->endpoints), LOG_TEXT("version", HOLDFAST_VERSION));
     warn_if_open(options);
-    service_manager_tell(SERVICE_READY);
+    service_manager_notify(SERVICE_READY);
     uv_run(&loop, UV_RUN_DEFAULT);
     if (uv_loop_close(&loop) != 0) {
         log_fatal("stop", "handles were left open");
@@ -116,7 +116,7 @@ int main(int argc, char **argv)
     for (size_t i = 0; i < options.doubts.count; i++) {
         log_warning("options", LOG_TEXT("message", options.doubts.items[i].text));
     }
-    if (options.told.only_check) {
+    if (options.raw_options.only_check) {
         return check(&options);
     }
     if (!log_file_open(options.log_file, &error)) {

@@ -49,11 +49,11 @@ enum option_name {
 static const struct option_row rows[OPTION_COUNT] = {
     [OPTION_ADDRESS] = {.name = "address",
                         .value = "HOST:PORT",
-                        .default_words = DEFAULT_GATEWAY_ADDRESS,
+                        .default_text = DEFAULT_GATEWAY_ADDRESS,
                         .help = "address on which to serve gRPC and HTTP"},
     [OPTION_TLS] = {.name = "tls",
                     .value = "MODE",
-                    .default_words = "off",
+                    .default_text = "off",
                     .help =
                         "TLS for incoming connections: off, accept (TLS or plaintext) or require"},
     [OPTION_SERVER_CERT] =
@@ -68,45 +68,45 @@ static const struct option_row rows[OPTION_COUNT] = {
     [OPTION_CLIENT_CA] = {.name = "client-ca",
                           .value = "FILE",
                           .kind = OPTION_PATH,
-                          .default_words = "none",
+                          .default_text = "none",
                           .help = "require TLS clients to present a certificate signed by this CA"},
     [OPTION_CLIENT_CERTS] = {.name = "client-certs",
                              .value = "none|require",
-                             .default_words = "require",
+                             .default_text = "require",
                              .help = "with --client-ca: whether a client certificate is mandatory "
                                      "(require) or optional (none)"},
     [OPTION_ACCESS] =
         {.name = "access",
          .value = "off|on",
-         .default_words = "off",
+         .default_text = "off",
          .help = "authenticate callers and apply their roles in the cluster (see `holdfast user`)"},
     [OPTION_CLIENT_TOKENS] =
         {.name = "client-tokens",
          .value = "DIR",
          .kind = OPTION_PATH,
-         .default_words = "none",
+         .default_text = "none",
          .help = "directory of tokens for callers that authenticate by certificate. Each file is "
                  "named after a certificate's common name. Requires --access on"},
     [OPTION_AUDIT_LOG] = {.name = "audit-log",
                           .value = "FILE",
                           .kind = OPTION_PATH,
-                          .default_words = "the log",
+                          .default_text = "the log",
                           .help = "file in which to record denied calls. Requires --access on"},
     [OPTION_ENDPOINTS] =
         {.name = "endpoints",
          .value = "HOST:PORT,...",
-         .default_words = DEFAULT_CLIENT_ADDRESS,
+         .default_text = DEFAULT_CLIENT_ADDRESS,
          .help = "client addresses of the cluster's nodes. Any one is enough to find the leader"},
     [OPTION_LEADER_HINTS] =
         {.name = "leader-hints",
          .value = "on|off",
-         .default_words = "on",
+         .default_text = "on",
          .help =
              "follow a node's hint to the leader's address. With off, connect only to --endpoints"},
     [OPTION_TLS_CA] = {.name = "tls-ca",
                        .value = "FILE",
                        .kind = OPTION_PATH,
-                       .default_words = "none",
+                       .default_text = "none",
                        .help =
                            "connect to the cluster over TLS, and verify the nodes against this CA"},
     [OPTION_TLS_CERT] = {.name = "tls-cert",
@@ -125,13 +125,13 @@ static const struct option_row rows[OPTION_COUNT] = {
     [OPTION_HOST_NAMES] =
         {.name = "host-names",
          .value = "NAME,...",
-         .default_words = "the host of --address",
+         .default_text = "the host of --address",
          .help = "host names to accept in HTTP requests, in addition to localhost and IP addresses",
          .reloads = true},
     [OPTION_BROKER_URL] =
         {.name = "broker-url",
          .value = "URL",
-         .default_words = "none",
+         .default_text = "none",
          .help = "message broker: amqp://user:password@host:5672/vhost (RabbitMQ), "
                  "kafka://user:password@host:9092,host:9092 or rocketmq://host:9876. For TLS, use "
                  "amqps:// or kafkas://. Set this in the environment or the configuration file, "
@@ -141,7 +141,7 @@ static const struct option_row rows[OPTION_COUNT] = {
         {.name = "broker-ca",
          .value = "FILE",
          .kind = OPTION_PATH,
-         .default_words = "the system trust store",
+         .default_text = "the system trust store",
          .help = "CA for verifying the broker's certificate, with amqps:// or kafkas://"},
     [OPTION_BROKER_CERT] = {.name = "broker-cert",
                             .value = "FILE",
@@ -158,16 +158,16 @@ static const struct option_row rows[OPTION_COUNT] = {
          .help = "file that maps the shop's events to actions, one `event = action` per line"},
     [OPTION_EVENTS_FROM] = {.name = "events-from",
                             .value = "NAME",
-                            .default_words = "amq.topic; on Kafka, one topic per event",
+                            .default_text = "amq.topic; on Kafka, one topic per event",
                             .help = "exchange or topic to which the shop publishes its events"},
     [OPTION_PUBLISH_TO] = {.name = "publish-to",
                            .value = "NAME",
-                           .default_words = DEFAULT_EXCHANGE,
+                           .default_text = DEFAULT_EXCHANGE,
                            .help = "exchange, or topic prefix on Kafka, to which the gateway "
                                    "publishes event results and stock changes"},
     [OPTION_PUBLISH_FORMAT] = {.name = "publish-format",
                                .value = "FORMAT",
-                               .default_words = "json",
+                               .default_text = "json",
                                .help = "format of published messages: json or cloudevents"},
     [OPTION_LOG_LEVEL] = LOG_LEVEL_OPTION_ROW,
     [OPTION_LOG_FILE] = LOG_FILE_OPTION_ROW,
@@ -184,133 +184,139 @@ static const struct option_list list = {
     .config = OPTION_CONFIG,
 };
 
-static bool take_address(struct gateway_options *options, struct told *told, struct error *error)
+static bool take_address(struct gateway_options *options, struct raw_options *raw_options,
+                         struct error *error)
 {
     struct address address;
-    told_set(told, OPTION_ADDRESS, DEFAULT_GATEWAY_ADDRESS, "default");
-    options->address = memory_strdup(told->value[OPTION_ADDRESS]);
+    raw_options_set_default(raw_options, OPTION_ADDRESS, DEFAULT_GATEWAY_ADDRESS, "default");
+    options->address = memory_strdup(raw_options->value[OPTION_ADDRESS]);
     if (!address_parse(options->address, ADDRESS_TO_LISTEN, &address, error)) {
-        return error_wrap(error, "%s", told->where[OPTION_ADDRESS]);
+        return error_wrap(error, "%s", raw_options->where[OPTION_ADDRESS]);
     }
-    options->host_names =
-        host_names_of(told->value[OPTION_HOST_NAMES], options->address, options->address, error);
-    return options->host_names != NULL || error_wrap(error, "%s", told->where[OPTION_HOST_NAMES]);
+    options->host_names = host_names_of(raw_options->value[OPTION_HOST_NAMES], options->address,
+                                        options->address, error);
+    return options->host_names != NULL ||
+           error_wrap(error, "%s", raw_options->where[OPTION_HOST_NAMES]);
 }
 
 /* Parses an option that has two possible values, and sets *is_first if the value is `first`. Leaves
  * *is_first unchanged if the option is not set. */
-static bool take_choice(const struct told *told, int option, const char *first, const char *second,
-                        bool *is_first, struct error *error)
+static bool take_choice(const struct raw_options *raw_options, int option, const char *first,
+                        const char *second, bool *is_first, struct error *error)
 {
-    const char *text = told->value[option];
+    const char *text = raw_options->value[option];
     if (text == NULL) {
         return true;
     }
     *is_first = strcmp(text, first) == 0;
     return *is_first || strcmp(text, second) == 0 ||
-           error_set(error, "%s: invalid value '%s'. Use %s or %s", told->where[option], text,
-                     first, second);
+           error_set(error, "%s: invalid value '%s'. Use %s or %s", raw_options->where[option],
+                     text, first, second);
 }
 
-static bool take_access(struct gateway_options *options, const struct told *told,
+static bool take_access(struct gateway_options *options, const struct raw_options *raw_options,
                         struct error *error)
 {
     static const enum option_name others[] = {OPTION_CLIENT_TOKENS, OPTION_AUDIT_LOG};
-    if (!take_choice(told, OPTION_ACCESS, "on", "off", &options->access, error)) {
+    if (!take_choice(raw_options, OPTION_ACCESS, "on", "off", &options->access, error)) {
         return false;
     }
     for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
-        if (!options->access && told->value[others[i]] != NULL) {
-            return error_set(error, "%s requires --access on", told->where[others[i]]);
+        if (!options->access && raw_options->value[others[i]] != NULL) {
+            return error_set(error, "%s requires --access on", raw_options->where[others[i]]);
         }
     }
-    options->client_tokens = told_copy(told, OPTION_CLIENT_TOKENS);
-    options->audit_log = told_copy(told, OPTION_AUDIT_LOG);
+    options->client_tokens = raw_options_copy(raw_options, OPTION_CLIENT_TOKENS);
+    options->audit_log = raw_options_copy(raw_options, OPTION_AUDIT_LOG);
     return options->client_tokens == NULL || options->client_ca != NULL ||
-           error_set(error, "%s requires --client-ca", told->where[OPTION_CLIENT_TOKENS]);
+           error_set(error, "%s requires --client-ca", raw_options->where[OPTION_CLIENT_TOKENS]);
 }
 
-static bool take_own_tls(struct gateway_options *options, struct told *told, struct error *error)
+static bool take_own_tls(struct gateway_options *options, struct raw_options *raw_options,
+                         struct error *error)
 {
     static const char *const steps[] = {"off", "accept", "require"};
-    told_set(told, OPTION_TLS, steps[0], "default");
-    const char *step = told->value[OPTION_TLS];
+    raw_options_set_default(raw_options, OPTION_TLS, steps[0], "default");
+    const char *step = raw_options->value[OPTION_TLS];
     while (options->tls <= GATEWAY_TLS_REQUIRE && strcasecmp(step, steps[options->tls]) != 0) {
         options->tls++;
     }
     if (options->tls > GATEWAY_TLS_REQUIRE) {
         return error_set(error, "%s: invalid value '%s'. Use off, accept or require",
-                         told->where[OPTION_TLS], step);
+                         raw_options->where[OPTION_TLS], step);
     }
-    options->client_ca = told_copy(told, OPTION_CLIENT_CA);
-    if (!take_choice(told, OPTION_CLIENT_CERTS, "none", "require", &options->takes_unnamed,
-                     error)) {
+    options->client_ca = raw_options_copy(raw_options, OPTION_CLIENT_CA);
+    if (!take_choice(raw_options, OPTION_CLIENT_CERTS, "none", "require",
+                     &options->is_client_cert_optional, error)) {
         return false;
     }
-    if (options->client_ca == NULL && told->value[OPTION_CLIENT_CERTS] != NULL) {
-        return error_set(error, "%s requires --client-ca", told->where[OPTION_CLIENT_CERTS]);
+    if (options->client_ca == NULL && raw_options->value[OPTION_CLIENT_CERTS] != NULL) {
+        return error_set(error, "%s requires --client-ca", raw_options->where[OPTION_CLIENT_CERTS]);
     }
     if (options->tls == GATEWAY_TLS_OFF) {
         return options->client_ca == NULL ||
                error_set(error, "%s requires --tls accept or --tls require",
-                         told->where[OPTION_CLIENT_CA]);
+                         raw_options->where[OPTION_CLIENT_CA]);
     }
-    options->server_cert = told_copy(told, OPTION_SERVER_CERT);
-    options->server_key = told_copy(told, OPTION_SERVER_KEY);
+    options->server_cert = raw_options_copy(raw_options, OPTION_SERVER_CERT);
+    options->server_key = raw_options_copy(raw_options, OPTION_SERVER_KEY);
     return (options->server_cert != NULL && options->server_key != NULL) ||
            error_set(error,
                      "%s %s requires --server-cert and --server-key. Create them with: holdfast "
                      "cert gateway HOST",
-                     told->where[OPTION_TLS], step);
+                     raw_options->where[OPTION_TLS], step);
 }
 
-static bool take_tls(struct gateway_options *options, const struct told *told, struct error *error)
+static bool take_tls(struct gateway_options *options, const struct raw_options *raw_options,
+                     struct error *error)
 {
-    options->tls_ca = told_copy(told, OPTION_TLS_CA);
-    options->tls_cert = told_copy(told, OPTION_TLS_CERT);
-    options->tls_key = told_copy(told, OPTION_TLS_KEY);
-    options->token_file = told_copy(told, OPTION_TOKEN_FILE);
+    options->tls_ca = raw_options_copy(raw_options, OPTION_TLS_CA);
+    options->tls_cert = raw_options_copy(raw_options, OPTION_TLS_CERT);
+    options->tls_key = raw_options_copy(raw_options, OPTION_TLS_KEY);
+    options->token_file = raw_options_copy(raw_options, OPTION_TOKEN_FILE);
     return options->tls_ca != NULL || (options->tls_cert == NULL && options->tls_key == NULL) ||
-           error_set(error, "%s requires --tls-ca",
-                     told->where[options->tls_cert != NULL ? OPTION_TLS_CERT : OPTION_TLS_KEY]);
+           error_set(
+               error, "%s requires --tls-ca",
+               raw_options->where[options->tls_cert != NULL ? OPTION_TLS_CERT : OPTION_TLS_KEY]);
 }
 
-static bool check_exchange(const struct told *told, int option, struct error *error)
+static bool check_exchange(const struct raw_options *raw_options, int option, struct error *error)
 {
-    const char *name = told->value[option];
+    const char *name = raw_options->value[option];
     size_t len = name != NULL ? strlen(name) : 1;
     return (len >= 1 && len <= LIMIT_ID_BYTES) ||
-           error_set(error, "%s: the name must be 1 to %d bytes long", told->where[option],
+           error_set(error, "%s: the name must be 1 to %d bytes long", raw_options->where[option],
                      LIMIT_ID_BYTES);
 }
 
-static bool take_format(struct queue_options *queues, struct told *told, struct error *error)
+static bool take_format(struct queue_options *queues, struct raw_options *raw_options,
+                        struct error *error)
 {
-    const char *format = told->value[OPTION_PUBLISH_FORMAT];
+    const char *format = raw_options->value[OPTION_PUBLISH_FORMAT];
     queues->cloud_events = format != NULL && strcasecmp(format, "cloudevents") == 0;
     if (format != NULL && !queues->cloud_events && strcasecmp(format, "json") != 0) {
         return error_set(error, "%s: invalid value '%s'. Use json or cloudevents",
-                         told->where[OPTION_PUBLISH_FORMAT], format);
+                         raw_options->where[OPTION_PUBLISH_FORMAT], format);
     }
-    told_set(told, OPTION_PUBLISH_FORMAT, "json", "default");
+    raw_options_set_default(raw_options, OPTION_PUBLISH_FORMAT, "json", "default");
     return true;
 }
 
-static bool take_broker_tls(struct broker_address *broker, const struct told *told,
+static bool take_broker_tls(struct broker_address *broker, const struct raw_options *raw_options,
                             struct error *error)
 {
     static const enum option_name files[] = {OPTION_BROKER_CA, OPTION_BROKER_CERT,
                                              OPTION_BROKER_KEY};
     for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
-        if (told->value[files[i]] != NULL && (broker == NULL || !broker->has_tls)) {
+        if (raw_options->value[files[i]] != NULL && (broker == NULL || !broker->has_tls)) {
             return error_set(error, "%s requires --broker-url amqps://... or kafkas://...",
-                             told->where[files[i]]);
+                             raw_options->where[files[i]]);
         }
         /* Reject a value that may be a secret rather than a path, because the broker libraries
          * would log it. */
-        const char *path = told->value[files[i]];
+        const char *path = raw_options->value[files[i]];
         if (path != NULL && !path_may_be_shown(path)) {
-            return error_set(error, "%s: %s: no such file", told->where[files[i]],
+            return error_set(error, "%s: %s: no such file", raw_options->where[files[i]],
                              shown_path(path));
         }
     }
@@ -318,9 +324,9 @@ static bool take_broker_tls(struct broker_address *broker, const struct told *to
         return true;
     }
     broker->tls = (struct broker_tls){
-        .authorities = told_copy(told, OPTION_BROKER_CA),
-        .certificate = told_copy(told, OPTION_BROKER_CERT),
-        .key = told_copy(told, OPTION_BROKER_KEY),
+        .authorities = raw_options_copy(raw_options, OPTION_BROKER_CA),
+        .certificate = raw_options_copy(raw_options, OPTION_BROKER_CERT),
+        .key = raw_options_copy(raw_options, OPTION_BROKER_KEY),
     };
     return (broker->tls.certificate == NULL) == (broker->tls.key == NULL) ||
            error_set(error, "--broker-cert and --broker-key must be used together");
@@ -334,49 +340,55 @@ static char *own_queue(const char *exchange, const char *what)
     return (char *)name.data;
 }
 
-static bool take_queues(struct queue_options *queues, struct told *told, struct error *error)
+static bool take_queues(struct queue_options *queues, struct raw_options *raw_options,
+                        struct error *error)
 {
-    const char *url = told->value[OPTION_BROKER_URL];
-    told_set(told, OPTION_PUBLISH_TO, DEFAULT_EXCHANGE, "default");
-    queues->events_exchange = told_copy(told, OPTION_EVENTS_FROM);
-    queues->exchange = memory_strdup(told->value[OPTION_PUBLISH_TO]);
+    const char *url = raw_options->value[OPTION_BROKER_URL];
+    raw_options_set_default(raw_options, OPTION_PUBLISH_TO, DEFAULT_EXCHANGE, "default");
+    queues->events_exchange = raw_options_copy(raw_options, OPTION_EVENTS_FROM);
+    queues->exchange = memory_strdup(raw_options->value[OPTION_PUBLISH_TO]);
     queues->events_queue = own_queue(queues->exchange, "events");
     queues->buried_queue = own_queue(queues->exchange, "unreadable");
     queues->position_queue = own_queue(queues->exchange, "position");
     if (url != NULL) {
         queues->broker = broker_address_parse(url, error);
         if (queues->broker == NULL) {
-            return error_wrap(error, "%s", told->where[OPTION_BROKER_URL]);
+            return error_wrap(error, "%s", raw_options->where[OPTION_BROKER_URL]);
         }
     }
-    return take_broker_tls(queues->broker, told, error) &&
-           check_exchange(told, OPTION_EVENTS_FROM, error) &&
-           check_exchange(told, OPTION_PUBLISH_TO, error) && take_format(queues, told, error) &&
-           event_rows_read(&queues->events, told->value[OPTION_EVENTS], error);
+    return take_broker_tls(queues->broker, raw_options, error) &&
+           check_exchange(raw_options, OPTION_EVENTS_FROM, error) &&
+           check_exchange(raw_options, OPTION_PUBLISH_TO, error) &&
+           take_format(queues, raw_options, error) &&
+           event_rows_read(&queues->events, raw_options->value[OPTION_EVENTS], error);
 }
 
-static bool take_all(struct gateway_options *options, struct told *told, struct error *error)
+static bool take_all(struct gateway_options *options, struct raw_options *raw_options,
+                     struct error *error)
 {
-    told_set(told, OPTION_ENDPOINTS, DEFAULT_CLIENT_ADDRESS, "default");
-    options->endpoints = memory_strdup(told->value[OPTION_ENDPOINTS]); /* libholdfast checks it */
+    raw_options_set_default(raw_options, OPTION_ENDPOINTS, DEFAULT_CLIENT_ADDRESS, "default");
+    options->endpoints =
+        memory_strdup(raw_options->value[OPTION_ENDPOINTS]); /* libholdfast checks it */
     options->leader_hints = true;
-    return log_options_take(told, OPTION_LOG_LEVEL, OPTION_LOG_FILE, &options->log_level,
+    return log_options_take(raw_options, OPTION_LOG_LEVEL, OPTION_LOG_FILE, &options->log_level,
                             &options->log_file, error) &&
-           trace_options_take(told, OPTION_TRACE_TO, OPTION_TRACE_SAMPLE, &options->trace_to,
+           trace_options_take(raw_options, OPTION_TRACE_TO, OPTION_TRACE_SAMPLE, &options->trace_to,
                               &options->trace_sample, error) &&
-           take_address(options, told, error) && take_own_tls(options, told, error) &&
-           take_access(options, told, error) && take_tls(options, told, error) &&
-           take_choice(told, OPTION_LEADER_HINTS, "on", "off", &options->leader_hints, error) &&
-           take_queues(&options->queues, told, error);
+           take_address(options, raw_options, error) && take_own_tls(options, raw_options, error) &&
+           take_access(options, raw_options, error) && take_tls(options, raw_options, error) &&
+           take_choice(raw_options, OPTION_LEADER_HINTS, "on", "off", &options->leader_hints,
+                       error) &&
+           take_queues(&options->queues, raw_options, error);
 }
 
 enum options_outcome gateway_options_read(struct gateway_options *options, int argc, char **argv,
                                           struct error *error)
 {
     *options = (struct gateway_options){0};
-    struct told *told = &options->told;
-    enum options_outcome outcome = told_read(told, &list, &options->doubts, argc, argv, error);
-    if (outcome == OPTIONS_RUN && !take_all(options, told, error)) {
+    struct raw_options *raw_options = &options->raw_options;
+    enum options_outcome outcome =
+        raw_options_read(raw_options, &list, &options->doubts, argc, argv, error);
+    if (outcome == OPTIONS_RUN && !take_all(options, raw_options, error)) {
         outcome = OPTIONS_REFUSED;
     }
     return outcome;
@@ -398,7 +410,7 @@ void gateway_options_free(struct gateway_options *options)
     free(options->host_names);
     free(options->log_file);
     free(options->trace_to);
-    told_free(&options->told);
+    raw_options_free(&options->raw_options);
     broker_address_free(options->queues.broker);
     free(options->queues.events_exchange);
     free(options->queues.exchange);

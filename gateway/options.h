@@ -18,14 +18,14 @@ struct gateway_options {
     enum gateway_tls tls;
     char *server_cert; /* like server_key, NULL only if TLS is off */
     char *server_key;
-    char *client_ca;     /* CA for client certificates; NULL if they are not verified */
-    bool takes_unnamed;  /* with client_ca: also accept clients without a certificate */
-    bool access;         /* authenticate callers */
-    char *client_tokens; /* directory of tokens, or NULL */
-    char *audit_log;     /* NULL to use the main log */
-    char *endpoints;     /* client addresses of the cluster's nodes */
-    char *tls_ca;        /* NULL to connect to the nodes in plaintext */
-    char *tls_cert;      /* client certificate to present to the nodes, or NULL */
+    char *client_ca;              /* CA for client certificates; NULL if they are not verified */
+    bool is_client_cert_optional; /* with client_ca: also accept clients without a certificate */
+    bool access;                  /* authenticate callers */
+    char *client_tokens;          /* directory of tokens, or NULL */
+    char *audit_log;              /* NULL to use the main log */
+    char *endpoints;              /* client addresses of the cluster's nodes */
+    char *tls_ca;                 /* NULL to connect to the nodes in plaintext */
+    char *tls_cert;               /* client certificate to present to the nodes, or NULL */
     char *tls_key;
     bool leader_hints;
     char *token_file; /* file with the gateway's own access token, or NULL */
@@ -35,8 +35,8 @@ struct gateway_options {
     char *trace_to; /* NULL if tracing is off */
     double trace_sample;
     struct queue_options queues;
-    struct option_doubts doubts;
-    struct told told; /* the raw value and the source of each option */
+    struct option_warnings doubts;
+    struct raw_options raw_options; /* the raw value and the source of each option */
 };
 
 enum options_outcome gateway_options_read(struct gateway_options *options, int argc, char **argv,

@@ -13,7 +13,7 @@ bool own_tls_open(const struct gateway_options *options, struct tls_context **tl
         .certificate = options->server_cert,
         .key = options->server_key,
         .authorities = options->client_ca,
-        .takes_unnamed = options->takes_unnamed,
+        .is_client_cert_optional = options->is_client_cert_optional,
     };
     if (options->tls == GATEWAY_TLS_OFF) {
         return true;
@@ -22,8 +22,8 @@ bool own_tls_open(const struct gateway_options *options, struct tls_context **tl
     if (*tls == NULL) {
         return error_wrap(error, "TLS");
     }
-    certificate_doubt_key(options->server_key);
-    certificate_doubt_node(*tls, options->tls_ca);
+    certificate_warn_key_readable(options->server_key);
+    certificate_warn_if_node(*tls, options->tls_ca);
     return true;
 }
 
@@ -33,5 +33,5 @@ void own_tls_tell(const struct tls_context *tls, struct metrics_text *text)
         {"server-cert", tls, TLS_FILE_CERTIFICATE},
         {"client-ca", tls, TLS_FILE_AUTHORITIES},
     };
-    certificate_tell(files, sizeof files / sizeof files[0], text);
+    certificate_write_metrics(files, sizeof files / sizeof files[0], text);
 }

@@ -1,6 +1,6 @@
 /*
  * reload.c - reloads the options on SIGHUP. They are read and validated in full, as at startup, and
- * then compared with the options in use (daemon/option_holds.h).
+ * then compared with the options in use (daemon/option_report.h).
  */
 #include "daemon/reload.h"
 #include "daemon/log_file.h"
@@ -26,7 +26,7 @@ void gateway_reload(struct gateway *gateway, struct gateway_options *options, in
         options->log_level = fresh.log_level;
         log_configure(options->log_level, 0);
         gateway_settle(gateway, options);
-        reload_tell(&options->told, &fresh.told, &fresh.doubts);
+        reload_report(&options->raw_options, &fresh.raw_options, &fresh.doubts);
     } else {
         reload_refuse(options->log_file, &error);
     }

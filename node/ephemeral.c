@@ -71,8 +71,8 @@ static void set_options(const char *directory, uint16_t client_port, uint16_t pe
 }
 
 /* Returns true if the node is serving and no automatic raise of the ledger version is pending.
- * Serving alone is not enough, because a new node starts to serve after FOUNDING_WAIT_MS even if it
- * has not raised the version yet. */
+ * Serving alone is not enough, because a new node starts to serve after BOOTSTRAP_WAIT_MS even if
+ * it has not raised the version yet. */
 static bool is_ready(const struct node *node)
 {
     const struct core *core = &node->core;

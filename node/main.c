@@ -18,7 +18,7 @@
 #include "config/identity.h"
 #include "config/reload.h"
 #include "daemon/log_file.h"
-#include "daemon/option_holds.h"
+#include "daemon/option_report.h"
 #include "daemon/process.h"
 #include "daemon/service_manager.h"
 #include "ephemeral.h"
@@ -47,7 +47,7 @@ static void on_stopped(void *context)
 static void on_ending(void *context)
 {
     struct daemon *daemon = context;
-    service_manager_tell(SERVICE_STOPPING);
+    service_manager_notify(SERVICE_STOPPING);
     node_stop(&daemon->node, on_stopped, daemon);
 }
 
@@ -92,7 +92,7 @@ static int check(struct node_options *options)
     struct error error;
     bool is_good = config_check(options, &error);
     if (is_good) {
-        told_print(&options->told);
+        raw_options_print(&options->raw_options);
     } else {
         log_error("start", LOG_TEXT("message", error.text));
     }
@@ -166,7 +166,7 @@ int main(int argc, char **argv)
     for (size_t i = 0; i < options.doubts.count; i++) {
         log_warning("options", LOG_TEXT("message", options.doubts.items[i].text));
     }
-    if (options.told.only_check) {
+    if (options.raw_options.only_check) {
         return check(&options);
     }
     if (!log_file_open(options.log_file, &error)) {
@@ -201,7 +201,7 @@ int main(int argc, char **argv)
     if (!node_start(&daemon->node, &loop, &options, &error)) {
         log_fatal("start", error.text);
     }
-    service_manager_tell(SERVICE_READY);
+    service_manager_notify(SERVICE_READY);
     if (is_ephemeral) {
         ephemeral_announce(&daemon->node);
     }

@@ -43,7 +43,7 @@
  * - the core: one each for applying an entry, an audit, a snapshot, a backup, receiving a snapshot,
  *   the disk space check and updating the log mark, plus LIMIT_CHECKPOINT_READERS and
  *   LIMIT_VIEW_READS
- * - the RPC server: LIMIT_POOL_WORKS
+ * - the RPC server: LIMIT_POOL_JOBS
  * - the scrubber and Verify: one disk scan each
  * - ReadLog: one read
  * - prefetching: LIMIT_PREFETCH_PARTS

@@ -5,12 +5,12 @@
  * file reads the entries from the in-memory tail or from disk. It splits them into as many frames
  * as the frame limits require, and gives each frame its own previous index and term.
  *
- * Entries beyond LIMIT_APPEND_TURN_BYTES are not sent, and a full send queue can drop frames. Both
- * cases are handled like message loss. In the pipeline state, libraft has already moved next_index
- * past the missing entries (replication.c, sendAppendEntries). The follower rejects the append
- * after the gap, and libraft resumes from the match index (progress.c, progressMaybeDecrement). In
- * the probe state, the follower acknowledges the entries that it received, and libraft sends the
- * rest immediately.
+ * Entries beyond LIMIT_APPEND_ITERATION_BYTES are not sent, and a full send queue can drop frames.
+ * Both cases are handled like message loss. In the pipeline state, libraft has already moved
+ * next_index past the missing entries (replication.c, sendAppendEntries). The follower rejects the
+ * append after the gap, and libraft resumes from the match index (progress.c,
+ * progressMaybeDecrement). In the probe state, the follower acknowledges the entries that it
+ * received, and libraft sends the rest immediately.
  *
  * A request carries the current term, and a reply echoes the term of its request (rule 5). The
  * append result that libraft sends when a write completes does not answer a particular request. It

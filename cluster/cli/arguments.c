@@ -76,7 +76,7 @@ bool parse_host(const char *host, uint16_t port, struct address *out, struct err
     struct error why;
     int len =
         snprintf(text, sizeof text, strchr(host, ':') != NULL ? "[%s]:%u" : "%s:%u", host, port);
-    return (len < (int)sizeof text && address_parse(text, ADDRESS_TO_TELL, out, &why)) ||
+    return (len < (int)sizeof text && address_parse(text, ADDRESS_TO_ADVERTISE, out, &why)) ||
            error_set(error, "'%.100s' is not a valid host name or IP address (omit the port)",
                      host);
 }

@@ -62,7 +62,8 @@ static void dial_all_of(struct attempt *attempt, const char *endpoint)
     snprintf(port, sizeof port, "%u", address.port);
     int rc = getaddrinfo(address.host, port, &hints, &found);
     if (rc != 0) {
-        address_explain_unfound(address.host, rc == EAI_NONAME, gai_strerror(rc), attempt->reason);
+        address_describe_lookup_failure(address.host, rc == EAI_NONAME, gai_strerror(rc),
+                                        attempt->reason);
         return;
     }
     int count = 0;

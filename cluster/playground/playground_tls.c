@@ -16,7 +16,7 @@ static bool make_server(const char *certs, enum tls_holder holder, const char *n
                         struct cert_paths *made, struct error *error)
 {
     static const char *const hosts[] = {"127.0.0.1", "localhost"};
-    const struct tls_wish wish = {
+    const struct tls_certificate_spec wish = {
         .holder = holder, .name = name, .hosts = hosts, .host_count = 2, .days = DAYS};
     return cert_files_make(certs, name, &wish, false, made, error);
 }

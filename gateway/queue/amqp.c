@@ -372,7 +372,7 @@ static bool stay(struct broker *connection, struct error *error)
 static bool connect_to(struct amqp *broker, const struct broker_address *address,
                        struct error *error)
 {
-    const struct timeval patience = {BROKER_PATIENCE_MS / 1000, 0};
+    const struct timeval patience = {BROKER_TIMEOUT_MS / 1000, 0};
     if (!amqp_socket_connect(broker->connection, address, error)) {
         return false;
     }

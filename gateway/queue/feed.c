@@ -102,7 +102,7 @@ static bool wait_for_position(struct feed *feed, struct error *error)
     uint64_t probed_ms = worker_now_ms();
     struct broker_message *message;
     enum broker_outcome outcome;
-    while ((outcome = broker_receive(feed->broker, BROKER_LOOK_MS, &message, error)) ==
+    while ((outcome = broker_receive(feed->broker, BROKER_POLL_MS, &message, error)) ==
            BROKER_NOTHING) {
         if (worker_is_ending(feed->worker)) {
             return false;
@@ -138,7 +138,7 @@ static bool read_to_end(struct feed *feed, uint64_t *number, struct error *error
     uint64_t received_ms = worker_now_ms();
     for (*number = 0; *number == 0;) {
         struct broker_message *message;
-        enum broker_outcome outcome = broker_receive(feed->broker, BROKER_LOOK_MS, &message, error);
+        enum broker_outcome outcome = broker_receive(feed->broker, BROKER_POLL_MS, &message, error);
         if (outcome == BROKER_LOST) {
             return false;
         }
@@ -312,7 +312,7 @@ static bool publish_changes(struct feed *feed, struct error *error)
     bool goes_on = true;
     for (int i = 0; i < FEED_BATCH && goes_on && has_more; i++) {
         hf_event *event;
-        hf_verdict verdict = hf_watch_next(feed->watch, i == 0 ? BROKER_LOOK_MS : 1, &event);
+        hf_verdict verdict = hf_watch_next(feed->watch, i == 0 ? BROKER_POLL_MS : 1, &event);
         feed->is_served = verdict == HF_OK;
         has_more = verdict == HF_OK && news_is_change(event);
         if (verdict == HF_OK) {

@@ -134,7 +134,7 @@ static bool take_messages(struct intake *intake, struct error *error)
     while (outcome == BROKER_DONE && intake->message_count < EVENT_BATCH &&
            intake->bytes < EVENT_BATCH_BYTES) {
         struct broker_message *message;
-        int wait_ms = intake->message_count == 0 ? BROKER_LOOK_MS : 0;
+        int wait_ms = intake->message_count == 0 ? BROKER_POLL_MS : 0;
         outcome = broker_receive(intake->source, wait_ms, &message, error);
         if (outcome == BROKER_DONE) {
             intake->bytes += message->body.len;
@@ -211,7 +211,7 @@ static bool wait_for_cluster(struct intake *intake, const hf_results *results, s
         log_warning("events wait for the cluster", LOG_TEXT("message", results->items[0].message));
     }
     intake->told_waiting = true;
-    worker_pause(intake->worker, BROKER_LOOK_MS);
+    worker_pause(intake->worker, BROKER_POLL_MS);
     return broker_stay(intake->source, error) && broker_stay(intake->target, error);
 }
 

@@ -335,7 +335,7 @@ static enum broker_outcome confirm(struct broker *broker, int timeout_ms, struct
         uint64_t now_ms = uv_hrtime() / 1000000;
         kafka->waits_since_ms = kafka->waits_since_ms != 0 ? kafka->waits_since_ms : now_ms;
         rd_kafka_flush(kafka->producer, timeout_ms);
-        if (kafka->waits_since_ms != 0 && now_ms - kafka->waits_since_ms > BROKER_PATIENCE_MS) {
+        if (kafka->waits_since_ms != 0 && now_ms - kafka->waits_since_ms > BROKER_TIMEOUT_MS) {
             lose(kafka, "timed out waiting for Kafka to acknowledge messages",
                  "check that the gateway's topics have leaders and enough in-sync replicas");
         }
@@ -348,12 +348,12 @@ static enum broker_outcome confirm(struct broker *broker, int timeout_ms, struct
 }
 
 /* Waits until all published messages are confirmed. The loop terminates, because the connection
- * counts as lost after BROKER_PATIENCE_MS without a delivery report. */
+ * counts as lost after BROKER_TIMEOUT_MS without a delivery report. */
 static bool confirm_all(struct broker *broker, struct error *error)
 {
     enum broker_outcome outcome;
     do {
-        outcome = confirm(broker, BROKER_LOOK_MS, error);
+        outcome = confirm(broker, BROKER_POLL_MS, error);
     } while (outcome == BROKER_NOTHING);
     return outcome == BROKER_DONE;
 }
@@ -469,7 +469,7 @@ static void *leave_and_free(void *context)
 
 /* Closes the connection. If the group's broker hangs, librdkafka can take minutes to leave the
  * group, and this cannot be configured. The consumer is therefore closed on a separate thread,
- * which is detached if it takes longer than BROKER_PATIENCE_MS. */
+ * which is detached if it takes longer than BROKER_TIMEOUT_MS. */
 static void close_kafka(struct broker *broker)
 {
     struct kafka *kafka = (struct kafka *)broker;
@@ -485,7 +485,7 @@ static void close_kafka(struct broker *broker)
         return;
     }
     clock_gettime(CLOCK_REALTIME, &end);
-    end.tv_sec += BROKER_PATIENCE_MS / 1000;
+    end.tv_sec += BROKER_TIMEOUT_MS / 1000;
     if (pthread_timedjoin_np(thread, NULL, &end) != 0) {
         pthread_detach(thread);
     }

@@ -78,7 +78,7 @@ static BIO *new_tls(const struct settings *settings, const char *host)
 /* Returns NULL if the server cannot be reached. */
 static BIO *connect_to(const struct settings *settings, const char *server)
 {
-    const struct timeval timeout = {BROKER_PATIENCE_MS / 1000, 0};
+    const struct timeval timeout = {BROKER_TIMEOUT_MS / 1000, 0};
     struct address address;
     struct error error;
     int fd = -1;

@@ -13,7 +13,7 @@
 #include "base/error.h"
 
 /* Sets `error` to the explanation. `conf` is the configuration of the refused connection, and
- * `reason` is librdkafka's message. May block for several times BROKER_PATIENCE_MS. */
+ * `reason` is librdkafka's message. May block for several times BROKER_TIMEOUT_MS. */
 void kafka_login_explain(const rd_kafka_conf_t *conf, const char *reason, struct error *error);
 
 #endif

@@ -87,7 +87,7 @@ static bool find_missing(rd_kafka_t *handle, const struct wanted *wanted, bool m
                          size_t *count, struct error *error)
 {
     const rd_kafka_metadata_t *present;
-    rd_kafka_resp_err_t status = rd_kafka_metadata(handle, 1, NULL, &present, BROKER_PATIENCE_MS);
+    rd_kafka_resp_err_t status = rd_kafka_metadata(handle, 1, NULL, &present, BROKER_TIMEOUT_MS);
     if (status != 0) {
         return fail(error, "no response from Kafka", status);
     }
@@ -147,9 +147,9 @@ static bool create(rd_kafka_t *handle, rd_kafka_NewTopic_t **topics, size_t coun
     char why[256];
     rd_kafka_queue_t *answers = rd_kafka_queue_new(handle);
     rd_kafka_AdminOptions_t *options = rd_kafka_AdminOptions_new(handle, RD_KAFKA_ADMIN_OP_ANY);
-    rd_kafka_AdminOptions_set_operation_timeout(options, BROKER_PATIENCE_MS, why, sizeof why);
+    rd_kafka_AdminOptions_set_operation_timeout(options, BROKER_TIMEOUT_MS, why, sizeof why);
     rd_kafka_CreateTopics(handle, topics, count, options, answers);
-    rd_kafka_event_t *event = rd_kafka_queue_poll(answers, 2 * BROKER_PATIENCE_MS);
+    rd_kafka_event_t *event = rd_kafka_queue_poll(answers, 2 * BROKER_TIMEOUT_MS);
     bool is_good = check_made(event, error);
     if (event != NULL) {
         rd_kafka_event_destroy(event);
@@ -185,7 +185,7 @@ static bool wait_for_all(rd_kafka_t *handle, const struct wanted *wanted, struct
         if (!find_missing(handle, wanted, missing, &count, error)) {
             return false;
         }
-        if (count > 0 && waited_ms >= BROKER_PATIENCE_MS) {
+        if (count > 0 && waited_ms >= BROKER_TIMEOUT_MS) {
             return error_set(error,
                              "timed out waiting for new topics to appear in Kafka's metadata");
         }
@@ -236,7 +236,7 @@ rd_kafka_resp_err_t kafka_commit(rd_kafka_t *consumer,
     rd_kafka_queue_t *answers = rd_kafka_queue_new(consumer);
     rd_kafka_resp_err_t status = rd_kafka_commit_queue(consumer, offsets, answers, NULL, NULL);
     if (status == 0) {
-        rd_kafka_event_t *event = rd_kafka_queue_poll(answers, BROKER_PATIENCE_MS);
+        rd_kafka_event_t *event = rd_kafka_queue_poll(answers, BROKER_TIMEOUT_MS);
         status = event != NULL ? rd_kafka_event_error(event) : RD_KAFKA_RESP_ERR__TIMED_OUT;
         if (event != NULL) {
             rd_kafka_event_destroy(event);
@@ -263,7 +263,7 @@ static bool ask_if_begun(rd_kafka_t *consumer, const char *own, bool *has_begun,
 {
     rd_kafka_topic_partition_list_t *asked = rd_kafka_topic_partition_list_new(1);
     rd_kafka_topic_partition_list_add(asked, own, 0);
-    rd_kafka_resp_err_t status = rd_kafka_committed(consumer, asked, BROKER_PATIENCE_MS);
+    rd_kafka_resp_err_t status = rd_kafka_committed(consumer, asked, BROKER_TIMEOUT_MS);
     status = status != 0 ? status : asked->elems[0].err;
     *has_begun = asked->elems[0].offset >= 0;
     rd_kafka_topic_partition_list_destroy(asked);
@@ -278,9 +278,9 @@ static rd_kafka_resp_err_t ask_bounds(rd_kafka_t *consumer, const char *topic, i
     const struct timespec pause = {.tv_nsec = MADE_LOOK_MS * 1000000L};
     for (int waited_ms = 0;; waited_ms += MADE_LOOK_MS) {
         rd_kafka_resp_err_t status = rd_kafka_query_watermark_offsets(
-            consumer, topic, partition, first, end, BROKER_PATIENCE_MS);
+            consumer, topic, partition, first, end, BROKER_TIMEOUT_MS);
         if (status != RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION ||
-            waited_ms >= BROKER_PATIENCE_MS) {
+            waited_ms >= BROKER_TIMEOUT_MS) {
             return status;
         }
         nanosleep(&pause, NULL);
@@ -334,7 +334,7 @@ static bool commit_start(rd_kafka_t *consumer, const rd_kafka_topic_partition_li
 static bool begin_at_end(rd_kafka_t *consumer, const struct broker_use *use, struct error *error)
 {
     const rd_kafka_metadata_t *present;
-    rd_kafka_resp_err_t status = rd_kafka_metadata(consumer, 1, NULL, &present, BROKER_PATIENCE_MS);
+    rd_kafka_resp_err_t status = rd_kafka_metadata(consumer, 1, NULL, &present, BROKER_TIMEOUT_MS);
     if (status != 0) {
         return fail(error, "no response from Kafka", status);
     }
@@ -381,7 +381,7 @@ static const rd_kafka_metadata_t *fetch_metadata(rd_kafka_t *handle, const char 
     const rd_kafka_metadata_t *metadata = NULL;
     rd_kafka_topic_t *topic = rd_kafka_topic_new(handle, name, NULL);
     rd_kafka_resp_err_t status =
-        topic != NULL ? rd_kafka_metadata(handle, 0, topic, &metadata, BROKER_PATIENCE_MS)
+        topic != NULL ? rd_kafka_metadata(handle, 0, topic, &metadata, BROKER_TIMEOUT_MS)
                       : rd_kafka_last_error();
     if (topic != NULL) {
         rd_kafka_topic_destroy(topic);

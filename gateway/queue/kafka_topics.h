@@ -30,7 +30,7 @@ bool kafka_topic_is_denied(rd_kafka_t *consumer, const char *topic, bool *is_den
 bool kafka_topic_was_written(rd_kafka_t *handle, const char *topic, bool *was_written,
                              struct error *error);
 
-/* Commits the offsets, and waits at most BROKER_PATIENCE_MS for the response. */
+/* Commits the offsets, and waits at most BROKER_TIMEOUT_MS for the response. */
 rd_kafka_resp_err_t kafka_commit(rd_kafka_t *consumer,
                                  const rd_kafka_topic_partition_list_t *offsets);
 

@@ -46,16 +46,16 @@ uint64_t worker_now_ms(void)
 }
 
 /* Returns true if the worker is connected and is not flapping. After a failure, the worker must
- * first process a message or stay connected for BROKER_PATIENCE_MS. */
+ * first process a message or stay connected for BROKER_TIMEOUT_MS. */
 static bool is_stable(const struct worker *worker)
 {
     return worker->is_connected &&
-           (!worker->is_recovering || worker_now_ms() - worker->connected_ms >= BROKER_PATIENCE_MS);
+           (!worker->is_recovering || worker_now_ms() - worker->connected_ms >= BROKER_TIMEOUT_MS);
 }
 
 static bool is_working(const struct worker *worker)
 {
-    return worker->progress_ms != 0 && worker_now_ms() - worker->progress_ms < BROKER_PATIENCE_MS;
+    return worker->progress_ms != 0 && worker_now_ms() - worker->progress_ms < BROKER_TIMEOUT_MS;
 }
 
 void worker_progress(struct worker *worker)
@@ -120,10 +120,10 @@ bool worker_confirm(struct worker *worker, struct broker *broker, struct broker 
                     struct error *error)
 {
     enum broker_outcome outcome;
-    int left_ms = BROKER_PATIENCE_MS; /* counts down only during shutdown */
+    int left_ms = BROKER_TIMEOUT_MS; /* counts down only during shutdown */
     do {
-        outcome = broker_confirm(broker, BROKER_LOOK_MS, error);
-        left_ms -= worker_is_ending(worker) ? BROKER_LOOK_MS : 0;
+        outcome = broker_confirm(broker, BROKER_POLL_MS, error);
+        left_ms -= worker_is_ending(worker) ? BROKER_POLL_MS : 0;
     } while (outcome == BROKER_NOTHING && left_ms > 0 &&
              (other == NULL || broker_stay(other, error)));
     return outcome == BROKER_DONE;

@@ -49,7 +49,7 @@ bool worker_is_ending(struct worker *worker);
 void worker_pause(struct worker *worker, uint64_t ms);
 /* Waits until `broker` has confirmed all published messages. Keeps the connection `other` alive
  * meanwhile, unless it is NULL. Returns false if a connection is lost, or if the gateway is
- * stopping and the wait exceeds BROKER_PATIENCE_MS. */
+ * stopping and the wait exceeds BROKER_TIMEOUT_MS. */
 bool worker_confirm(struct worker *worker, struct broker *broker, struct broker *other,
                     struct error *error);
 

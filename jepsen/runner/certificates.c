@@ -40,8 +40,8 @@ bool certificates_make(struct certificates *certificates, const char *directory,
     for (uint32_t i = 0; i < host_count; i++) {
         hosts[i] = network_address(network, i + 1);
     }
-    const struct tls_wish ca = {.holder = TLS_AUTHORITY, .name = "chaos", .days = DAYS};
-    const struct tls_wish node = {
+    const struct tls_certificate_spec ca = {.holder = TLS_AUTHORITY, .name = "chaos", .days = DAYS};
+    const struct tls_certificate_spec node = {
         .holder = TLS_NODE, .name = "node", .hosts = hosts, .host_count = host_count, .days = DAYS};
     bool made =
         tls_issue(&ca, NULL, &authority, error) && tls_issue(&node, &authority, &pair, error) &&

@@ -74,7 +74,7 @@ struct hash128 ledger_hash_change(struct ledger *ledger, const struct change *ch
 
 /* Appends the summary to the buffered changes. Rows that were buffered before the ledger was opened
  * must be read again, because the clock record does not store their hashes. There are fewer than
- * LEAST_CHANGES_PER_RECORD of them. */
+ * MIN_CHANGES_PER_RECORD of them. */
 static void write_summary(struct ledger *ledger)
 {
     struct hash128 sum = ledger->state.changes_hash;
@@ -129,7 +129,7 @@ void ledger_end_changes(struct ledger *ledger)
 {
     /* The count can reach the threshold only if this entry added changes. The last change therefore
      * belongs to this entry, as store_changes assumes. */
-    if (ledger->state.changes_count >= LEAST_CHANGES_PER_RECORD) {
+    if (ledger->state.changes_count >= MIN_CHANGES_PER_RECORD) {
         store_changes(ledger);
     }
 }

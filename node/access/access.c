@@ -127,7 +127,7 @@ void access_upkeep(struct access *access, uint64_t now_ms)
 {
     if (access_is_on(access)) {
         callers_look(access->callers, now_ms);
-        audit_log_look(&access->audit);
+        audit_log_tick(&access->audit);
     }
 }
 
@@ -476,12 +476,12 @@ static void note_act(struct access *access, const struct rpc_call *call, const c
                      const char *outcome)
 {
     const struct caller *caller = rpc_call_caller(call);
-    audit_log_act(&access->audit, &(struct audit_event){.who = caller->name,
-                                                        .from = rpc_call_origin(call),
-                                                        .behalf = behalf_of(call),
-                                                        .via = via_of(call),
-                                                        .what = what,
-                                                        .outcome = outcome});
+    audit_log_admin_action(&access->audit, &(struct audit_event){.who = caller->name,
+                                                                 .from = rpc_call_origin(call),
+                                                                 .behalf = behalf_of(call),
+                                                                 .via = via_of(call),
+                                                                 .what = what,
+                                                                 .outcome = outcome});
 }
 
 void access_note_batch(struct access *access, const struct rpc_call *call)

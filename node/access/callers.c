@@ -11,8 +11,8 @@
 #include <stdlib.h>
 
 #include "base/hash.h"
-#include "daemon/kept_file.h"
 #include "daemon/log.h"
+#include "daemon/watched_file.h"
 #include "jwk_set.h"
 #include "tls/secret.h"
 #include "tls/token.h"
@@ -33,8 +33,8 @@ struct known {
 
 struct callers {
     struct callers_config config;
-    struct kept_file admin_file;
-    struct kept_file keys_file;
+    struct watched_file admin_file;
+    struct watched_file keys_file;
     struct buffer admin_token;
     struct jwk_set *keys;
     uint64_t renewals; /* number of times that a file was reloaded */
@@ -91,27 +91,28 @@ static bool take_keys(struct callers *callers, struct buffer *text, struct error
 
 typedef bool (*take_function)(struct callers *callers, struct buffer *text, struct error *error);
 
-static bool open_file(struct callers *callers, struct kept_file *file, const char *path,
+static bool open_file(struct callers *callers, struct watched_file *file, const char *path,
                       take_function take, struct error *error)
 {
     struct buffer text = {0};
     file->path = path;
-    bool good = path == NULL || (kept_file_read(file, LIMIT_JWK_SET_BYTES, &text, error) &&
+    bool good = path == NULL || (watched_file_read(file, LIMIT_JWK_SET_BYTES, &text, error) &&
                                  take(callers, &text, error));
     secret_free(&text);
     return good;
 }
 
-static void look_at(struct callers *callers, struct kept_file *file, take_function take,
+static void look_at(struct callers *callers, struct watched_file *file, take_function take,
                     uint64_t now_ms)
 {
     struct buffer text = {0};
     struct error why;
-    enum kept_news news = kept_file_look(file, now_ms, LIMIT_JWK_SET_BYTES, &text, &why);
-    if (news == KEPT_CHANGED && take(callers, &text, &why)) {
+    enum watched_file_status news =
+        watched_file_poll(file, now_ms, LIMIT_JWK_SET_BYTES, &text, &why);
+    if (news == WATCHED_FILE_CHANGED && take(callers, &text, &why)) {
         callers->renewals++;
         log_info("access", LOG_TEXT("message", "reloaded the file"), LOG_TEXT("file", file->path));
-    } else if (news != KEPT_AS_IT_WAS) {
+    } else if (news != WATCHED_FILE_UNCHANGED) {
         error_wrap(&why, "the changed file is invalid; keeping the previous version");
         log_warning("access", LOG_TEXT("message", why.text));
     }

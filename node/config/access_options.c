@@ -8,30 +8,34 @@
 #include "option_table.h"
 #include "options.h"
 
-bool options_take_switch(const struct told *told, int option, bool *is_on, struct error *error)
+bool options_take_switch(const struct raw_options *raw_options, int option, bool *is_on,
+                         struct error *error)
 {
-    const char *value = told->value[option];
+    const char *value = raw_options->value[option];
     *is_on = value != NULL && strcasecmp(value, "on") == 0;
     return value == NULL || *is_on || strcasecmp(value, "off") == 0 ||
-           error_set(error, "%s: '%s' must be on or off", told->where[option], value);
+           error_set(error, "%s: '%s' must be on or off", raw_options->where[option], value);
 }
 
-bool options_take_access(struct node_options *options, const struct told *told, struct error *error)
+bool options_take_access(struct node_options *options, const struct raw_options *raw_options,
+                         struct error *error)
 {
-    if (!options_take_switch(told, OPTION_ACCESS, &options->access, error) ||
-        !options_take_switch(told, OPTION_JWT_ANY_AUDIENCE, &options->jwt_any_audience, error)) {
+    if (!options_take_switch(raw_options, OPTION_ACCESS, &options->access, error) ||
+        !options_take_switch(raw_options, OPTION_JWT_ANY_AUDIENCE, &options->jwt_any_audience,
+                             error)) {
         return false;
     }
-    options->admin_token = told_copy(told, OPTION_ADMIN_TOKEN);
-    options->jwt_keys = told_copy(told, OPTION_JWT_KEYS);
-    options->jwt_issuer = told_copy(told, OPTION_JWT_ISSUER);
-    options->jwt_audience = told_copy(told, OPTION_JWT_AUDIENCE);
-    options->jwt_user_claim = told_copy(told, OPTION_JWT_USER_CLAIM);
-    options->jwt_role_claims = told_copy(told, OPTION_JWT_ROLE_CLAIMS);
-    options->audit_log = told_copy(told, OPTION_AUDIT_LOG);
+    options->admin_token = raw_options_copy(raw_options, OPTION_ADMIN_TOKEN);
+    options->jwt_keys = raw_options_copy(raw_options, OPTION_JWT_KEYS);
+    options->jwt_issuer = raw_options_copy(raw_options, OPTION_JWT_ISSUER);
+    options->jwt_audience = raw_options_copy(raw_options, OPTION_JWT_AUDIENCE);
+    options->jwt_user_claim = raw_options_copy(raw_options, OPTION_JWT_USER_CLAIM);
+    options->jwt_role_claims = raw_options_copy(raw_options, OPTION_JWT_ROLE_CLAIMS);
+    options->audit_log = raw_options_copy(raw_options, OPTION_AUDIT_LOG);
     return !options->jwt_any_audience || options->jwt_audience == NULL ||
            error_set(error, "%s conflicts with %s: remove one of them",
-                     told->where[OPTION_JWT_ANY_AUDIENCE], told->where[OPTION_JWT_AUDIENCE]);
+                     raw_options->where[OPTION_JWT_ANY_AUDIENCE],
+                     raw_options->where[OPTION_JWT_AUDIENCE]);
 }
 
 void options_free_access(struct node_options *options)

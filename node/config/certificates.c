@@ -10,8 +10,8 @@
 
 static void doubt_client_host(const struct certificates *certificates)
 {
-    certificate_doubt_host(certificates->server, certificates->client_host, "clients and nodes",
-                           "--advertise-client");
+    certificate_warn_wrong_host(certificates->server, certificates->client_host,
+                                "clients and nodes", "--advertise-client");
 }
 
 static void doubt_peer_host(const struct certificates *certificates)
@@ -20,7 +20,8 @@ static void doubt_peer_host(const struct certificates *certificates)
     bool is_checked =
         !certificates->has_server_cert && strcmp(host, certificates->client_host) == 0;
     if (host[0] != '\0' && !is_checked) {
-        certificate_doubt_host(certificates->peers.accept, host, "other nodes", "--advertise-peer");
+        certificate_warn_wrong_host(certificates->peers.accept, host, "other nodes",
+                                    "--advertise-peer");
     }
 }
 
@@ -62,7 +63,8 @@ static bool open_client_port(struct certificates *certificates, const struct nod
         .key = certificates->has_server_cert ? options->server_key : options->node_key,
         .authorities = asks ? options->tls_ca : NULL,
         .other_authorities = asks ? options->client_ca : NULL,
-        .takes_unnamed = !options->needs_client_certs, /* clients may use a token instead */
+        .is_client_cert_optional =
+            !options->needs_client_certs, /* clients may use a token instead */
     };
     return open_context(&certificates->server, &config, error);
 }
@@ -102,9 +104,9 @@ bool certificates_open(struct certificates *certificates, const struct node_opti
         return error_wrap(error, "TLS");
     }
     certificates->has_client_ca = options->client_ca != NULL;
-    certificate_doubt_key(options->node_key);
+    certificate_warn_key_readable(options->node_key);
     if (certificates->has_server_cert) {
-        certificate_doubt_key(options->server_key);
+        certificate_warn_key_readable(options->server_key);
     }
     struct address address;
     if (!address_parse(options->advertise_client, ADDRESS_TO_LISTEN, &address, error)) {
@@ -133,12 +135,12 @@ void certificates_look(struct certificates *certificates, uint64_t now_ms)
         return;
     }
     bool is_renewed =
-        certificate_look(certificates->peers.accept, now_ms, &certificates->warned_day);
+        certificate_poll(certificates->peers.accept, now_ms, &certificates->warned_day);
     if (certificates->has_server_cert || certificates->has_client_ca) {
         is_renewed |=
-            certificate_look(certificates->server, now_ms, &certificates->server_warned_day);
-    } else { /* the same files, for which certificate_look has already logged any change */
-        (void)tls_context_look(certificates->server, now_ms, &ignored);
+            certificate_poll(certificates->server, now_ms, &certificates->server_warned_day);
+    } else { /* the same files, for which certificate_poll has already logged any change */
+        (void)tls_context_poll(certificates->server, now_ms, &ignored);
     }
     if (is_renewed) {
         doubt_client_host(certificates);
@@ -156,7 +158,7 @@ void certificates_tell(const struct certificates *certificates, struct metrics_t
          TLS_FILE_CERTIFICATE},
         {"client-ca", certificates->server, TLS_FILE_OTHER_AUTHORITIES},
     };
-    certificate_tell(files, sizeof files / sizeof files[0], text);
+    certificate_write_metrics(files, sizeof files / sizeof files[0], text);
 }
 
 void certificates_close(struct certificates *certificates)

@@ -91,6 +91,6 @@ enum identity_outcome identity_find(struct node_options *options, struct error *
     char id[24];
     options->id = owner.node_id;
     snprintf(id, sizeof id, "%" PRIu64, owner.node_id);
-    told_set(&options->told, OPTION_ID, id, "the data directory");
+    raw_options_set_default(&options->raw_options, OPTION_ID, id, "the data directory");
     return IDENTITY_FOUND;
 }

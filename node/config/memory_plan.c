@@ -9,7 +9,7 @@
  * reserved for the indexes of the state's files and for memory that the allocator cannot
  * release. */
 #define FIXED_RESERVE_BYTES  (UINT64_C(64) << 20)
-#define MIN_PEER_QUEUE_BYTES (LIMIT_APPEND_TURN_BYTES + LIMIT_PEER_FRAME_BYTES)
+#define MIN_PEER_QUEUE_BYTES (LIMIT_APPEND_ITERATION_BYTES + LIMIT_PEER_FRAME_BYTES)
 
 _Static_assert(DISK_RESERVE_BYTES >=
                    LOG_SEGMENT_BYTES + STATE_WRITE_BUFFERS * MAX_WRITE_BUFFER_BYTES,

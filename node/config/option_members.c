@@ -30,7 +30,7 @@ static bool parse_member(char *item, const char *where, struct replica_member *m
     char place[320];
     snprintf(place, sizeof place, "%s: node %llu", where, id);
     struct address address;
-    return address_parse(member->address, ADDRESS_TO_TELL, &address, error) ||
+    return address_parse(member->address, ADDRESS_TO_ADVERTISE, &address, error) ||
            error_wrap(error, "%s", place);
 }
 
@@ -63,7 +63,7 @@ bool option_join_take(struct node_options *options, const char *where, struct er
     for (char *item = strsep(&rest, ","); item != NULL; item = strsep(&rest, ",")) {
         struct address address;
         item = option_trim(item);
-        if (!address_parse(item, ADDRESS_TO_TELL, &address, error)) {
+        if (!address_parse(item, ADDRESS_TO_ADVERTISE, &address, error)) {
             return error_wrap(error, "%s", where);
         }
         if (options->join_count == LIMIT_NODES) {

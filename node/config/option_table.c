@@ -24,30 +24,30 @@ const struct option_row option_table[OPTION_COUNT] = {
                      .help = "data directory for the Raft log and the state"},
     [OPTION_CLIENT_ADDRESS] = {.name = "client-address",
                                .value = "HOST:PORT",
-                               .default_words = DEFAULT_CLIENT_ADDRESS,
+                               .default_text = DEFAULT_CLIENT_ADDRESS,
                                .help = "listen address for clients"},
     [OPTION_PEER_ADDRESS] = {.name = "peer-address",
                              .value = "HOST:PORT",
-                             .default_words = "--advertise-peer, or the address in the member list",
+                             .default_text = "--advertise-peer, or the address in the member list",
                              .help = "listen address for other nodes"},
     [OPTION_ADVERTISE_CLIENT] = {.name = "advertise-client",
                                  .value = "HOST:PORT",
-                                 .default_words = "--client-address",
+                                 .default_text = "--client-address",
                                  .help = "client address advertised to clients and other nodes"},
     [OPTION_ADVERTISE_PEER] = {.name = "advertise-peer",
                                .value = "HOST:PORT",
-                               .default_words =
+                               .default_text =
                                    "the address in --initial-cluster, or --peer-address",
                                .help = "peer address advertised to other nodes"},
     [OPTION_HOST_NAMES] =
         {.name = "host-names",
          .value = "NAME,...",
-         .default_words = "the hosts of the client addresses",
+         .default_text = "the hosts of the client addresses",
          .help = "host names accepted in HTTP requests, in addition to localhost and IP addresses",
          .reloads = true},
     [OPTION_TLS] = {.name = "tls",
                     .value = "MODE",
-                    .default_words = "off",
+                    .default_text = "off",
                     .help = "TLS mode: off; accept (TLS is optional); dial (also use TLS to "
                             "connect to peers); require (reject plaintext connections)"},
     [OPTION_NODE_CERT] = {.name = "node-cert",
@@ -71,7 +71,7 @@ const struct option_row option_table[OPTION_COUNT] = {
     [OPTION_SERVER_CERT] = {.name = "server-cert",
                             .value = "FILE",
                             .kind = OPTION_PATH,
-                            .default_words = "--node-cert",
+                            .default_text = "--node-cert",
                             .help =
                                 "certificate for the client port; needs only the serverAuth usage"},
     [OPTION_SERVER_KEY] = {.name = "server-key",
@@ -86,17 +86,17 @@ const struct option_row option_table[OPTION_COUNT] = {
     [OPTION_CLIENT_CA] = {.name = "client-ca",
                           .value = "FILE",
                           .kind = OPTION_PATH,
-                          .default_words = "--tls-ca",
+                          .default_text = "--tls-ca",
                           .help = "CA for client certificates; not trusted for node certificates"},
     [OPTION_CLIENT_CERTS] =
         {.name = "client-certs",
          .value = "none|require",
-         .default_words = "none",
+         .default_text = "none",
          .help = "require: TLS clients must present a certificate issued by --client-ca"},
     [OPTION_ACCESS] =
         {.name = "access",
          .value = "off|on",
-         .default_words = "off",
+         .default_text = "off",
          .help =
              "on: authenticate callers and enforce their roles; manage users with `holdfast user`"},
     [OPTION_ADMIN_TOKEN] = {.name = "admin-token",
@@ -118,37 +118,37 @@ const struct option_row option_table[OPTION_COUNT] = {
                                  "tokens that name an audience are refused"},
     [OPTION_JWT_ANY_AUDIENCE] = {.name = "jwt-any-audience",
                                  .value = "off|on",
-                                 .default_words = "off",
+                                 .default_text = "off",
                                  .help = "on: accept tokens for any audience, including those "
                                          "issued for other applications"},
     [OPTION_JWT_USER_CLAIM] = {.name = "jwt-user-claim",
                                .value = "CLAIM",
-                               .default_words = JWT_DEFAULT_USER_CLAIM,
+                               .default_text = JWT_DEFAULT_USER_CLAIM,
                                .help = "JWT claim that contains the user name"},
     [OPTION_JWT_ROLE_CLAIMS] =
         {.name = "jwt-role-claims",
          .value = "CLAIM,...",
-         .default_words = JWT_DEFAULT_ROLE_CLAIMS,
+         .default_text = JWT_DEFAULT_ROLE_CLAIMS,
          .help =
              "JWT claims that list roles; each role adds the grants of the user with that name"},
     [OPTION_AUDIT_LOG] = {.name = "audit-log",
                           .value = "FILE",
                           .kind = OPTION_PATH,
-                          .default_words = "the log",
+                          .default_text = "the log",
                           .help =
                               "with --access on: file that records denied calls and admin actions"},
     [OPTION_CALL_RATE] = {.name = "call-rate",
                           .value = "N",
                           .kind = OPTION_NUMBER,
                           .high = LIMIT_CALL_RATE,
-                          .default_words = "unlimited",
+                          .default_text = "unlimited",
                           .help = "maximum ledger calls per second from one client address, unless "
                                   "the user has its own limits"},
     [OPTION_CALLS_AT_ONCE] = {.name = "calls-at-once",
                               .value = "N",
                               .kind = OPTION_NUMBER,
                               .high = LIMIT_CALL_RATE,
-                              .default_words = "unlimited",
+                              .default_text = "unlimited",
                               .help = "maximum concurrent ledger calls from one client address, "
                                       "unless the user has its own limits"},
     [OPTION_JOIN] = {.name = "join",
@@ -166,7 +166,7 @@ const struct option_row option_table[OPTION_COUNT] = {
              "for a new data directory: id of the cluster to join after `holdfast cluster add`"},
     [OPTION_REMOTE] = {.name = "remote",
                        .value = "off|on",
-                       .default_words = "off",
+                       .default_text = "off",
                        .help = "on: this standby is at another site; it serves no backups, and "
                                "records up to which time it has every write"},
     [OPTION_ACCEPT_LOG_LOSS] =
@@ -174,7 +174,7 @@ const struct option_row option_table[OPTION_COUNT] = {
          .value = "TERM",
          .kind = OPTION_NUMBER,
          .high = LIMIT_QUANTITY,
-         .default_words = "none",
+         .default_text = "none",
          .help = "disaster recovery: vote although acknowledged log entries are lost; "
                  "`holdfast cluster status` shows TERM"},
     [OPTION_FORCE_NEW_CLUSTER] =
@@ -189,7 +189,7 @@ const struct option_row option_table[OPTION_COUNT] = {
          .help = "confirm --force-new-cluster; HEX is the id of the old cluster"},
     [OPTION_ACCEPT_DAMAGE] = {.name = "accept-damage",
                               .value = "off|on",
-                              .default_words = "off",
+                              .default_text = "off",
                               .help = "on: let --force-new-cluster use a state or a log that fails "
                                       "verification, as a last resort"},
     [OPTION_RESTORE] =
@@ -201,39 +201,39 @@ const struct option_row option_table[OPTION_COUNT] = {
              "the first node of a new cluster, then exit"},
     [OPTION_UNTIL] = {.name = "until",
                       .value = "TIME|INDEX",
-                      .default_words = "the end of the archive",
+                      .default_text = "the end of the archive",
                       .help = "restore an archive up to and including this log index or time, such "
                               "as 2026-11-20T07:35:00Z; a time without a zone is local"},
     [OPTION_TIMELINE] = {.name = "timeline",
                          .value = "HEX",
-                         .default_words = "the latest that contains --until",
+                         .default_text = "the latest that contains --until",
                          .help = "the archive's timeline to restore; see `holdfast archive list`"},
     [OPTION_DROP_TOKENS] = {.name = "drop-tokens",
                             .value = "off|on",
-                            .default_words = "off",
+                            .default_text = "off",
                             .help = "on: revoke the tokens of all users in the restored ledger"},
     [OPTION_REHEARSAL] = {.name = "rehearsal",
                           .value = "off|on",
-                          .default_words = "off",
+                          .default_text = "off",
                           .help =
                               "on: restore a copy that succeeds no cluster, so that neither the "
                               "archive nor clients take it for the one in service"},
     [OPTION_READ_ONLY] = {.name = "read-only",
                           .value = "off|on",
-                          .default_words = "off",
+                          .default_text = "off",
                           .help = "on: restore a rehearsal that stays read-only, and in which "
                                   "nothing expires or is purged"},
     [OPTION_ABOVE_INDEX] = {.name = "above-index",
                             .value = "INDEX",
                             .kind = OPTION_NUMBER,
                             .high = LIMIT_QUANTITY,
-                            .default_words = "the highest index in the source",
+                            .default_text = "the highest index in the source",
                             .help =
                                 "for --restore and --force-new-cluster: the highest log index "
                                 "that any earlier cluster reached; new indexes begin far above it"},
     [OPTION_FENCE_PREDECESSOR] = {.name = "fence-predecessor",
                                   .value = "off|on",
-                                  .default_words = "off",
+                                  .default_text = "off",
                                   .help = "for --restore and --force-new-cluster; on: the new "
                                           "cluster replaces the old one, whose nodes stop serving "
                                           "when they find it at a member's address"},
@@ -254,7 +254,7 @@ const struct option_row option_table[OPTION_COUNT] = {
                           .kind = OPTION_MS,
                           .low = 10,
                           .high = 10000,
-                          .default_words = "a quarter of the election timeout",
+                          .default_text = "a quarter of the election timeout",
                           .help = "interval between the leader's heartbeats"},
     [OPTION_MEMORY] =
         {.name = "memory",
@@ -262,7 +262,7 @@ const struct option_row option_table[OPTION_COUNT] = {
          .kind = OPTION_BYTES,
          .low = MIN_MEMORY_BYTES,
          .high = MAX_MEMORY_BYTES,
-         .default_words =
+         .default_text =
              "a quarter of the machine's memory or half of the cgroup's limit, whichever is less",
          .help = "memory budget of the node, which sizes all caches and buffers"},
     [OPTION_DISK_RESERVE] =
@@ -318,7 +318,7 @@ const struct option_row option_table[OPTION_COUNT] = {
          .value = "BYTES",
          .kind = OPTION_BYTES,
          .or_zero = true,
-         .low = LEAST_SNAPSHOT_RATE_BYTES,
+         .low = MIN_SNAPSHOT_RATE_BYTES,
          .high = MOST_LOG_BYTES,
          .initial = SNAPSHOT_RATE_BYTES,
          .help = "maximum bytes per second for sending snapshots; 0 means unlimited",
@@ -330,7 +330,7 @@ const struct option_row option_table[OPTION_COUNT] = {
                                .low = 100,
                                .high = UINT64_C(1) << 40,
                                .initial = UINT64_C(24) * 3600 * 1000,
-                               .default_words = "24h",
+                               .default_text = "24h",
                                .help = "interval between checksum scans of all data files; a plain "
                                        "number means milliseconds; 0 disables the scrubber",
                                .reloads = true},
@@ -345,7 +345,7 @@ const struct option_row option_table[OPTION_COUNT] = {
     [OPTION_CONFIG] = CONFIG_OPTION_ROW,
 };
 
-_Static_assert(OPTION_COUNT <= OPTIONS_MOST, "struct told has room for every option");
+_Static_assert(OPTION_COUNT <= MAX_OPTION_ROWS, "struct told has room for every option");
 
 const struct option_list node_option_list = {
     .program = "holdfastd",

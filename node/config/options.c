@@ -1,7 +1,7 @@
 /*
  * options.c - converts raw option values into struct node_options.
  *
- * told_read collects the raw values. This file parses each one according to its row in
+ * raw_options_read collects the raw values. This file parses each one according to its row in
  * option_table.c, fills in the defaults, and checks for conflicting or missing options.
  */
 #include "options.h"
@@ -26,20 +26,21 @@
 /* ---- numbers and ids ---- */
 
 /* Parses a numeric option, or uses the row's default if the option is not set. */
-static bool take_number(const struct told *told, enum option_name option, uint64_t *number,
-                        struct error *error)
+static bool take_number(const struct raw_options *raw_options, enum option_name option,
+                        uint64_t *number, struct error *error)
 {
     const struct option_row *row = &option_table[option];
     struct error why;
     *number = row->initial;
-    return told->value[option] == NULL || option_number(row, told->value[option], number, &why) ||
-           error_set(error, "%s: %s", told->where[option], why.text);
+    return raw_options->value[option] == NULL ||
+           option_number(row, raw_options->value[option], number, &why) ||
+           error_set(error, "%s: %s", raw_options->where[option], why.text);
 }
 
-static bool take_cluster_id(const struct told *told, enum option_name option, uint64_t *cluster_id,
-                            struct error *error)
+static bool take_cluster_id(const struct raw_options *raw_options, enum option_name option,
+                            uint64_t *cluster_id, struct error *error)
 {
-    const char *text = told->value[option];
+    const char *text = raw_options->value[option];
     if (text == NULL) {
         return true;
     }
@@ -48,21 +49,22 @@ static bool take_cluster_id(const struct told *told, enum option_name option, ui
         return error_set(error,
                          "%s: '%s' is not a cluster id: expected 16 hexadecimal digits, as shown "
                          "by `holdfast cluster status -o json`",
-                         told->where[option], text);
+                         raw_options->where[option], text);
     }
     return true;
 }
 
-static bool take_timing(struct node_options *options, struct told *told, struct error *error)
+static bool take_timing(struct node_options *options, struct raw_options *raw_options,
+                        struct error *error)
 {
     uint64_t election;
     uint64_t heartbeat;
-    if (!take_number(told, OPTION_ELECTION_TIMEOUT, &election, error) ||
-        !take_number(told, OPTION_HEARTBEAT, &heartbeat, error)) {
+    if (!take_number(raw_options, OPTION_ELECTION_TIMEOUT, &election, error) ||
+        !take_number(raw_options, OPTION_HEARTBEAT, &heartbeat, error)) {
         return false;
     }
     options->election_timeout_ms = (uint32_t)election;
-    options->heartbeat_ms = told->value[OPTION_HEARTBEAT] != NULL
+    options->heartbeat_ms = raw_options->value[OPTION_HEARTBEAT] != NULL
                                 ? (uint32_t)heartbeat
                                 : (uint32_t)election / HEARTBEATS_PER_ELECTION_TIMEOUT;
     if (options->heartbeat_ms * HEARTBEATS_PER_ELECTION_TIMEOUT > options->election_timeout_ms) {
@@ -73,19 +75,21 @@ static bool take_timing(struct node_options *options, struct told *told, struct 
     }
     char text[16];
     snprintf(text, sizeof text, "%u", options->heartbeat_ms);
-    told_set(told, OPTION_HEARTBEAT, text, option_table[OPTION_HEARTBEAT].default_words);
+    raw_options_set_default(raw_options, OPTION_HEARTBEAT, text,
+                            option_table[OPTION_HEARTBEAT].default_text);
     return true;
 }
 
-static bool take_memory(struct node_options *options, struct told *told, struct error *error)
+static bool take_memory(struct node_options *options, struct raw_options *raw_options,
+                        struct error *error)
 {
-    if (told->value[OPTION_MEMORY] == NULL) {
+    if (raw_options->value[OPTION_MEMORY] == NULL) {
         char text[32];
         option_print_number(&option_table[OPTION_MEMORY], machine_default_memory(1), text,
                             sizeof text);
-        told_set(told, OPTION_MEMORY, text, "default");
+        raw_options_set_default(raw_options, OPTION_MEMORY, text, "default");
     }
-    if (!take_number(told, OPTION_MEMORY, &options->memory_bytes, error)) {
+    if (!take_number(raw_options, OPTION_MEMORY, &options->memory_bytes, error)) {
         return false;
     }
     options->memory = memory_plan_of(options->memory_bytes);
@@ -93,24 +97,25 @@ static bool take_memory(struct node_options *options, struct told *told, struct 
 }
 
 /* Reads the limits on calls from one client address. */
-static bool take_call_limits(struct node_options *options, const struct told *told,
+static bool take_call_limits(struct node_options *options, const struct raw_options *raw_options,
                              struct error *error)
 {
-    return take_number(told, OPTION_CALL_RATE, &options->call_rate, error) &&
-           take_number(told, OPTION_CALLS_AT_ONCE, &options->calls_at_once, error);
+    return take_number(raw_options, OPTION_CALL_RATE, &options->call_rate, error) &&
+           take_number(raw_options, OPTION_CALLS_AT_ONCE, &options->calls_at_once, error);
 }
 
 /* Reads the options for snapshots, log retention and the scrubber. */
-static bool take_snapshots(struct node_options *options, const struct told *told,
+static bool take_snapshots(struct node_options *options, const struct raw_options *raw_options,
                            struct error *error)
 {
-    if (!take_number(told, OPTION_SNAPSHOT_LOG_ENTRIES, &options->snapshot_log_entries, error) ||
-        !take_number(told, OPTION_SNAPSHOT_LOG_BYTES, &options->snapshot_log_bytes, error) ||
-        !take_number(told, OPTION_HELD_LOG_BYTES, &options->held_log_bytes, error) ||
-        !take_number(told, OPTION_LOG_SEGMENT_BYTES, &options->log_segment_bytes, error) ||
-        !take_number(told, OPTION_SCRUB_INTERVAL, &options->scrub_interval_ms, error) ||
-        !take_number(told, OPTION_SCRUB_RATE, &options->scrub_rate_bytes, error) ||
-        !take_number(told, OPTION_SNAPSHOT_RATE, &options->snapshot_rate_bytes, error)) {
+    if (!take_number(raw_options, OPTION_SNAPSHOT_LOG_ENTRIES, &options->snapshot_log_entries,
+                     error) ||
+        !take_number(raw_options, OPTION_SNAPSHOT_LOG_BYTES, &options->snapshot_log_bytes, error) ||
+        !take_number(raw_options, OPTION_HELD_LOG_BYTES, &options->held_log_bytes, error) ||
+        !take_number(raw_options, OPTION_LOG_SEGMENT_BYTES, &options->log_segment_bytes, error) ||
+        !take_number(raw_options, OPTION_SCRUB_INTERVAL, &options->scrub_interval_ms, error) ||
+        !take_number(raw_options, OPTION_SCRUB_RATE, &options->scrub_rate_bytes, error) ||
+        !take_number(raw_options, OPTION_SNAPSHOT_RATE, &options->snapshot_rate_bytes, error)) {
         return false;
     }
     if (options->held_log_bytes < options->snapshot_log_bytes) {
@@ -125,10 +130,10 @@ static bool take_snapshots(struct node_options *options, const struct told *told
 
 /* Sets *choice to the index of the option's value in the NULL-terminated list `words`, or to 0 if
  * the option is not set. */
-static bool take_choice(const struct told *told, enum option_name option, const char *const *words,
-                        int *choice, struct error *error)
+static bool take_choice(const struct raw_options *raw_options, enum option_name option,
+                        const char *const *words, int *choice, struct error *error)
 {
-    const char *text = told->value[option];
+    const char *text = raw_options->value[option];
     struct buffer all = {0};
     for (*choice = 0; text != NULL && words[*choice] != NULL; (*choice)++) {
         if (strcasecmp(text, words[*choice]) == 0) {
@@ -138,145 +143,153 @@ static bool take_choice(const struct told *told, enum option_name option, const 
         buffer_printf(&all, "%s%s", all.len > 0 ? ", " : "", words[*choice]);
     }
     if (text != NULL) {
-        error_set(error, "%s: '%s' is not one of %.*s", told->where[option], text, (int)all.len,
-                  (const char *)all.data);
+        error_set(error, "%s: '%s' is not one of %.*s", raw_options->where[option], text,
+                  (int)all.len, (const char *)all.data);
         buffer_free(&all);
     }
     return text == NULL;
 }
 
-static bool take_tls(struct node_options *options, struct told *told, struct error *error)
+static bool take_tls(struct node_options *options, struct raw_options *raw_options,
+                     struct error *error)
 {
     static const char *const steps[] = {"off", "accept", "dial", "require", NULL};
     static const char *const needs[] = {"none", "require", NULL};
     int step;
     int need;
-    if (!take_choice(told, OPTION_TLS, steps, &step, error) ||
-        !take_choice(told, OPTION_CLIENT_CERTS, needs, &need, error)) {
+    if (!take_choice(raw_options, OPTION_TLS, steps, &step, error) ||
+        !take_choice(raw_options, OPTION_CLIENT_CERTS, needs, &need, error)) {
         return false;
     }
     options->tls = (enum tls_step)step;
     options->needs_client_certs = need == 1;
-    told_set(told, OPTION_TLS, steps[step], "default");
-    told_set(told, OPTION_CLIENT_CERTS, needs[need], "default");
+    raw_options_set_default(raw_options, OPTION_TLS, steps[step], "default");
+    raw_options_set_default(raw_options, OPTION_CLIENT_CERTS, needs[need], "default");
     if (options->tls == TLS_STEP_OFF) {
         return !options->needs_client_certs ||
                error_set(error, "%s requires --tls accept, dial or require",
-                         told->where[OPTION_CLIENT_CERTS]);
+                         raw_options->where[OPTION_CLIENT_CERTS]);
     }
-    options->node_cert = told_copy(told, OPTION_NODE_CERT);
-    options->node_key = told_copy(told, OPTION_NODE_KEY);
-    options->tls_ca = told_copy(told, OPTION_TLS_CA);
-    options->client_ca = told_copy(told, OPTION_CLIENT_CA);
-    options->server_cert = told_copy(told, OPTION_SERVER_CERT);
-    options->server_key = told_copy(told, OPTION_SERVER_KEY);
-    options->server_ca = told_copy(told, OPTION_SERVER_CA);
+    options->node_cert = raw_options_copy(raw_options, OPTION_NODE_CERT);
+    options->node_key = raw_options_copy(raw_options, OPTION_NODE_KEY);
+    options->tls_ca = raw_options_copy(raw_options, OPTION_TLS_CA);
+    options->client_ca = raw_options_copy(raw_options, OPTION_CLIENT_CA);
+    options->server_cert = raw_options_copy(raw_options, OPTION_SERVER_CERT);
+    options->server_key = raw_options_copy(raw_options, OPTION_SERVER_KEY);
+    options->server_ca = raw_options_copy(raw_options, OPTION_SERVER_CA);
     if ((options->server_cert == NULL) != (options->server_key == NULL)) {
         return error_set(error, "only one of --server-cert and --server-key is set: set both");
     }
-    options->node_hosts = told_copy(told, OPTION_NODE_HOSTS);
+    options->node_hosts = raw_options_copy(raw_options, OPTION_NODE_HOSTS);
     if (options->node_hosts != NULL && !tls_hosts_check(options->node_hosts, error)) {
-        return error_wrap(error, "%s", told->where[OPTION_NODE_HOSTS]);
+        return error_wrap(error, "%s", raw_options->where[OPTION_NODE_HOSTS]);
     }
     if (options->node_cert == NULL || options->node_key == NULL) {
         return error_set(
             error,
             "%s %s requires --node-cert and --node-key. Create them with: holdfast cert node HOST",
-            told->where[OPTION_TLS], steps[step]);
+            raw_options->where[OPTION_TLS], steps[step]);
     }
     return options->tls_ca != NULL ||
            error_set(error, "%s %s requires --tls-ca, the CA that issues the node certificates",
-                     told->where[OPTION_TLS], steps[step]);
+                     raw_options->where[OPTION_TLS], steps[step]);
 }
 
 /* ---- directories ---- */
 
-static char *take_path(struct node_options *options, const struct told *told,
+static char *take_path(struct node_options *options, const struct raw_options *raw_options,
                        enum option_name option, struct error *error)
 {
     struct error doubt;
     struct error why;
-    char *path =
-        data_path_find(told->value[option], told->released[option], options->id, &doubt, &why);
+    char *path = data_path_find(raw_options->value[option], raw_options->released[option],
+                                options->id, &doubt, &why);
     if (path == NULL) {
-        error_set(error, "%s: %s", told->where[option], why.text);
+        error_set(error, "%s: %s", raw_options->where[option], why.text);
     } else if (doubt.text[0] != '\0') {
-        option_doubts_add(&options->doubts, "%s: %s", told->where[option], doubt.text);
+        option_warnings_add(&options->doubts, "%s: %s", raw_options->where[option], doubt.text);
     }
     return path;
 }
 
-static bool take_data(struct node_options *options, struct told *told, struct error *error)
+static bool take_data(struct node_options *options, struct raw_options *raw_options,
+                      struct error *error)
 {
-    const char *value = told->value[OPTION_DATA];
+    const char *value = raw_options->value[OPTION_DATA];
     if (value == NULL) {
         return error_set(error, "--data is required (%s): see --help",
                          option_table[OPTION_DATA].help);
     }
     if (value[0] == '\0') {
-        return error_set(error, "%s: the path is empty", told->where[OPTION_DATA]);
+        return error_set(error, "%s: the path is empty", raw_options->where[OPTION_DATA]);
     }
-    options->data = take_path(options, told, OPTION_DATA, error);
+    options->data = take_path(options, raw_options, OPTION_DATA, error);
     if (options->data != NULL) { /* the resolved path may differ from the raw value */
-        free(told->value[OPTION_DATA]);
-        told->value[OPTION_DATA] = memory_strdup(options->data);
+        free(raw_options->value[OPTION_DATA]);
+        raw_options->value[OPTION_DATA] = memory_strdup(options->data);
     }
     return options->data != NULL;
 }
 
 /* Reads --restore, which requires an id and a peer address for the restored node. */
-static bool take_restore(struct node_options *options, const struct told *told, struct error *error)
+static bool take_restore(struct node_options *options, const struct raw_options *raw_options,
+                         struct error *error)
 {
-    if (told->value[OPTION_RESTORE] == NULL) {
+    if (raw_options->value[OPTION_RESTORE] == NULL) {
         return true;
     }
-    options->restore = memory_strdup(told->value[OPTION_RESTORE]);
-    if (options->force_new_cluster != NULL || told->value[OPTION_INITIAL_CLUSTER] != NULL ||
+    options->restore = memory_strdup(raw_options->value[OPTION_RESTORE]);
+    if (options->force_new_cluster != NULL || raw_options->value[OPTION_INITIAL_CLUSTER] != NULL ||
         options->cluster_id != 0) {
         return error_set(error,
                          "%s creates a new cluster with a new id: remove --initial-cluster, "
                          "--cluster-id and --force-new-cluster",
-                         told->where[OPTION_RESTORE]);
+                         raw_options->where[OPTION_RESTORE]);
     }
-    return (options->id != 0 && (told->value[OPTION_PEER_ADDRESS] != NULL ||
-                                 told->value[OPTION_ADVERTISE_PEER] != NULL)) ||
+    return (options->id != 0 && (raw_options->value[OPTION_PEER_ADDRESS] != NULL ||
+                                 raw_options->value[OPTION_ADVERTISE_PEER] != NULL)) ||
            error_set(error, "%s requires --id and --peer-address for the new node",
-                     told->where[OPTION_RESTORE]);
+                     raw_options->where[OPTION_RESTORE]);
 }
 
-static bool take_recovery(struct node_options *options, const struct told *told,
+static bool take_recovery(struct node_options *options, const struct raw_options *raw_options,
                           struct error *error)
 {
-    if (!take_cluster_id(told, OPTION_CONFIRM_DATA_LOSS, &options->confirmed_cluster_id, error) ||
-        !options_take_switch(told, OPTION_ACCEPT_DAMAGE, &options->accept_damage, error)) {
+    if (!take_cluster_id(raw_options, OPTION_CONFIRM_DATA_LOSS, &options->confirmed_cluster_id,
+                         error) ||
+        !options_take_switch(raw_options, OPTION_ACCEPT_DAMAGE, &options->accept_damage, error)) {
         return false;
     }
-    if (told->value[OPTION_FORCE_NEW_CLUSTER] != NULL) {
-        options->force_new_cluster = take_path(options, told, OPTION_FORCE_NEW_CLUSTER, error);
+    if (raw_options->value[OPTION_FORCE_NEW_CLUSTER] != NULL) {
+        options->force_new_cluster =
+            take_path(options, raw_options, OPTION_FORCE_NEW_CLUSTER, error);
         return options->force_new_cluster != NULL;
     }
     if (options->accept_damage) {
         return error_set(error, "%s requires --force-new-cluster",
-                         told->where[OPTION_ACCEPT_DAMAGE]);
+                         raw_options->where[OPTION_ACCEPT_DAMAGE]);
     }
-    return options->confirmed_cluster_id == 0 || error_set(error, "%s requires --force-new-cluster",
-                                                           told->where[OPTION_CONFIRM_DATA_LOSS]);
+    return options->confirmed_cluster_id == 0 ||
+           error_set(error, "%s requires --force-new-cluster",
+                     raw_options->where[OPTION_CONFIRM_DATA_LOSS]);
 }
 
 /* ---- addresses ---- */
 
-static bool check_address(const struct told *told, enum option_name option, struct error *error)
+static bool check_address(const struct raw_options *raw_options, enum option_name option,
+                          struct error *error)
 {
     struct address address;
-    return told->value[option] == NULL ||
-           address_parse(told->value[option], ADDRESS_TO_CONNECT, &address, error) ||
-           error_wrap(error, "%s", told->where[option]);
+    return raw_options->value[option] == NULL ||
+           address_parse(raw_options->value[option], ADDRESS_TO_CONNECT, &address, error) ||
+           error_wrap(error, "%s", raw_options->where[option]);
 }
 
 static bool check_reachable(const char *text, const char *where, struct error *error)
 {
     struct address address;
-    return address_parse(text, ADDRESS_TO_TELL, &address, error) || error_wrap(error, "%s", where);
+    return address_parse(text, ADDRESS_TO_ADVERTISE, &address, error) ||
+           error_wrap(error, "%s", where);
 }
 
 static bool is_loopback(const char *text)
@@ -299,51 +312,57 @@ static void doubt_address(struct node_options *options)
         elsewhere = elsewhere || !is_loopback(options->join_addresses[i]);
     }
     if (elsewhere && is_loopback(options->advertise_client)) {
-        option_doubts_add(&options->doubts,
-                          "the advertised client address %s is local to this machine, so nodes on "
-                          "other machines cannot forward calls to it: set --advertise-client",
-                          options->advertise_client);
+        option_warnings_add(
+            &options->doubts,
+            "the advertised client address %s is local to this machine, so nodes on "
+            "other machines cannot forward calls to it: set --advertise-client",
+            options->advertise_client);
     }
 }
 
-static bool take_client_addresses(struct node_options *options, struct told *told,
+static bool take_client_addresses(struct node_options *options, struct raw_options *raw_options,
                                   struct error *error)
 {
-    told_set(told, OPTION_CLIENT_ADDRESS, DEFAULT_CLIENT_ADDRESS, "default");
-    if (!check_address(told, OPTION_CLIENT_ADDRESS, error) ||
-        !check_address(told, OPTION_PEER_ADDRESS, error) ||
-        !check_address(told, OPTION_ADVERTISE_CLIENT, error) ||
-        !check_address(told, OPTION_ADVERTISE_PEER, error)) {
+    raw_options_set_default(raw_options, OPTION_CLIENT_ADDRESS, DEFAULT_CLIENT_ADDRESS, "default");
+    if (!check_address(raw_options, OPTION_CLIENT_ADDRESS, error) ||
+        !check_address(raw_options, OPTION_PEER_ADDRESS, error) ||
+        !check_address(raw_options, OPTION_ADVERTISE_CLIENT, error) ||
+        !check_address(raw_options, OPTION_ADVERTISE_PEER, error)) {
         return false;
     }
-    options->client_address = memory_strdup(told->value[OPTION_CLIENT_ADDRESS]);
-    told_set(told, OPTION_ADVERTISE_CLIENT, options->client_address, "--client-address");
-    options->advertise_client = memory_strdup(told->value[OPTION_ADVERTISE_CLIENT]);
+    options->client_address = memory_strdup(raw_options->value[OPTION_CLIENT_ADDRESS]);
+    raw_options_set_default(raw_options, OPTION_ADVERTISE_CLIENT, options->client_address,
+                            "--client-address");
+    options->advertise_client = memory_strdup(raw_options->value[OPTION_ADVERTISE_CLIENT]);
     if (!check_reachable(options->advertise_client, "--advertise-client", error)) {
         return false;
     }
-    options->host_names = host_names_of(told->value[OPTION_HOST_NAMES], options->client_address,
-                                        options->advertise_client, error);
-    return options->host_names != NULL || error_wrap(error, "%s", told->where[OPTION_HOST_NAMES]);
+    options->host_names = host_names_of(raw_options->value[OPTION_HOST_NAMES],
+                                        options->client_address, options->advertise_client, error);
+    return options->host_names != NULL ||
+           error_wrap(error, "%s", raw_options->where[OPTION_HOST_NAMES]);
 }
 
 /* Reads the peer addresses, each of which defaults to the other. If neither is set, the node later
  * takes its address from the member list on disk. */
-static bool take_peer_addresses(struct node_options *options, struct told *told,
+static bool take_peer_addresses(struct node_options *options, struct raw_options *raw_options,
                                 struct error *error)
 {
-    if (told->value[OPTION_PEER_ADDRESS] != NULL) {
-        told_set(told, OPTION_ADVERTISE_PEER, told->value[OPTION_PEER_ADDRESS],
-                 told->where[OPTION_PEER_ADDRESS]);
+    if (raw_options->value[OPTION_PEER_ADDRESS] != NULL) {
+        raw_options_set_default(raw_options, OPTION_ADVERTISE_PEER,
+                                raw_options->value[OPTION_PEER_ADDRESS],
+                                raw_options->where[OPTION_PEER_ADDRESS]);
     }
-    if (told->value[OPTION_ADVERTISE_PEER] == NULL) {
+    if (raw_options->value[OPTION_ADVERTISE_PEER] == NULL) {
         return true;
     }
-    told_set(told, OPTION_PEER_ADDRESS, told->value[OPTION_ADVERTISE_PEER],
-             told->where[OPTION_ADVERTISE_PEER]);
-    options->peer_address = memory_strdup(told->value[OPTION_PEER_ADDRESS]);
-    options->advertise_peer = memory_strdup(told->value[OPTION_ADVERTISE_PEER]);
-    return check_reachable(options->advertise_peer, told->where[OPTION_ADVERTISE_PEER], error);
+    raw_options_set_default(raw_options, OPTION_PEER_ADDRESS,
+                            raw_options->value[OPTION_ADVERTISE_PEER],
+                            raw_options->where[OPTION_ADVERTISE_PEER]);
+    options->peer_address = memory_strdup(raw_options->value[OPTION_PEER_ADDRESS]);
+    options->advertise_peer = memory_strdup(raw_options->value[OPTION_ADVERTISE_PEER]);
+    return check_reachable(options->advertise_peer, raw_options->where[OPTION_ADVERTISE_PEER],
+                           error);
 }
 
 /* ---- initial members ---- */
@@ -360,10 +379,11 @@ static const char *own_peer_address(const struct node_options *options)
 
 /* Reads --initial-cluster, which must list this node. The option may still be set after the cluster
  * has been bootstrapped. */
-static bool take_founders(struct node_options *options, struct told *told, struct error *error)
+static bool take_founders(struct node_options *options, struct raw_options *raw_options,
+                          struct error *error)
 {
-    const char *where = told->where[OPTION_INITIAL_CLUSTER];
-    options->initial_cluster = memory_strdup(told->value[OPTION_INITIAL_CLUSTER]);
+    const char *where = raw_options->where[OPTION_INITIAL_CLUSTER];
+    options->initial_cluster = memory_strdup(raw_options->value[OPTION_INITIAL_CLUSTER]);
     if (!option_members_take(options, where, error)) {
         return false;
     }
@@ -379,78 +399,84 @@ static bool take_founders(struct node_options *options, struct told *told, struc
             " (--id) is not in the list. To join an existing cluster, use --cluster-id instead",
             where, options->id);
     }
-    told_set(told, OPTION_ADVERTISE_PEER, own, "--initial-cluster");
-    if (strcmp(told->value[OPTION_ADVERTISE_PEER], own) != 0) {
+    raw_options_set_default(raw_options, OPTION_ADVERTISE_PEER, own, "--initial-cluster");
+    if (strcmp(raw_options->value[OPTION_ADVERTISE_PEER], own) != 0) {
         return error_set(error, "%s: %s is not node %" PRIu64 "'s address in --initial-cluster, %s",
-                         told->where[OPTION_ADVERTISE_PEER], told->value[OPTION_ADVERTISE_PEER],
-                         options->id, own);
+                         raw_options->where[OPTION_ADVERTISE_PEER],
+                         raw_options->value[OPTION_ADVERTISE_PEER], options->id, own);
     }
     options->advertise_peer = memory_strdup(own);
-    told_set(told, OPTION_PEER_ADDRESS, own, "--initial-cluster");
-    options->peer_address = memory_strdup(told->value[OPTION_PEER_ADDRESS]);
+    raw_options_set_default(raw_options, OPTION_PEER_ADDRESS, own, "--initial-cluster");
+    options->peer_address = memory_strdup(raw_options->value[OPTION_PEER_ADDRESS]);
     return true;
 }
 
 /* Reads --join. It excludes --id, because the cluster assigns the id, and assigns a new one when
  * the node is replaced. */
-static bool take_join(struct node_options *options, const struct told *told, struct error *error)
+static bool take_join(struct node_options *options, const struct raw_options *raw_options,
+                      struct error *error)
 {
     static const enum option_name others[] = {OPTION_INITIAL_CLUSTER, OPTION_CLUSTER_ID, OPTION_ID};
-    const char *where = told->where[OPTION_JOIN];
-    if (told->value[OPTION_JOIN] == NULL || options->restore != NULL) {
+    const char *where = raw_options->where[OPTION_JOIN];
+    if (raw_options->value[OPTION_JOIN] == NULL || options->restore != NULL) {
         /* A restore ignores --join, because it needs --id but may use the node's config file. */
         return true;
     }
     for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
-        if (told->value[others[i]] != NULL) {
+        if (raw_options->value[others[i]] != NULL) {
             return error_set(error,
                              "%s cannot be combined with %s: with join, the node's identity comes "
                              "from its data directory or its cluster; remove %s",
-                             where, told->where[others[i]], option_table[others[i]].name);
+                             where, raw_options->where[others[i]], option_table[others[i]].name);
         }
     }
-    options->join = memory_strdup(told->value[OPTION_JOIN]);
+    options->join = memory_strdup(raw_options->value[OPTION_JOIN]);
     return option_join_take(options, where, error);
 }
 
 /* ---- all options ---- */
 
-static bool take_all(struct node_options *options, struct told *told, struct error *error)
+static bool take_all(struct node_options *options, struct raw_options *raw_options,
+                     struct error *error)
 {
-    return take_number(told, OPTION_ID, &options->id, error) && take_data(options, told, error) &&
-           take_cluster_id(told, OPTION_CLUSTER_ID, &options->cluster_id, error) &&
-           take_number(told, OPTION_ACCEPT_LOG_LOSS, &options->accepted_loss_term, error) &&
-           take_recovery(options, told, error) && take_restore(options, told, error) &&
-           options_take_restore_point(options, told, error) &&
-           take_cluster_id(told, OPTION_TIMELINE, &options->timeline_id, error) &&
-           take_number(told, OPTION_ABOVE_INDEX, &options->above_index, error) &&
-           options_take_switch(told, OPTION_REMOTE, &options->remote, error) &&
-           take_join(options, told, error) && take_timing(options, told, error) &&
-           take_memory(options, told, error) &&
-           take_number(told, OPTION_DISK_RESERVE, &options->disk_reserve_bytes, error) &&
-           log_options_take(told, OPTION_LOG_LEVEL, OPTION_LOG_FILE, &options->log_level,
+    return take_number(raw_options, OPTION_ID, &options->id, error) &&
+           take_data(options, raw_options, error) &&
+           take_cluster_id(raw_options, OPTION_CLUSTER_ID, &options->cluster_id, error) &&
+           take_number(raw_options, OPTION_ACCEPT_LOG_LOSS, &options->accepted_loss_term, error) &&
+           take_recovery(options, raw_options, error) &&
+           take_restore(options, raw_options, error) &&
+           options_take_restore_point(options, raw_options, error) &&
+           take_cluster_id(raw_options, OPTION_TIMELINE, &options->timeline_id, error) &&
+           take_number(raw_options, OPTION_ABOVE_INDEX, &options->above_index, error) &&
+           options_take_switch(raw_options, OPTION_REMOTE, &options->remote, error) &&
+           take_join(options, raw_options, error) && take_timing(options, raw_options, error) &&
+           take_memory(options, raw_options, error) &&
+           take_number(raw_options, OPTION_DISK_RESERVE, &options->disk_reserve_bytes, error) &&
+           log_options_take(raw_options, OPTION_LOG_LEVEL, OPTION_LOG_FILE, &options->log_level,
                             &options->log_file, error) &&
-           trace_options_take(told, OPTION_TRACE_TO, OPTION_TRACE_SAMPLE, &options->trace_to,
+           trace_options_take(raw_options, OPTION_TRACE_TO, OPTION_TRACE_SAMPLE, &options->trace_to,
                               &options->trace_sample, error) &&
-           take_snapshots(options, told, error) && take_client_addresses(options, told, error) &&
-           take_tls(options, told, error) && options_take_access(options, told, error) &&
-           take_call_limits(options, told, error) &&
-           (told->value[OPTION_INITIAL_CLUSTER] != NULL
-                ? take_founders(options, told, error)
-                : take_peer_addresses(options, told, error));
+           take_snapshots(options, raw_options, error) &&
+           take_client_addresses(options, raw_options, error) &&
+           take_tls(options, raw_options, error) &&
+           options_take_access(options, raw_options, error) &&
+           take_call_limits(options, raw_options, error) &&
+           (raw_options->value[OPTION_INITIAL_CLUSTER] != NULL
+                ? take_founders(options, raw_options, error)
+                : take_peer_addresses(options, raw_options, error));
 }
 
 /* Refuses --check-config together with an option that does not start a node. */
-static bool has_purpose(const struct told *told, struct error *error)
+static bool has_purpose(const struct raw_options *raw_options, struct error *error)
 {
     static const enum option_name others[] = {OPTION_CHECK_BACKUP, OPTION_RESTORE,
                                               OPTION_FORCE_NEW_CLUSTER};
-    for (size_t i = 0; told->only_check && i < sizeof others / sizeof others[0]; i++) {
-        if (told->value[others[i]] != NULL) {
+    for (size_t i = 0; raw_options->only_check && i < sizeof others / sizeof others[0]; i++) {
+        if (raw_options->value[others[i]] != NULL) {
             return error_set(
                 error,
                 "%s cannot be combined with --check-config, because it does not start a node",
-                told->where[others[i]]);
+                raw_options->where[others[i]]);
         }
     }
     return true;
@@ -460,20 +486,20 @@ enum options_outcome options_read(struct node_options *options, int argc, char *
                                   struct error *error)
 {
     *options = (struct node_options){0};
-    struct told *told = &options->told;
+    struct raw_options *raw_options = &options->raw_options;
     enum options_outcome outcome =
-        told_read(told, &node_option_list, &options->doubts, argc, argv, error);
+        raw_options_read(raw_options, &node_option_list, &options->doubts, argc, argv, error);
     if (outcome != OPTIONS_RUN) {
         return outcome;
     }
-    if (!has_purpose(told, error)) {
+    if (!has_purpose(raw_options, error)) {
         return OPTIONS_REFUSED;
     }
-    if (told->value[OPTION_CHECK_BACKUP] != NULL) {
-        options->check_backup = memory_strdup(told->value[OPTION_CHECK_BACKUP]);
+    if (raw_options->value[OPTION_CHECK_BACKUP] != NULL) {
+        options->check_backup = memory_strdup(raw_options->value[OPTION_CHECK_BACKUP]);
         return OPTIONS_RUN;
     }
-    if (!take_all(options, told, error)) {
+    if (!take_all(options, raw_options, error)) {
         return OPTIONS_REFUSED;
     }
     doubt_address(options);
@@ -505,7 +531,7 @@ void options_free(struct node_options *options)
     options_free_access(options);
     free(options->log_file);
     free(options->trace_to);
-    told_free(&options->told);
+    raw_options_free(&options->raw_options);
     *options = (struct node_options){0};
 }
 

@@ -83,9 +83,10 @@ static bool read_time(const char *text, int64_t *time_ms)
            normal.tm_sec == fields.tm_sec;
 }
 
-static bool take_until(struct node_options *options, const struct told *told, struct error *error)
+static bool take_until(struct node_options *options, const struct raw_options *raw_options,
+                       struct error *error)
 {
-    const char *text = told->value[OPTION_UNTIL];
+    const char *text = raw_options->value[OPTION_UNTIL];
     if (text == NULL) {
         return true;
     }
@@ -96,36 +97,36 @@ static bool take_until(struct node_options *options, const struct told *told, st
     return options->until_index != 0 || read_time(text, &options->until_ms) ||
            error_set(error,
                      "%s: '%s' is neither a log index nor a time such as 2026-11-20T07:35:00Z",
-                     told->where[OPTION_UNTIL], text);
+                     raw_options->where[OPTION_UNTIL], text);
 }
 
-bool options_take_restore_point(struct node_options *options, const struct told *told,
+bool options_take_restore_point(struct node_options *options, const struct raw_options *raw_options,
                                 struct error *error)
 {
     static const enum option_name of_restore[] = {OPTION_UNTIL, OPTION_TIMELINE, OPTION_DROP_TOKENS,
                                                   OPTION_REHEARSAL, OPTION_READ_ONLY};
     for (size_t i = 0; i < sizeof of_restore / sizeof of_restore[0]; i++) {
-        if (options->restore == NULL && told->value[of_restore[i]] != NULL) {
-            return error_set(error, "%s requires --restore", told->where[of_restore[i]]);
+        if (options->restore == NULL && raw_options->value[of_restore[i]] != NULL) {
+            return error_set(error, "%s requires --restore", raw_options->where[of_restore[i]]);
         }
     }
     static const enum option_name of_recovery[] = {OPTION_ABOVE_INDEX, OPTION_FENCE_PREDECESSOR};
     for (size_t i = 0; i < sizeof of_recovery / sizeof of_recovery[0]; i++) {
         if (options->restore == NULL && options->force_new_cluster == NULL &&
-            told->value[of_recovery[i]] != NULL) {
+            raw_options->value[of_recovery[i]] != NULL) {
             return error_set(error, "%s requires --restore or --force-new-cluster",
-                             told->where[of_recovery[i]]);
+                             raw_options->where[of_recovery[i]]);
         }
     }
-    return options_take_switch(told, OPTION_FENCE_PREDECESSOR, &options->fence_predecessor,
+    return options_take_switch(raw_options, OPTION_FENCE_PREDECESSOR, &options->fence_predecessor,
                                error) &&
-           take_until(options, told, error) &&
-           options_take_switch(told, OPTION_REHEARSAL, &options->is_rehearsal, error) &&
-           options_take_switch(told, OPTION_READ_ONLY, &options->is_read_only, error) &&
-           options_take_switch(told, OPTION_DROP_TOKENS, &options->drop_tokens, error) &&
+           take_until(options, raw_options, error) &&
+           options_take_switch(raw_options, OPTION_REHEARSAL, &options->is_rehearsal, error) &&
+           options_take_switch(raw_options, OPTION_READ_ONLY, &options->is_read_only, error) &&
+           options_take_switch(raw_options, OPTION_DROP_TOKENS, &options->drop_tokens, error) &&
            (!options->fence_predecessor || !(options->is_rehearsal || options->is_read_only) ||
             error_set(error,
                       "%s cannot be combined with --rehearsal or --read-only, because a rehearsal "
                       "replaces no cluster",
-                      told->where[OPTION_FENCE_PREDECESSOR]));
+                      raw_options->where[OPTION_FENCE_PREDECESSOR]));
 }

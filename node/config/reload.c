@@ -1,6 +1,6 @@
 /*
  * reload.c - reads the options again exactly as at startup, and compares them with those in use
- * (daemon/option_holds.h).
+ * (daemon/option_report.h).
  *
  * To make an option reloadable, mark its row in option_table.c, and handle it in take_over and in
  * node_apply_options.
@@ -57,7 +57,7 @@ void node_reload(struct node *node, struct node_options *options, int argc, char
     if (read_again(&fresh, argc, argv, &error) && log_file_open(fresh.log_file, &error)) {
         take_over(options, &fresh);
         node_apply_options(node);
-        reload_tell(&options->told, &fresh.told, &fresh.doubts);
+        reload_report(&options->raw_options, &fresh.raw_options, &fresh.doubts);
     } else {
         reload_refuse(options->log_file, &error);
     }

@@ -31,12 +31,12 @@ static const struct {
     {OPTION_ELECTION_TIMEOUT, false},
 };
 
-void shared_options_print(const struct told *told, struct buffer *out)
+void shared_options_print(const struct raw_options *raw_options, struct buffer *out)
 {
     for (size_t i = 0; i < sizeof shared / sizeof shared[0]; i++) {
         enum option_name option = shared[i].option;
-        const char *value = told->value[option];
-        if (value != NULL && *value != '\0' && strcmp(told->where[option], "default") != 0) {
+        const char *value = raw_options->value[option];
+        if (value != NULL && *value != '\0' && strcmp(raw_options->where[option], "default") != 0) {
             buffer_printf(out, "%s--%s %s", out->len > 0 ? " " : "", option_table[option].name,
                           shared[i].is_file ? "FILE" : value);
         }

@@ -10,6 +10,6 @@
 
 /* Appends the options as flags, such as "--tls require --tls-ca FILE". Options left at their
  * defaults are omitted, and each file path is printed as FILE. */
-void shared_options_print(const struct told *told, struct buffer *out);
+void shared_options_print(const struct raw_options *raw_options, struct buffer *out);
 
 #endif

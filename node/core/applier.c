@@ -333,7 +333,7 @@ enum replica_apply applier_apply(struct applier *applier, struct entry *entry, s
 {
     assert(applier->entry == NULL);
     if (applier->applied > 0 &&
-        applier->env.turn_us(applier->env.context) > UINT64_C(1000) * TURN_APPLY_MS) {
+        applier->env.turn_us(applier->env.context) > UINT64_C(1000) * LOOP_APPLY_BUDGET_MS) {
         return REPLICA_APPLY_LATER;
     }
     if (entry->type == ENTRY_COMMAND) {

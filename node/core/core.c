@@ -169,7 +169,8 @@ bool core_upkeep(struct core *core, struct error *error)
     return flush(core, error);
 }
 
-/* Answers ready reads for up to TURN_ANSWER_MS. Answers at least one, to guarantee progress. */
+/* Answers ready reads for up to LOOP_ANSWER_BUDGET_MS. Answers at least one, to guarantee progress.
+ */
 static bool answer_reads(struct core *core, struct error *error)
 {
     uint64_t begun_us = core->env.turn_us(core->env.context);
@@ -183,7 +184,8 @@ static bool answer_reads(struct core *core, struct error *error)
             return core_checked(core, true, error);
         }
     } while (answered && !core_is_halted(core) &&
-             core->env.turn_us(core->env.context) - begun_us < UINT64_C(1000) * TURN_ANSWER_MS);
+             core->env.turn_us(core->env.context) - begun_us <
+                 UINT64_C(1000) * LOOP_ANSWER_BUDGET_MS);
     return true;
 }
 

@@ -287,7 +287,7 @@ bool core_upkeep(struct core *core, struct error *error);
 /* ---- the end of each event-loop iteration ---- */
 
 /* Finishes an event-loop iteration. Runs Raft's timers, answers ready reads for up to
- * TURN_ANSWER_MS, and submits waiting commands, in that order. Call it after the iteration's
+ * LOOP_ANSWER_BUDGET_MS, and submits waiting commands, in that order. Call it after the iteration's
  * events: a node that was busy must process its peers' messages before it decides that they have
  * timed out. */
 bool core_end_turn(struct core *core, struct error *error);

@@ -1,5 +1,5 @@
 /*
- * disk_watch.c - every DISK_LOOK_MS, measures free space in the thread pool and checks the state
+ * disk_watch.c - every DISK_CHECK_MS, measures free space in the thread pool and checks the state
  * database for background errors. See disk_watch.h.
  *
  * A measurement fails if the data directory is gone or the file system returns an error. This is
@@ -200,7 +200,7 @@ void disk_watch_upkeep(struct disk_watch *watch)
     const struct state_store *state = &core->applier.state;
     uint64_t now = core_now_ms(core);
     struct error error;
-    if (!watch->is_asked && (!watch->is_known || now - watch->asked_ms >= DISK_LOOK_MS)) {
+    if (!watch->is_asked && (!watch->is_known || now - watch->asked_ms >= DISK_CHECK_MS)) {
         /* Skip the check while the applier is busy. Its next commit reports any error. */
         if (!applier_is_busy(&core->applier) && !state->ops->check(state->state, &error)) {
             damage_or_fail(core, DAMAGE_BY_USE, &error);

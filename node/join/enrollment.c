@@ -45,7 +45,7 @@ static bool encode_founders(const enrollment_plan *plan, struct buffer *out, str
                          LIMIT_NODES);
     }
     for (size_t i = 0; i < plan->n_founders; i++) {
-        if (!address_parse(plan->founders[i], ADDRESS_TO_TELL, &address, error)) {
+        if (!address_parse(plan->founders[i], ADDRESS_TO_ADVERTISE, &address, error)) {
             return error_wrap(error, "founders");
         }
         members[i] = (struct replica_member){i + 1, REPLICA_VOTER, plan->founders[i]};

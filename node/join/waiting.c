@@ -80,7 +80,7 @@ static void on_committed(uv_timer_t *timer)
 static void on_asked_to_end(void *context)
 {
     struct waiting *waiting = context;
-    service_manager_tell(SERVICE_STOPPING);
+    service_manager_notify(SERVICE_STOPPING);
     waiting->is_stopped = true;
     close_handles(waiting);
 }
@@ -175,10 +175,10 @@ static void log_step(struct waiting *waiting, const struct rpc_call *call, const
     log_info("enrollment", LOG_TEXT("step", step), LOG_TEXT("cluster", waiting->plan->cluster_id),
              LOG_NUMBER("id", waiting->plan->node_id));
     if (waiting->callers != NULL) {
-        audit_log_act(&waiting->audit, &(struct audit_event){.who = ADMIN_NAME,
-                                                             .from = rpc_call_origin(call),
-                                                             .what = rpc_call_path(call),
-                                                             .outcome = "OK"});
+        audit_log_admin_action(&waiting->audit, &(struct audit_event){.who = ADMIN_NAME,
+                                                                      .from = rpc_call_origin(call),
+                                                                      .what = rpc_call_path(call),
+                                                                      .outcome = "OK"});
     }
 }
 
@@ -315,7 +315,7 @@ static void on_upkeep(uv_timer_t *timer)
     certificates_look(&waiting->certificates, now_ms);
     if (waiting->callers != NULL) {
         callers_look(waiting->callers, now_ms);
-        audit_log_look(&waiting->audit);
+        audit_log_tick(&waiting->audit);
     }
 }
 
@@ -377,7 +377,7 @@ enum waiting_end waiting_run(const struct node_options *options)
     }
     log_warning("waiting", LOG_TEXT("client", options->advertise_client),
                 LOG_TEXT("data", options->data), LOG_TEXT("message", NOT_A_MEMBER));
-    service_manager_tell(SERVICE_READY);
+    service_manager_notify(SERVICE_READY);
     uv_run(&waiting.loop, UV_RUN_DEFAULT);
     if (uv_loop_close(&waiting.loop) != 0) {
         log_fatal("stop", "handles were left open");

@@ -97,7 +97,7 @@ static void lay_out_members(struct cluster_change *change, uint64_t index, bool 
     response.members = members.pointers;
     response.cluster_id = cluster_id_text(cluster_id, change->peers->core->cluster_id);
     struct buffer shared = {0};
-    shared_options_print(&change->peers->options->told, &shared);
+    shared_options_print(&change->peers->options->raw_options, &shared);
     print_node_hosts(change->peers, &shared);
     buffer_append(&shared, "", 1);
     response.shared_options = (char *)shared.data;

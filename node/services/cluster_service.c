@@ -148,7 +148,7 @@ static bool check_node_id(uint64_t id, uint64_t lowest, struct error *error)
 static bool check_peer_address(const char *text, struct error *error)
 {
     struct address address;
-    return address_parse(text, ADDRESS_TO_TELL, &address, error) ||
+    return address_parse(text, ADDRESS_TO_ADVERTISE, &address, error) ||
            error_wrap(error, "peer_address");
 }
 

@@ -12,7 +12,7 @@
 #include "daemon/log.h"
 
 struct attributes {
-    struct trace_attribute items[TRACE_ATTRIBUTES_MOST];
+    struct trace_attribute items[MAX_TRACE_ATTRIBUTES];
     size_t count;
 };
 

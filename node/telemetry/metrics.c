@@ -10,7 +10,7 @@
 #include "build.h"
 #include "call_trace.h"
 #include "core/time/timekeeping.h"
-#include "daemon/process_figures.h"
+#include "daemon/process_metrics.h"
 #include "holdfast/v1/ledger.pb-c.h"
 #include "log_writer.h"
 #include "scrub/scrubber.h"
@@ -32,7 +32,7 @@ static void tell_process(const struct metrics *metrics, struct metrics_text *tex
     metric_label(text, "cluster", cluster_id_text(cluster_id, metrics->peers->core->cluster_id));
     metric_label(text, "node", id);
     metric_number(text, 1);
-    process_tell(text, metrics->started_ms);
+    process_write_metrics(text, metrics->started_ms);
     metric_gauge(text, "holdfast_memory_budget_bytes",
                  "The value of the memory option, which the resident memory should stay below.",
                  metrics->peers->options->memory_bytes);
@@ -43,7 +43,7 @@ static void tell_process(const struct metrics *metrics, struct metrics_text *tex
         text, METRIC_HISTOGRAM, "holdfast_loop_turn_duration_seconds",
         "Duration of event loop iterations. Calls and peer messages wait during an iteration.");
     metric_durations(text, &metrics->turns);
-    tracer_tell(metrics->ledger->traces->tracer, text);
+    tracer_write_metrics(metrics->ledger->traces->tracer, text);
 }
 
 /* ---- Raft ---- */

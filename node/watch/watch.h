@@ -9,9 +9,9 @@
  *   full      its stream's buffer is full, and it waits for the client to read
  *
  * A watch has a position but no queue. Events are read from the state only when the stream has
- * buffer space. Watches are served in round-robin order, for up to TURN_WATCH_US per event-loop
- * iteration. A slow client therefore costs the ledger nothing, and without watches an iteration
- * costs one comparison.
+ * buffer space. Watches are served in round-robin order, for up to LOOP_WATCH_BUDGET_US per
+ * event-loop iteration. A slow client therefore costs the ledger nothing, and without watches an
+ * iteration costs one comparison.
  *
  * Threads: event loop only. Bounds: up to LIMIT_STREAMS watches, each of which stores one request.
  */

@@ -170,7 +170,7 @@ static enum watch_fed feed_holds(struct watch *watch, struct error *error)
 
 static bool looks_for_holds(const struct watch *watch, uint64_t now_ms)
 {
-    return watch->ahead_ms != 0 && now_ms >= watch->looked_ms + WATCH_LOOK_MS;
+    return watch->ahead_ms != 0 && now_ms >= watch->looked_ms + WATCH_EXPIRY_CHECK_MS;
 }
 
 static bool is_quiet(const struct watch *watch, uint64_t now_ms)

@@ -323,7 +323,7 @@ void watch_service_turn(struct watches *watches)
     do {
         feed(TAILQ_FIRST(&watches->reading));
     } while (!TAILQ_EMPTY(&watches->reading) && !core_is_halted(requests->core) &&
-             uv_hrtime() - begun_ns < UINT64_C(1000) * TURN_WATCH_US);
+             uv_hrtime() - begun_ns < UINT64_C(1000) * LOOP_WATCH_BUDGET_US);
 }
 
 /* ---- periodic checks ---- */

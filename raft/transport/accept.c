@@ -7,9 +7,9 @@
  * member_on_frame passes each message to the `received` callback.
  *
  * Invariants:
- * - At most LIMIT_PEER_STRANGERS connections are pending. Each has a deadline and a receive buffer
- *   that is only large enough for a hello. If the limit is reached, a new connection evicts the
- *   oldest.
+ * - At most LIMIT_UNIDENTIFIED_PEERS connections are pending. Each has a deadline and a receive
+ * buffer that is only large enough for a hello. If the limit is reached, a new connection evicts
+ * the oldest.
  * - A peer has at most one incoming message connection, its newest. Messages from an older
  *   connection never follow those from a newer one (rule 5).
  * - Each message is attributed to the node that the connection's hello identified (rule 15).
@@ -360,7 +360,7 @@ static bool stranger_on_foreign(struct connection *connection, struct bytes inpu
         [FIRST_BYTES_HTTP1] = "HTTP/1.1",
         [FIRST_BYTES_TLS] = "TLS (which requires --tls accept on this node)",
     };
-    enum first_bytes first = first_bytes_judge(input);
+    enum first_bytes first = first_bytes_classify(input);
     if (first == FIRST_BYTES_OTHER || first == FIRST_BYTES_TOO_FEW) {
         return false;
     }
@@ -427,7 +427,7 @@ static void on_connection(uv_stream_t *listener, int status)
         transport_report(transport, "an incoming connection", error.text);
         return;
     }
-    if (transport->stranger_count == LIMIT_PEER_STRANGERS) {
+    if (transport->stranger_count == LIMIT_UNIDENTIFIED_PEERS) {
         struct connection *oldest = TAILQ_FIRST(&transport->strangers);
         connection_fail(oldest, CONNECTION_RUBBISH,
                         "too many connections are waiting for a handshake");

@@ -13,7 +13,7 @@
  * - queued_frames and queued_bytes stay within the send limits (LIMIT_PEER_SEND_*). If a new frame
  *   does not fit, it is the one dropped, so a partly written frame is never cut off.
  * - The receive buffer grows only to the size of one frame, at most limit_bytes, plus
- *   PEER_TLS_ROOM_BYTES with TLS. It shrinks again after a large frame.
+ *   PEER_TLS_EXTRA_BYTES with TLS. It shrinks again after a large frame.
  * - No handler callback is invoked after `ended` is set, except for the on_end of connection_fail.
  *
  * A read error, a write error or an invalid frame ends the connection. The kernel detects an
@@ -132,7 +132,7 @@ static void fit_buffer(struct connection *connection, size_t need_bytes)
     size_t least = least_capacity(connection);
     size_t capacity = need_bytes > least ? need_bytes : least;
     if (connection->tls != NULL) {
-        capacity += PEER_TLS_ROOM_BYTES; /* a read may extend beyond the frame */
+        capacity += PEER_TLS_EXTRA_BYTES; /* a read may extend beyond the frame */
     }
     if (capacity > received->capacity) {
         set_capacity(received, capacity);

@@ -144,7 +144,7 @@ uint64_t connection_tls_deadline(const struct transport *transport)
 
 void connection_tls_take_turn(struct transport *transport)
 {
-    uint64_t end_ns = uv_hrtime() + TURN_HANDSHAKE_MS * UINT64_C(1000000);
+    uint64_t end_ns = uv_hrtime() + LOOP_HANDSHAKE_BUDGET_MS * UINT64_C(1000000);
     while (!transport->closing && !TAILQ_EMPTY(&transport->handshakes) && uv_hrtime() < end_ns) {
         struct connection *connection = TAILQ_FIRST(&transport->handshakes);
         struct buffer waiting = connection->tls->waiting;
@@ -214,7 +214,7 @@ bool connection_tls_accept(struct connection *connection)
     struct transport *transport = connection->transport;
     struct buffer first = connection->received;
     if (transport->tls.accept == NULL ||
-        first_bytes_judge(buffer_bytes(&first)) != FIRST_BYTES_TLS) {
+        first_bytes_classify(buffer_bytes(&first)) != FIRST_BYTES_TLS) {
         return false;
     }
     connection->received = (struct buffer){0};
@@ -229,7 +229,7 @@ void connection_tls_dial(struct connection *connection, const char *host)
     struct tls_context *context = connection->transport->tls.dial;
     struct connection_tls *tls = tls_new(connection);
     struct error ignored; /* the node reloads the same files and reports any error */
-    (void)tls_context_look(context, uv_now(connection->transport->loop), &ignored);
+    (void)tls_context_poll(context, uv_now(connection->transport->loop), &ignored);
     tls->target = tls_target_new(context, host);
     tls->session = tls_session_connect(tls->target, &tls->out);
     connection_wake(connection);

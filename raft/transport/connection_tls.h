@@ -6,8 +6,8 @@
  * byte.
  *
  * Anyone who can reach the port can start a handshake, which costs CPU time. The handshake steps of
- * accepted connections are therefore queued, and get about TURN_HANDSHAKE_MS in each event-loop
- * iteration.
+ * accepted connections are therefore queued, and get about LOOP_HANDSHAKE_BUDGET_MS in each
+ * event-loop iteration.
  */
 #ifndef RAFT_TRANSPORT_CONNECTION_TLS_H
 #define RAFT_TRANSPORT_CONNECTION_TLS_H
@@ -33,7 +33,7 @@ void connection_tls_free(struct connection *connection); /* does nothing for pla
  * delivers each read before it starts another. */
 uv_buf_t connection_tls_room(struct connection *connection);
 void connection_tls_receive(struct connection *connection, struct bytes input);
-/* Runs queued handshake steps until the queue is empty or TURN_HANDSHAKE_MS have passed. */
+/* Runs queued handshake steps until the queue is empty or LOOP_HANDSHAKE_BUDGET_MS have passed. */
 void connection_tls_take_turn(struct transport *transport);
 /* Returns when connection_tls_take_turn is due, or NO_DEADLINE if no handshake is queued. */
 uint64_t connection_tls_deadline(const struct transport *transport);

@@ -326,7 +326,7 @@ static void connect_anew(struct rpc_client *client)
         /* If reloading fails, the old certificates stay in use. Once they stop working, the
          * connection reports the error. */
         struct error ignored;
-        (void)tls_context_look(client->config.tls, uv_now(client->host.loop), &ignored);
+        (void)tls_context_poll(client->config.tls, uv_now(client->host.loop), &ignored);
     }
     client->current = client_connection_open(&client->host);
     tell_state(client, RPC_CLIENT_CONNECTING, NULL);

@@ -423,8 +423,8 @@ static void on_lookup(uv_getaddrinfo_t *request, int status, struct addrinfo *fo
             return;
         }
         struct error why;
-        address_explain_unfound(connection->host->address.host, status == UV_EAI_NONAME,
-                                uv_strerror(status), &why);
+        address_describe_lookup_failure(connection->host->address.host, status == UV_EAI_NONAME,
+                                        uv_strerror(status), &why);
         lose(connection, "not found", why.text);
     }
     free_if_over(connection);

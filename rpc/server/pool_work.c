@@ -1,5 +1,5 @@
 /*
- * pool_work.c - a FIFO queue in front of libuv's thread pool, which runs at most LIMIT_POOL_WORKS
+ * pool_work.c - a FIFO queue in front of libuv's thread pool, which runs at most LIMIT_POOL_JOBS
  * jobs at once. Submitting cannot fail while the loop is alive.
  */
 #include "pool_work.h"
@@ -36,7 +36,7 @@ static void after_run(uv_work_t *request, int status)
 
 static void start_next(struct pool_queue *queue)
 {
-    while (queue->first != NULL && queue->running < LIMIT_POOL_WORKS) {
+    while (queue->first != NULL && queue->running < LIMIT_POOL_JOBS) {
         struct pool_work *work = queue->first;
         queue->first = work->next;
         work->request.data = work;

@@ -164,7 +164,7 @@ static void feed_streams(struct turn_item *item)
 {
     struct rpc_server *server =
         (struct rpc_server *)(void *)((char *)item - offsetof(struct rpc_server, feeding));
-    uint64_t until_ns = uv_hrtime() + TURN_ANSWER_MS * UINT64_C(1000000);
+    uint64_t until_ns = uv_hrtime() + LOOP_ANSWER_BUDGET_MS * UINT64_C(1000000);
     while (stream_turn_run_next(server->host.registry)) {
         if (uv_hrtime() >= until_ns) {
             break;

@@ -177,7 +177,7 @@ static bool turn_is_over(struct server_connection_host *host, uv_loop_t *loop)
         host->turn_ms = turn_ms;
         return false;
     }
-    return uv_hrtime() / 1000000 >= turn_ms + TURN_READ_MS;
+    return uv_hrtime() / 1000000 >= turn_ms + LOOP_READ_BUDGET_MS;
 }
 
 /* Returns whether the connection has buffer space for more requests and their responses. */

@@ -105,7 +105,7 @@ static void begin_tls(struct server_connection *connection, struct bytes input)
 /* Detects the protocol and acts on it. Returns true if the connection is now OPEN. */
 static bool opens(struct server_connection *connection, struct bytes input)
 {
-    enum first_bytes spoken = first_bytes_judge(input);
+    enum first_bytes spoken = first_bytes_classify(input);
     switch (spoken) {
     case FIRST_BYTES_TOO_FEW:
         return false;

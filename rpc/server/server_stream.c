@@ -46,8 +46,8 @@ uint64_t server_stream_patience_end_ms(const struct rpc_call *call)
     if (stream == NULL || server_stream_held_bytes(stream) == 0) {
         return UINT64_MAX;
     }
-    if (stream->overruled && patience_ms > STREAM_FAREWELL_MS) {
-        patience_ms = STREAM_FAREWELL_MS;
+    if (stream->overruled && patience_ms > STREAM_SHUTDOWN_GRACE_MS) {
+        patience_ms = STREAM_SHUTDOWN_GRACE_MS;
     }
     return stream->progress_ms + patience_ms;
 }

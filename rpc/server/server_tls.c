@@ -76,7 +76,7 @@ static bool has_time(struct server_connection_host *host)
         room->pass = host->turn.pass;
         room->spent_ns = 0;
     }
-    return room->spent_ns < TURN_HANDSHAKE_MS * UINT64_C(1000000);
+    return room->spent_ns < LOOP_HANDSHAKE_BUDGET_MS * UINT64_C(1000000);
 }
 
 /* Returns whether the client disconnected while it waited for its handshake. It may already have

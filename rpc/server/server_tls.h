@@ -2,8 +2,8 @@
  * server_tls.h - the TLS layer between a server connection's socket and its session.
  *
  * A handshake costs about a hundred times as much as a call, and after a failover all clients
- * reconnect at once. Handshake steps are therefore queued, and get TURN_HANDSHAKE_MS per loop
- * iteration. This keeps them from delaying other traffic, especially between nodes.
+ * reconnect at once. Handshake steps are therefore queued, and get LOOP_HANDSHAKE_BUDGET_MS per
+ * loop iteration. This keeps them from delaying other traffic, especially between nodes.
  */
 #ifndef RPC_SERVER_TLS_H
 #define RPC_SERVER_TLS_H

@@ -116,8 +116,8 @@ static void nothing_to_free(void *context)
 
 uint64_t compaction_file_bytes(uint64_t state_bytes)
 {
-    uint64_t bytes = STATE_LEAST_FILE_BYTES;
-    while (bytes < STATE_MOST_FILE_BYTES && state_bytes / bytes > STATE_OPEN_FILES / 2) {
+    uint64_t bytes = STATE_MIN_FILE_BYTES;
+    while (bytes < STATE_MAX_FILE_BYTES && state_bytes / bytes > STATE_OPEN_FILES / 2) {
         bytes *= 2;
     }
     return bytes;
@@ -150,7 +150,7 @@ struct compaction *compaction_new(rocksdb_options_t *options)
     compaction->filter =
         rocksdb_compactionfilter_create(compaction, nothing_to_free, keep_record, filter_name);
     rocksdb_options_set_compaction_filter(options, compaction->filter);
-    compaction->file_bytes = STATE_LEAST_FILE_BYTES;
+    compaction->file_bytes = STATE_MIN_FILE_BYTES;
     rocksdb_options_set_target_file_size_base(options, compaction->file_bytes);
     start_thread();
     return compaction;

@@ -96,11 +96,11 @@ static bool check_name(const char *text, const char *host, struct error *error)
     }
 }
 
-static bool check_place(const char *text, const uint8_t *binary, size_t len, enum address_use use,
-                        struct error *error)
+static bool check_not_wildcard(const char *text, const uint8_t *binary, size_t len,
+                               enum address_use use, struct error *error)
 {
     static const uint8_t any[16] = {0};
-    return use != ADDRESS_TO_TELL || memcmp(binary, any, len) != 0 ||
+    return use != ADDRESS_TO_ADVERTISE || memcmp(binary, any, len) != 0 ||
            error_set(error,
                      "%s is a wildcard address that others cannot connect to; specify the node's "
                      "own address",
@@ -117,7 +117,7 @@ static bool check_host(const char *text, bool bracketed, enum address_use use,
             return error_set(error, "address \"%s\": \"%s\" is not a valid IPv6 address", text,
                              address->host);
         }
-        return check_place(text, binary, 16, use, error);
+        return check_not_wildcard(text, binary, 16, use, error);
     }
     if (last_label_is_number(address->host)) {
         address->kind = ADDRESS_IPV4;
@@ -125,7 +125,7 @@ static bool check_host(const char *text, bool bracketed, enum address_use use,
             return error_set(error, "address \"%s\": \"%s\" is not a valid IPv4 address", text,
                              address->host);
         }
-        return check_place(text, binary, 4, use, error);
+        return check_not_wildcard(text, binary, 4, use, error);
     }
     address->kind = ADDRESS_NAME;
     return check_name(text, address->host, error);
@@ -176,16 +176,17 @@ bool address_parse(const char *text, enum address_use use, struct address *addre
            check_host(text, bracketed, use, address, error);
 }
 
-void address_explain_unfound(const char *host, bool is_unknown, const char *why,
-                             struct error *words)
+void address_describe_lookup_failure(const char *host, bool is_unknown, const char *why,
+                                     struct error *message)
 {
     if (is_unknown) {
-        error_set(words,
+        error_set(message,
                   "the host name %s is unknown; check its spelling and this machine's DNS settings",
                   host);
     } else {
-        error_set(words, "cannot resolve the host name %s (%s); check this machine's DNS settings",
-                  host, why);
+        error_set(message,
+                  "cannot resolve the host name %s (%s); check this machine's DNS settings", host,
+                  why);
     }
 }
 

@@ -203,9 +203,9 @@ struct bytes bytes_trim(struct bytes text)
     return text;
 }
 
-int bytes_shown_len(struct bytes text, size_t most)
+int bytes_shown_len(struct bytes text, size_t max_bytes)
 {
-    size_t len = text.len < most ? text.len : most;
+    size_t len = text.len < max_bytes ? text.len : max_bytes;
     while (len < text.len && len > 0 && (text.data[len] & 0xc0) == 0x80) {
         len--;
     }

@@ -12,7 +12,7 @@ static bool begins_with(struct bytes input, struct bytes beginning)
     return input.len >= beginning.len && memcmp(input.data, beginning.data, beginning.len) == 0;
 }
 
-enum first_bytes first_bytes_judge(struct bytes input)
+enum first_bytes first_bytes_classify(struct bytes input)
 {
     if (input.len > 0 && input.data[0] == TLS_HANDSHAKE) {
         return FIRST_BYTES_TLS;
@@ -31,41 +31,41 @@ enum first_bytes first_bytes_judge(struct bytes input)
     return letters > 0 && input.data[letters] == ' ' ? FIRST_BYTES_HTTP1 : FIRST_BYTES_OTHER;
 }
 
-static void refuse_http1(struct buffer *out, struct bytes input, const char *words)
+static void refuse_http1(struct buffer *out, struct bytes input, const char *message)
 {
     buffer_printf(out,
                   "HTTP/1.1 505 HTTP Version Not Supported\r\n"
                   "content-type: text/plain\r\n"
                   "content-length: %zu\r\n"
                   "connection: close\r\n\r\n",
-                  strlen(words) + 1);
+                  strlen(message) + 1);
     if (!begins_with(input, BYTES_LITERAL("HEAD "))) {
-        buffer_printf(out, "%s\n", words);
+        buffer_printf(out, "%s\n", message);
     }
 }
 
 /* Appends an empty SETTINGS frame, which must come first, and a GOAWAY frame. The GOAWAY has the
  * last stream id 0, the code PROTOCOL_ERROR, and the message as its debug data. */
-static void refuse_http2(struct buffer *out, const char *words)
+static void refuse_http2(struct buffer *out, const char *message)
 {
     static const uint8_t settings[] = {0, 0, 0, 4, 0, 0, 0, 0, 0};
-    size_t len = 8 + strlen(words);
+    size_t len = 8 + strlen(message);
     const uint8_t goaway[] = {
         0, (uint8_t)(len >> 8), (uint8_t)len, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
     buffer_append(out, settings, sizeof settings);
     buffer_append(out, goaway, sizeof goaway);
-    buffer_append(out, words, strlen(words));
+    buffer_append(out, message, strlen(message));
 }
 
-void first_bytes_refuse(struct buffer *out, struct bytes input, const char *words)
+void first_bytes_refuse(struct buffer *out, struct bytes input, const char *message)
 {
-    assert(strlen(words) <= 1000);
-    switch (first_bytes_judge(input)) {
+    assert(strlen(message) <= 1000);
+    switch (first_bytes_classify(input)) {
     case FIRST_BYTES_HTTP1:
-        refuse_http1(out, input, words);
+        refuse_http1(out, input, message);
         return;
     case FIRST_BYTES_HTTP2:
-        refuse_http2(out, words);
+        refuse_http2(out, message);
         return;
     case FIRST_BYTES_TOO_FEW:
     case FIRST_BYTES_TLS:

@@ -40,7 +40,7 @@ static size_t plain_len(struct bytes text)
 
 /* Returns the escape sequence for the first character, and stores that character's length in
  * *len. */
-static struct bytes escape_of(struct bytes text, size_t *len, char room[ESCAPE_BYTES + 1])
+static struct bytes escape_of(struct bytes text, size_t *len, char scratch[ESCAPE_BYTES + 1])
 {
     static const char letters[0x80] = {['\b'] = 'b', ['\f'] = 'f', ['\n'] = 'n', ['\r'] = 'r',
                                        ['\t'] = 't', ['"'] = '"',  ['\\'] = '\\'};
@@ -50,22 +50,22 @@ static struct bytes escape_of(struct bytes text, size_t *len, char room[ESCAPE_B
         return BYTES_LITERAL("\xef\xbf\xbd"); /* U+FFFD replaces invalid UTF-8 */
     }
     if (letter == 0) {
-        return bytes_of(room, (size_t)snprintf(room, ESCAPE_BYTES + 1, "\\u%04x",
-                                               (unsigned)character & 0xffff));
+        return bytes_of(scratch, (size_t)snprintf(scratch, ESCAPE_BYTES + 1, "\\u%04x",
+                                                  (unsigned)character & 0xffff));
     }
-    room[0] = '\\';
-    room[1] = letter;
-    return bytes_of(room, 2);
+    scratch[0] = '\\';
+    scratch[1] = letter;
+    return bytes_of(scratch, 2);
 }
 
 /* Consumes and returns the next piece of output: either a run of plain characters or one escape
  * sequence. */
-static struct bytes take_piece(struct bytes *text, char room[ESCAPE_BYTES + 1])
+static struct bytes take_piece(struct bytes *text, char scratch[ESCAPE_BYTES + 1])
 {
     size_t taken = plain_len(*text);
     struct bytes piece = bytes_of(text->data, taken);
     if (taken == 0) {
-        piece = escape_of(*text, &taken, room);
+        piece = escape_of(*text, &taken, scratch);
     }
     *text = bytes_of(text->data + taken, text->len - taken);
     return piece;
@@ -73,24 +73,24 @@ static struct bytes take_piece(struct bytes *text, char room[ESCAPE_BYTES + 1])
 
 void json_append_text(struct buffer *out, struct bytes text)
 {
-    char room[ESCAPE_BYTES + 1];
+    char scratch[ESCAPE_BYTES + 1];
     buffer_reserve(out, text.len + 2); /* enough unless something must be escaped */
     out->data[out->len++] = '"';
     while (text.len > 0) {
-        buffer_append_bytes(out, take_piece(&text, room));
+        buffer_append_bytes(out, take_piece(&text, scratch));
     }
     buffer_append(out, "\"", 1);
 }
 
 size_t json_write_text(char *out, size_t size, struct bytes *text)
 {
-    char room[ESCAPE_BYTES + 1];
+    char scratch[ESCAPE_BYTES + 1];
     assert(size >= 2);
     size_t len = 1;
     out[0] = '"';
     while (text->len > 0) {
         struct bytes rest = *text;
-        struct bytes piece = take_piece(&rest, room);
+        struct bytes piece = take_piece(&rest, scratch);
         size_t left = size - 1 - len;
         if (piece.len > left) {
             bool is_plain = piece.data == text->data;

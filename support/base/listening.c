@@ -21,43 +21,44 @@
  * another. */
 #define PORT_TRIES 16
 
-struct place {
+struct endpoint {
     struct sockaddr_storage address;
     socklen_t len;
 };
 
-static void set_port(struct place *place, uint16_t port)
+static void set_port(struct endpoint *endpoint, uint16_t port)
 {
-    if (place->address.ss_family == AF_INET6) {
-        ((struct sockaddr_in6 *)&place->address)->sin6_port = htons(port);
+    if (endpoint->address.ss_family == AF_INET6) {
+        ((struct sockaddr_in6 *)&endpoint->address)->sin6_port = htons(port);
     } else {
-        ((struct sockaddr_in *)&place->address)->sin_port = htons(port);
+        ((struct sockaddr_in *)&endpoint->address)->sin_port = htons(port);
     }
 }
 
 static uint16_t port_of(int fd)
 {
-    struct place place = {.len = sizeof place.address};
-    if (getsockname(fd, (struct sockaddr *)&place.address, &place.len) != 0) {
+    struct endpoint endpoint = {.len = sizeof endpoint.address};
+    if (getsockname(fd, (struct sockaddr *)&endpoint.address, &endpoint.len) != 0) {
         return 0;
     }
-    return ntohs(place.address.ss_family == AF_INET6
-                     ? ((struct sockaddr_in6 *)&place.address)->sin6_port
-                     : ((struct sockaddr_in *)&place.address)->sin_port);
+    return ntohs(endpoint.address.ss_family == AF_INET6
+                     ? ((struct sockaddr_in6 *)&endpoint.address)->sin6_port
+                     : ((struct sockaddr_in *)&endpoint.address)->sin_port);
 }
 
 /* Sets an error such as "cannot listen on localhost:7070 ([::1]:7070): ...". The numeric address is
  * omitted if `text` already contains it. */
-static bool tell(const char *text, const struct place *place, int reason, struct error *error)
+static bool set_listen_error(const char *text, const struct endpoint *endpoint, int reason,
+                             struct error *error)
 {
     char host[NI_MAXHOST];
     char port[NI_MAXSERV];
     char which[NI_MAXHOST + NI_MAXSERV + 8] = "";
-    if (getnameinfo((const struct sockaddr *)&place->address, place->len, host, sizeof host, port,
-                    sizeof port, NI_NUMERICHOST | NI_NUMERICSERV) == 0 &&
+    if (getnameinfo((const struct sockaddr *)&endpoint->address, endpoint->len, host, sizeof host,
+                    port, sizeof port, NI_NUMERICHOST | NI_NUMERICSERV) == 0 &&
         strstr(text, host) == NULL) {
         snprintf(which, sizeof which,
-                 place->address.ss_family == AF_INET6 ? " ([%s]:%s)" : " (%s:%s)", host, port);
+                 endpoint->address.ss_family == AF_INET6 ? " ([%s]:%s)" : " (%s:%s)", host, port);
     }
     return error_set(error, "cannot listen on %s%s: %s%s", text, which, strerror(reason),
                      reason == EADDRINUSE
@@ -67,19 +68,19 @@ static bool tell(const char *text, const struct place *place, int reason, struct
 }
 
 /* Returns the bound socket, or -1 with errno set. */
-static int bind_one(const struct place *place, bool alone)
+static int bind_one(const struct endpoint *endpoint, bool alone)
 {
     int one = 1;
     int only_ipv6 = !alone;
-    int fd = socket(place->address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    int fd = socket(endpoint->address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd < 0) {
         return -1;
     }
     /* SO_REUSEADDR allows binding a port that was in use a moment ago. */
     if (setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &one, sizeof one) != 0 ||
-        (place->address.ss_family == AF_INET6 &&
+        (endpoint->address.ss_family == AF_INET6 &&
          setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &only_ipv6, sizeof only_ipv6) != 0) ||
-        bind(fd, (const struct sockaddr *)&place->address, place->len) != 0) {
+        bind(fd, (const struct sockaddr *)&endpoint->address, endpoint->len) != 0) {
         int reason = errno;
         close(fd);
         errno = reason;
@@ -93,18 +94,18 @@ static bool is_absent(int reason)
     return reason == EADDRNOTAVAIL || reason == EAFNOSUPPORT;
 }
 
-static bool bind_all(struct listening *listening, const char *text, struct place *places,
+static bool bind_all(struct listening *listening, const char *text, struct endpoint *endpoints,
                      size_t count, struct error *error)
 {
     int reason = 0;
     for (size_t i = 0; i < count; i++) {
         if (listening->port != 0) {
-            set_port(&places[i], listening->port);
+            set_port(&endpoints[i], listening->port);
         }
-        int fd = bind_one(&places[i], count == 1);
+        int fd = bind_one(&endpoints[i], count == 1);
         if (fd < 0) {
             reason = errno;
-            tell(text, &places[i], reason, error);
+            set_listen_error(text, &endpoints[i], reason, error);
             if (is_absent(reason)) {
                 continue;
             }
@@ -119,11 +120,12 @@ static bool bind_all(struct listening *listening, const char *text, struct place
     return listening->count > 0;
 }
 
-static bool is_among(const struct place *place, const struct place *places, size_t count)
+static bool is_among(const struct endpoint *endpoint, const struct endpoint *endpoints,
+                     size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        if (places[i].len == place->len &&
-            memcmp(&places[i].address, &place->address, place->len) == 0) {
+        if (endpoints[i].len == endpoint->len &&
+            memcmp(&endpoints[i].address, &endpoint->address, endpoint->len) == 0) {
             return true;
         }
     }
@@ -131,7 +133,7 @@ static bool is_among(const struct place *place, const struct place *places, size
 }
 
 /* Resolves `text` to distinct socket addresses. Returns their number, or 0 with an error. */
-static size_t look_up(const char *text, struct place *places, struct error *error)
+static size_t resolve(const char *text, struct endpoint *endpoints, struct error *error)
 {
     struct address address;
     struct addrinfo *found;
@@ -148,9 +150,9 @@ static size_t look_up(const char *text, struct place *places, struct error *erro
         return 0;
     }
     for (const struct addrinfo *at = found; at != NULL; at = at->ai_next) {
-        struct place place = {.len = at->ai_addrlen};
-        memcpy(&place.address, at->ai_addr, at->ai_addrlen);
-        if (is_among(&place, places, count)) {
+        struct endpoint endpoint = {.len = at->ai_addrlen};
+        memcpy(&endpoint.address, at->ai_addr, at->ai_addrlen);
+        if (is_among(&endpoint, endpoints, count)) {
             continue;
         }
         if (count == LIMIT_LISTEN_ADDRESSES) {
@@ -159,7 +161,7 @@ static size_t look_up(const char *text, struct place *places, struct error *erro
             count = 0;
             break;
         }
-        places[count++] = place;
+        endpoints[count++] = endpoint;
     }
     freeaddrinfo(found);
     return count;
@@ -167,20 +169,20 @@ static size_t look_up(const char *text, struct place *places, struct error *erro
 
 bool listening_bind(struct listening *listening, const char *text, struct error *error)
 {
-    struct place places[LIMIT_LISTEN_ADDRESSES] = {0};
+    struct endpoint endpoints[LIMIT_LISTEN_ADDRESSES] = {0};
     *listening = (struct listening){0};
-    size_t count = look_up(text, places, error);
+    size_t count = resolve(text, endpoints, error);
     if (count == 0) {
         return false;
     }
     struct address address;
     bool any_port = address_parse(text, ADDRESS_TO_LISTEN, &address, error) && address.port == 0;
-    for (int tries = 1; !bind_all(listening, text, places, count, error); tries++) {
+    for (int tries = 1; !bind_all(listening, text, endpoints, count, error); tries++) {
         if (!any_port || errno != EADDRINUSE || tries == PORT_TRIES) {
             return false;
         }
         for (size_t i = 0; i < count; i++) {
-            set_port(&places[i], 0);
+            set_port(&endpoints[i], 0);
         }
     }
     return true;
@@ -188,15 +190,15 @@ bool listening_bind(struct listening *listening, const char *text, struct error 
 
 bool listening_check(const char *text, struct error *error)
 {
-    struct place places[LIMIT_LISTEN_ADDRESSES] = {0};
-    size_t count = look_up(text, places, error);
+    struct endpoint endpoints[LIMIT_LISTEN_ADDRESSES] = {0};
+    size_t count = resolve(text, endpoints, error);
     bool is_here = false;
     for (size_t i = 0; i < count; i++) {
-        struct place place = places[i];
-        set_port(&place, 0); /* briefly bind any free port */
-        int fd = bind_one(&place, count == 1);
+        struct endpoint endpoint = endpoints[i];
+        set_port(&endpoint, 0); /* briefly bind any free port */
+        int fd = bind_one(&endpoint, count == 1);
         if (fd < 0) {
-            tell(text, &places[i], errno, error);
+            set_listen_error(text, &endpoints[i], errno, error);
             continue;
         }
         close(fd);
@@ -214,9 +216,10 @@ bool listening_open(struct listening *listening, const char *text, struct error 
         /* If two sockets were bound to the same port, the conflict is detected only here. */
         if (listen(listening->sockets[i], LISTENING_BACKLOG) != 0) {
             int reason = errno;
-            struct place place = {.len = sizeof place.address};
-            (void)getsockname(listening->sockets[i], (struct sockaddr *)&place.address, &place.len);
-            tell(text, &place, reason, error);
+            struct endpoint endpoint = {.len = sizeof endpoint.address};
+            (void)getsockname(listening->sockets[i], (struct sockaddr *)&endpoint.address,
+                              &endpoint.len);
+            set_listen_error(text, &endpoint, reason, error);
             listening_close(listening);
             return false;
         }
@@ -235,10 +238,10 @@ void listening_close(struct listening *listening)
 bool listening_overlap(const struct listening *a, const struct listening *b)
 {
     for (size_t i = 0; i < a->count; i++) {
-        struct place ours = {.len = sizeof ours.address};
+        struct endpoint ours = {.len = sizeof ours.address};
         (void)getsockname(a->sockets[i], (struct sockaddr *)&ours.address, &ours.len);
         for (size_t k = 0; k < b->count; k++) {
-            struct place theirs = {.len = sizeof theirs.address};
+            struct endpoint theirs = {.len = sizeof theirs.address};
             (void)getsockname(b->sockets[k], (struct sockaddr *)&theirs.address, &theirs.len);
             if (is_among(&ours, &theirs, 1)) {
                 return true;

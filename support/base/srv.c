@@ -235,7 +235,7 @@ static bool parse_question(const char *text, struct question *question, struct e
 
 /* Sends the query. `answer` must have NS_MAXMSG bytes. Returns the length of the response, or 0
  * with an error. */
-static size_t ask(const struct question *question, uint8_t *answer, struct error *error)
+static size_t send_query(const struct question *question, uint8_t *answer, struct error *error)
 {
     struct __res_state resolver = {0};
     if (res_ninit(&resolver) != 0) {
@@ -271,7 +271,7 @@ bool srv_look_up(const char *endpoints, struct srv_endpoints *found, struct erro
     struct question question;
     uint8_t *answer = memory_zalloc(NS_MAXMSG);
     size_t len = parse_question(endpoints + PREFIX_LEN, &question, error)
-                     ? ask(&question, answer, error)
+                     ? send_query(&question, answer, error)
                      : 0;
     bool is_found =
         len > 0 && srv_read_answer(bytes_of(answer, len), question.has_server, found, error);

@@ -37,16 +37,16 @@ static void close_file(struct audit_log *log)
     }
 }
 
-/* Reports a write error and closes the file. Records go to the main log until audit_log_look can
+/* Reports a write error and closes the file. Records go to the main log until audit_log_tick can
  * reopen it. */
 static void give_up_file(struct audit_log *log, const char *why)
 {
-    char words[600];
+    char message[600];
     snprintf(
-        words, sizeof words,
+        message, sizeof message,
         "cannot write to %.400s (%.100s); audit records go to this log until it is writable again",
         log->path, why);
-    log_error("audit-log", LOG_TEXT("message", words));
+    log_error("audit-log", LOG_TEXT("message", message));
     close_file(log);
 }
 
@@ -112,7 +112,7 @@ static void write_line(struct audit_log *log, enum log_level level, const char *
               event->via != NULL ? 6 : 5);
 }
 
-void audit_log_act(struct audit_log *log, const struct audit_event *event)
+void audit_log_admin_action(struct audit_log *log, const struct audit_event *event)
 {
     write_line(log, LOG_INFO, "admin", event);
 }
@@ -124,14 +124,14 @@ static uint64_t this_second(void)
     return (uint64_t)now.tv_sec;
 }
 
-static void tell_untold(struct audit_log *log)
+static void log_suppressed_count(struct audit_log *log)
 {
-    char words[100];
-    if (log->untold > 0) {
-        snprintf(words, sizeof words, "%" PRIu64 " more calls were refused", log->untold);
-        log->untold = 0;
+    char message[100];
+    if (log->suppressed > 0) {
+        snprintf(message, sizeof message, "%" PRIu64 " more calls were refused", log->suppressed);
+        log->suppressed = 0;
         write_line(log, LOG_WARNING, "refused",
-                   &(struct audit_event){.who = "", .from = "", .what = "", .outcome = words});
+                   &(struct audit_event){.who = "", .from = "", .what = "", .outcome = message});
     }
 }
 
@@ -139,21 +139,21 @@ void audit_log_refusal(struct audit_log *log, const struct audit_event *event)
 {
     uint64_t second = this_second();
     if (second != log->second) {
-        tell_untold(log);
+        log_suppressed_count(log);
         log->second = second;
-        log->told = 0;
+        log->logged = 0;
     }
-    if (log->told == REFUSALS_PER_S) {
-        log->untold++;
+    if (log->logged == REFUSALS_PER_S) {
+        log->suppressed++;
         return;
     }
-    log->told++;
+    log->logged++;
     write_line(log, LOG_WARNING, "refused", event);
 }
 
 /* ---- periodic maintenance ---- */
 
-static bool is_where_it_was(const struct audit_log *log)
+static bool is_same_file(const struct audit_log *log)
 {
     struct stat there;
     struct stat ours;
@@ -161,13 +161,13 @@ static bool is_where_it_was(const struct audit_log *log)
            there.st_dev == ours.st_dev && there.st_ino == ours.st_ino;
 }
 
-void audit_log_look(struct audit_log *log)
+void audit_log_tick(struct audit_log *log)
 {
     struct error error;
     if (this_second() != log->second) {
-        tell_untold(log);
+        log_suppressed_count(log);
     }
-    if (log->path != NULL && (log->fd < 0 || !is_where_it_was(log))) {
+    if (log->path != NULL && (log->fd < 0 || !is_same_file(log))) {
         close_file(log);
         (void)open_file(log, &error); /* on failure, records go to the main log */
     }
@@ -175,6 +175,6 @@ void audit_log_look(struct audit_log *log)
 
 void audit_log_close(struct audit_log *log)
 {
-    tell_untold(log);
+    log_suppressed_count(log);
     close_file(log);
 }

@@ -10,7 +10,7 @@
 #include "base/address.h"
 #include "daemon/log.h"
 
-static bool is_for_this_machine(const char *text)
+static bool is_loopback(const char *text)
 {
     struct address address;
     struct error error;
@@ -19,9 +19,9 @@ static bool is_for_this_machine(const char *text)
             (address.kind == ADDRESS_IPV4 && strncmp(address.host, "127.", 4) == 0));
 }
 
-void exposure_warn(const char *address, const char *words)
+void exposure_warn(const char *address, const char *message)
 {
-    if (words != NULL && !is_for_this_machine(address)) {
-        log_warning("access", LOG_TEXT("message", words), LOG_TEXT("address", address));
+    if (message != NULL && !is_loopback(address)) {
+        log_warning("access", LOG_TEXT("message", message), LOG_TEXT("address", address));
     }
 }

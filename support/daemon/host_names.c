@@ -27,7 +27,7 @@ static void add_of_address(struct buffer *names, const char *text)
 }
 
 /* Validates a configured name by parsing it with a dummy port, and adds it to the list. */
-static bool add_told(struct buffer *names, const char *name, struct error *error)
+static bool add_configured(struct buffer *names, const char *name, struct error *error)
 {
     char text[LIMIT_ADDRESS_BYTES + 1];
     struct address address;
@@ -43,16 +43,16 @@ static bool add_told(struct buffer *names, const char *name, struct error *error
     return true;
 }
 
-char *host_names_of(const char *told, const char *client_address, const char *advertised,
+char *host_names_of(const char *configured, const char *client_address, const char *advertised,
                     struct error *error)
 {
     struct buffer names = {0};
-    char *copy = memory_strdup(told != NULL ? told : "");
+    char *copy = memory_strdup(configured != NULL ? configured : "");
     char *rest = copy;
     bool good = true;
     for (char *name = strsep(&rest, ","); good && name != NULL; name = strsep(&rest, ",")) {
         name = option_trim(name);
-        good = *name == '\0' || add_told(&names, name, error);
+        good = *name == '\0' || add_configured(&names, name, error);
     }
     free(copy);
     add_of_address(&names, client_address);

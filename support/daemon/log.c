@@ -130,7 +130,7 @@ static void write_line(enum log_level level, const char *event, const struct log
 {
     struct line line;
     make_line(&line, level, event, fields, count);
-    if (!log_file_take(line.text, line.len)) {
+    if (!log_file_enqueue(line.text, line.len)) {
         write_to_stderr(&line);
     }
 }
@@ -152,7 +152,7 @@ _Noreturn void log_fatal(const char *event, const char *message)
     struct line line;
     make_line(&line, LOG_ERROR, event, (const struct log_field[]){LOG_TEXT("message", message)}, 1);
     write_to_stderr(&line);
-    if (log_file_take(line.text, line.len)) {
+    if (log_file_enqueue(line.text, line.len)) {
         log_file_flush();
     }
     _exit(1);

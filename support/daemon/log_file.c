@@ -30,16 +30,16 @@ static struct {
     pthread_cond_t idle;
     bool is_running; /* the thread has been started; it never exits */
     bool is_writing;
-    int fd;       /* the current file, or -1 */
-    int given_up; /* the previous file, which the thread will close; or -1 */
+    int fd;     /* the current file, or -1 */
+    int old_fd; /* the previous file, which the thread will close; or -1 */
     struct buffer waiting;
-    struct buffer for_given_up; /* lines still queued for the previous file */
-    uint64_t lost;              /* lines dropped since the last report */
+    struct buffer old_file_lines; /* lines still queued for the previous file */
+    uint64_t lost;                /* lines dropped since the last report */
 } file = {.mutex = PTHREAD_MUTEX_INITIALIZER,
           .work = PTHREAD_COND_INITIALIZER,
           .idle = PTHREAD_COND_INITIALIZER,
           .fd = -1,
-          .given_up = -1};
+          .old_fd = -1};
 
 /* ---- the thread ---- */
 
@@ -74,7 +74,7 @@ static uint64_t write_lines(int fd, struct bytes text, bool *is_torn)
     return count_lines(text);
 }
 
-static void tell_lost(uint64_t lost)
+static void log_lost_count(uint64_t lost)
 {
     log_warning(
         "log", LOG_NUMBER("lost", lost),
@@ -86,17 +86,17 @@ static void tell_lost(uint64_t lost)
  * Sets *is_last if that file should be closed afterwards. The caller holds the mutex. */
 static int take_waiting(struct buffer *lines, bool *is_last)
 {
-    *is_last = file.given_up >= 0;
-    struct buffer *from = *is_last ? &file.for_given_up : &file.waiting;
-    int fd = *is_last ? file.given_up : file.fd;
+    *is_last = file.old_fd >= 0;
+    struct buffer *from = *is_last ? &file.old_file_lines : &file.waiting;
+    int fd = *is_last ? file.old_fd : file.fd;
     struct buffer empty = *lines;
     *lines = *from;
     *from = empty;
-    file.given_up = -1;
+    file.old_fd = -1;
     return fd;
 }
 
-static void *write_for_ever(void *argument)
+static void *writer_main(void *argument)
 {
     struct buffer lines = {0};
     bool is_torn = false;
@@ -104,7 +104,7 @@ static void *write_for_ever(void *argument)
     (void)argument;
     pthread_mutex_lock(&file.mutex);
     while (true) {
-        while (file.waiting.len == 0 && file.given_up < 0) {
+        while (file.waiting.len == 0 && file.old_fd < 0) {
             file.is_writing = false;
             pthread_cond_broadcast(&file.idle);
             pthread_cond_wait(&file.work, &file.mutex);
@@ -114,7 +114,7 @@ static void *write_for_ever(void *argument)
         pthread_mutex_unlock(&file.mutex);
 
         uint64_t lost = write_lines(fd, buffer_bytes(&lines), &is_torn);
-        bool has_room = lines.len > 0 && lost == 0;
+        bool has_written = lines.len > 0 && lost == 0;
         buffer_clear(&lines);
         if (is_last) {
             close(fd);
@@ -123,11 +123,11 @@ static void *write_for_ever(void *argument)
 
         pthread_mutex_lock(&file.mutex);
         file.lost += lost;
-        uint64_t untold = has_room ? file.lost : 0;
-        file.lost -= untold;
-        if (untold > 0) {
+        uint64_t unreported = has_written ? file.lost : 0;
+        file.lost -= unreported;
+        if (unreported > 0) {
             pthread_mutex_unlock(&file.mutex);
-            tell_lost(untold);
+            log_lost_count(unreported);
             pthread_mutex_lock(&file.mutex);
         }
     }
@@ -142,7 +142,7 @@ static bool start_thread(struct error *error)
     sigset_t before;
     sigfillset(&all);
     pthread_sigmask(SIG_SETMASK, &all, &before);
-    int code = pthread_create(&thread, NULL, write_for_ever, NULL);
+    int code = pthread_create(&thread, NULL, writer_main, NULL);
     pthread_sigmask(SIG_SETMASK, &before, NULL);
     if (code != 0) {
         return error_set(error, "cannot create the logging thread: %s", strerror(code));
@@ -160,19 +160,19 @@ static bool refuse(const char *path, int code, struct error *error)
 
 /* Hands the current file and its queued lines to the thread, which writes them and closes the file.
  * The caller holds the mutex. */
-static void give_up_present(void)
+static void retire_current_file(void)
 {
     if (file.fd < 0) {
         return;
     }
-    if (file.for_given_up.len + file.waiting.len <= LIMIT_LOG_WAITING_BYTES) {
-        buffer_append_bytes(&file.for_given_up, buffer_bytes(&file.waiting));
+    if (file.old_file_lines.len + file.waiting.len <= LIMIT_LOG_WAITING_BYTES) {
+        buffer_append_bytes(&file.old_file_lines, buffer_bytes(&file.waiting));
     } else {
         file.lost += count_lines(buffer_bytes(&file.waiting));
     }
     buffer_clear(&file.waiting);
-    if (file.given_up < 0) {
-        file.given_up = file.fd;
+    if (file.old_fd < 0) {
+        file.old_fd = file.fd;
     } else { /* an older file is still pending, and gets these lines too */
         close(file.fd);
     }
@@ -192,7 +192,7 @@ bool log_file_open(const char *path, struct error *error)
     bool has_thread = file.is_running || path == NULL || start_thread(error);
     if (has_thread) {
         file.is_running = file.is_running || path != NULL;
-        give_up_present();
+        retire_current_file();
         file.fd = fd;
     }
     pthread_mutex_unlock(&file.mutex);
@@ -221,7 +221,7 @@ bool log_file_check(const char *path, struct error *error)
 
 /* ---- lines ---- */
 
-bool log_file_take(const char *line, size_t len)
+bool log_file_enqueue(const char *line, size_t len)
 {
     pthread_mutex_lock(&file.mutex);
     bool has_file = file.fd >= 0;
@@ -241,7 +241,7 @@ void log_file_flush(void)
     clock_gettime(CLOCK_REALTIME, &until);
     until.tv_sec += FLUSH_S;
     pthread_mutex_lock(&file.mutex);
-    while ((file.waiting.len > 0 || file.given_up >= 0 || file.is_writing) &&
+    while ((file.waiting.len > 0 || file.old_fd >= 0 || file.is_writing) &&
            pthread_cond_timedwait(&file.idle, &file.mutex, &until) == 0) {
     }
     pthread_mutex_unlock(&file.mutex);

@@ -97,8 +97,8 @@ void option_print_bounds(const struct option_row *row, char *out, size_t size)
 {
     char initial[96] = "";
     char range[96] = "";
-    if (row->default_words != NULL) {
-        snprintf(initial, sizeof initial, "default: %s", row->default_words);
+    if (row->default_text != NULL) {
+        snprintf(initial, sizeof initial, "default: %s", row->default_text);
     } else if (row->initial > 0) {
         char number[32];
         option_print_number(row, row->initial, number, sizeof number);

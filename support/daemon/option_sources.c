@@ -14,66 +14,68 @@
 #include "daemon/config_file.h"
 #include "daemon/option_value.h"
 
-void option_doubts_add(struct option_doubts *doubts, const char *format, ...)
+void option_warnings_add(struct option_warnings *warnings, const char *format, ...)
 {
-    if (doubts->count < OPTIONS_DOUBTS) {
+    if (warnings->count < MAX_OPTION_WARNINGS) {
         va_list arguments;
         va_start(arguments, format);
-        struct error *doubt = &doubts->items[doubts->count++];
-        vsnprintf(doubt->text, sizeof doubt->text, format, arguments);
+        struct error *warning = &warnings->items[warnings->count++];
+        vsnprintf(warning->text, sizeof warning->text, format, arguments);
         va_end(arguments);
     }
 }
 
-void told_set(struct told *told, int option, const char *value, const char *where)
+void raw_options_set_default(struct raw_options *raw_options, int option, const char *value,
+                             const char *where)
 {
-    if (told->value[option] == NULL) {
-        told->value[option] = memory_strdup(value);
-        told->released[option] = memory_strdup(value);
-        told->where[option] = memory_strdup(where);
+    if (raw_options->value[option] == NULL) {
+        raw_options->value[option] = memory_strdup(value);
+        raw_options->released[option] = memory_strdup(value);
+        raw_options->where[option] = memory_strdup(where);
     }
 }
 
-char *told_copy(const struct told *told, int option)
+char *raw_options_copy(const struct raw_options *raw_options, int option)
 {
-    const char *text = told->value[option];
+    const char *text = raw_options->value[option];
     return text != NULL && text[0] != '\0' ? memory_strdup(text) : NULL;
 }
 
-void told_free(struct told *told)
+void raw_options_free(struct raw_options *raw_options)
 {
-    for (int i = 0; told->list != NULL && i < told->list->count; i++) {
-        free(told->value[i]);
-        free(told->released[i]);
-        free(told->where[i]);
+    for (int i = 0; raw_options->list != NULL && i < raw_options->list->count; i++) {
+        free(raw_options->value[i]);
+        free(raw_options->released[i]);
+        free(raw_options->where[i]);
     }
-    *told = (struct told){0};
+    *raw_options = (struct raw_options){0};
 }
 
 /* Parses the raw `text` and stores it, unless the option is already set. `line` is the line number
  * in the file, or 0 for other sources. */
-static bool take(struct told *told, int option, const char *text, const char *where, unsigned line,
-                 struct error *error)
+static bool take(struct raw_options *raw_options, int option, const char *text, const char *where,
+                 unsigned line, struct error *error)
 {
     struct error why;
-    if (told->value[option] != NULL) {
+    if (raw_options->value[option] != NULL) {
         return true;
     }
-    char *value = option_value(text, told->list->rows[option].kind, line > 0, &why);
+    char *value = option_value(text, raw_options->list->rows[option].kind, line > 0, &why);
     if (value == NULL) {
         return error_set(error, "%s: %s", where, why.text);
     }
-    told->value[option] = value;
-    told->released[option] = option_value_released(text, line > 0);
-    told->where[option] = memory_strdup(where);
-    told->line[option] = line;
+    raw_options->value[option] = value;
+    raw_options->released[option] = option_value_released(text, line > 0);
+    raw_options->where[option] = memory_strdup(where);
+    raw_options->line[option] = line;
     return true;
 }
 
 /* ---- flags ---- */
 
 /* Parses the flag at argv[*at]. Advances *at if the value is the next argument. */
-static bool take_flag(struct told *told, int argc, char **argv, int *at, struct error *error)
+static bool take_flag(struct raw_options *raw_options, int argc, char **argv, int *at,
+                      struct error *error)
 {
     const char *flag = argv[*at];
     if (strncmp(flag, "--", 2) != 0) {
@@ -81,12 +83,12 @@ static bool take_flag(struct told *told, int argc, char **argv, int *at, struct 
                          flag);
     }
     size_t len = strcspn(flag, "=");
-    int option = option_find(told->list, flag, len);
+    int option = option_find(raw_options->list, flag, len);
     if (option < 0) {
         return error_set(error, "unknown option %.*s: see --help", (int)len, flag);
     }
-    const char *name = told->list->rows[option].name;
-    if (told->value[option] != NULL) {
+    const char *name = raw_options->list->rows[option].name;
+    if (raw_options->value[option] != NULL) {
         return error_set(error, "--%s is specified more than once", name);
     }
     const char *value = flag[len] == '=' ? flag + len + 1 : NULL;
@@ -98,10 +100,10 @@ static bool take_flag(struct told *told, int argc, char **argv, int *at, struct 
     }
     char where[64];
     snprintf(where, sizeof where, "--%s", name);
-    return take(told, option, value, where, 0, error);
+    return take(raw_options, option, value, where, 0, error);
 }
 
-static enum options_outcome read_flags(struct told *told, int argc, char **argv,
+static enum options_outcome read_flags(struct raw_options *raw_options, int argc, char **argv,
                                        struct error *error)
 {
     for (int i = 1; i < argc; i++) {
@@ -112,10 +114,10 @@ static enum options_outcome read_flags(struct told *told, int argc, char **argv,
             return OPTIONS_VERSION;
         }
         if (strcmp(argv[i], "--check-config") == 0) {
-            told->only_check = true;
+            raw_options->only_check = true;
             continue;
         }
-        if (!take_flag(told, argc, argv, &i, error)) {
+        if (!take_flag(raw_options, argc, argv, &i, error)) {
             return OPTIONS_REFUSED;
         }
     }
@@ -124,17 +126,17 @@ static enum options_outcome read_flags(struct told *told, int argc, char **argv,
 
 /* ---- the environment ---- */
 
-static bool read_environment(struct told *told, struct error *error)
+static bool read_environment(struct raw_options *raw_options, struct error *error)
 {
-    for (int i = 0; i < told->list->count; i++) {
+    for (int i = 0; i < raw_options->list->count; i++) {
         char name[64];
-        size_t len = (size_t)snprintf(name, sizeof name, "%s", told->list->environment);
-        for (const char *c = told->list->rows[i].name; *c != '\0'; c++) {
+        size_t len = (size_t)snprintf(name, sizeof name, "%s", raw_options->list->environment);
+        for (const char *c = raw_options->list->rows[i].name; *c != '\0'; c++) {
             name[len++] = *c == '-' ? '_' : (char)toupper((unsigned char)*c);
         }
         name[len] = '\0';
         const char *value = getenv(name);
-        if (value != NULL && value[0] != '\0' && !take(told, i, value, name, 0, error)) {
+        if (value != NULL && value[0] != '\0' && !take(raw_options, i, value, name, 0, error)) {
             return false;
         }
     }
@@ -143,38 +145,38 @@ static bool read_environment(struct told *told, struct error *error)
 
 /* ---- the file ---- */
 
-static bool take_line(struct told *told, struct option_doubts *doubts,
+static bool take_line(struct raw_options *raw_options, struct option_warnings *warnings,
                       const struct config_file *file, const char *name, const char *value,
                       struct error *error)
 {
-    int option = option_find(told->list, name, strlen(name));
-    if (option < 0 || option == told->list->config) {
+    int option = option_find(raw_options->list, name, strlen(name));
+    if (option < 0 || option == raw_options->list->config) {
         return error_set(error, "%s:%u: unknown option '%.100s'; see %s --help", file->path,
-                         file->line, name, told->list->program);
+                         file->line, name, raw_options->list->program);
     }
-    if (told->line[option] > 0) {
-        option_doubts_add(doubts, "%s:%u: duplicate option %s is ignored; using line %u",
-                          file->path, file->line, told->list->rows[option].name,
-                          told->line[option]);
+    if (raw_options->line[option] > 0) {
+        option_warnings_add(warnings, "%s:%u: duplicate option %s is ignored; using line %u",
+                            file->path, file->line, raw_options->list->rows[option].name,
+                            raw_options->line[option]);
     }
     char where[300];
     snprintf(where, sizeof where, "%s:%u: %s", file->path, file->line,
-             told->list->rows[option].name);
-    return take(told, option, value, where, file->line, error);
+             raw_options->list->rows[option].name);
+    return take(raw_options, option, value, where, file->line, error);
 }
 
-static bool read_file(struct told *told, struct option_doubts *doubts, const char *path,
-                      struct error *error)
+static bool read_file(struct raw_options *raw_options, struct option_warnings *warnings,
+                      const char *path, struct error *error)
 {
     struct config_file file;
     const char *name;
     char *value;
     enum config_outcome outcome;
-    if (!config_file_open(&file, path, told->list->program, error)) {
+    if (!config_file_open(&file, path, raw_options->list->program, error)) {
         return false;
     }
     while ((outcome = config_file_next(&file, &name, &value, error)) == CONFIG_LINE) {
-        if (!take_line(told, doubts, &file, name, value, error)) {
+        if (!take_line(raw_options, warnings, &file, name, value, error)) {
             outcome = CONFIG_FAILED;
             break;
         }
@@ -183,17 +185,18 @@ static bool read_file(struct told *told, struct option_doubts *doubts, const cha
     return outcome == CONFIG_END;
 }
 
-enum options_outcome told_read(struct told *told, const struct option_list *list,
-                               struct option_doubts *doubts, int argc, char **argv,
-                               struct error *error)
+enum options_outcome raw_options_read(struct raw_options *raw_options,
+                                      const struct option_list *list,
+                                      struct option_warnings *warnings, int argc, char **argv,
+                                      struct error *error)
 {
-    *told = (struct told){.list = list};
-    enum options_outcome outcome = read_flags(told, argc, argv, error);
+    *raw_options = (struct raw_options){.list = list};
+    enum options_outcome outcome = read_flags(raw_options, argc, argv, error);
     if (outcome != OPTIONS_RUN) {
         return outcome;
     }
-    bool good = read_environment(told, error) &&
-                (told->value[list->config] == NULL ||
-                 read_file(told, doubts, told->value[list->config], error));
+    bool good = read_environment(raw_options, error) &&
+                (raw_options->value[list->config] == NULL ||
+                 read_file(raw_options, warnings, raw_options->value[list->config], error));
     return good ? OPTIONS_RUN : OPTIONS_REFUSED;
 }

@@ -3,7 +3,7 @@
 
 #include "daemon/log.h"
 #include "daemon/log_file.h"
-#include "daemon/option_holds.h"
+#include "daemon/option_report.h"
 
 void reload_refuse(const char *log_file, const struct error *why)
 {
@@ -14,16 +14,17 @@ void reload_refuse(const char *log_file, const struct error *why)
     log_error("reload", LOG_TEXT("message", error.text));
 }
 
-void reload_tell(struct told *running, struct told *fresh, const struct option_doubts *doubts)
+void reload_report(struct raw_options *running, struct raw_options *fresh,
+                   const struct option_warnings *warnings)
 {
-    struct option_news news;
-    told_renew(running, fresh, &news);
-    const char *changed = (const char *)news.changed.data;
-    const char *waiting = (const char *)news.waiting.data;
-    for (size_t i = 0; i < doubts->count; i++) {
-        log_warning("options", LOG_TEXT("message", doubts->items[i].text));
+    struct option_changes changes;
+    raw_options_reload(running, fresh, &changes);
+    const char *changed = (const char *)changes.changed.data;
+    const char *waiting = (const char *)changes.waiting.data;
+    for (size_t i = 0; i < warnings->count; i++) {
+        log_warning("options", LOG_TEXT("message", warnings->items[i].text));
     }
     log_answer("reload", LOG_TEXT("changed", changed[0] != '\0' ? changed : "nothing"),
                LOG_TEXT("needs_restart", waiting[0] != '\0' ? waiting : "nothing"));
-    option_news_free(&news);
+    option_changes_free(&changes);
 }

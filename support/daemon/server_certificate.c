@@ -15,33 +15,33 @@
 /* A warning is logged daily from this many days before expiry. */
 #define WARNING_DAYS 30
 
-void certificate_doubt_key(const char *path)
+void certificate_warn_key_readable(const char *path)
 {
     struct stat status;
-    char words[600];
+    char message[600];
     if (stat(path, &status) == 0 && (status.st_mode & S_IROTH) != 0) {
-        snprintf(words, sizeof words,
+        snprintf(message, sizeof message,
                  "%.400s is world-readable, so any local user can impersonate this server; run "
                  "chmod o-r on it",
                  path);
-        log_warning("certificate", LOG_TEXT("message", words));
+        log_warning("certificate", LOG_TEXT("message", message));
     }
 }
 
-void certificate_doubt_host(const struct tls_context *context, const char *host, const char *who,
-                            const char *option)
+void certificate_warn_wrong_host(const struct tls_context *context, const char *host,
+                                 const char *who, const char *option)
 {
-    char words[LIMIT_HOST_BYTES + 200];
+    char message[LIMIT_HOST_BYTES + 200];
     if (!tls_context_is_for(context, host)) {
-        snprintf(words, sizeof words,
+        snprintf(message, sizeof message,
                  "this server's certificate is not valid for %s, which %s connect to (%s); they "
                  "will reject it",
                  host, who, option);
-        log_warning("certificate", LOG_TEXT("message", words));
+        log_warning("certificate", LOG_TEXT("message", message));
     }
 }
 
-void certificate_doubt_node(const struct tls_context *context, const char *authorities)
+void certificate_warn_if_node(const struct tls_context *context, const char *authorities)
 {
     if (authorities != NULL && tls_context_passes_for_node(context, authorities)) {
         log_warning(
@@ -53,9 +53,9 @@ void certificate_doubt_node(const struct tls_context *context, const char *autho
     }
 }
 
-static void look_at_end(const struct tls_context *context, int64_t *warned_day)
+static void warn_if_expiring(const struct tls_context *context, int64_t *warned_day)
 {
-    char words[200];
+    char message[200];
     char day[32];
     struct tm tm;
     int64_t now_s = time(NULL);
@@ -69,28 +69,28 @@ static void look_at_end(const struct tls_context *context, int64_t *warned_day)
     *warned_day = now_s / DAY_S;
     strftime(day, sizeof day, "%Y-%m-%d", gmtime_r(&(time_t){end_s}, &tm));
     snprintf(
-        words, sizeof words,
+        message, sizeof message,
         "this server's certificate %s on %s; replace the file, which is reloaded without a restart",
         end_s > now_s ? "expires" : "expired", day);
-    log_warning("certificate", LOG_TEXT("message", words));
+    log_warning("certificate", LOG_TEXT("message", message));
 }
 
-bool certificate_look(struct tls_context *context, uint64_t now_ms, int64_t *warned_day)
+bool certificate_poll(struct tls_context *context, uint64_t now_ms, int64_t *warned_day)
 {
     struct error why;
-    enum tls_news news = tls_context_look(context, now_ms, &why);
-    if (news == TLS_RENEWED) {
+    enum tls_reload_result result = tls_context_poll(context, now_ms, &why);
+    if (result == TLS_RELOADED) {
         log_info("certificate", LOG_TEXT("message", "reloaded the TLS files"));
-    } else if (news == TLS_REFUSED) {
+    } else if (result == TLS_REFUSED) {
         error_wrap(&why, "invalid TLS files; keeping the previous ones");
         log_warning("certificate", LOG_TEXT("message", why.text));
     }
-    look_at_end(context, warned_day);
-    return news == TLS_RENEWED;
+    warn_if_expiring(context, warned_day);
+    return result == TLS_RELOADED;
 }
 
-static void tell_times(const struct certificate_file *files, size_t count, bool is_expiry,
-                       struct metrics_text *text)
+static void write_times(const struct certificate_file *files, size_t count, bool is_expiry,
+                        struct metrics_text *text)
 {
     for (size_t i = 0; i < count; i++) {
         struct tls_validity validity;
@@ -102,13 +102,14 @@ static void tell_times(const struct certificate_file *files, size_t count, bool 
     }
 }
 
-void certificate_tell(const struct certificate_file *files, size_t count, struct metrics_text *text)
+void certificate_write_metrics(const struct certificate_file *files, size_t count,
+                               struct metrics_text *text)
 {
     metric_begin(
         text, METRIC_GAUGE, "holdfast_certificate_expiry_timestamp_seconds",
         "Earliest expiry time of the certificates loaded from this option's file, in Unix time.");
-    tell_times(files, count, true, text);
+    write_times(files, count, true, text);
     metric_begin(text, METRIC_GAUGE, "holdfast_certificate_start_timestamp_seconds",
                  "Start of that certificate's validity period, in Unix time.");
-    tell_times(files, count, false, text);
+    write_times(files, count, false, text);
 }

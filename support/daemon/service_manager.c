@@ -40,7 +40,7 @@ static int send_to(const char *name, const char *text)
     return code;
 }
 
-void service_manager_tell(const char *state)
+void service_manager_notify(const char *state)
 {
     const char *name = getenv("NOTIFY_SOCKET");
     if (name == NULL || name[0] == '\0') {

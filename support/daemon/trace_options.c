@@ -29,21 +29,21 @@ static bool parse_share(const char *text, double *share)
     return *share <= 1;
 }
 
-bool trace_options_take(struct told *told, int to_option, int sample_option, char **to,
-                        double *sample, struct error *error)
+bool trace_options_take(struct raw_options *raw_options, int to_option, int sample_option,
+                        char **to, double *sample, struct error *error)
 {
     struct address address;
-    const char *collector = told->value[to_option];
-    told_set(told, sample_option, DEFAULT_TRACE_SAMPLE, "default");
-    if (!parse_share(told->value[sample_option], sample)) {
+    const char *collector = raw_options->value[to_option];
+    raw_options_set_default(raw_options, sample_option, DEFAULT_TRACE_SAMPLE, "default");
+    if (!parse_share(raw_options->value[sample_option], sample)) {
         return error_set(
             error, "%s: '%.100s' is not a fraction from 0 to 1, such as 0.01 for one call in 100",
-            told->where[sample_option], told->value[sample_option]);
+            raw_options->where[sample_option], raw_options->value[sample_option]);
     }
     if (collector == NULL || collector[0] == '\0') {
         return true;
     }
     *to = memory_strdup(collector);
     return address_parse(collector, ADDRESS_TO_CONNECT, &address, error) ||
-           error_wrap(error, "%s", told->where[to_option]);
+           error_wrap(error, "%s", raw_options->where[to_option]);
 }

@@ -20,13 +20,13 @@
 #include "base/shown_path.h"
 #include "verify.h"
 
-#define LOOK_EVERY_MS 1000
+#define POLL_INTERVAL_MS 1000
 /* Lifetime of a session ticket. After that, a client must present its certificate again. */
 #define TICKET_S 3600
 
 /* ---- files ---- */
 
-static bool file_look(const char *path, struct file_stamp *stamp, struct error *error)
+static bool stat_file(const char *path, struct file_stamp *stamp, struct error *error)
 {
     struct stat status;
     *stamp = (struct file_stamp){0};
@@ -49,13 +49,13 @@ static bool file_look(const char *path, struct file_stamp *stamp, struct error *
     return true;
 }
 
-static bool files_look(const struct tls_context *context, struct file_stamps *stamps,
+static bool stat_files(const struct tls_context *context, struct file_stamps *stamps,
                        struct error *error)
 {
-    return file_look(context->certificate, &stamps->certificate, error) &&
-           file_look(context->key, &stamps->key, error) &&
-           file_look(context->authorities, &stamps->authorities, error) &&
-           file_look(context->other_authorities, &stamps->other_authorities, error);
+    return stat_file(context->certificate, &stamps->certificate, error) &&
+           stat_file(context->key, &stamps->key, error) &&
+           stat_file(context->authorities, &stamps->authorities, error) &&
+           stat_file(context->other_authorities, &stamps->other_authorities, error);
 }
 
 static bool stamp_equals(const struct file_stamp *a, const struct file_stamp *b)
@@ -114,20 +114,21 @@ static bool use_key(SSL_CTX *ssl, const char *path, struct error *error)
         ERR_clear_error();
         return error_set(error, "%s: the key does not match the certificate", path);
     }
-    char words[300];
-    snprintf(words, sizeof words, "%.200s: no private key in PEM format", path);
-    return fail(error, words);
+    char message[300];
+    snprintf(message, sizeof message, "%.200s: no private key in PEM format", path);
+    return fail(error, message);
 }
 
 static bool use_own(SSL_CTX *ssl, const struct tls_context *context, struct error *error)
 {
-    char words[300];
+    char message[300];
     if (context->certificate == NULL) {
         return true;
     }
     if (SSL_CTX_use_certificate_chain_file(ssl, context->certificate) != 1) {
-        snprintf(words, sizeof words, "%.200s: no certificate in PEM format", context->certificate);
-        return fail(error, words);
+        snprintf(message, sizeof message, "%.200s: no certificate in PEM format",
+                 context->certificate);
+        return fail(error, message);
     }
     if (!use_key(ssl, context->key, error)) {
         return false;
@@ -192,15 +193,16 @@ static int choose_protocol(SSL *ssl, const unsigned char **chosen, unsigned char
 
 /* Ignores a session ticket if the client's certificate has expired. Each resumption issues a new
  * ticket, so without this check a client that reconnects hourly would never be verified again. */
-static SSL_TICKET_RETURN judge_ticket(SSL *ssl, SSL_SESSION *ticket, const unsigned char *key_name,
-                                      size_t key_name_len, SSL_TICKET_STATUS status, void *unused)
+static SSL_TICKET_RETURN validate_ticket(SSL *ssl, SSL_SESSION *ticket,
+                                         const unsigned char *key_name, size_t key_name_len,
+                                         SSL_TICKET_STATUS status, void *unused)
 {
     (void)ssl;
     (void)key_name;
     (void)key_name_len;
     (void)unused;
     bool is_read = status == SSL_TICKET_SUCCESS || status == SSL_TICKET_SUCCESS_RENEW;
-    if (!is_read || certificate_has_ended(SSL_SESSION_get0_peer(ticket))) {
+    if (!is_read || certificate_has_expired(SSL_SESSION_get0_peer(ticket))) {
         return SSL_TICKET_RETURN_IGNORE_RENEW;
     }
     return status == SSL_TICKET_SUCCESS ? SSL_TICKET_RETURN_USE : SSL_TICKET_RETURN_USE_RENEW;
@@ -219,10 +221,12 @@ static void set_up_server(SSL_CTX *ssl, struct tls_context *context)
     SSL_CTX_set_num_tickets(ssl, context->is_between_nodes ? 0 : 1); /* one per handshake */
     SSL_CTX_set_session_id_context(ssl, name, sizeof name - 1);
     SSL_CTX_set_timeout(ssl, TICKET_S);
-    SSL_CTX_set_session_ticket_cb(ssl, NULL, judge_ticket, NULL);
+    SSL_CTX_set_session_ticket_cb(ssl, NULL, validate_ticket, NULL);
     if (context->authorities != NULL) {
         SSL_CTX_set_verify(
-            ssl, SSL_VERIFY_PEER | (context->takes_unnamed ? 0 : SSL_VERIFY_FAIL_IF_NO_PEER_CERT),
+            ssl,
+            SSL_VERIFY_PEER |
+                (context->is_client_cert_optional ? 0 : SSL_VERIFY_FAIL_IF_NO_PEER_CERT),
             verify_certificate);
     }
 }
@@ -290,8 +294,8 @@ struct tls_context *tls_context_open(const struct tls_config *config, struct err
     context->key = copy_of(config->key);
     context->authorities = copy_of(config->authorities);
     context->other_authorities = copy_of(config->other_authorities);
-    context->takes_unnamed = config->takes_unnamed;
-    if (files_look(context, &context->used, error)) {
+    context->is_client_cert_optional = config->is_client_cert_optional;
+    if (stat_files(context, &context->used, error)) {
         context->ssl = make(context, error);
     }
     if (context->ssl == NULL) {
@@ -302,21 +306,22 @@ struct tls_context *tls_context_open(const struct tls_config *config, struct err
     return context;
 }
 
-enum tls_news tls_context_look(struct tls_context *context, uint64_t now_ms, struct error *why)
+enum tls_reload_result tls_context_poll(struct tls_context *context, uint64_t now_ms,
+                                        struct error *why)
 {
     struct file_stamps now;
-    if (now_ms - context->looked_ms < LOOK_EVERY_MS) {
-        return TLS_NO_NEWS;
+    if (now_ms - context->looked_ms < POLL_INTERVAL_MS) {
+        return TLS_UNCHANGED;
     }
     context->looked_ms = now_ms;
-    bool found = files_look(context, &now, why);
+    bool found = stat_files(context, &now, why);
     if (!found) {
         now = (struct file_stamps){0}; /* missing files must settle like any other change */
     }
     bool is_settled = !context->is_server || stamps_equal(&now, &context->seen);
     context->seen = now;
     if (!is_settled || stamps_equal(&now, &context->used)) {
-        return TLS_NO_NEWS;
+        return TLS_UNCHANGED;
     }
     context->used = now; /* even if the files are invalid, so that they are reported once */
     SSL_CTX *renewed = found ? make(context, why) : NULL;
@@ -326,7 +331,7 @@ enum tls_news tls_context_look(struct tls_context *context, uint64_t now_ms, str
     SSL_CTX_free(context->ssl);
     context->ssl = renewed;
     context->generation++;
-    return TLS_RENEWED;
+    return TLS_RELOADED;
 }
 
 bool tls_context_is_for(const struct tls_context *context, const char *host)

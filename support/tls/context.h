@@ -37,7 +37,7 @@ struct tls_context {
     char *authorities;
     char *other_authorities;
     struct trust trust; /* the CAs that are loaded into `ssl` */
-    bool takes_unnamed;
+    bool is_client_cert_optional;
     struct file_stamps used; /* the files as last loaded or rejected */
     struct file_stamps seen; /* the files at the last check */
     uint64_t looked_ms;

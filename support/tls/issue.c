@@ -63,12 +63,12 @@ static GENERAL_NAME *host_name(const char *host)
     return name;
 }
 
-static bool add_hosts(X509 *certificate, const struct tls_wish *wish)
+static bool add_hosts(X509 *certificate, const struct tls_certificate_spec *spec)
 {
     GENERAL_NAMES *names = GENERAL_NAMES_new();
     bool added = names != NULL;
-    for (size_t i = 0; added && i < wish->host_count; i++) {
-        GENERAL_NAME *name = host_name(wish->hosts[i]);
+    for (size_t i = 0; added && i < spec->host_count; i++) {
+        GENERAL_NAME *name = host_name(spec->hosts[i]);
         added = name != NULL && sk_GENERAL_NAME_push(names, name) > 0;
         if (!added) {
             GENERAL_NAME_free(name);
@@ -79,14 +79,14 @@ static bool add_hosts(X509 *certificate, const struct tls_wish *wish)
     return added;
 }
 
-static bool add_extensions(X509 *certificate, X509 *issuer, const struct tls_wish *wish)
+static bool add_extensions(X509 *certificate, X509 *issuer, const struct tls_certificate_spec *spec)
 {
     static const char *const uses[] = {
         [TLS_NODE] = "serverAuth,clientAuth",
         [TLS_SERVER] = "serverAuth",
         [TLS_CLIENT] = "clientAuth",
     };
-    bool is_authority = wish->holder == TLS_AUTHORITY;
+    bool is_authority = spec->holder == TLS_AUTHORITY;
     return add_extension(certificate, issuer, NID_basic_constraints,
                          is_authority ? "critical,CA:TRUE" : "critical,CA:FALSE") &&
            add_extension(certificate, issuer, NID_key_usage,
@@ -95,8 +95,8 @@ static bool add_extensions(X509 *certificate, X509 *issuer, const struct tls_wis
            add_extension(certificate, issuer, NID_subject_key_identifier, "hash") &&
            add_extension(certificate, issuer, NID_authority_key_identifier, "keyid") &&
            (is_authority ||
-            add_extension(certificate, issuer, NID_ext_key_usage, uses[wish->holder])) &&
-           (wish->host_count == 0 || add_hosts(certificate, wish));
+            add_extension(certificate, issuer, NID_ext_key_usage, uses[spec->holder])) &&
+           (spec->host_count == 0 || add_hosts(certificate, spec));
 }
 
 /* Sets a serial number with 126 random bits, which is unique without a record of earlier ones. */
@@ -124,17 +124,18 @@ static bool set_name(X509 *certificate, const char *name)
 }
 
 /* Builds and signs a certificate. It is self-signed if `issuer` is NULL. */
-static X509 *make(const struct tls_wish *wish, EVP_PKEY *key, X509 *issuer, EVP_PKEY *issuer_key)
+static X509 *make(const struct tls_certificate_spec *spec, EVP_PKEY *key, X509 *issuer,
+                  EVP_PKEY *issuer_key)
 {
     X509 *certificate = X509_new();
     X509 *signer = issuer != NULL ? issuer : certificate;
     bool made = certificate != NULL && X509_set_version(certificate, X509_VERSION_3) == 1 &&
-                set_serial(certificate) && set_name(certificate, wish->name) &&
+                set_serial(certificate) && set_name(certificate, spec->name) &&
                 X509_set_issuer_name(certificate, X509_get_subject_name(signer)) == 1 &&
                 X509_gmtime_adj(X509_getm_notBefore(certificate), -EARLIER_S) != NULL &&
-                X509_gmtime_adj(X509_getm_notAfter(certificate), wish->days * DAY_S) != NULL &&
+                X509_gmtime_adj(X509_getm_notAfter(certificate), spec->days * DAY_S) != NULL &&
                 X509_set_pubkey(certificate, key) == 1 &&
-                add_extensions(certificate, signer, wish) &&
+                add_extensions(certificate, signer, spec) &&
                 X509_sign(certificate, issuer != NULL ? issuer_key : key, EVP_sha256()) > 0;
     if (!made) {
         X509_free(certificate);
@@ -198,8 +199,8 @@ static bool write_pair(const X509 *certificate, const EVP_PKEY *key, struct tls_
     return written;
 }
 
-bool tls_issue(const struct tls_wish *wish, const struct tls_pair *authority, struct tls_pair *made,
-               struct error *error)
+bool tls_issue(const struct tls_certificate_spec *spec, const struct tls_pair *authority,
+               struct tls_pair *made, struct error *error)
 {
     X509 *issuer = NULL;
     EVP_PKEY *issuer_key = NULL;
@@ -207,7 +208,7 @@ bool tls_issue(const struct tls_wish *wish, const struct tls_pair *authority, st
     bool good = authority == NULL || read_authority(authority, &issuer, &issuer_key, error);
     if (good) {
         EVP_PKEY *key = EVP_EC_gen("P-256");
-        X509 *certificate = key != NULL ? make(wish, key, issuer, issuer_key) : NULL;
+        X509 *certificate = key != NULL ? make(spec, key, issuer, issuer_key) : NULL;
         good = (certificate != NULL && write_pair(certificate, key, made)) ||
                fail(error, "cannot create the certificate");
         X509_free(certificate);

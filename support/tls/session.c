@@ -22,7 +22,7 @@
 
 /* Maximum protocol responses, such as key updates, that a peer may trigger without sending data.
  * This bounds the work that it can cause. */
-#define LIMIT_ASIDES 16
+#define LIMIT_CONTROL_WRITES 16
 
 /* The content types in a record's first byte (RFC 8446, section 5.1). */
 #define TLS_ALERT     0x15
@@ -41,9 +41,9 @@ struct tls_session {
     struct tls_target *target; /* NULL on a server */
     struct bytes input;        /* `input` and `out` belong to the call in progress */
     struct buffer *out;
-    unsigned asides; /* protocol responses sent since data was last received */
+    unsigned control_writes; /* protocol responses sent since data was last received */
     bool is_reading;
-    bool has_heard; /* at least one byte has been received */
+    bool has_received; /* at least one byte has been received */
     bool is_open;
     bool has_failed;
     uint32_t generation;
@@ -74,7 +74,7 @@ static int bio_write(BIO *bio, const char *data, size_t len, size_t *written)
 {
     struct tls_session *session = BIO_get_data(bio);
     BIO_clear_retry_flags(bio);
-    if (session->is_reading && ++session->asides > LIMIT_ASIDES) {
+    if (session->is_reading && ++session->control_writes > LIMIT_CONTROL_WRITES) {
         error_set(&session->refusal, "the peer sent too many TLS key updates without data");
         return 0;
     }
@@ -180,7 +180,7 @@ struct tls_session *tls_session_connect(struct tls_target *target, struct buffer
     SSL_set_connect_state(session->ssl);
     expect_host(session->ssl, target->host);
     if (target->ticket != NULL && target->generation == session->generation &&
-        !certificate_has_ended(SSL_SESSION_get0_peer(target->ticket))) {
+        !certificate_has_expired(SSL_SESSION_get0_peer(target->ticket))) {
         SSL_set_session(session->ssl, target->ticket); /* a stale ticket causes a full handshake */
     }
     session->out = out;
@@ -256,7 +256,7 @@ static unsigned certificate_uses(const struct tls_session *session)
 }
 
 /* Advances the handshake. Returns true if it has completed or needs more input. */
-static bool shake_hands(struct tls_session *session, struct error *error)
+static bool continue_handshake(struct tls_session *session, struct error *error)
 {
     int result = SSL_do_handshake(session->ssl);
     if (result != 1) {
@@ -282,7 +282,7 @@ static bool read_all(struct tls_session *session, struct buffer *plain, struct e
         session->is_reading = true;
         int result = SSL_read_ex(session->ssl, room, SSL3_RT_MAX_PLAIN_LENGTH, &len);
         session->is_reading = false;
-        session->asides = len > 0 ? 0 : session->asides;
+        session->control_writes = len > 0 ? 0 : session->control_writes;
         plain->len += len;
         if (result != 1) {
             int why = SSL_get_error(session->ssl, result);
@@ -296,8 +296,8 @@ static bool read_all(struct tls_session *session, struct buffer *plain, struct e
 bool tls_session_receive(struct tls_session *session, struct bytes input, struct buffer *plain,
                          struct buffer *out, struct error *error)
 {
-    if (!session->has_heard && input.len > 0) {
-        session->has_heard = true;
+    if (!session->has_received && input.len > 0) {
+        session->has_received = true;
         if (input.data[0] != TLS_HANDSHAKE && input.data[0] != TLS_ALERT) {
             return error_set(error, "the peer is not using TLS");
         }
@@ -305,7 +305,7 @@ bool tls_session_receive(struct tls_session *session, struct bytes input, struct
     session->input = input;
     session->out = out;
     ERR_clear_error();
-    bool is_good = (session->is_open || shake_hands(session, error)) &&
+    bool is_good = (session->is_open || continue_handshake(session, error)) &&
                    (!session->is_open || read_all(session, plain, error));
     session->out = NULL;
     return is_good;

@@ -109,7 +109,7 @@ static void describe_refusal(struct error *why, int verdict, const X509 *certifi
     }
 }
 
-bool certificate_has_ended(const X509 *certificate)
+bool certificate_has_expired(const X509 *certificate)
 {
     return certificate != NULL && X509_cmp_current_time(X509_get0_notAfter(certificate)) <= 0;
 }
@@ -192,7 +192,7 @@ char *format_subject(const X509 *certificate)
 
 /* ---- protocol errors and alerts ---- */
 
-static const char *words_of(int reason)
+static const char *message_of(int reason)
 {
     switch (reason) {
     case SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE:
@@ -223,10 +223,11 @@ static const char *words_of(int reason)
 void describe_failure(struct error *error)
 {
     unsigned long code = ERR_peek_error();
-    const char *words = ERR_GET_LIB(code) == ERR_LIB_SSL ? words_of(ERR_GET_REASON(code)) : NULL;
+    const char *message =
+        ERR_GET_LIB(code) == ERR_LIB_SSL ? message_of(ERR_GET_REASON(code)) : NULL;
     const char *reason = ERR_reason_error_string(code);
-    if (words != NULL) {
-        error_set(error, "%s", words);
+    if (message != NULL) {
+        error_set(error, "%s", message);
     } else {
         error_set(error, "TLS protocol error (%s)", reason != NULL ? reason : "unknown reason");
     }

@@ -18,7 +18,7 @@ void describe_failure(struct error *error);
 
 /* Returns true if the certificate has expired, and false if it is NULL. This is needed for session
  * tickets, which OpenSSL accepts without rechecking the certificate. */
-bool certificate_has_ended(const X509 *certificate);
+bool certificate_has_expired(const X509 *certificate);
 
 /* Returns true if the certificate has the form of a node certificate (see tls_session_is_node). It
  * does not verify the signature. */

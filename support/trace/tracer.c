@@ -40,7 +40,7 @@ struct tracer {
     struct buffer waiting; /* queued spans, each encoded as a field of ScopeSpans */
     uint64_t waiting_count;
     uint64_t exporting_count; /* spans in the request in flight; 0 if there is none */
-    bool is_silent;           /* the last export failed, and that has been logged */
+    bool is_failing;          /* the last export failed, and that has been logged */
     uint64_t sent;
     uint64_t dropped;
 
@@ -72,15 +72,15 @@ static char *text_of(const char *text)
 }
 
 struct packed_attributes {
-    Otlp__KeyValue pairs[TRACE_ATTRIBUTES_MOST];
-    Otlp__Value values[TRACE_ATTRIBUTES_MOST];
-    Otlp__KeyValue *list[TRACE_ATTRIBUTES_MOST];
+    Otlp__KeyValue pairs[MAX_TRACE_ATTRIBUTES];
+    Otlp__Value values[MAX_TRACE_ATTRIBUTES];
+    Otlp__KeyValue *list[MAX_TRACE_ATTRIBUTES];
 };
 
 static void fill_attributes(struct packed_attributes *packed,
                             const struct trace_attribute *attributes, size_t count)
 {
-    assert(count <= TRACE_ATTRIBUTES_MOST);
+    assert(count <= MAX_TRACE_ATTRIBUTES);
     for (size_t i = 0; i < count; i++) {
         Otlp__Value *value = &packed->values[i];
         otlp__value__init(value);
@@ -167,14 +167,14 @@ static void finish_closing(struct tracer *tracer);
 static void on_timer(uv_timer_t *timer);
 
 /* Logs a message when exports start to fail, and when they recover. */
-static void tell_of_collector(struct tracer *tracer, const struct rpc_outcome *outcome)
+static void log_collector_status(struct tracer *tracer, const struct rpc_outcome *outcome)
 {
-    bool is_silent = outcome->status != RPC_OK;
-    if (is_silent == tracer->is_silent) {
+    bool is_failing = outcome->status != RPC_OK;
+    if (is_failing == tracer->is_failing) {
         return;
     }
-    tracer->is_silent = is_silent;
-    if (is_silent) {
+    tracer->is_failing = is_failing;
+    if (is_failing) {
         log_warning(
             "traces", LOG_TEXT("collector", tracer->collector),
             LOG_TEXT(
@@ -187,8 +187,8 @@ static void tell_of_collector(struct tracer *tracer, const struct rpc_outcome *o
     }
 }
 
-/* Returns the number of spans that the collector reports as rejected, capped at `most`. */
-static uint64_t count_rejected(struct bytes reply, uint64_t most)
+/* Returns the number of spans that the collector reports as rejected, capped at `max_count`. */
+static uint64_t count_rejected(struct bytes reply, uint64_t max_count)
 {
     Otlp__ExportResponse *response = otlp__export_response__unpack(NULL, reply.len, reply.data);
     uint64_t rejected = 0;
@@ -199,7 +199,7 @@ static uint64_t count_rejected(struct bytes reply, uint64_t most)
     if (response != NULL) {
         otlp__export_response__free_unpacked(response, NULL);
     }
-    return rejected < most ? rejected : most;
+    return rejected < max_count ? rejected : max_count;
 }
 
 static void wait_for_more(struct tracer *tracer)
@@ -219,7 +219,7 @@ static void on_outcome(void *context, const struct rpc_outcome *outcome)
     tracer->sent += count - lost;
     tracer->dropped += lost;
     if (outcome->status != RPC_CANCELLED) { /* we cancelled it ourselves */
-        tell_of_collector(tracer, outcome);
+        log_collector_status(tracer, outcome);
     }
     wait_for_more(tracer);
     if (tracer->is_closing) { /* the RPC client cannot be closed from its own callback */
@@ -351,7 +351,7 @@ void tracer_set(struct tracer *tracer, const char *collector, double share)
     }
     struct rpc_client *former = tracer->client;
     tracer->client = NULL;
-    tracer->is_silent = false;
+    tracer->is_failing = false;
     free(tracer->collector);
     tracer->collector = NULL;
     if (former != NULL) {
@@ -390,7 +390,7 @@ void tracer_close(struct tracer *tracer, void (*closed)(void *context), void *co
     tracer->is_closing = true;
     tracer->closed = closed;
     tracer->closed_context = context;
-    if (!tracer->is_silent) {
+    if (!tracer->is_failing) {
         export(tracer, LAST_EXPORT_MS);
     }
     finish_closing(tracer);
@@ -405,7 +405,7 @@ void tracer_free(struct tracer *tracer)
     free(tracer);
 }
 
-void tracer_tell(const struct tracer *tracer, struct metrics_text *text)
+void tracer_write_metrics(const struct tracer *tracer, struct metrics_text *text)
 {
     metric_counter(text, "holdfast_trace_spans_sent_total", "Spans accepted by the collector.",
                    tracer->sent);

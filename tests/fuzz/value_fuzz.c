@@ -132,7 +132,7 @@ static void take_address(const char *text)
     struct address again;
     struct error error;
     char plain[LIMIT_ADDRESS_BYTES + 1];
-    for (enum address_use use = ADDRESS_TO_LISTEN; use <= ADDRESS_TO_TELL; use++) {
+    for (enum address_use use = ADDRESS_TO_LISTEN; use <= ADDRESS_TO_ADVERTISE; use++) {
         if (!address_parse(text, use, &address, &error)) {
             continue;
         }
@@ -149,7 +149,7 @@ static void take_first_bytes(struct bytes input)
 {
     enum first_bytes known = FIRST_BYTES_TOO_FEW;
     for (size_t len = 0; len <= input.len && len < 100; len++) {
-        enum first_bytes now = first_bytes_judge(bytes_of(input.data, len));
+        enum first_bytes now = first_bytes_classify(bytes_of(input.data, len));
         if (known != FIRST_BYTES_TOO_FEW && now != known) {
             abort();
         }

@@ -12,7 +12,7 @@
 /* A round trip or two, and some writes to disks. */
 #define HANDOVER_TIMEOUTS 3
 /* Until a node has looked at its disk: it does so now and then, in the pool. */
-#define LOOK_US (UINT64_C(2000) * DISK_LOOK_MS)
+#define LOOK_US (UINT64_C(2000) * DISK_CHECK_MS)
 /* Of disks without room: long enough to hand over again and again. */
 #define LOW_SPELL_US UINT64_C(4000000)
 /* Nodes tell each other once a second what they know, and clocks may be slow. */

@@ -45,7 +45,7 @@ static uint64_t turn_us(void *context)
     if (!node->is_crashing) {
         sim_node_report(node); /* what the timers have come to, before anything is submitted */
     }
-    return node->turn_us += (UINT64_C(1000) * TURN_ANSWER_MS + reads - 1) / reads;
+    return node->turn_us += (UINT64_C(1000) * LOOP_ANSWER_BUDGET_MS + reads - 1) / reads;
 }
 
 /* ---- network, log, pool ---- */

@@ -51,7 +51,8 @@ static bool read_file(const char *path, struct buffer *out, struct error *error)
 bool cert_files_make_authority(const char *directory, int days, struct cert_paths *made,
                                struct error *error)
 {
-    const struct tls_wish wish = {.holder = TLS_AUTHORITY, .name = "Holdfast CA", .days = days};
+    const struct tls_certificate_spec wish = {
+        .holder = TLS_AUTHORITY, .name = "Holdfast CA", .days = days};
     struct tls_pair pair = {0};
     if (mkdir(directory, 0755) != 0 && errno != EEXIST) {
         return error_set(error, "cannot create %s: %s", directory, strerror(errno));
@@ -87,8 +88,9 @@ bool cert_files_read_authority(const char *directory, struct tls_pair *authority
            read_file(paths.key, &authority->key, error);
 }
 
-bool cert_files_make(const char *directory, const char *name, const struct tls_wish *wish,
-                     bool replaces, struct cert_paths *made, struct error *error)
+bool cert_files_make(const char *directory, const char *name,
+                     const struct tls_certificate_spec *wish, bool replaces,
+                     struct cert_paths *made, struct error *error)
 {
     struct tls_pair authority = {0};
     struct tls_pair pair = {0};

@@ -34,7 +34,8 @@ bool cert_files_read_authority(const char *directory, struct tls_pair *authority
                                struct error *error);
 /* Creates NAME.crt and NAME.key, signed by the directory's CA. Fails if NAME.crt exists, unless
  * `replaces` is set. Each file is replaced atomically, the key first. */
-bool cert_files_make(const char *directory, const char *name, const struct tls_wish *wish,
-                     bool replaces, struct cert_paths *made, struct error *error);
+bool cert_files_make(const char *directory, const char *name,
+                     const struct tls_certificate_spec *wish, bool replaces,
+                     struct cert_paths *made, struct error *error);
 
 #endif

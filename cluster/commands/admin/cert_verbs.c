@@ -81,7 +81,7 @@ static void make_for_hosts(struct verb *verb, enum tls_holder holder, const char
     struct cert_paths made;
     struct error error;
     char **hosts = verb->arguments.operands;
-    const struct tls_wish host = {
+    const struct tls_certificate_spec host = {
         .holder = holder,
         .name = name,
         .hosts = (const char *const *)hosts,
@@ -146,7 +146,8 @@ static void make_client(struct verb *verb)
     struct cert_paths made;
     struct error error;
     const char *name = verb->arguments.operands[0];
-    const struct tls_wish client = {.holder = TLS_CLIENT, .name = name, .days = (int)wish.days};
+    const struct tls_certificate_spec client = {
+        .holder = TLS_CLIENT, .name = name, .days = (int)wish.days};
     if (name[0] == '\0' || name[0] == '.' || strchr(name, '/') != NULL ||
         strlen(name) > LIMIT_COMMON_NAME || !bytes_is_text(bytes_of_string(name))) {
         verb_fail(verb, EXIT_CODE_USAGE,

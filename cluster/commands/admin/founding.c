@@ -95,11 +95,11 @@ static bool write_pair(const struct founding *founding, size_t node, const char 
                        const struct tls_pair *authority, struct error *error)
 {
     const char *host = founding->clients[node].host;
-    const struct tls_wish wish = {.holder = TLS_NODE,
-                                  .name = "node",
-                                  .hosts = &host,
-                                  .host_count = 1,
-                                  .days = CERT_DAYS + (int)node * EXPIRY_STAGGER_DAYS};
+    const struct tls_certificate_spec wish = {.holder = TLS_NODE,
+                                              .name = "node",
+                                              .hosts = &host,
+                                              .host_count = 1,
+                                              .days = CERT_DAYS + (int)node * EXPIRY_STAGGER_DAYS};
     struct tls_pair pair = {0};
     bool done = tls_issue(&wish, authority, &pair, error) &&
                 write_in(directory, "node.key", buffer_bytes(&pair.key), FOR_GROUP, error) &&

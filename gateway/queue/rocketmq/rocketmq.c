@@ -22,7 +22,7 @@
 #include "queue/broker_url.h"
 #include "rocketmq_parts.h"
 
-#define PING_S (BROKER_PATIENCE_MS / 1000)
+#define PING_S (BROKER_TIMEOUT_MS / 1000)
 
 static bool take_frame(struct rocketmq *mq, size_t server, const struct rocketmq_frame *frame,
                        struct error *error)

@@ -59,7 +59,7 @@ static bool fail(const struct rocketmq_link *link, const char *what, struct erro
 
 static int connect_to(const struct addrinfo *place)
 {
-    const struct timeval patience = {BROKER_PATIENCE_MS / 1000, 0};
+    const struct timeval patience = {BROKER_TIMEOUT_MS / 1000, 0};
     const int on = 1;
     int fd = socket(place->ai_family, place->ai_socktype | SOCK_CLOEXEC, place->ai_protocol);
     if (fd >= 0) {
@@ -288,10 +288,10 @@ bool rocketmq_link_ask(struct rocketmq_link *link, enum rocketmq_code code, json
     if (!rocketmq_link_send(link, code, fields, body, &number, error)) {
         return false;
     }
-    enum broker_outcome outcome = rocketmq_link_receive(link, BROKER_PATIENCE_MS, answer, error);
+    enum broker_outcome outcome = rocketmq_link_receive(link, BROKER_TIMEOUT_MS, answer, error);
     while (outcome == BROKER_DONE && (!answer->is_answer || answer->number != number)) {
         rocketmq_frame_free(answer);
-        outcome = rocketmq_link_receive(link, BROKER_PATIENCE_MS, answer, error);
+        outcome = rocketmq_link_receive(link, BROKER_TIMEOUT_MS, answer, error);
     }
     if (outcome == BROKER_NOTHING) {
         return error_set(error, "no response from %s", link->server);

@@ -69,8 +69,8 @@ enum broker_outcome rocketmq_confirm(struct broker *broker, int timeout_ms, stru
 bool rocketmq_confirm_all(struct broker *broker, struct error *error)
 {
     enum broker_outcome outcome = BROKER_NOTHING;
-    for (time_t end = rocketmq_now_s() + BROKER_PATIENCE_MS / 1000; outcome == BROKER_NOTHING;) {
-        outcome = rocketmq_confirm(broker, BROKER_LOOK_MS, error);
+    for (time_t end = rocketmq_now_s() + BROKER_TIMEOUT_MS / 1000; outcome == BROKER_NOTHING;) {
+        outcome = rocketmq_confirm(broker, BROKER_POLL_MS, error);
         if (outcome == BROKER_NOTHING && rocketmq_now_s() > end) {
             return error_set(error, "timed out waiting for RocketMQ to acknowledge messages");
         }

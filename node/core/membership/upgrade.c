@@ -197,7 +197,7 @@ bool core_expects_raise(const struct core *core)
     const struct own_raise *raise = &core->own_raise;
     return core->applier.facts.version < core->config.ledger_version_known &&
            !raise->is_for_operators &&
-           (raise->term != core->term || core_now_ms(core) - raise->since_ms < FOUNDING_WAIT_MS);
+           (raise->term != core->term || core_now_ms(core) - raise->since_ms < BOOTSTRAP_WAIT_MS);
 }
 
 void core_raise_new_ledger(struct core *core)

@@ -80,7 +80,7 @@ static void test_another_rate_holds_at_once(void **state)
 {
     (void)state;
     struct fixture fixture;
-    open_fixture(&fixture, LEAST_SNAPSHOT_RATE_BYTES);
+    open_fixture(&fixture, MIN_SNAPSHOT_RATE_BYTES);
     bulk_sender_set_rate(&fixture.sender, 0);
     for (uint64_t i = 0; i < 100; i++) {
         give(&fixture, 1, i);
@@ -93,7 +93,7 @@ static void test_one_part_waits_for_each_node(void **state)
 {
     (void)state;
     struct fixture fixture;
-    open_fixture(&fixture, LEAST_SNAPSHOT_RATE_BYTES);
+    open_fixture(&fixture, MIN_SNAPSHOT_RATE_BYTES);
     size_t at_once = 0;
     while (fixture.sender.waiting_count == 0) { /* the burst */
         give(&fixture, 1, at_once++);
@@ -129,7 +129,7 @@ static void test_what_waits_is_dropped_at_the_end(void **state)
 {
     (void)state;
     struct fixture fixture;
-    open_fixture(&fixture, LEAST_SNAPSHOT_RATE_BYTES);
+    open_fixture(&fixture, MIN_SNAPSHOT_RATE_BYTES);
     for (uint64_t i = 0; i < 20; i++) {
         give(&fixture, 1 + i % NODES, i);
     }

@@ -275,7 +275,7 @@ static void big_entries_leave_in_frames(void **state)
     fixture_forget(fixture);
     assert_true(fixture_receive(fixture, 3, fixture_append_rejection(2, 12, 1)));
     /* One frame each, and no more than a turn may cost. */
-    assert_int_equal(fixture->sent_count, LIMIT_APPEND_TURN_BYTES / LIMIT_APPEND_BYTES);
+    assert_int_equal(fixture->sent_count, LIMIT_APPEND_ITERATION_BYTES / LIMIT_APPEND_BYTES);
     for (size_t i = 0; i < fixture->sent_count; i++) {
         assert_int_equal(fixture->sent[i].message.append_entries.entry_count, 1);
         assert_int_equal(fixture->sent[i].message.append_entries.prev_log_index, 1 + i);

@@ -337,7 +337,7 @@ static void a_long_replay_is_cut_into_turns(void **state)
 {
     (void)state;
     struct fixture *fixture = fixture_new();
-    const uint64_t last = UINT64_C(3) * LIMIT_APPLY_TURN_ENTRIES;
+    const uint64_t last = UINT64_C(3) * LIMIT_APPLY_ITERATION_ENTRIES;
     fixture_found(fixture, 3);
     while (fixture->log_last < last) {
         fixture_disk_append(fixture, 1, ENTRY_COMMAND, BYTES_LITERAL("x"));
@@ -349,7 +349,8 @@ static void a_long_replay_is_cut_into_turns(void **state)
     size_t turns = 1;
     while (fixture->applied_index < last) {
         uint64_t before = fixture->applied_index;
-        assert_true(before <= turns * LIMIT_APPLY_TURN_ENTRIES + 1); /* entry 1 came with START */
+        assert_true(before <=
+                    turns * LIMIT_APPLY_ITERATION_ENTRIES + 1); /* entry 1 came with START */
         assert_int_equal(replica_next_ms(fixture->replica), fixture->now_ms); /* at once */
         assert_true(fixture_tick(fixture));
         assert_true(fixture->applied_index > before);
@@ -368,9 +369,9 @@ static void a_turn_applies_a_bounded_number_of_bytes(void **state)
     struct fixture *fixture = fixture_new();
     const uint64_t last = 20;
     struct buffer large = {0};
-    memset(buffer_reserve(&large, LIMIT_APPLY_TURN_BYTES * 2 / 5), 'x',
-           LIMIT_APPLY_TURN_BYTES * 2 / 5);
-    large.len = LIMIT_APPLY_TURN_BYTES * 2 / 5;
+    memset(buffer_reserve(&large, LIMIT_APPLY_ITERATION_BYTES * 2 / 5), 'x',
+           LIMIT_APPLY_ITERATION_BYTES * 2 / 5);
+    large.len = LIMIT_APPLY_ITERATION_BYTES * 2 / 5;
     fixture_found(fixture, 3);
     while (fixture->log_last < last) {
         fixture_disk_append(fixture, 1, ENTRY_COMMAND, buffer_bytes(&large));

@@ -28,7 +28,7 @@ enum address_kind {
 enum address_use {
     ADDRESS_TO_LISTEN = 1,
     ADDRESS_TO_CONNECT = 2,
-    ADDRESS_TO_TELL = 3, /* advertised for others to connect to */
+    ADDRESS_TO_ADVERTISE = 3, /* advertised for others to connect to */
 };
 
 struct address {
@@ -43,8 +43,8 @@ bool address_parse(const char *text, enum address_use use, struct address *addre
 
 /* Describes a failed lookup of `host`, with advice, as a clause that can end a longer message.
  * is_unknown means that the name does not exist. `why` is the resolver's error message. */
-void address_explain_unfound(const char *host, bool is_unknown, const char *why,
-                             struct error *words);
+void address_describe_lookup_failure(const char *host, bool is_unknown, const char *why,
+                                     struct error *message);
 
 /* Returns a peer's host for display, without the prefix of an IPv4-mapped address. A dual-stack
  * socket reports the IPv4 client 10.0.0.1 as ::ffff:10.0.0.1. */

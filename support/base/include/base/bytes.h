@@ -68,9 +68,9 @@ bool bytes_is_text(struct bytes text);
 /* Returns the text without leading and trailing white space, including Unicode spaces. */
 struct bytes bytes_trim(struct bytes text);
 
-/* Returns the length of the longest prefix that fits in `most` bytes and does not split a
+/* Returns the length of the longest prefix that fits in `max_bytes` bytes and does not split a
  * character. Intended for "%.*s". */
-int bytes_shown_len(struct bytes text, size_t most);
+int bytes_shown_len(struct bytes text, size_t max_bytes);
 
 struct buffer {
     uint8_t *data;

@@ -55,7 +55,7 @@
  * again after each restart. */
 #define LIMIT_BATCH_ENTRIES 10
 /* The event loop starts applying no further entry once an iteration has taken this long. */
-#define TURN_APPLY_MS 10
+#define LOOP_APPLY_BUDGET_MS 10
 /* Size of an Execute's reply up to which its results list all failed and placed lines. Each later
  * result lists only its first failed line, and a placed line only if it has exactly one. This keeps
  * the reply within the size that clients accept. */
@@ -90,7 +90,7 @@
  * a record is written only if the minimum has been reached. Fewer keys are cheaper to keep in the
  * clock record, which is rewritten anyway. */
 #define LIMIT_CHANGES_PER_RECORD 256
-#define LEAST_CHANGES_PER_RECORD 16
+#define MIN_CHANGES_PER_RECORD   16
 /* Maximum lines of a stock count that one entry trims. A count can have 100,000 lines, and the
  * entry must stay within LIMIT_LIGHT_LINES. Each line counts as COUNT_LINE_BYTES toward the bytes
  * that an entry may trim. */
@@ -176,7 +176,7 @@
 #define LIMIT_STREAM_MESSAGE_BYTES (LIMIT_STREAM_BYTES - 5)
 /* During shutdown, a stream is dropped if its reader makes no progress for this long. The reader
  * should resume on another node rather than delay the shutdown. */
-#define STREAM_FAREWELL_MS 1000
+#define STREAM_SHUTDOWN_GRACE_MS 1000
 /* We stop reading from a client while this many bytes are waiting to be written to it. */
 #define LIMIT_SEND_BYTES_PER_CONNECTION (8u << 20)
 /* HTTP/2 flow-control windows: the bytes that a client may send before we have consumed them. */
@@ -202,9 +202,9 @@
 #define LIMIT_JSON_DEPTH     100
 #define LIMIT_MESSAGE_FIELDS 128
 /* Messages up to LIMIT_LOOP_JSON_BYTES are converted to or from JSON on the event loop, which takes
- * some milliseconds. Larger ones are converted in the thread pool, LIMIT_POOL_WORKS at a time. */
+ * some milliseconds. Larger ones are converted in the thread pool, LIMIT_POOL_JOBS at a time. */
 #define LIMIT_LOOP_JSON_BYTES (64u << 10)
-#define LIMIT_POOL_WORKS      2
+#define LIMIT_POOL_JOBS       2
 /* Maximum headers that a handler adds to a reply, and maximum services in the health check. */
 #define LIMIT_REPLY_HEADERS   16
 #define LIMIT_HEALTH_SERVICES 32
@@ -239,13 +239,13 @@
 
 /* Time budget per event-loop iteration for reading from clients. A flood of requests must not delay
  * heartbeats and messages from other nodes. */
-#define TURN_READ_MS 10
+#define LOOP_READ_BUDGET_MS 10
 /* Time budget per iteration for TLS handshakes. When a leader fails, thousands of clients reconnect
  * at once, and each handshake takes some tenths of a millisecond or more. */
-#define TURN_HANDSHAKE_MS 5
+#define LOOP_HANDSHAKE_BUDGET_MS 5
 /* Time budget per iteration for answering reads, and for feeding streams whose readers have caught
  * up. This work must not delay heartbeats either. */
-#define TURN_ANSWER_MS 10
+#define LOOP_ANSWER_BUDGET_MS 10
 /* File descriptors that a node needs for its peers, log and database, in addition to its
  * clients. */
 #define NODE_OWN_DESCRIPTORS 1024
@@ -268,22 +268,23 @@
 #define LIMIT_WAITING_READ_BYTES (32u << 20)
 
 /* Maximum unapplied entries with which a follower still answers linearizable reads itself. This is
- * more than a leader has in flight, and about one iteration's work (LIMIT_APPLY_TURN_ENTRIES). A
- * follower that is catching up after a restart forwards reads to the leader. */
+ * more than a leader has in flight, and about one iteration's work (LIMIT_APPLY_ITERATION_ENTRIES).
+ * A follower that is catching up after a restart forwards reads to the leader. */
 #define LIMIT_READ_LAG 256
 
 /* Limits for Watch:
  * - LIMIT_WATCHED: maximum items of each kind in a request's filter.
- * - TURN_WATCH_US: time budget per event-loop iteration for all watchers, during which orders wait.
+ * - LOOP_WATCH_BUDGET_US: time budget per event-loop iteration for all watchers, during which
+ * orders wait.
  * - WATCH_QUIET_MS: time without an event after which a watcher is sent its current position.
  * - WATCH_PATIENCE_TIMEOUTS: election timeouts for which a node may be unsure that its state is
  *   current, before it sends its watchers to other nodes.
- * - WATCH_LOOK_MS: interval between checks for holds that expire soon. */
+ * - WATCH_EXPIRY_CHECK_MS: interval between checks for holds that expire soon. */
 #define LIMIT_WATCHED           100
-#define TURN_WATCH_US           1000
+#define LOOP_WATCH_BUDGET_US    1000
 #define WATCH_QUIET_MS          2000
 #define WATCH_PATIENCE_TIMEOUTS 10
-#define WATCH_LOOK_MS           1000
+#define WATCH_EXPIRY_CHECK_MS   1000
 
 /* ---- replication ---- */
 
@@ -328,15 +329,15 @@
 /* Maximum bytes sent to a follower, in several frames, for one AppendEntries from libraft. The
  * remaining entries are treated as lost and are sent again later. This bounds the work that a
  * lagging follower can cause in one iteration. */
-#define LIMIT_APPEND_TURN_BYTES (4u << 20)
+#define LIMIT_APPEND_ITERATION_BYTES (4u << 20)
 /* Maximum entries that a follower has received but not yet synced. Beyond this, it accepts only
  * heartbeats, so that a slow disk cannot exhaust its memory. */
 #define LIMIT_UNSYNCED_BYTES   (32u << 20)
 #define LIMIT_UNSYNCED_ENTRIES 8192
-/* Maximum entries and bytes applied in one event-loop iteration, unless TURN_APPLY_MS ends it
- * sooner. At least one entry is always applied. */
-#define LIMIT_APPLY_TURN_ENTRIES 256
-#define LIMIT_APPLY_TURN_BYTES   (64u << 10)
+/* Maximum entries and bytes applied in one event-loop iteration, unless LOOP_APPLY_BUDGET_MS ends
+ * it sooner. At least one entry is always applied. */
+#define LIMIT_APPLY_ITERATION_ENTRIES 256
+#define LIMIT_APPLY_ITERATION_BYTES   (64u << 10)
 /* Larger terms and indexes are invalid, because arithmetic on them could overflow. */
 #define LIMIT_RAFT_NUMBER (UINT64_C(1) << 62)
 /* Maximum size of a frame between nodes, and of the send queue for one peer. Frames that do not fit
@@ -345,7 +346,7 @@
 #define LIMIT_PEER_SEND_BYTES  (32u << 20)
 #define LIMIT_PEER_SEND_FRAMES 4096
 /* Maximum connections on the peer port that have not sent their hello yet. */
-#define LIMIT_PEER_STRANGERS 32
+#define LIMIT_UNIDENTIFIED_PEERS 32
 /* Maximum size of a frame's header, which is everything except the entries' data. It must hold up
  * to 32 bytes for each of LIMIT_APPEND_ENTRIES entries, plus a few fields. */
 #define LIMIT_PEER_HEADER_BYTES (64u << 10)
@@ -365,7 +366,7 @@
 /* Maximum bytes that a peer may send during the TLS handshake, mostly certificates. */
 #define LIMIT_PEER_HANDSHAKE_BYTES (64u << 10)
 /* Extra receive buffer space with TLS, for data beyond the current frame and for one TLS record. */
-#define PEER_TLS_ROOM_BYTES (PEER_RECEIVE_BYTES + (32u << 10))
+#define PEER_TLS_EXTRA_BYTES (PEER_RECEIVE_BYTES + (32u << 10))
 /* Maximum addresses of a host name that are tried before it is resolved again. */
 #define LIMIT_PEER_CANDIDATES 8
 /* Timeouts for connecting, and for a hello or its reply. They allow several round trips on any
@@ -419,7 +420,7 @@
 #define CLOCK_STEP_WAIT_MS  900000
 /* The leader of a new cluster waits at most this long for the other initial members to report their
  * supported ledger version. It then starts serving anyway. */
-#define FOUNDING_WAIT_MS 3000
+#define BOOTSTRAP_WAIT_MS 3000
 /* Minimum interval between warnings about one node's clock. */
 #define CLOCK_WARN_GAP_MS 60000
 /* While holds exist, an idle leader writes a timestamped entry at this interval. After a restart of
@@ -464,8 +465,8 @@
  * memory. */
 #define STATE_OPEN_FILES 256
 /* Range of the target size of compaction's output files, which grows with the state. */
-#define STATE_LEAST_FILE_BYTES (UINT64_C(8) << 20)
-#define STATE_MOST_FILE_BYTES  (UINT64_C(64) << 20)
+#define STATE_MIN_FILE_BYTES (UINT64_C(8) << 20)
+#define STATE_MAX_FILE_BYTES (UINT64_C(64) << 20)
 /* RocksDB's background threads: one for flushes and one for compaction. */
 #define STATE_BACKGROUND_JOBS 2
 /* Table files are synced in pieces of this size. One large sync at the end would delay the log's
@@ -497,8 +498,8 @@
 /* Default and minimum rate for sending snapshots, in bytes per second for all receivers together.
  * The default is half of a gigabit network, which leaves the other half for Raft. The minimum
  * ensures that every receiver gets its part before it gives up. */
-#define SNAPSHOT_RATE_BYTES       (UINT64_C(64) << 20)
-#define LEAST_SNAPSHOT_RATE_BYTES (UINT64_C(1) << 20)
+#define SNAPSHOT_RATE_BYTES     (UINT64_C(64) << 20)
+#define MIN_SNAPSHOT_RATE_BYTES (UINT64_C(1) << 20)
 /* An unanswered request for a part is repeated every CHECKPOINT_ASK_MS, up to LIMIT_CHECKPOINT_ASKS
  * times. The transfer is then abandoned until the leader's next offer. The files received so far
  * are kept for STAGING_KEPT_MS. */
@@ -538,7 +539,7 @@
 #define LIMIT_DISK_RESERVE_BYTES (UINT64_C(1) << 60)
 /* Interval between checks of the free space, and between rounds of leadership transfer attempts by
  * a leader that is low on space. */
-#define DISK_LOOK_MS     500
+#define DISK_CHECK_MS    500
 #define DISK_HANDOVER_MS 60000
 
 /* ---- diagnostic log ---- */
@@ -626,7 +627,7 @@ _Static_assert(LIMIT_CHECKPOINT_FILES *(LIMIT_CHECKPOINT_NAME_BYTES + 32u) < LIM
 _Static_assert(LIMIT_CHECKPOINT_PART_BYTES + LIMIT_PEER_HEADER_BYTES < LIMIT_PEER_FRAME_BYTES,
                "a part of a checkpoint must fit a frame");
 _Static_assert(UINT64_C(1000) * LIMIT_CHECKPOINT_PART_BYTES * LIMIT_CHECKPOINT_READERS <
-                   LEAST_SNAPSHOT_RATE_BYTES * CHECKPOINT_ASK_MS * LIMIT_CHECKPOINT_ASKS / 2,
+                   MIN_SNAPSHOT_RATE_BYTES * CHECKPOINT_ASK_MS * LIMIT_CHECKPOINT_ASKS / 2,
                "every reader's part must leave while it is asked for");
 _Static_assert(CHECKPOINT_ASK_MS < PEER_BULK_IDLE_MS, "a fetch keeps its connection");
 _Static_assert(LIMIT_ENTRY_BYTES < LIMIT_LOG_BATCH_BYTES, "an entry must fit a batch");
@@ -639,8 +640,8 @@ _Static_assert(LIMIT_MESSAGE_BYTES < LIMIT_CLIENT_CALL_BYTES, "a request must fi
 _Static_assert(LIMIT_CALLS <= LIMIT_STREAM_RESETS_BURST, "all calls may expire at once");
 _Static_assert(TARGET_INFLIGHT_ENTRIES < LIMIT_INFLIGHT_ENTRIES, "room for the barrier");
 _Static_assert(LIMIT_INFLIGHT_ENTRIES < LIMIT_RAFT_INFLIGHT_ENTRIES, "we stop before libraft does");
-_Static_assert(LIMIT_APPEND_BYTES <= LIMIT_APPEND_TURN_BYTES &&
-                   LIMIT_APPEND_TURN_BYTES + LIMIT_ENTRY_BYTES < LIMIT_PEER_SEND_BYTES,
+_Static_assert(LIMIT_APPEND_BYTES <= LIMIT_APPEND_ITERATION_BYTES &&
+                   LIMIT_APPEND_ITERATION_BYTES + LIMIT_ENTRY_BYTES < LIMIT_PEER_SEND_BYTES,
                "a turn's frames must fit the queue");
 _Static_assert(2 * LIMIT_RAFT_INFLIGHT_ENTRIES <= SNAPSHOT_TRAILING_ENTRIES,
                "who is not far behind needs no snapshot (Raft rule 12)");
@@ -678,10 +679,10 @@ _Static_assert(LIMIT_INFLIGHT_ENTRIES < LIMIT_LOG_WRITES, "a leader's writes mus
 /* Time that calls in progress may take to finish during shutdown. */
 #define GATEWAY_DRAIN_MS 10000
 /* Maximum calls that are queued for, or running in, the thread pool, and the size of that pool. */
-#define LIMIT_GATEWAY_ASKING    1024
-#define GATEWAY_THREADS         "64"
-#define GATEWAY_OWN_DESCRIPTORS 64
-#define LIMIT_METHOD_PATH_BYTES 96
+#define LIMIT_GATEWAY_POOL_CALLS 1024
+#define GATEWAY_THREADS          "64"
+#define GATEWAY_OWN_DESCRIPTORS  64
+#define LIMIT_METHOD_PATH_BYTES  96
 /* Maximum distance, in changes, from the newest change to the end of a requested history page. */
 #define LIMIT_SHOP_HISTORY_ROWS 100000
 /* Maximum stock levels that are counted for a paginated list. */
@@ -704,9 +705,9 @@ _Static_assert(LIMIT_INFLIGHT_ENTRIES < LIMIT_LOG_WRITES, "a leader's writes mus
 /* Maximum changes published between two saved positions. */
 #define FEED_BATCH 1000
 /* Interval at which a thread that waits for the broker checks whether it should stop. */
-#define BROKER_LOOK_MS 200
+#define BROKER_POLL_MS 200
 /* Timeout for a response from the broker. */
-#define BROKER_PATIENCE_MS 10000
+#define BROKER_TIMEOUT_MS 10000
 /* Heartbeat interval. Each side considers the other dead after two intervals of silence. */
 #define BROKER_HEARTBEAT_S 20
 /* Range of the delay between attempts to connect to the broker. */

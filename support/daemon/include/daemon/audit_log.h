@@ -28,9 +28,9 @@ struct audit_log {
     const char *path; /* owned by the caller; NULL to use the main log */
     uint64_t node_id; /* 0 if the program is not a node */
     int fd;
-    uint64_t second; /* the current one-second window, on the monotonic clock */
-    unsigned told;   /* refusals logged in that window */
-    uint64_t untold; /* refusals suppressed since their count was last logged */
+    uint64_t second;     /* the current one-second window, on the monotonic clock */
+    unsigned logged;     /* refusals logged in that window */
+    uint64_t suppressed; /* refusals suppressed since their count was last logged */
 };
 
 struct audit_event {
@@ -46,9 +46,9 @@ bool audit_log_open(struct audit_log *log, const char *path, uint64_t node_id, s
 void audit_log_close(struct audit_log *log);
 
 void audit_log_refusal(struct audit_log *log, const struct audit_event *event);
-void audit_log_act(struct audit_log *log, const struct audit_event *event);
+void audit_log_admin_action(struct audit_log *log, const struct audit_event *event);
 /* Logs the count of suppressed refusals, and reopens the file if it was moved or has failed. Call
  * it periodically. */
-void audit_log_look(struct audit_log *log);
+void audit_log_tick(struct audit_log *log);
 
 #endif

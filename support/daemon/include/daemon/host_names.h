@@ -7,10 +7,10 @@
 
 #include "base/error.h"
 
-/* Returns a comma-separated list of the names in `told`, plus any host names in the two addresses.
- * `told` is itself a comma-separated list, or NULL. The caller frees the result, which may be
- * empty. Returns NULL if a name in `told` is invalid. */
-char *host_names_of(const char *told, const char *client_address, const char *advertised,
+/* Returns a comma-separated list of the names in `configured`, plus any host names in the two
+ * addresses. `configured` is itself a comma-separated list, or NULL. The caller frees the result,
+ * which may be empty. Returns NULL if a name in `configured` is invalid. */
+char *host_names_of(const char *configured, const char *client_address, const char *advertised,
                     struct error *error);
 
 #endif

@@ -23,7 +23,7 @@ bool log_file_open(const char *path, struct error *error);
 bool log_file_check(const char *path, struct error *error);
 
 /* Queues a line from log.c. Returns false if no log file is open. */
-bool log_file_take(const char *line, size_t len);
+bool log_file_enqueue(const char *line, size_t len);
 /* Waits up to a second for all queued lines to be written. Call it before the process exits. */
 void log_file_flush(void);
 

@@ -6,14 +6,14 @@
 #include "daemon/option_sources.h"
 
 /* Parses the two options. The caller frees *file, which is NULL for stderr. */
-bool log_options_take(struct told *told, int level_option, int file_option, enum log_level *level,
-                      char **file, struct error *error);
+bool log_options_take(struct raw_options *raw_options, int level_option, int file_option,
+                      enum log_level *level, char **file, struct error *error);
 
 /* Rows for a server's option table. */
 #define LOG_LEVEL_OPTION_ROW                                                                       \
     {.name = "log-level",                                                                          \
      .value = "LEVEL",                                                                             \
-     .default_words = "info",                                                                      \
+     .default_text = "info",                                                                       \
      .help = "log level: debug, info, warning or error",                                           \
      .reloads = true}
 
@@ -21,7 +21,7 @@ bool log_options_take(struct told *told, int level_option, int file_option, enum
     {.name = "log-file",                                                                           \
      .value = "FILE",                                                                              \
      .kind = OPTION_PATH,                                                                          \
-     .default_words = "stderr",                                                                    \
+     .default_text = "stderr",                                                                     \
      .help = "log file; reopened on SIGHUP",                                                       \
      .reloads = true}
 

@@ -11,7 +11,7 @@
 
 #include "base/error.h"
 
-#define OPTIONS_MOST 64
+#define MAX_OPTION_ROWS 64
 
 enum option_kind {
     OPTION_TEXT,   /* validated by the code that uses it */
@@ -28,8 +28,8 @@ struct option_row {
     bool or_zero; /* 0 is allowed in addition to the range */
     uint64_t low;
     uint64_t high;
-    uint64_t initial;          /* numeric default; 0 if there is none */
-    const char *default_words; /* description of a non-numeric default, or NULL */
+    uint64_t initial;         /* numeric default; 0 if there is none */
+    const char *default_text; /* description of a non-numeric default, or NULL */
     const char *help;
     bool reloads; /* SIGHUP applies changes; otherwise they need a restart */
     bool secret;  /* never displayed, because it contains a password */
@@ -39,7 +39,7 @@ struct option_list {
     const char *program;     /* name for errors and section headers, such as "holdfastd" */
     const char *environment; /* prefix of the environment variables, such as "HOLDFAST_" */
     const struct option_row *rows;
-    int count;  /* at most OPTIONS_MOST */
+    int count;  /* at most MAX_OPTION_ROWS */
     int config; /* index of the option that names the configuration file */
 };
 

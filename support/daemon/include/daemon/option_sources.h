@@ -4,7 +4,7 @@
  * 2. The environment: HOLDFAST_NAME.
  * 3. The file that --config names: `name = value`. If a name is repeated, its first line is used.
  *
- * Ownership: a struct told owns its strings until told_free.
+ * Ownership: a struct raw_options owns its strings until raw_options_free.
  *
  * Errors: an unknown name or a malformed value gives a message that names its source.
  */
@@ -13,43 +13,45 @@
 
 #include "daemon/option_list.h"
 
-#define OPTIONS_DOUBTS 8
+#define MAX_OPTION_WARNINGS 8
 
 enum options_outcome { OPTIONS_RUN, OPTIONS_HELP, OPTIONS_VERSION, OPTIONS_REFUSED };
 
 /* Warnings about settings that are valid but probably unintended. The caller logs them. */
-struct option_doubts {
-    struct error items[OPTIONS_DOUBTS];
+struct option_warnings {
+    struct error items[MAX_OPTION_WARNINGS];
     size_t count;
 };
 
 /* The configured value and the source of each option, indexed like list->rows. */
-struct told {
+struct raw_options {
     const struct option_list *list;
-    char *value[OPTIONS_MOST];    /* NULL if the option is not set */
-    char *released[OPTIONS_MOST]; /* as the first release parsed it (option_value.h) */
-    char *where[OPTIONS_MOST];    /* source: "--data", "HOLDFAST_DATA", "node.conf:3: data" */
-    unsigned line[OPTIONS_MOST];  /* line in the file; 0 for other sources */
-    bool only_check;              /* --check-config was given */
+    char *value[MAX_OPTION_ROWS];    /* NULL if the option is not set */
+    char *released[MAX_OPTION_ROWS]; /* as the first release parsed it (option_value.h) */
+    char *where[MAX_OPTION_ROWS];    /* source: "--data", "HOLDFAST_DATA", "node.conf:3: data" */
+    unsigned line[MAX_OPTION_ROWS];  /* line in the file; 0 for other sources */
+    bool only_check;                 /* --check-config was given */
 };
 
 /* Reads the flags, the environment and the configuration file. */
-enum options_outcome told_read(struct told *told, const struct option_list *list,
-                               struct option_doubts *doubts, int argc, char **argv,
-                               struct error *error);
+enum options_outcome raw_options_read(struct raw_options *raw_options,
+                                      const struct option_list *list,
+                                      struct option_warnings *warnings, int argc, char **argv,
+                                      struct error *error);
 
-/* Sets a default or derived value, so that told_print shows it. Does nothing if the option is
- * already set. */
-void told_set(struct told *told, int option, const char *value, const char *where);
+/* Sets a default or derived value, so that raw_options_print shows it. Does nothing if the option
+ * is already set. */
+void raw_options_set_default(struct raw_options *raw_options, int option, const char *value,
+                             const char *where);
 
 /* Returns a copy of the value, which the caller frees. Returns NULL if the option is unset or
  * empty. */
-char *told_copy(const struct told *told, int option);
+char *raw_options_copy(const struct raw_options *raw_options, int option);
 
-void told_free(struct told *told);
+void raw_options_free(struct raw_options *raw_options);
 
-/* Adds a warning. Warnings beyond OPTIONS_DOUBTS are dropped. */
-void option_doubts_add(struct option_doubts *doubts, const char *format, ...)
+/* Adds a warning. Warnings beyond MAX_OPTION_WARNINGS are dropped. */
+void option_warnings_add(struct option_warnings *warnings, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
 #endif

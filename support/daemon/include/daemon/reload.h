@@ -10,8 +10,9 @@
 /* Logs why the new configuration was rejected. Still reopens log_file, which may have been rotated.
  * log_file is NULL for stderr. */
 void reload_refuse(const char *log_file, const struct error *why);
-/* Moves the reloadable options from `fresh` into `running` (option_holds.h). Logs each warning in
- * `doubts`, and then one line that lists the applied changes and those that need a restart. */
-void reload_tell(struct told *running, struct told *fresh, const struct option_doubts *doubts);
+/* Moves the reloadable options from `fresh` into `running` (option_report.h). Logs each warning in
+ * `warnings`, and then one line that lists the applied changes and those that need a restart. */
+void reload_report(struct raw_options *running, struct raw_options *fresh,
+                   const struct option_warnings *warnings);
 
 #endif

@@ -10,17 +10,17 @@
 #include "tls/context.h"
 
 /* Warns if the key file is world-readable. */
-void certificate_doubt_key(const char *path);
+void certificate_warn_key_readable(const char *path);
 /* Warns if the certificate is not valid for `host`. For the message, `who` describes the clients
  * that connect to that host, and `option` names the option that configures it. */
-void certificate_doubt_host(const struct tls_context *context, const char *host, const char *who,
-                            const char *option);
+void certificate_warn_wrong_host(const struct tls_context *context, const char *host,
+                                 const char *who, const char *option);
 /* For a server that is not a node, warns if its certificate would be accepted as a node's.
  * `authorities` is the CA file that the nodes trust, or NULL if it is unknown. */
-void certificate_doubt_node(const struct tls_context *context, const char *authorities);
+void certificate_warn_if_node(const struct tls_context *context, const char *authorities);
 /* Reloads the TLS files if they have changed, and warns daily if the certificate expires soon. Call
  * it periodically, with *warned_day initially 0. Returns true if new files were loaded. */
-bool certificate_look(struct tls_context *context, uint64_t now_ms, int64_t *warned_day);
+bool certificate_poll(struct tls_context *context, uint64_t now_ms, int64_t *warned_day);
 
 struct certificate_file {
     const char *option; /* the option that names the file; used as the metric's label */
@@ -29,7 +29,7 @@ struct certificate_file {
 };
 
 /* Writes metrics with the validity periods of these files. */
-void certificate_tell(const struct certificate_file *files, size_t count,
-                      struct metrics_text *text);
+void certificate_write_metrics(const struct certificate_file *files, size_t count,
+                               struct metrics_text *text);
 
 #endif

@@ -9,6 +9,6 @@
 #define SERVICE_STOPPING "STOPPING=1"
 
 /* Sends a state such as SERVICE_READY. Does nothing if NOTIFY_SOCKET is not set. */
-void service_manager_tell(const char *state);
+void service_manager_notify(const char *state);
 
 #endif

@@ -8,21 +8,21 @@
 
 /* Parses the two options. If a collector is configured, *to gets its address, which the caller
  * frees. Otherwise *to is left unchanged. */
-bool trace_options_take(struct told *told, int to_option, int sample_option, char **to,
-                        double *sample, struct error *error);
+bool trace_options_take(struct raw_options *raw_options, int to_option, int sample_option,
+                        char **to, double *sample, struct error *error);
 
 /* Rows for a server's option table. */
 #define TRACE_TO_OPTION_ROW                                                                        \
     {.name = "trace-to",                                                                           \
      .value = "HOST:PORT",                                                                         \
-     .default_words = "tracing disabled",                                                          \
+     .default_text = "tracing disabled",                                                           \
      .help = "OTLP/gRPC collector to send traces to",                                              \
      .reloads = true}
 
 #define TRACE_SAMPLE_OPTION_ROW                                                                    \
     {.name = "trace-sample",                                                                       \
      .value = "SHARE",                                                                             \
-     .default_words = DEFAULT_TRACE_SAMPLE,                                                        \
+     .default_text = DEFAULT_TRACE_SAMPLE,                                                         \
      .help = "fraction of calls to trace when the caller has not decided, 0 to 1",                 \
      .reloads = true}
 

@@ -40,16 +40,16 @@ struct tls_config {
      * `authorities` is then accepted only as a node certificate. */
     const char *other_authorities;
     /* Makes client certificates optional on a server. An invalid certificate is still rejected. */
-    bool takes_unnamed;
+    bool is_client_cert_optional;
 };
 
 struct tls_context *tls_context_open(const struct tls_config *config, struct error *error);
 void tls_context_free(struct tls_context *context); /* NULL is allowed */
 
-enum tls_news {
-    TLS_NO_NEWS,
-    TLS_RENEWED, /* reloaded; new connections use the new files */
-    TLS_REFUSED, /* the new files are invalid and not used; reported once per change */
+enum tls_reload_result {
+    TLS_UNCHANGED,
+    TLS_RELOADED, /* reloaded; new connections use the new files */
+    TLS_REFUSED,  /* the new files are invalid and not used; reported once per change */
 };
 
 /*
@@ -60,7 +60,8 @@ enum tls_news {
  * a time. A client reloads immediately, because it may connect only once a day. If its files do not
  * match yet, they are rejected, and a later check loads them.
  */
-enum tls_news tls_context_look(struct tls_context *context, uint64_t now_ms, struct error *why);
+enum tls_reload_result tls_context_poll(struct tls_context *context, uint64_t now_ms,
+                                        struct error *why);
 
 /* Returns true if the context's own certificate is valid for this name or IP address. The context
  * must have a certificate. */

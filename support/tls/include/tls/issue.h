@@ -29,7 +29,7 @@ enum tls_holder {
 };
 
 /* The contents of a certificate to issue. */
-struct tls_wish {
+struct tls_certificate_spec {
     enum tls_holder holder;
     const char *name;         /* common name in UTF-8, up to LIMIT_COMMON_NAME characters */
     const char *const *hosts; /* DNS names and IP addresses of a node or server */
@@ -42,7 +42,7 @@ struct tls_wish {
 
 /* Creates a key and a certificate that is signed by `authority`. Pass NULL as the authority for a
  * TLS_AUTHORITY. Fails if a name is invalid, or if `authority` is not a usable CA. */
-bool tls_issue(const struct tls_wish *wish, const struct tls_pair *authority, struct tls_pair *made,
-               struct error *error);
+bool tls_issue(const struct tls_certificate_spec *spec, const struct tls_pair *authority,
+               struct tls_pair *made, struct error *error);
 
 #endif

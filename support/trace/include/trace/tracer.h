@@ -33,11 +33,11 @@ struct trace_span {
     uint64_t began_ns;
     uint64_t ended_ns;
     const struct trace_attribute *attributes;
-    size_t attribute_count; /* at most TRACE_ATTRIBUTES_MOST */
+    size_t attribute_count; /* at most MAX_TRACE_ATTRIBUTES */
     const char *failure;    /* error message; NULL on success */
 };
 
-#define TRACE_ATTRIBUTES_MOST 16
+#define MAX_TRACE_ATTRIBUTES 16
 
 /* Creates a tracer, which is disabled until tracer_set. `service` (such as "holdfastd") and
  * `instance` identify the process in its spans. Both are copied. */
@@ -69,6 +69,6 @@ void tracer_add(struct tracer *tracer, const struct trace_span *span);
 void tracer_drop(struct tracer *tracer);
 
 /* Writes the tracer's Prometheus metrics. */
-void tracer_tell(const struct tracer *tracer, struct metrics_text *text);
+void tracer_write_metrics(const struct tracer *tracer, struct metrics_text *text);
 
 #endif

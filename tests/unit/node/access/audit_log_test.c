@@ -74,7 +74,7 @@ static void no_refusal_is_lost_without_a_word(void **state)
         audit_log_refusal(&log, &event);
     }
     for (int i = 0; i < 30; i++) {
-        audit_log_act(&log, &event);
+        audit_log_admin_action(&log, &event);
     }
     audit_log_close(&log);
     size_t told = count(path, "\"event\":\"refused\",\"who\":\"bob\\\"\"");
@@ -90,9 +90,9 @@ static void a_file_that_is_moved_away_begins_anew(void **state)
     struct error error;
     assert_true(audit_log_open(&log, path, 7, &error));
     assert_int_equal(rename(path, moved), 0);
-    audit_log_act(&log, &event);
-    audit_log_look(&log);
-    audit_log_act(&log, &event);
+    audit_log_admin_action(&log, &event);
+    audit_log_tick(&log);
+    audit_log_admin_action(&log, &event);
     audit_log_close(&log);
     assert_int_equal(count(moved, "\"node\":7"), 1);
     assert_int_equal(count(path, "\"node\":7"), 1);

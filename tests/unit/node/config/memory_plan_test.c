@@ -25,7 +25,7 @@ static void check_plan(uint64_t bytes)
     assert_true(plan.waiting_reads > LIMIT_MESSAGE_BYTES);
     assert_true(plan.log_unsynced > LIMIT_ENTRY_BYTES);
     assert_true(plan.log_unsynced + LIMIT_PEER_FRAME_BYTES <= plan.log_tail);
-    assert_true(plan.peer_queue > LIMIT_APPEND_TURN_BYTES + LIMIT_ENTRY_BYTES);
+    assert_true(plan.peer_queue > LIMIT_APPEND_ITERATION_BYTES + LIMIT_ENTRY_BYTES);
     assert_true(plan.write_buffer <= MAX_WRITE_BUFFER_BYTES); /* for the disk reserve */
     assert_in_range(plan.block_cache, 8u << 20, bytes / 3);
     assert_true(plan.id_filter > (uint64_t)ID_FILTER_FIRST_KEYS * 10 / 8);

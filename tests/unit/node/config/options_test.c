@@ -249,10 +249,11 @@ static void test_tls(void **state)
     assert_string_equal(options.tls_ca, "ca");
     assert_true(options.needs_client_certs);
     struct buffer shared = {0};
-    shared_options_print(&options.told, &shared);
-    static const char told[] = "--tls require --tls-ca FILE --node-cert FILE --node-key FILE "
-                               "--client-certs require";
-    assert_true(bytes_equal(buffer_bytes(&shared), bytes_of_string(told)));
+    shared_options_print(&options.raw_options, &shared);
+    static const char raw_options[] =
+        "--tls require --tls-ca FILE --node-cert FILE --node-key FILE "
+        "--client-certs require";
+    assert_true(bytes_equal(buffer_bytes(&shared), bytes_of_string(raw_options)));
     buffer_free(&shared);
     options_free(&options);
     REFUSED("--tls: 'on' is not one of off, accept, dial, require", GOOD, "--tls", "on");

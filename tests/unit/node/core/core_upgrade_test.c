@@ -206,7 +206,7 @@ static void a_founder_is_waited_for(void **state)
     WORLD_UNTIL(world, 5000, world_leader(world) != 0);
     uint64_t term = leader(world)->term;
     assert_false(core_can_serve(leader(world))); /* it might come at once */
-    WORLD_UNTIL(world, FOUNDING_WAIT_MS + 2000, core_can_serve(leader(world)));
+    WORLD_UNTIL(world, BOOTSTRAP_WAIT_MS + 2000, core_can_serve(leader(world)));
     world_write(world, 3);
     start_again(world, world_leader(world), 2);
     WORLD_UNTIL(world, 5000, world_leader(world) != 0 && leader(world)->term > term);

@@ -234,12 +234,12 @@ static void strangers_are_bounded(void **state)
     members(fixture, 2);
     struct node *a = node_open(fixture, 1);
     enum { MORE = 8 };
-    int strangers[LIMIT_PEER_STRANGERS + MORE];
-    for (size_t i = 0; i < LIMIT_PEER_STRANGERS + MORE; i++) {
+    int strangers[LIMIT_UNIDENTIFIED_PEERS + MORE];
+    for (size_t i = 0; i < LIMIT_UNIDENTIFIED_PEERS + MORE; i++) {
         strangers[i] = raw_connect(fixture, 1);
     }
     int member = raw_member(fixture, 2, 1, 1, 1);
-    assert_true(a->transport->stranger_count <= LIMIT_PEER_STRANGERS);
+    assert_true(a->transport->stranger_count <= LIMIT_UNIDENTIFIED_PEERS);
     for (size_t i = 0; i < MORE; i++) {
         raw_wait_closed(fixture, strangers[i]);
     }

@@ -242,14 +242,14 @@ static void handshakes_leave_the_loop_to_others(void **state)
     tls_session_free(tls_session_connect(target, &hello));
     members(fixture, 1);
     struct node *node = node_open(fixture, 1);
-    for (size_t i = 0; i < LIMIT_PEER_STRANGERS; i++) {
+    for (size_t i = 0; i < LIMIT_UNIDENTIFIED_PEERS; i++) {
         raw_send(fixture, raw_connect(fixture, 1), buffer_bytes(&hello));
     }
     uv_prepare_init(&fixture->loop, &prepare);
     uv_prepare_start(&prepare, note_turn);
     memset(&steps, 0, sizeof steps);
-    wait_for(fixture, (give_time(node), steps.total == LIMIT_PEER_STRANGERS));
-    assert_in_range(steps.most, 1, TURN_HANDSHAKE_MS / STEP_MS);
+    wait_for(fixture, (give_time(node), steps.total == LIMIT_UNIDENTIFIED_PEERS));
+    assert_in_range(steps.most, 1, LOOP_HANDSHAKE_BUDGET_MS / STEP_MS);
     uv_close((uv_handle_t *)&prepare, NULL);
     tls_target_free(target);
     buffer_free(&hello);

@@ -519,7 +519,7 @@ static void stream_past_its_deadline_is_told(void **state)
     web_send(fixture, "a");
     fixture->registry->now_ms += 50;
     call_registry_expire(fixture->registry);
-    fixture->registry->now_ms += STREAM_FAREWELL_MS;
+    fixture->registry->now_ms += STREAM_SHUTDOWN_GRACE_MS;
     call_registry_expire(fixture->registry);
     assert_null(web_talk(fixture, "")); /* it has not: the connection goes */
     web_close(fixture);

@@ -414,7 +414,7 @@ static void stopping_server_sends_its_readers_on(void **state)
     assert_int_equal(fixture->streams_cancelled, 2);
     assert_false(slow->ended);
     /* Nobody waits long for a reader that does not read, and its status is the same. */
-    look_at_the_clock(fixture, STREAM_FAREWELL_MS);
+    look_at_the_clock(fixture, STREAM_SHUTDOWN_GRACE_MS);
     assert_status(slow, "14");
     assert_non_null(strstr(peer_header(slow, "grpc-message"), "continue on another node"));
     /* Nor does a new one begin. */

@@ -328,7 +328,7 @@ static void handshakes_leave_the_loop_to_others(void **state)
     run_until(&fixture.loop, all_are_done, results);
     /* What is put off runs before and after the loop waits, and here once more between two looks.
      */
-    assert_in_range(steps.most, 1, 3 * TURN_HANDSHAKE_MS / STEP_MS);
+    assert_in_range(steps.most, 1, 3 * LOOP_HANDSHAKE_BUDGET_MS / STEP_MS);
     for (size_t i = 0; i < MANY; i++) {
         assert_outcome(&results[i], RPC_OK, false);
         buffer_free(&results[i].body);

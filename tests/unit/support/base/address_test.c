@@ -130,12 +130,12 @@ static void what_others_are_told_names_a_place(void **state)
     struct address address;
     struct error error;
     for (size_t i = 0; i < sizeof nowhere / sizeof nowhere[0]; i++) {
-        assert_false(address_parse(nowhere[i], ADDRESS_TO_TELL, &address, &error));
+        assert_false(address_parse(nowhere[i], ADDRESS_TO_ADVERTISE, &address, &error));
     }
     assert_true(address_parse("0.0.0.0:7000", ADDRESS_TO_LISTEN, &address, &error));
     assert_true(address_parse("0.0.0.0:7000", ADDRESS_TO_CONNECT, &address, &error));
-    assert_true(address_parse("10.0.0.7:7000", ADDRESS_TO_TELL, &address, &error));
-    assert_true(address_parse("[::1]:7000", ADDRESS_TO_TELL, &address, &error));
+    assert_true(address_parse("10.0.0.7:7000", ADDRESS_TO_ADVERTISE, &address, &error));
+    assert_true(address_parse("[::1]:7000", ADDRESS_TO_ADVERTISE, &address, &error));
 }
 
 /* Labels of 49 characters and their dots. */
@@ -176,11 +176,11 @@ static void names_that_lead_nowhere_are_named(void **state)
 {
     (void)state;
     struct error words;
-    address_explain_unfound("stock-9", true, "unknown node or service", &words);
+    address_describe_lookup_failure("stock-9", true, "unknown node or service", &words);
     assert_string_equal(
         words.text,
         "the host name stock-9 is unknown; check its spelling and this machine's DNS settings");
-    address_explain_unfound("stock-9", false, "temporary failure", &words);
+    address_describe_lookup_failure("stock-9", false, "temporary failure", &words);
     assert_non_null(strstr(words.text, "stock-9 (temporary failure)"));
 }
 

@@ -31,7 +31,7 @@ static void every_beginning_is_told_as_soon_as_it_can_be(void **state)
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         for (size_t len = 0; len <= cases[i].input.len; len++) {
-            assert_int_equal(first_bytes_judge(bytes_of(cases[i].input.data, len)),
+            assert_int_equal(first_bytes_classify(bytes_of(cases[i].input.data, len)),
                              len < cases[i].needed ? FIRST_BYTES_TOO_FEW : cases[i].spoken);
         }
     }

@@ -61,29 +61,29 @@ static void files_that_change_are_taken_when_they_are_whole(void **state)
     struct tls_context *context = tls_context_open(&config, &error);
     assert_non_null(context);
     uint64_t now_ms = 5000;
-    assert_int_equal(tls_context_look(context, now_ms += 1000, &error), TLS_NO_NEWS);
+    assert_int_equal(tls_context_poll(context, now_ms += 1000, &error), TLS_UNCHANGED);
 
     /* One is new, and the other not yet: the first look only notes it. */
     tls_fixture_write(&files, "node.crt", BYTES_LITERAL("-----BEGIN CERTIF"));
-    assert_int_equal(tls_context_look(context, now_ms += 1000, &error), TLS_NO_NEWS);
-    assert_int_equal(tls_context_look(context, now_ms + 10, &error), TLS_NO_NEWS); /* too soon */
-    assert_int_equal(tls_context_look(context, now_ms += 1000, &error), TLS_REFUSED);
+    assert_int_equal(tls_context_poll(context, now_ms += 1000, &error), TLS_UNCHANGED);
+    assert_int_equal(tls_context_poll(context, now_ms + 10, &error), TLS_UNCHANGED); /* too soon */
+    assert_int_equal(tls_context_poll(context, now_ms += 1000, &error), TLS_REFUSED);
     assert_non_null(strstr(error.text, "node.crt: no certificate in PEM"));
-    assert_int_equal(tls_context_look(context, now_ms += 1000, &error), TLS_NO_NEWS); /* once */
+    assert_int_equal(tls_context_poll(context, now_ms += 1000, &error), TLS_UNCHANGED); /* once */
 
     tls_fixture_add(&files, "node", TLS_NODE, 1);
-    assert_int_equal(tls_context_look(context, now_ms += 1000, &error), TLS_NO_NEWS);
-    assert_int_equal(tls_context_look(context, now_ms += 1000, &error), TLS_RENEWED);
-    assert_int_equal(tls_context_look(context, now_ms += 1000, &error), TLS_NO_NEWS);
+    assert_int_equal(tls_context_poll(context, now_ms += 1000, &error), TLS_UNCHANGED);
+    assert_int_equal(tls_context_poll(context, now_ms += 1000, &error), TLS_RELOADED);
+    assert_int_equal(tls_context_poll(context, now_ms += 1000, &error), TLS_UNCHANGED);
 
     assert_int_equal(unlink(tls_fixture_path(&files, "node.key")), 0);
-    assert_int_equal(tls_context_look(context, now_ms += 1000, &error), TLS_NO_NEWS);
-    assert_int_equal(tls_context_look(context, now_ms += 1000, &error), TLS_REFUSED);
+    assert_int_equal(tls_context_poll(context, now_ms += 1000, &error), TLS_UNCHANGED);
+    assert_int_equal(tls_context_poll(context, now_ms += 1000, &error), TLS_REFUSED);
     assert_non_null(strstr(error.text, "node.key: No such file"));
-    assert_int_equal(tls_context_look(context, now_ms += 1000, &error), TLS_NO_NEWS);
+    assert_int_equal(tls_context_poll(context, now_ms += 1000, &error), TLS_UNCHANGED);
     tls_fixture_add(&files, "node", TLS_NODE, 1);
-    tls_context_look(context, now_ms += 1000, &error);
-    assert_int_equal(tls_context_look(context, now_ms += 1000, &error), TLS_RENEWED);
+    tls_context_poll(context, now_ms += 1000, &error);
+    assert_int_equal(tls_context_poll(context, now_ms += 1000, &error), TLS_RELOADED);
     tls_context_free(context);
 }
 

@@ -29,18 +29,20 @@ static void a_ca_signs_for_nodes_and_clients(void **state)
     struct tls_pair node = {0};
     struct tls_pair server = {0};
     struct tls_pair client = {0};
-    assert_true(tls_issue(&(struct tls_wish){.holder = TLS_AUTHORITY, .name = "Lager", .days = 10},
-                          NULL, &authority, &error));
     assert_true(tls_issue(
-        &(struct tls_wish){
+        &(struct tls_certificate_spec){.holder = TLS_AUTHORITY, .name = "Lager", .days = 10}, NULL,
+        &authority, &error));
+    assert_true(tls_issue(
+        &(struct tls_certificate_spec){
             .holder = TLS_NODE, .name = "node", .hosts = hosts, .host_count = 3, .days = 10},
         &authority, &node, &error));
     assert_true(tls_issue(
-        &(struct tls_wish){
+        &(struct tls_certificate_spec){
             .holder = TLS_SERVER, .name = "gateway", .hosts = hosts, .host_count = 3, .days = 10},
         &authority, &server, &error));
-    assert_true(tls_issue(&(struct tls_wish){.holder = TLS_CLIENT, .name = "Zoë", .days = 10},
-                          &authority, &client, &error));
+    assert_true(
+        tls_issue(&(struct tls_certificate_spec){.holder = TLS_CLIENT, .name = "Zoë", .days = 10},
+                  &authority, &client, &error));
     X509 *ca = read_certificate(&authority);
     X509 *of_node = read_certificate(&node);
     X509 *of_server = read_certificate(&server);
@@ -80,11 +82,12 @@ static void what_is_no_ca_signs_nothing(void **state)
     struct tls_pair authority = {0};
     struct tls_pair client = {0};
     struct tls_pair made = {0};
-    const struct tls_wish wish = {.holder = TLS_CLIENT, .name = "orders", .days = 1};
+    const struct tls_certificate_spec wish = {.holder = TLS_CLIENT, .name = "orders", .days = 1};
     assert_false(tls_issue(&wish, &authority, &made, &error));
     assert_non_null(strstr(error.text, "cannot read the CA certificate"));
-    assert_true(tls_issue(&(struct tls_wish){.holder = TLS_AUTHORITY, .name = "CA", .days = 1},
-                          NULL, &authority, &error));
+    assert_true(
+        tls_issue(&(struct tls_certificate_spec){.holder = TLS_AUTHORITY, .name = "CA", .days = 1},
+                  NULL, &authority, &error));
     assert_true(tls_issue(&wish, &authority, &client, &error));
     assert_false(tls_issue(&wish, &client, &made, &error));
     assert_string_equal(error.text, "the certificate is not a CA certificate");
@@ -94,8 +97,9 @@ static void what_is_no_ca_signs_nothing(void **state)
     char long_name[LIMIT_COMMON_NAME + 2];
     memset(long_name, 'x', sizeof long_name - 1);
     long_name[sizeof long_name - 1] = '\0';
-    assert_false(tls_issue(&(struct tls_wish){.holder = TLS_CLIENT, .name = long_name, .days = 1},
-                           &authority, &made, &error));
+    assert_false(tls_issue(
+        &(struct tls_certificate_spec){.holder = TLS_CLIENT, .name = long_name, .days = 1},
+        &authority, &made, &error));
     tls_pair_free(&authority);
     tls_pair_free(&client);
     tls_pair_free(&made);

@@ -14,7 +14,8 @@ void tls_fixture_open(struct tls_fixture *fixture)
     struct error error;
     *fixture = (struct tls_fixture){.directory = "/tmp/holdfast-tls-XXXXXX"};
     assert_non_null(mkdtemp(fixture->directory));
-    const struct tls_wish wish = {.holder = TLS_AUTHORITY, .name = "a test's CA", .days = 2};
+    const struct tls_certificate_spec wish = {
+        .holder = TLS_AUTHORITY, .name = "a test's CA", .days = 2};
     if (!tls_issue(&wish, NULL, &fixture->authority, &error)) {
         fail_msg("%s", error.text);
     }
@@ -41,7 +42,8 @@ void tls_fixture_write(const struct tls_fixture *fixture, const char *name, stru
     assert_int_equal(rename(next, tls_fixture_path(fixture, name)), 0);
 }
 
-static void add(struct tls_fixture *fixture, const char *name, const struct tls_wish *wish)
+static void add(struct tls_fixture *fixture, const char *name,
+                const struct tls_certificate_spec *wish)
 {
     char file[128];
     struct error error;
@@ -60,7 +62,7 @@ void tls_fixture_add(struct tls_fixture *fixture, const char *name, enum tls_hol
                      int days)
 {
     static const char *const hosts[] = {"localhost", "127.0.0.1"};
-    const struct tls_wish wish = {
+    const struct tls_certificate_spec wish = {
         .holder = holder,
         .name = name,
         .hosts = hosts,
@@ -73,14 +75,14 @@ void tls_fixture_add(struct tls_fixture *fixture, const char *name, enum tls_hol
 void tls_fixture_add_for(struct tls_fixture *fixture, const char *name, const char *const *hosts,
                          size_t host_count)
 {
-    const struct tls_wish wish = {
+    const struct tls_certificate_spec wish = {
         .holder = TLS_NODE, .name = name, .hosts = hosts, .host_count = host_count, .days = 1};
     add(fixture, name, &wish);
 }
 
 void tls_fixture_add_unnamed(struct tls_fixture *fixture, const char *name, const char *subject)
 {
-    const struct tls_wish wish = {.holder = TLS_NODE, .name = subject, .days = 1};
+    const struct tls_certificate_spec wish = {.holder = TLS_NODE, .name = subject, .days = 1};
     add(fixture, name, &wish);
 }
 

@@ -160,7 +160,7 @@ static void an_entry_removes_some(void **state)
         }
     }
     assert_true(ticks >= 4002 / (LIMIT_TRIMMED_ROWS_PER_ENTRY + LIMIT_CHANGES_PER_RECORD));
-    assert_true(before < 2 * LEAST_CHANGES_PER_RECORD);
+    assert_true(before < 2 * MIN_CHANGES_PER_RECORD);
     fixture_close(&fixture);
 }
 

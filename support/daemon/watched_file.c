@@ -1,5 +1,5 @@
-/* kept_file.c - detects changes to a file by its inode, size and modification time. */
-#include "daemon/kept_file.h"
+/* watched_file.c - detects changes to a file by its inode, size and modification time. */
+#include "daemon/watched_file.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -8,7 +8,7 @@
 
 #include "base/shown_path.h"
 
-#define LOOK_EVERY_MS 1000
+#define POLL_INTERVAL_MS 1000
 
 static bool is_same(const struct stat *a, const struct stat *b)
 {
@@ -16,49 +16,52 @@ static bool is_same(const struct stat *a, const struct stat *b)
            a->st_mtim.tv_sec == b->st_mtim.tv_sec && a->st_mtim.tv_nsec == b->st_mtim.tv_nsec;
 }
 
-/* Reads the whole file, but stops once it has read more than `most` bytes. */
-static bool read_all(int fd, size_t most, struct buffer *text)
+/* Reads the whole file, but stops once it has read more than `max_bytes` bytes. */
+static bool read_all(int fd, size_t max_bytes, struct buffer *text)
 {
     ssize_t got = 1;
-    while (got > 0 && text->len <= most) {
+    while (got > 0 && text->len <= max_bytes) {
         got = read(fd, buffer_reserve(text, 4096), 4096);
         text->len += got > 0 ? (size_t)got : 0;
     }
     return got >= 0;
 }
 
-bool kept_file_read(struct kept_file *file, size_t most, struct buffer *text, struct error *error)
+bool watched_file_read(struct watched_file *file, size_t max_bytes, struct buffer *text,
+                       struct error *error)
 {
     int fd = open(file->path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (fd < 0) {
         return error_set(error, "%s: %s", shown_path(file->path), strerror(errno));
     }
-    bool good = fstat(fd, &file->used) == 0 && read_all(fd, most, text);
+    bool good = fstat(fd, &file->used) == 0 && read_all(fd, max_bytes, text);
     int code = errno;
     close(fd);
     file->seen = file->used;
     if (!good) {
         return error_set(error, "%s: %s", file->path, strerror(code));
     }
-    return text->len <= most || error_set(error, "%s is larger than %zu bytes", file->path, most);
+    return text->len <= max_bytes ||
+           error_set(error, "%s is larger than %zu bytes", file->path, max_bytes);
 }
 
-enum kept_news kept_file_look(struct kept_file *file, uint64_t now_ms, size_t most,
-                              struct buffer *text, struct error *error)
+enum watched_file_status watched_file_poll(struct watched_file *file, uint64_t now_ms,
+                                           size_t max_bytes, struct buffer *text,
+                                           struct error *error)
 {
     struct stat now = {0};
-    if (file->path == NULL || now_ms - file->looked_ms < LOOK_EVERY_MS) {
-        return KEPT_AS_IT_WAS;
+    if (file->path == NULL || now_ms - file->looked_ms < POLL_INTERVAL_MS) {
+        return WATCHED_FILE_UNCHANGED;
     }
     file->looked_ms = now_ms;
     (void)stat(file->path, &now); /* a missing file leaves zeros, which count as a change */
     bool is_settled = is_same(&now, &file->seen);
     file->seen = now;
     if (!is_settled || is_same(&now, &file->used)) {
-        return KEPT_AS_IT_WAS;
+        return WATCHED_FILE_UNCHANGED;
     }
-    bool good = kept_file_read(file, most, text, error);
+    bool good = watched_file_read(file, max_bytes, text, error);
     file->used = now; /* even after a failure, so that it is reported only once */
     file->seen = now;
-    return good ? KEPT_CHANGED : KEPT_LOST;
+    return good ? WATCHED_FILE_CHANGED : WATCHED_FILE_UNREADABLE;
 }

@@ -1,8 +1,8 @@
 /*
- * option_holds.c - prints and compares option values. Numbers are normalized first, so that
+ * option_report.c - prints and compares option values. Numbers are normalized first, so that
  * 67108864 and 64MiB are equal.
  */
-#include "daemon/option_holds.h"
+#include "daemon/option_report.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,10 +14,11 @@
 
 /* Returns an option's effective value, or "" if it has none. `number` is the buffer for a numeric
  * value. */
-static const char *shown(const struct told *told, int option, char number[NUMBER_BYTES])
+static const char *shown(const struct raw_options *raw_options, int option,
+                         char number[NUMBER_BYTES])
 {
-    const struct option_row *row = &told->list->rows[option];
-    const char *value = told->value[option];
+    const struct option_row *row = &raw_options->list->rows[option];
+    const char *value = raw_options->value[option];
     struct error ignored;
     uint64_t amount = row->initial;
     bool is_number =
@@ -43,12 +44,12 @@ static void print_value(const char *value)
 
 /* Prints an option's source as a comment. For "node.conf:3: data", it omits the option's name,
  * which the line already shows. */
-static void print_place(const struct told *told, int option)
+static void print_source(const struct raw_options *raw_options, int option)
 {
-    const char *where = told->where[option];
+    const char *where = raw_options->where[option];
     size_t len = where != NULL ? strlen(where) : 0;
-    size_t name_len = strlen(told->list->rows[option].name) + 2;
-    if (told->line[option] > 0 && len > name_len) {
+    size_t name_len = strlen(raw_options->list->rows[option].name) + 2;
+    if (raw_options->line[option] > 0 && len > name_len) {
         len -= name_len;
     }
     printf("  # %.*s\n", where != NULL ? (int)len : 7, where != NULL ? where : "default");
@@ -62,23 +63,23 @@ static bool is_hidden(const struct option_row *row, const char *value)
                            !path_may_be_shown(value));
 }
 
-void told_print(const struct told *told)
+void raw_options_print(const struct raw_options *raw_options)
 {
-    for (int i = 0; i < told->list->count; i++) {
-        const struct option_row *row = &told->list->rows[i];
+    for (int i = 0; i < raw_options->list->count; i++) {
+        const struct option_row *row = &raw_options->list->rows[i];
         char number[NUMBER_BYTES];
-        const char *value = shown(told, i, number);
-        if (told->value[i] != NULL && (is_hidden(row, value) || i == told->list->config)) {
+        const char *value = shown(raw_options, i, number);
+        if (raw_options->value[i] != NULL &&
+            (is_hidden(row, value) || i == raw_options->list->config)) {
             printf("# %s: %s", row->name, is_hidden(row, value) ? "set (hidden)" : value);
-            print_place(told, i);
-        } else if (told->value[i] != NULL || value[0] != '\0') {
+            print_source(raw_options, i);
+        } else if (raw_options->value[i] != NULL || value[0] != '\0') {
             printf("%s = ", row->name);
             print_value(value);
-            print_place(told, i);
+            print_source(raw_options, i);
         } else {
-            printf("# %s: not set%s%s\n", row->name,
-                   row->default_words != NULL ? ", default: " : "",
-                   row->default_words != NULL ? row->default_words : "");
+            printf("# %s: not set%s%s\n", row->name, row->default_text != NULL ? ", default: " : "",
+                   row->default_text != NULL ? row->default_text : "");
         }
     }
 }
@@ -107,7 +108,7 @@ static void swap_texts(char **a, char **b)
     *b = kept;
 }
 
-static void take_over(struct told *running, struct told *fresh, int option)
+static void swap_option(struct raw_options *running, struct raw_options *fresh, int option)
 {
     unsigned line = running->line[option];
     running->line[option] = fresh->line[option];
@@ -117,9 +118,10 @@ static void take_over(struct told *running, struct told *fresh, int option)
     swap_texts(&running->where[option], &fresh->where[option]);
 }
 
-void told_renew(struct told *running, struct told *fresh, struct option_news *news)
+void raw_options_reload(struct raw_options *running, struct raw_options *fresh,
+                        struct option_changes *changes)
 {
-    *news = (struct option_news){0};
+    *changes = (struct option_changes){0};
     for (int i = 0; i < running->list->count; i++) {
         const struct option_row *row = &running->list->rows[i];
         char numbers[2][NUMBER_BYTES];
@@ -127,20 +129,20 @@ void told_renew(struct told *running, struct told *fresh, struct option_news *ne
         const char *after = shown(fresh, i, numbers[1]);
         bool is_same = strcmp(before, after) == 0;
         if (!is_same && row->reloads) {
-            add_change(&news->changed, row, before, after);
+            add_change(&changes->changed, row, before, after);
         } else if (!is_same) {
-            add(&news->waiting, row->name);
+            add(&changes->waiting, row->name);
         }
         if (row->reloads) {
-            take_over(running, fresh, i);
+            swap_option(running, fresh, i);
         }
     }
-    buffer_append(&news->changed, "", 1);
-    buffer_append(&news->waiting, "", 1);
+    buffer_append(&changes->changed, "", 1);
+    buffer_append(&changes->waiting, "", 1);
 }
 
-void option_news_free(struct option_news *news)
+void option_changes_free(struct option_changes *changes)
 {
-    buffer_free(&news->changed);
-    buffer_free(&news->waiting);
+    buffer_free(&changes->changed);
+    buffer_free(&changes->waiting);
 }

@@ -1,8 +1,8 @@
 /*
- * process_figures.c - gets CPU time and memory usage from the system. An unavailable value is
+ * process_metrics.c - gets CPU time and memory usage from the system. An unavailable value is
  * reported as 0.
  */
-#include "daemon/process_figures.h"
+#include "daemon/process_metrics.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -29,7 +29,7 @@ static uint64_t resident_bytes(void)
     return pages * (uint64_t)sysconf(_SC_PAGESIZE);
 }
 
-void process_tell(struct metrics_text *text, int64_t started_ms)
+void process_write_metrics(struct metrics_text *text, int64_t started_ms)
 {
     metric_gauge_ms(text, "process_start_time_seconds", "Start time of the process, in Unix time.",
                     started_ms);
