@@ -261,7 +261,7 @@ static bool check_fields(const struct ledger_command *command, unsigned *since, 
 }
 
 /* Validates the source and destination warehouses of a transfer. */
-static bool check_way(const struct ledger_command *command, struct error *error)
+static bool check_transfer_route(const struct ledger_command *command, struct error *error)
 {
     uint32_t to = ledger_warehouse(command->to_warehouse);
     bool moves = command->kind == LEDGER_TRANSFER || command->kind == LEDGER_SHIP_TRANSFER;
@@ -309,7 +309,7 @@ static bool check_condition(const struct ledger_command *command, struct error *
 
 /* Validates the lines of a count command. They must not name a warehouse, because the count has
  * one. Only SubmitCount has quantities, which may be 0 for an empty shelf. */
-static bool check_counted(const struct ledger_command *command, struct error *error)
+static bool check_count_lines(const struct ledger_command *command, struct error *error)
 {
     for (uint32_t i = 0; ledger_is_on_count(command->kind) && i < command->line_count; i++) {
         const struct ledger_line *line = &command->lines[i];
@@ -390,8 +390,8 @@ bool ledger_command_check(const struct ledger_command *command, struct ledger_co
 {
     enum ledger_verdict verdict = LEDGER_OK;
     unsigned since = LEDGER_SINCE_LATER;
-    if (!check_fields(command, &since, error) || !check_way(command, error) ||
-        !check_condition(command, error) || !check_counted(command, error) ||
+    if (!check_fields(command, &since, error) || !check_transfer_route(command, error) ||
+        !check_condition(command, error) || !check_count_lines(command, error) ||
         !check_token_hash(command, error)) {
         verdict = LEDGER_MALFORMED_COMMAND;
     } else if (!sums_fit(command)) {

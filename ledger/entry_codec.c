@@ -85,13 +85,13 @@ void ledger_entry_append_encoded(struct buffer *out, struct bytes encoded)
 /* ---- fixed fields ---- */
 
 /* Returns true if the kind stores its version 1 fields at fixed positions. */
-static bool has_places(enum ledger_command_kind kind)
+static bool has_fixed_fields(enum ledger_command_kind kind)
 {
     return (kind >= LEDGER_SET_STOCK && kind <= LEDGER_RELEASE) || kind == LEDGER_REGISTER_NODE ||
            kind == LEDGER_RAISE_VERSION;
 }
 
-static int first_flags(const struct ledger_command *command)
+static int fixed_field_flags(const struct ledger_command *command)
 {
     return (command->has_expected_version ? FLAG_EXPECTED_VERSION : 0) |
            (command->has_ttl ? FLAG_TTL : 0) | (command->final ? FLAG_FINAL : 0) |
@@ -126,7 +126,7 @@ static void write_lines(struct buffer *out, const struct ledger_command *command
     }
 }
 
-static void write_places(struct buffer *out, const struct ledger_command *command)
+static void write_fixed_fields(struct buffer *out, const struct ledger_command *command)
 {
     switch (command->kind) {
     case LEDGER_SET_STOCK:
@@ -239,7 +239,7 @@ ledger_field_set ledger_command_later_fields(const struct ledger_command *comman
     const struct ledger_command_row *row = ledger_command_row(command->kind);
     assert(row != NULL);
     ledger_field_set fields = row->fields;
-    if (has_places(command->kind)) {
+    if (has_fixed_fields(command->kind)) {
         fields &= ~row->versions[0].fields;
     }
     return ledger_command_fields(command, fields);
@@ -247,11 +247,11 @@ ledger_field_set ledger_command_later_fields(const struct ledger_command *comman
 
 void ledger_command_encode(struct buffer *out, const struct ledger_command *command)
 {
-    bool placed = has_places(command->kind);
+    bool placed = has_fixed_fields(command->kind);
     ledger_field_set fields = ledger_command_later_fields(command);
-    int flags = (command->resent ? FLAG_RESENT : 0) |
-                (command->authenticated ? FLAG_AUTHENTICATED : 0) |
-                (placed ? first_flags(command) : 0) | (!placed || fields != 0 ? FLAG_FIELDS : 0);
+    int flags =
+        (command->resent ? FLAG_RESENT : 0) | (command->authenticated ? FLAG_AUTHENTICATED : 0) |
+        (placed ? fixed_field_flags(command) : 0) | (!placed || fields != 0 ? FLAG_FIELDS : 0);
     assert((flags & ~allowed_flags(command->kind)) == 0);
     write_u8(out, (uint8_t)command->kind);
     write_u8(out, (uint8_t)flags);
@@ -261,7 +261,7 @@ void ledger_command_encode(struct buffer *out, const struct ledger_command *comm
     write_bytes16(out, command->reason);
     write_bytes16(out, command->remark);
     write_bytes16(out, command->trace_id);
-    write_places(out, command);
+    write_fixed_fields(out, command);
     if ((flags & FLAG_FIELDS) != 0) {
         size_t length_at = out->len;
         write_u32(out, 0);
@@ -375,8 +375,8 @@ static void read_choice(struct reader *in, struct ledger_command *command, unsig
     }
 }
 
-static void read_places(struct reader *in, struct ledger_command *command,
-                        struct ledger_command_lines *room)
+static void read_fixed_fields(struct reader *in, struct ledger_command *command,
+                              struct ledger_command_lines *room)
 {
     switch (command->kind) {
     case LEDGER_SET_STOCK:
@@ -520,7 +520,7 @@ static void read_command(struct reader *in, struct ledger_command *command, int 
     command->reason = read_bytes16(in);
     command->remark = read_bytes16(in);
     command->trace_id = read_bytes16(in);
-    read_places(in, command, room);
+    read_fixed_fields(in, command, room);
     if ((flags & FLAG_FIELDS) != 0) {
         read_fields(in, command, room);
     }
@@ -548,7 +548,7 @@ bool ledger_entry_next(struct ledger_entry_reader *reader, struct ledger_command
     uint8_t kind = read_u8(&in);
     uint8_t flags = read_u8(&in);
     /* Every command has fixed fields, numbered fields or both. */
-    bool possible = has_places((enum ledger_command_kind)kind) || (flags & FLAG_FIELDS) != 0;
+    bool possible = has_fixed_fields((enum ledger_command_kind)kind) || (flags & FLAG_FIELDS) != 0;
     if (!in.failed &&
         (!possible || (flags & ~allowed_flags((enum ledger_command_kind)kind)) != 0)) {
         return error_set(

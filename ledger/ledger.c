@@ -31,7 +31,7 @@
 #include "commands/repetition.h"
 #include "commands/shared_ids.h"
 #include "commands/stock/observation.h"
-#include "foresight.h"
+#include "prefetch.h"
 #include "queries/changes.h"
 #include "records/store_access.h"
 
@@ -127,7 +127,7 @@ void ledger_close(struct ledger *ledger)
         return;
     }
     ledger_command_lines_free(&ledger->command_lines);
-    ledger_command_lines_free(&ledger->foreseen_lines);
+    ledger_command_lines_free(&ledger->prefetch_lines);
     line_set_free(&ledger->lines);
     record_cache_free(&ledger->cache);
     ledger_command_lines_free(&ledger->placed);
@@ -214,8 +214,8 @@ static void execute(struct ledger *ledger, const struct ledger_command *command,
 /* Validates the command and checks that the ledger version supports it. Returns the refusal, or
  * LEDGER_VERDICT_UNSPECIFIED if the command is valid. A refusal here is not stored, because an
  * invalid command fails again on every retry, and admission stops commands of a later version. */
-static enum ledger_verdict judge_form(const struct ledger *ledger,
-                                      const struct ledger_command *command)
+static enum ledger_verdict validate_command(const struct ledger *ledger,
+                                            const struct ledger_command *command)
 {
     struct error why;
     struct ledger_command_form form;
@@ -235,7 +235,7 @@ static enum ledger_verdict judge_form(const struct ledger *ledger,
 void ledger_execute(struct ledger *ledger, const struct ledger_command *command,
                     struct ledger_result *result)
 {
-    result->verdict = judge_form(ledger, command);
+    result->verdict = validate_command(ledger, command);
     if (result->verdict == LEDGER_VERDICT_UNSPECIFIED) {
         execute(ledger, command, result);
     }
@@ -245,7 +245,7 @@ void ledger_execute(struct ledger *ledger, const struct ledger_command *command,
 static void execute_once(struct ledger *ledger, const struct ledger_command *command,
                          struct ledger_result *result)
 {
-    result->verdict = judge_form(ledger, command);
+    result->verdict = validate_command(ledger, command);
     if (result->verdict != LEDGER_VERDICT_UNSPECIFIED) {
         return;
     }
@@ -281,7 +281,7 @@ static bool apply_commands(struct ledger *ledger, struct ledger_entry_reader *re
         if (is_bounded && position > 0 && ledger->touched - swept >= ledger->entry_lines) {
             return true; /* the rest is not executed */
         }
-        ledger_foresee(ledger, &ahead, reader->read + LEDGER_COMMANDS_FORESEEN);
+        ledger_prefetch(ledger, &ahead, reader->read + LEDGER_PREFETCH_COMMANDS);
         struct ledger_result result = {.log_index = ledger->index, .log_position = log_position};
         ledger_touch(ledger, 1 + command.line_count);
         record_cache_clear(&ledger->cache);
@@ -344,7 +344,7 @@ static void sweep(struct ledger *ledger, const struct ledger_entry_reader *reade
 void ledger_touch(struct ledger *ledger, uint32_t lines)
 {
     ledger->touched += lines;
-    if (ledger->touched_most != 0 && ledger->touched > ledger->touched_most &&
+    if (ledger->max_touched != 0 && ledger->touched > ledger->max_touched &&
         !ledger_failed(ledger)) {
         ledger->gave_up = true;
         error_set(&ledger->error, "the entry affects too many lines for a dry run");
@@ -389,13 +389,13 @@ bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
 bool ledger_try(struct ledger *ledger, uint64_t index, struct bytes entry, uint32_t most,
                 ledger_result_visit visit, void *context, bool *gave_up, struct error *error)
 {
-    ledger->touched_most = most;
+    ledger->max_touched = most;
     ledger->gave_up = false;
     ledger->first_before_try.expiry_hold_ms = ledger->first_expiry_hold_ms;
     ledger->first_before_try.purge_ms = ledger->first_purge_ms;
     ledger->first_before_try.confirmed_ms = ledger->first_confirmed_ms;
     bool applied = ledger_apply(ledger, index, entry, visit, context, error);
-    ledger->touched_most = 0;
+    ledger->max_touched = 0;
     *gave_up = ledger->gave_up;
     return applied;
 }

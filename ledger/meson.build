@@ -4,7 +4,7 @@ ledger_sources = files(
   'command.c',
   'command_table.c',
   'entry_codec.c',
-  'foresight.c',
+  'prefetch.c',
   'ledger.c',
   'verdict.c',
   'audit/audit.c',

@@ -125,20 +125,20 @@ struct ledger {
     int64_t wall_offset_ms; /* from its header */
     /* The original command while a copy with converted times is executed; otherwise NULL. */
     const struct ledger_command *sent;
-    uint32_t touched;      /* lines, as ledger_try counts them */
-    uint32_t touched_most; /* the limit of ledger_try; 0 for none */
+    uint32_t touched;     /* lines, as ledger_try counts them */
+    uint32_t max_touched; /* the limit of ledger_try; 0 for none */
     bool gave_up;
 
     /* Reused from command to command. */
     struct ledger_command_lines command_lines;
-    struct ledger_command_lines foreseen_lines;
+    struct ledger_command_lines prefetch_lines;
     struct line_set lines;
     struct ledger_command_lines placed;  /* lines with their assigned warehouses */
     struct ledger_command_lines waiting; /* backordered lines for a result */
     struct failed_lines failed;
     struct results batch; /* results of a batch's commands */
     struct buffer value;  /* a record being encoded */
-    char words[640];      /* a result's message; fits two text fields of a command */
+    char message[640];    /* a result's message; fits two text fields of a command */
     struct buffer due;    /* keys of rows that are due */
     struct order_lines
         decoded_order_lines; /* this and the next hold the last decoded record's lines */

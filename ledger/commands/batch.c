@@ -54,7 +54,7 @@ static bool is_exhausted(const struct ledger *ledger, uint32_t touched_before,
         return false;
     }
     result->verdict = LEDGER_LIMIT_EXCEEDED;
-    result->words =
+    result->message =
         "the preceding commands affect too many order lines for one batch; split the batch";
     return true;
 }
@@ -96,7 +96,7 @@ void ledger_execute_batch(struct ledger *ledger, const struct ledger_command *co
     if (result->verdict != LEDGER_OK) {
         /* Copy only the refusal. The other fields describe a state that is being rolled back. */
         const struct ledger_result *refused = &ledger->batch.items[ledger->batch.count - 1];
-        result->words = refused->words;
+        result->message = refused->message;
         result->failed_lines = refused->failed_lines;
         result->failed_line_count = refused->failed_line_count;
         result->refused = (uint32_t)ledger->batch.count;

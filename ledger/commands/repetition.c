@@ -87,19 +87,19 @@ void ledger_explain_untimely(struct ledger *ledger, const struct ledger_command 
     char by[40];
     char most[40];
     if (age_ms > oldest_ms) {
-        snprintf(ledger->words, sizeof ledger->words,
+        snprintf(ledger->message, sizeof ledger->message,
                  "the request is %s old; duplicates can be detected for only %s",
                  in_words(by, sizeof by, age_ms), in_words(most, sizeof most, oldest_ms));
-        result->words = ledger->words;
+        result->message = ledger->message;
     } else if (-age_ms > LEDGER_REQUEST_MARGIN_MS) {
-        snprintf(ledger->words, sizeof ledger->words,
+        snprintf(ledger->message, sizeof ledger->message,
                  "requested_at is %s ahead of ledger time (maximum: %s); check that it is in UTC",
                  in_words(by, sizeof by, -age_ms),
                  in_words(most, sizeof most, LEDGER_REQUEST_MARGIN_MS));
-        result->words = ledger->words;
+        result->message = ledger->message;
     } else if (command->requested_at_ms < ledger->times.oldest_request_ms) {
-        result->words = "the request is older than a correction of ledger time, so a duplicate "
-                        "cannot be detected";
+        result->message = "the request is older than a correction of ledger time, so a duplicate "
+                          "cannot be detected";
     }
 }
 
@@ -243,8 +243,8 @@ static void repeat_result(struct ledger *ledger, const struct request_record *re
     if (record->verdict == LEDGER_REQUEST_EXPIRED) {
         if (ledger->state.request_floor.before_ms != 0) {
             /* The time and the retention that applied to the refusal are unknown. */
-            result->words = "the request was too old for duplicate detection, or ahead of ledger "
-                            "time; check that requested_at is in UTC";
+            result->message = "the request was too old for duplicate detection, or ahead of ledger "
+                              "time; check that requested_at is in UTC";
             return;
         }
         int64_t judged_ms = ledger_time_of_retention(ledger, record->purge_ms) -

@@ -78,8 +78,8 @@ void results_add(void *context, uint32_t position, const struct ledger_result *r
     struct ledger_result *item = &results->items[results->count++];
     *item = *result;
     item->failed_line_count = lines;
-    if (result->words != NULL) {
-        buffer_append(&results->texts, result->words, strlen(result->words) + 1);
+    if (result->message != NULL) {
+        buffer_append(&results->texts, result->message, strlen(result->message) + 1);
     }
     buffer_append_bytes(&results->texts, result->stock_sku);
     for (uint32_t i = 0; i < lines; i++) {
@@ -113,9 +113,9 @@ void results_settle(struct results *results)
     struct ledger_line *order_line = results->order_lines;
     for (size_t i = 0; i < results->count; i++) {
         struct ledger_result *item = &results->items[i];
-        if (item->words != NULL) {
-            item->words = (const char *)text;
-            text += strlen(item->words) + 1;
+        if (item->message != NULL) {
+            item->message = (const char *)text;
+            text += strlen(item->message) + 1;
         }
         item->stock_sku.data = text;
         text += item->stock_sku.len;

@@ -219,7 +219,7 @@ static bool start_timeline(struct restore *restore, struct error *error)
     struct ledger *ledger =
         ledger_open_knowing(state->ops->records(state->state), build_ledger_version_known(), error);
     bool changed = ledger != NULL && restored_users_list(ledger, &restore->users, error) &&
-                   ledger_forget_nodes(ledger, error) &&
+                   ledger_remove_node_registrations(ledger, error) &&
                    (!options->drop_tokens || ledger_drop_tokens(ledger, error));
     ledger_close(ledger);
     return changed && record_descent(restore, error) &&

@@ -79,11 +79,11 @@ static void put_count(struct buffer *out, uint32_t field, const struct count_tot
 
 void result_reply_pack(struct buffer *out, struct arena *arena, const struct ledger_result *result)
 {
-    const char *words =
-        result->words != NULL ? result->words : ledger_verdict_text(result->verdict);
+    const char *message =
+        result->message != NULL ? result->message : ledger_verdict_text(result->verdict);
     put_number(out, 1, result->verdict);
     put_number(out, 2, result->replayed);
-    put_text(out, 3, bytes_of_string(words));
+    put_text(out, 3, bytes_of_string(message));
     put_number(out, 4, result->log_index);
     put_number(out, 5, result->log_position);
     put_number(out, 6, result->order_state);

@@ -115,7 +115,7 @@ static bool note_node(void *context, struct bytes key, struct bytes value)
     return true;
 }
 
-bool ledger_forget_nodes(struct ledger *ledger, struct error *error)
+bool ledger_remove_node_registrations(struct ledger *ledger, struct error *error)
 {
     struct node_hashes nodes = {0};
     ledger_scan(ledger, LEDGER_KIND_NODE, bytes_of(NULL, 0), bytes_of(NULL, 0), note_node, &nodes);

@@ -96,11 +96,11 @@ enum ledger_verdict ledger_exceeds_setting(struct ledger *ledger, struct ledger_
 {
     const struct ledger_setting *setting = &ledger_setting_table[number];
     char value[VALUE_BYTES];
-    snprintf(ledger->words, sizeof ledger->words, "the request exceeds the setting %s (%s, %s)",
+    snprintf(ledger->message, sizeof ledger->message, "the request exceeds the setting %s (%s, %s)",
              setting->name,
              in_words(setting, *ledger_setting_value(&ledger->state.settings, number), value),
              setting->about);
-    result->words = ledger->words;
+    result->message = ledger->message;
     return LEDGER_LIMIT_EXCEEDED;
 }
 
@@ -296,8 +296,8 @@ void ledger_execute_change_settings(struct ledger *ledger, const struct ledger_c
 {
     struct ledger_settings wanted = ledger->state.settings;
     bool changes = take_named(command, &wanted);
-    result->words = changes ? contradiction(ledger, &wanted) : NULL;
-    result->verdict = result->words != NULL ? LEDGER_LIMIT_EXCEEDED : LEDGER_OK;
+    result->message = changes ? contradiction(ledger, &wanted) : NULL;
+    result->verdict = result->message != NULL ? LEDGER_LIMIT_EXCEEDED : LEDGER_OK;
     if (changes && ledger_should_apply(ledger, result)) {
         apply(ledger, command, &wanted);
     }

@@ -111,7 +111,7 @@ static enum ledger_verdict check_set_user(const struct ledger *ledger, const str
                                           struct ledger_result *result)
 {
     if (!user->found && ledger->state.users.count >= LIMIT_USERS) {
-        result->words = "the maximum number of users is reached; remove a user first";
+        result->message = "the maximum number of users is reached; remove a user first";
         return LEDGER_LIMIT_EXCEEDED;
     }
     return LEDGER_OK;
@@ -176,22 +176,22 @@ static enum ledger_verdict check_add_token(struct ledger *ledger,
         return LEDGER_USER_NOT_FOUND;
     }
     if (ledger_get(ledger, ledger_key_of(&key, LEDGER_KIND_TOKEN, command->token_hash), &value)) {
-        result->words = "the token is already in use; generate a new one";
+        result->message = "the token is already in use; generate a new one";
         return LEDGER_ALREADY_EXISTS;
     }
     if (find_token(user, bytes_of(command->token_hash.data, TOKEN_ID_DIGITS)) < user->token_count) {
-        result->words = "the user already has a token with this id; generate a new one";
+        result->message = "the user already has a token with this id; generate a new one";
         return LEDGER_ALREADY_EXISTS;
     }
     for (uint32_t i = 0; i < user->token_count; i++) {
         valid += !is_expired(ledger, &user->tokens[i]);
     }
     if (valid == LIMIT_USER_TOKENS) {
-        result->words = "the user has the maximum number of tokens; revoke one first";
+        result->message = "the user has the maximum number of tokens; revoke one first";
         return LEDGER_LIMIT_EXCEEDED;
     }
     if (command->has_ttl && command->ttl_ms > LIMIT_TOKEN_DAYS * DAY_MS) {
-        result->words =
+        result->message =
             "a token's ttl must not exceed 10 years; omit ttl for a token that never expires";
         return LEDGER_LIMIT_EXCEEDED;
     }
@@ -237,7 +237,7 @@ static enum ledger_verdict check_remove_token(const struct ledger_command *comma
         return LEDGER_USER_NOT_FOUND;
     }
     if (find_token(&user->record, command->token_hash) == user->record.token_count) {
-        result->words = "the user has no such token";
+        result->message = "the user has no such token";
         return LEDGER_USER_NOT_FOUND;
     }
     return LEDGER_OK;

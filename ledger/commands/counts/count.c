@@ -113,9 +113,9 @@ enum ledger_verdict count_check_open(struct count_command *context)
     if (count->found && count->record.state == COUNT_OPEN) {
         return LEDGER_OK;
     }
-    context->result->words = !count->found ? "the count does not exist or has been purged"
-                             : count->record.state == COUNT_POSTED ? "the count was posted"
-                                                                   : "the count was cancelled";
+    context->result->message = !count->found ? "the count does not exist or has been purged"
+                               : count->record.state == COUNT_POSTED ? "the count was posted"
+                                                                     : "the count was cancelled";
     return LEDGER_COUNT_CLOSED;
 }
 
@@ -140,7 +140,7 @@ static enum ledger_verdict check_open(struct count_command *open)
     struct ledger *ledger = open->ledger;
     const struct ledger_command *command = open->command;
     if (open->count->found) {
-        open->result->words = "a count with this id already exists; use a new id";
+        open->result->message = "a count with this id already exists; use a new id";
         return LEDGER_ALREADY_EXISTS;
     }
     open->count->record = (struct count_record){

@@ -183,7 +183,7 @@ static enum ledger_verdict check(struct count_command *post)
         stale = stale != NULL ? stale : message;
     }
     verdict = ledger_lines_verdict(post->ledger, post->lines, post->result);
-    post->result->words =
+    post->result->message =
         verdict == LEDGER_SKU_NOT_FOUND ? "a line specifies a SKU that was not counted"
         : verdict == LEDGER_COUNT_STALE ? stale
         : verdict == LEDGER_NOT_APPROVED
@@ -208,11 +208,11 @@ static void post_line(struct count_command *post, const struct summed_line *line
     }
     const struct observation observation = observation_of(post, &posted, &level->record);
     if (observation_correction(&observation, &level->record) != observation.difference) {
-        snprintf(ledger->words, sizeof ledger->words,
+        snprintf(ledger->message, sizeof ledger->message,
                  "more units of %.*s have left since it was counted than were found, so its "
                  "on_hand is 0",
                  (int)line->sku.len, (const char *)line->sku.data);
-        post->result->words = ledger->words;
+        post->result->message = ledger->message;
     }
     ledger_observe(ledger, &observation, correction_of(post, level, &posted));
     posted.is_posted = true;

@@ -99,7 +99,7 @@ enum { MINUTE_MS = 60000 };
 static enum ledger_verdict check_time(struct submission *submit)
 {
     const struct ledger *ledger = submit->base.ledger;
-    const char **message = &submit->base.result->words;
+    const char **message = &submit->base.result->message;
     int64_t now_ms = ledger_now_ms(ledger);
     int64_t opened_ms = submit->base.count->record.opened_ms;
     int64_t given_ms = submit->base.command->counted_at_ms;
@@ -167,7 +167,7 @@ static enum ledger_verdict check(struct count_command *base)
             legacy_count_later_index(ledger, &base->count->record, submit->counted_ms);
     }
     verdict = ledger_lines_verdict(ledger, base->lines, base->result);
-    base->result->words = verdict == LEDGER_COUNT_STALE ? stale : NULL;
+    base->result->message = verdict == LEDGER_COUNT_STALE ? stale : NULL;
     return verdict;
 }
 
@@ -213,9 +213,9 @@ static void explain(const struct submission *submit)
             "; counted_at is just before the count was opened, so the opening time was used");
     }
     if (text.len != 0) {
-        snprintf(ledger->words, sizeof ledger->words, "%.*s", (int)text.len - 2,
+        snprintf(ledger->message, sizeof ledger->message, "%.*s", (int)text.len - 2,
                  (const char *)text.data + 2);
-        submit->base.result->words = ledger->words;
+        submit->base.result->message = ledger->message;
     }
     buffer_free(&text);
 }

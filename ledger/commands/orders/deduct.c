@@ -72,7 +72,7 @@ static enum ledger_verdict check(struct order_context *deduct)
         ledger_lines_verdict(deduct->ledger, deduct->lines, deduct->result);
     if (verdict == LEDGER_INSUFFICIENT_STOCK &&
         ledger_order_has_units(order, order_line_backordered)) {
-        deduct->result->words =
+        deduct->result->message =
             "the order still has backordered units; to deduct the units that are "
             "held, specify lines";
     }

@@ -25,7 +25,7 @@ static enum ledger_verdict check_existing(struct order_context *sale)
     const struct order_record *order = &sale->order->record;
     ledger_place_lines(sale);
     if (order->state == ORDER_ACTIVE) {
-        sale->result->words = "the order is already held; use Deduct to sell it";
+        sale->result->message = "the order is already held; use Deduct to sell it";
         return LEDGER_ORDER_CONFLICT;
     }
     if (order_outcome(order) != ORDER_DEDUCTED || !ledger_order_has_lines(sale, true)) {

@@ -91,7 +91,7 @@ enum ledger_verdict ledger_check_confirmable(struct order_context *context)
     enum ledger_verdict verdict =
         ledger_lines_verdict(context->ledger, context->lines, context->result);
     if (verdict != LEDGER_OK) {
-        context->result->words =
+        context->result->message =
             "the stock is overcommitted: held units are missing, or confirmed orders need them";
     }
     return verdict;

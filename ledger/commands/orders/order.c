@@ -444,12 +444,12 @@ enum ledger_verdict ledger_closed_verdict(const struct order_context *context)
     const struct order_record *order = &context->order->record;
     enum order_state outcome = order_outcome(order);
     if (order->replaced_by.len != 0) {
-        snprintf(context->ledger->words, sizeof context->ledger->words,
+        snprintf(context->ledger->message, sizeof context->ledger->message,
                  "the order was replaced by order %.*s; use that order instead",
                  (int)order->replaced_by.len, (const char *)order->replaced_by.data);
-        context->result->words = context->ledger->words;
+        context->result->message = context->ledger->message;
     } else if (outcome == ORDER_DEDUCTED && order->state != ORDER_DEDUCTED) {
-        context->result->words =
+        context->result->message =
             order->state == ORDER_EXPIRED
                 ? "part of the order was sold, and the hold on the rest has expired"
                 : "part of the order was sold, and the rest was released";
@@ -508,13 +508,13 @@ static void explain_warehouse(const struct order_context *context, const struct 
     for (uint32_t i = 0; i < order->line_count; i++) {
         const struct order_line *other = &order->lines[i];
         if (units(other) > 0 && bytes_equal(other->sku, line->sku)) {
-            snprintf(ledger->words, sizeof ledger->words,
+            snprintf(ledger->message, sizeof ledger->message,
                      "the order has %.*s in warehouse %" PRIu32 ", not in warehouse %" PRIu32
                      "; name that warehouse in the line: %.*s=%" PRId64 "@%" PRIu32,
                      (int)line->sku.len, (const char *)line->sku.data, other->warehouse,
                      line->warehouse, (int)line->sku.len, (const char *)line->sku.data,
                      line->quantity, other->warehouse);
-            context->result->words = ledger->words;
+            context->result->message = ledger->message;
             return;
         }
     }

@@ -31,7 +31,7 @@ enum ledger_verdict ledger_check_replaced(const struct order_context *context)
 {
     if (context->replaced != NULL && !PLANTED(SOLD_AND_REPLACED) &&
         ledger_order_has_units(&context->replaced->record, deducted_units)) {
-        context->result->words = "the order to be replaced was already sold, in whole or in part";
+        context->result->message = "the order to be replaced was already sold, in whole or in part";
         return LEDGER_ORDER_DEDUCTED;
     }
     return LEDGER_OK;

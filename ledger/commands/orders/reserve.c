@@ -45,8 +45,9 @@ static enum ledger_verdict check_existing(struct order_context *reserve)
     if (!ledger_order_has_lines(reserve, reserve->command->mode == LEDGER_RESERVE_WHOLE)) {
         if (ledger_has(ledger, FEATURE_EXACT_RESERVE) &&
             ledger_lines_verdict(ledger, reserve->lines, result) != LEDGER_OK) {
-            result->words = "the order already exists with smaller quantities of these lines; see "
-                            "\"available\"";
+            result->message =
+                "the order already exists with smaller quantities of these lines; see "
+                "\"available\"";
         }
         return LEDGER_ORDER_CONFLICT;
     }

@@ -81,15 +81,15 @@ static enum ledger_verdict check(struct order_context *context)
         return ledger_closed_verdict(context);
     }
     if (context->lines->count == 0) {
-        result->words = "the order has no sold units left to return";
+        result->message = "the order has no sold units left to return";
         return LEDGER_QUANTITY_EXCEEDS_OPEN;
     }
     enum ledger_verdict verdict = ledger_lines_verdict(context->ledger, context->lines, result);
-    if (verdict == LEDGER_QUANTITY_EXCEEDS_OPEN && result->words == NULL) {
-        result->words = "a line returns more units than were sold and not yet returned";
+    if (verdict == LEDGER_QUANTITY_EXCEEDS_OPEN && result->message == NULL) {
+        result->message = "a line returns more units than were sold and not yet returned";
     }
     if (verdict == LEDGER_OK && hold_again.len != 0 && order_exists(context->ledger, hold_again)) {
-        result->words = "the order in hold_again already exists; use a new id";
+        result->message = "the order in hold_again already exists; use a new id";
         return LEDGER_ALREADY_EXISTS;
     }
     return verdict;

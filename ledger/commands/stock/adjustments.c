@@ -131,17 +131,18 @@ enum ledger_verdict ledger_check_pending(struct ledger *ledger,
                                          struct ledger_result *result)
 {
     if (ledger->undo.is_open) {
-        result->words = "the change exceeds the setting largest_adjustment, and a command in a "
-                        "batch cannot wait for approval; send it separately";
+        result->message = "the change exceeds the setting largest_adjustment, and a command in a "
+                          "batch cannot wait for approval; send it separately";
     } else if (command->actor.len == 0) {
-        result->words = "the change exceeds the setting largest_adjustment; set actor to submit it "
-                        "for approval";
+        result->message =
+            "the change exceeds the setting largest_adjustment; set actor to submit it "
+            "for approval";
     } else if (load_totals(ledger).record.waiting >= LIMIT_WAITING_ADJUSTMENTS) {
-        snprintf(ledger->words, sizeof ledger->words,
+        snprintf(ledger->message, sizeof ledger->message,
                  "the change exceeds the setting largest_adjustment, and %d adjustments are "
                  "already pending; approve or reject some first",
                  LIMIT_WAITING_ADJUSTMENTS);
-        result->words = ledger->words;
+        result->message = ledger->message;
     } else {
         return LEDGER_AWAITS_APPROVAL;
     }
@@ -200,23 +201,23 @@ void ledger_explain_adjustment(struct ledger *ledger, const struct request_recor
         return;
     }
     if (result->verdict == LEDGER_AWAITS_APPROVAL) {
-        snprintf(ledger->words, sizeof ledger->words,
+        snprintf(ledger->message, sizeof ledger->message,
                  "the change exceeds the setting largest_adjustment and has not been applied: "
                  "adjustment %" PRIu64
                  " is pending until another person approves it, for up to %d days",
                  result->adjustment, LIFE_DAYS);
-        result->words = ledger->words;
+        result->message = ledger->message;
     } else if (result->verdict == LEDGER_COUNT_STALE) {
-        result->words = SUPERSEDED;
+        result->message = SUPERSEDED;
     } else if (result->verdict == LEDGER_NOT_APPROVED && by.len == 0) {
-        snprintf(ledger->words, sizeof ledger->words,
+        snprintf(ledger->message, sizeof ledger->message,
                  "the adjustment expired because it was not approved within %d days", LIFE_DAYS);
-        result->words = ledger->words;
+        result->message = ledger->message;
     } else if (result->verdict == LEDGER_NOT_APPROVED) {
-        snprintf(ledger->words, sizeof ledger->words, "the adjustment was rejected by %.*s%s%.*s",
-                 (int)by.len, (const char *)by.data, why.len != 0 ? ": " : "", (int)why.len,
-                 (const char *)why.data);
-        result->words = ledger->words;
+        snprintf(ledger->message, sizeof ledger->message,
+                 "the adjustment was rejected by %.*s%s%.*s", (int)by.len, (const char *)by.data,
+                 why.len != 0 ? ": " : "", (int)why.len, (const char *)why.data);
+        result->message = ledger->message;
     }
 }
 
@@ -375,11 +376,11 @@ static enum ledger_verdict check_is_pending(const struct adjustment_slot *slot,
                                             struct ledger_result *result)
 {
     if (!slot->found) {
-        result->words = "there is no pending adjustment with this number";
+        result->message = "there is no pending adjustment with this number";
         return LEDGER_ADJUSTMENT_NOT_FOUND;
     }
     if (slot->record.is_superseded) {
-        result->words = SUPERSEDED;
+        result->message = SUPERSEDED;
         return LEDGER_COUNT_STALE;
     }
     return LEDGER_OK;
@@ -416,13 +417,13 @@ static enum ledger_verdict check_set(struct approval *approval)
         const struct dated_range range = {
             .from = record->from, .time_ms = adjustment_time_ms(record), .net_of = record->net_of};
         struct dated_sums sums;
-        approval->result->words = ledger_sum_dated(approval->ledger, level, range, &sums);
+        approval->result->message = ledger_sum_dated(approval->ledger, level, range, &sums);
         observation->time_ms = range.time_ms;
         observation->difference -= sums.net;
-        return approval->result->words == NULL ? LEDGER_OK : LEDGER_TIME_OUT_OF_RANGE;
+        return approval->result->message == NULL ? LEDGER_OK : LEDGER_TIME_OUT_OF_RANGE;
     }
     if (record->version == 0 ? level->found : record->version < level->record.counted_version) {
-        approval->result->words =
+        approval->result->message =
             "the stock level was set or counted after this adjustment was requested; "
             "reject it, and request it again if it is still needed";
         return LEDGER_COUNT_STALE;
@@ -440,7 +441,7 @@ static enum ledger_verdict check_approval(struct approval *approval)
         return verdict;
     }
     if (ledger_is_same_person(approval->ledger, approval->command, record->actor)) {
-        approval->result->words =
+        approval->result->message =
             "the requester cannot approve their own adjustment; another person must approve it";
         return LEDGER_NOT_APPROVED;
     }

@@ -72,12 +72,13 @@ static enum ledger_verdict check(struct ledger *ledger, const struct posting *po
         return LEDGER_OK;
     }
     if (command->quantity > units_in(stock, command->from_condition)) {
-        result->words = "the stock level has fewer units in the condition that they are taken from";
+        result->message =
+            "the stock level has fewer units in the condition that they are taken from";
         return LEDGER_INSUFFICIENT_STOCK;
     }
     if (command->from_condition <= LEDGER_SELLABLE && !command->force &&
         command->quantity > stock_sellable(stock) - stock->reserved) {
-        result->words = "orders hold more units than would remain sellable";
+        result->message = "orders hold more units than would remain sellable";
         return LEDGER_BELOW_RESERVED;
     }
     return LEDGER_OK;

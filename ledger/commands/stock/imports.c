@@ -228,7 +228,7 @@ void import_update_replay(const struct import_record *import, const struct ledge
         result->undo = import->undo;
     } else if (import->is_undone) {
         result->verdict = LEDGER_IMPORT_UNDONE;
-        result->words = NULL;
+        result->message = NULL;
     }
 }
 

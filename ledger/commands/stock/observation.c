@@ -12,9 +12,10 @@ bool ledger_has_future_time(const struct ledger *ledger, const struct ledger_com
 {
     int64_t latest_ms = ledger_now_ms(ledger) + LIMIT_TIME_AHEAD_MS;
     if (command->as_of_ms > latest_ms) {
-        result->words = "as_of is in the future; check the time zone and the sender's clock";
+        result->message = "as_of is in the future; check the time zone and the sender's clock";
     } else if (command->occurred_at_ms > latest_ms) {
-        result->words = "occurred_at is in the future; check the time zone and the sender's clock";
+        result->message =
+            "occurred_at is in the future; check the time zone and the sender's clock";
     } else {
         return false;
     }

@@ -126,14 +126,15 @@ static enum ledger_verdict check_set(struct stock_command *set, const struct obs
         return command->expected_version == 0 ? LEDGER_ALREADY_EXISTS : LEDGER_VERSION_MISMATCH;
     }
     if (observation_is_stale(observation, stock)) {
-        set->result->words = "the stock level has a newer observation, so this one changes nothing";
+        set->result->message =
+            "the stock level has a newer observation, so this one changes nothing";
         return LEDGER_COUNT_STALE;
     }
     if (approved == NULL) {
         int64_t expected;
-        set->result->words = ledger_expected_at(ledger, set->posting.stock, observation->time_ms,
-                                                observation->net_of, &expected);
-        if (set->result->words != NULL) {
+        set->result->message = ledger_expected_at(ledger, set->posting.stock, observation->time_ms,
+                                                  observation->net_of, &expected);
+        if (set->result->message != NULL) {
             return LEDGER_TIME_OUT_OF_RANGE;
         }
         observation->difference = command->quantity - expected;
@@ -162,11 +163,11 @@ static void apply_set(struct stock_command *set)
     ledger_observe(ledger, &set->observation, set->posting);
     set->result->correction = ledger_has(ledger, FEATURE_OBSERVATIONS) ? change : 0;
     if (change != set->observation.difference) {
-        snprintf(ledger->words, sizeof ledger->words,
+        snprintf(ledger->message, sizeof ledger->message,
                  "more units have left since the observation than it found, so on_hand is 0 "
                  "instead of %" PRId64,
                  set->observation.difference - change);
-        set->result->words = ledger->words;
+        set->result->message = ledger->message;
     }
 }
 

@@ -122,7 +122,7 @@ static struct shipment begin(struct ledger *ledger, const struct ledger_command 
 
 static enum ledger_verdict refuse_unknown(struct shipment *shipment)
 {
-    shipment->result->words = "no transfer with this id is in transit";
+    shipment->result->message = "no transfer with this id is in transit";
     return LEDGER_TRANSFER_STATE;
 }
 
@@ -171,7 +171,7 @@ static void change_incoming(struct shipment *shipment, struct bytes sku, int64_t
 static enum ledger_verdict check_ship(struct shipment *shipment)
 {
     if (shipment->transfer->found) {
-        shipment->result->words = "a transfer with this id is already in transit";
+        shipment->result->message = "a transfer with this id is already in transit";
         return LEDGER_ALREADY_EXISTS;
     }
     return ledger_check_departure(shipment->ledger, shipment->command, shipment->lines,
@@ -258,7 +258,7 @@ static enum ledger_verdict check_receive(struct shipment *shipment)
     }
     enum ledger_verdict verdict = ledger_lines_verdict(shipment->ledger, lines, shipment->result);
     if (verdict == LEDGER_QUANTITY_EXCEEDS_OPEN) {
-        shipment->result->words = "a line receives more units than are in transit";
+        shipment->result->message = "a line receives more units than are in transit";
     }
     return verdict;
 }

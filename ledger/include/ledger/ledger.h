@@ -44,7 +44,7 @@ struct ledger_result {
     /* For a whole batch: the 1-based position of the refused command. */
     uint32_t refused;
     /* Details of the verdict, or NULL if ledger_verdict_text is enough. */
-    const char *words;
+    const char *message;
     bool replayed;
     uint64_t log_index;
     uint32_t log_position;
@@ -148,7 +148,7 @@ bool ledger_node_incarnation(struct ledger *ledger, uint64_t node_id, uint64_t *
 /* Removes all node registrations, so that a new cluster can start from this state. No log entry
  * does this, so a running replica must not call it. The changes are left uncommitted in the
  * store. */
-bool ledger_forget_nodes(struct ledger *ledger, struct error *error);
+bool ledger_remove_node_registrations(struct ledger *ledger, struct error *error);
 
 /* ---- reads ---- */
 

@@ -156,7 +156,7 @@ static void compare_result(void *context, uint32_t position, const struct ledger
     if (fixture->taken != NULL) {
         *fixture->taken = *result;
         snprintf(fixture->message, sizeof fixture->message, "%s",
-                 result->words != NULL ? result->words : "");
+                 result->message != NULL ? result->message : "");
         fixture->visited++;
         return;
     }
@@ -327,7 +327,7 @@ void fixture_take(struct fixture *fixture, const char *step, struct ledger_resul
     fixture->taken = result;
     run_line(fixture, step);
     fixture->taken = NULL;
-    result->words = NULL;
+    result->message = NULL;
     result->failed_lines = NULL;
     result->placed_lines = NULL;
     result->backordered_lines = NULL;

@@ -737,7 +737,7 @@ static void nodes_can_be_forgotten(void **state)
                           "reserve o1 A=2 => OK ACTIVE\n"
                           "register 1 77 => OK\n"
                           "register 4000000000 78 => OK\n");
-    assert_true(ledger_forget_nodes(fixture.ledger, &error));
+    assert_true(ledger_remove_node_registrations(fixture.ledger, &error));
     fixture_audit(&fixture);
     assert_true(ledger_node_incarnation(fixture.ledger, 1, &incarnation, &found, &error));
     assert_false(found);
@@ -746,8 +746,8 @@ static void nodes_can_be_forgotten(void **state)
                           "stock A => 10/2 v1\n"
                           "register 1 79 => OK\n"
                           "deduct o1 => OK DEDUCTED\n");
-    assert_true(ledger_forget_nodes(fixture.ledger, &error));
-    assert_true(ledger_forget_nodes(fixture.ledger, &error)); /* there are none */
+    assert_true(ledger_remove_node_registrations(fixture.ledger, &error));
+    assert_true(ledger_remove_node_registrations(fixture.ledger, &error)); /* there are none */
     fixture_close(&fixture);
 }
 

@@ -365,7 +365,7 @@ static void note_words(void *context, uint32_t position, const struct ledger_res
 {
     (void)position;
     snprintf(context, 256, "%s",
-             result->words != NULL ? result->words : ledger_verdict_text(result->verdict));
+             result->message != NULL ? result->message : ledger_verdict_text(result->verdict));
 }
 
 static void expect_words(struct fixture *fixture, int64_t requested_at_ms, const char *expected)
@@ -377,9 +377,9 @@ static void expect_words(struct fixture *fixture, int64_t requested_at_ms, const
                                           .reason = TEXT("TEST"),
                                           .sku = TEXT("A"),
                                           .quantity = 1};
-    char words[256];
-    fixture_apply(fixture, &adjust, note_words, words);
-    assert_string_equal(words, expected);
+    char message[256];
+    fixture_apply(fixture, &adjust, note_words, message);
+    assert_string_equal(message, expected);
 }
 
 /* Too old, or too far ahead? And by how much? A refusal that is kept says what it said. */

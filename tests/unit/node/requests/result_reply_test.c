@@ -45,8 +45,8 @@ static void assert_result(const Holdfast__V1__CommandResult *message,
                           const struct ledger_result *result)
 {
     assert_int_equal(message->verdict, result->verdict);
-    assert_string_equal(message->message, result->words != NULL
-                                              ? result->words
+    assert_string_equal(message->message, result->message != NULL
+                                              ? result->message
                                               : ledger_verdict_text(result->verdict));
     assert_int_equal(message->replayed, result->replayed);
     assert_int_equal(message->log_index, result->log_index);
@@ -136,7 +136,7 @@ static void a_full_result_is_read_as_it_was(void **state)
         {BYTES_LITERAL("D"), 1, INT64_C(1) << 52, 7, LEDGER_SKU_NOT_FOUND}};
     const struct ledger_result result = {
         .verdict = LEDGER_INSUFFICIENT_STOCK,
-        .words = "not enough",
+        .message = "not enough",
         .replayed = true,
         .log_index = UINT64_MAX,
         .log_position = 300,

@@ -173,14 +173,14 @@ static void settings_outlast_a_restart(void **state)
 static void note_words(void *context, uint32_t position, const struct ledger_result *result)
 {
     (void)position;
-    snprintf(context, 256, "%s", result->words);
+    snprintf(context, 256, "%s", result->message);
 }
 
 static void a_refusal_names_the_setting(void **state)
 {
     (void)state;
     struct fixture fixture;
-    char words[256];
+    char message[256];
     struct ledger_line line = {.sku = TEXT("A"), .quantity = 1};
     struct ledger_command reserve = {.kind = LEDGER_RESERVE,
                                      .order_id = TEXT("o"),
@@ -190,9 +190,9 @@ static void a_refusal_names_the_setting(void **state)
                                      .ttl_ms = 90000000};
     fixture_open(&fixture);
     fixture_run(&fixture, "settings longest_ttl=1d => OK\n");
-    fixture_apply(&fixture, &reserve, note_words, words);
+    fixture_apply(&fixture, &reserve, note_words, message);
     assert_string_equal(
-        words, "the request exceeds the setting longest_ttl (1d, maximum ttl in a request)");
+        message, "the request exceeds the setting longest_ttl (1d, maximum ttl in a request)");
     fixture_close(&fixture);
 }
 

@@ -257,14 +257,14 @@ static struct ledger_grants grants_of(struct buffer *room, const struct ledger_g
     return (struct ledger_grants){count, buffer_bytes(room)};
 }
 
-static void assert_refused(const struct ledger_command *command, const char *words)
+static void assert_refused(const struct ledger_command *command, const char *message)
 {
     struct error error = {0};
     struct ledger_command_form form;
     assert_false(ledger_command_check(command, &form, &error));
     assert_int_equal(form.verdict, LEDGER_MALFORMED_COMMAND);
-    if (strstr(error.text, words) == NULL) {
-        fail_msg("\"%s\" says nothing of \"%s\"", error.text, words);
+    if (strstr(error.text, message) == NULL) {
+        fail_msg("\"%s\" says nothing of \"%s\"", error.text, message);
     }
 }
 
@@ -274,7 +274,7 @@ static void grants_that_say_nothing_clear_are_refused(void **state)
     static const char long_prefix[LIMIT_TEXT_BYTES + 1] = "";
     const struct {
         struct ledger_grant grant;
-        const char *words;
+        const char *message;
     } bad[] = {
         {{.role = 0}, "grants[0]: role is 0"},
         {{.role = 6}, "grants[0]: role is 6"},
@@ -291,7 +291,7 @@ static void grants_that_say_nothing_clear_are_refused(void **state)
         .kind = LEDGER_SET_USER, .request_id = TEXT("r"), .user = TEXT("ann")};
     for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
         command.grants = grants_of(&room, &bad[i].grant, 1);
-        assert_refused(&command, bad[i].words);
+        assert_refused(&command, bad[i].message);
     }
     const struct ledger_grant good = {.role = LEDGER_ROLE_SELL, .sku_prefix = TEXT("A")};
     command.grants = grants_of(&room, &good, LIMIT_GRANTS + 1);
@@ -324,7 +324,7 @@ static void names_and_hashes_have_a_form(void **state)
     const struct {
         enum ledger_command_kind kind;
         struct bytes hash;
-        const char *words; /* NULL: it is good */
+        const char *message; /* NULL: it is good */
     } cases_of[] = {
         {LEDGER_ADD_TOKEN, TEXT(HASH), NULL},
         {LEDGER_ADD_TOKEN, TEXT("01234567"), "SHA-256"},
@@ -344,8 +344,8 @@ static void names_and_hashes_have_a_form(void **state)
                                                .request_id = TEXT("r"),
                                                .user = TEXT("ann"),
                                                .token_hash = cases_of[i].hash};
-        if (cases_of[i].words != NULL) {
-            assert_refused(&command, cases_of[i].words);
+        if (cases_of[i].message != NULL) {
+            assert_refused(&command, cases_of[i].message);
         } else {
             assert_true(ledger_command_check(&command, NULL, &error));
         }

@@ -204,16 +204,16 @@ enum { WORDS_BYTES = 1024 };
 static void note_words(void *context, uint32_t position, const struct ledger_result *result)
 {
     (void)position;
-    snprintf(context, WORDS_BYTES, "%s", result->words != NULL ? result->words : "");
+    snprintf(context, WORDS_BYTES, "%s", result->message != NULL ? result->message : "");
 }
 
 static void expect_words(struct fixture *fixture, const struct ledger_command *command,
                          const char *expected)
 {
-    char words[WORDS_BYTES];
-    fixture_apply(fixture, command, note_words, words);
-    if (strstr(words, expected) == NULL) {
-        fail_msg("\"%s\" does not say \"%s\"", words, expected);
+    char message[WORDS_BYTES];
+    fixture_apply(fixture, command, note_words, message);
+    if (strstr(message, expected) == NULL) {
+        fail_msg("\"%s\" does not say \"%s\"", message, expected);
     }
 }
 
@@ -256,7 +256,7 @@ static void long_names_are_told_whole(void **state)
 {
     struct fixture fixture;
     char longest[LIMIT_TEXT_BYTES + 1];
-    char words[WORDS_BYTES];
+    char message[WORDS_BYTES];
     (void)state;
     memset(longest, 'x', LIMIT_TEXT_BYTES);
     longest[LIMIT_TEXT_BYTES] = '\0';
@@ -269,8 +269,8 @@ static void long_names_are_told_whole(void **state)
                                           .actor = bytes_of_string(longest),
                                           .reason = bytes_of_string(longest)};
     fixture_apply(&fixture, &reject, NULL, NULL);
-    fixture_apply(&fixture, &toms, note_words, words);
-    assert_int_equal(strlen(words),
+    fixture_apply(&fixture, &toms, note_words, message);
+    assert_int_equal(strlen(message),
                      strlen("the adjustment was rejected by : ") + 2 * (size_t)LIMIT_TEXT_BYTES);
     fixture_close(&fixture);
 }

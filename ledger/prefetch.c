@@ -1,20 +1,20 @@
 /*
- * foresight.c - gives the store prefetch hints for the records that upcoming commands will read.
+ * prefetch.c - gives the store prefetch hints for the records that upcoming commands will read.
  *
  * A command spends more time on cache misses than on computation, because its ids and stock levels
  * are scattered over tables of many megabytes. With a hint a few commands ahead, the store can
  * fetch them in the meantime.
  *
- * No result depends on the hints, so they may be guesses. ledger_foresee assumes warehouse 1 for a
+ * No result depends on the hints, so they may be guesses. ledger_prefetch assumes warehouse 1 for a
  * line without a warehouse, and skips atomic batches. The commands are not yet validated. If the
  * entry is damaged, prefetching stops, and ledger_apply reports the damage.
  */
-#include "foresight.h"
+#include "prefetch.h"
 
 #include "state.h"
 
 /* The lines prefetched per command. More would be evicted from the CPU cache before their use. */
-#define LINES_FORESEEN 16u
+#define PREFETCH_LINES 16u
 
 static void expect(const struct ledger *ledger, enum ledger_kind kind, struct bytes key)
 {
@@ -32,7 +32,7 @@ static void expect_stock(const struct ledger *ledger, struct bytes sku, uint32_t
     }
 }
 
-void ledger_foresee(struct ledger *ledger, struct ledger_entry_reader *ahead, uint32_t until)
+void ledger_prefetch(struct ledger *ledger, struct ledger_entry_reader *ahead, uint32_t until)
 {
     struct ledger_command command;
     struct error damage;
@@ -40,11 +40,11 @@ void ledger_foresee(struct ledger *ledger, struct ledger_entry_reader *ahead, ui
         return;
     }
     while (ahead->read < until &&
-           ledger_entry_next(ahead, &command, &ledger->foreseen_lines, &damage)) {
+           ledger_entry_next(ahead, &command, &ledger->prefetch_lines, &damage)) {
         expect(ledger, LEDGER_KIND_REQUEST, command.request_id);
         expect(ledger, LEDGER_KIND_ORDER, command.order_id);
         expect_stock(ledger, command.sku, command.warehouse);
-        for (uint32_t i = 0; i < command.line_count && i < LINES_FORESEEN; i++) {
+        for (uint32_t i = 0; i < command.line_count && i < PREFETCH_LINES; i++) {
             expect_stock(ledger, command.lines[i].sku, command.lines[i].warehouse);
         }
     }
@@ -93,14 +93,14 @@ void ledger_visit_named_stock(struct ledger *ledger, struct bytes entry,
         return;
     }
     while (visitor.left > 0 &&
-           ledger_entry_next(&reader, &command, &ledger->foreseen_lines, &damage)) {
+           ledger_entry_next(&reader, &command, &ledger->prefetch_lines, &damage)) {
         if (command.kind != LEDGER_BATCH) {
             visit_command(&visitor, &command);
             continue;
         }
         struct ledger_entry_reader batch = ledger_batch_open(&command.commands);
         while (visitor.left > 0 &&
-               ledger_entry_next(&batch, &command, &ledger->foreseen_lines, &damage)) {
+               ledger_entry_next(&batch, &command, &ledger->prefetch_lines, &damage)) {
             visit_command(&visitor, &command);
         }
     }
