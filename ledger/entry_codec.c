@@ -325,7 +325,7 @@ bool ledger_entry_open(struct ledger_entry_reader *reader, struct bytes entry, s
         return error_set(error, "the entry is damaged: its clock fields are truncated or invalid");
     }
     reader->rest = bytes_of(in.next, reader_left(&in));
-    if (header->count > reader->rest.len / LEDGER_COMMAND_LEAST_BYTES) {
+    if (header->count > reader->rest.len / LEDGER_COMMAND_MIN_BYTES) {
         return error_set(error,
                          "the entry is damaged: %zu bytes are too few for %" PRIu32 " commands",
                          reader->rest.len, header->count);
@@ -352,7 +352,7 @@ static void read_lines(struct reader *in, struct ledger_command *command,
                        struct ledger_command_lines *room)
 {
     uint32_t count = read_u32(in);
-    if (in->failed || count > reader_left(in) / LEDGER_LINE_LEAST_BYTES) {
+    if (in->failed || count > reader_left(in) / LEDGER_LINE_MIN_BYTES) {
         in->failed = true; /* never allocate more lines than the input can hold */
         return;
     }
@@ -474,7 +474,7 @@ static void read_value(struct reader *in, struct ledger_command *command, unsign
         command->commands.count = read_u32(in);
         command->commands.encoded = read_bytes32(in);
         in->failed = in->failed || command->commands.count >
-                                       command->commands.encoded.len / LEDGER_COMMAND_LEAST_BYTES;
+                                       command->commands.encoded.len / LEDGER_COMMAND_MIN_BYTES;
         return;
     case FIELD_GRANTS:
         command->grants.count = read_u8(in);

@@ -1,6 +1,6 @@
 /*
  * entry_codec.h - the encoding of the command fields that were added after ledger version 1. Log
- * entries and the request hash (repetition.c) both use it.
+ * entries and the request hash (idempotency.c) both use it.
  */
 #ifndef LEDGER_ENTRY_CODEC_H
 #define LEDGER_ENTRY_CODEC_H

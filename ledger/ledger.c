@@ -25,10 +25,10 @@
 #include "commands/admin/warehouse.h"
 #include "commands/batch.h"
 #include "commands/command.h"
+#include "commands/idempotency.h"
 #include "commands/orders/cover.h"
 #include "commands/orders/due.h"
 #include "commands/orders/refusal.h"
-#include "commands/repetition.h"
 #include "commands/shared_ids.h"
 #include "commands/stock/observation.h"
 #include "prefetch.h"
@@ -253,7 +253,7 @@ static void execute_once(struct ledger *ledger, const struct ledger_command *com
         execute(ledger, command, result);
         return;
     }
-    if (ledger_repeat_request(ledger, command, result)) {
+    if (ledger_replay_request(ledger, command, result)) {
         return;
     }
     if (ledger_command_needs_request_id(command) && !ledger_request_is_timely(ledger, command)) {
@@ -261,8 +261,8 @@ static void execute_once(struct ledger *ledger, const struct ledger_command *com
     } else {
         execute(ledger, command, result);
     }
-    if (ledger_request_is_kept(ledger, command, result)) {
-        ledger_keep_request(ledger, command, result);
+    if (ledger_should_store_request(ledger, command, result)) {
+        ledger_store_request(ledger, command, result);
     }
 }
 
@@ -287,7 +287,7 @@ static bool apply_commands(struct ledger *ledger, struct ledger_entry_reader *re
         record_cache_clear(&ledger->cache);
         execute_once(ledger, &command, &result);
         if (result.failed_line_count != 0) {
-            ledger_tell_refusal(ledger, &command, &result);
+            ledger_record_order_refusal(ledger, &command, &result);
         }
         if (ledger_failed(ledger)) {
             return error_wrap(error, "command %" PRIu32, position);
@@ -331,10 +331,10 @@ static void store_clock_and_digest(struct ledger *ledger)
 static void sweep(struct ledger *ledger, const struct ledger_entry_reader *reader,
                   size_t entry_bytes)
 {
-    const size_t most_bytes = (size_t)LIMIT_LINES * LEDGER_LINE_LEAST_BYTES;
+    const size_t most_bytes = (size_t)LIMIT_LINES * LEDGER_LINE_MIN_BYTES;
     uint32_t command_count = reader->header.count;
     if (ledger_has(ledger, FEATURE_BOUNDED_ENTRIES)) {
-        size_t room = reader->rest.len / LEDGER_COMMAND_LEAST_BYTES;
+        size_t room = reader->rest.len / LEDGER_COMMAND_MIN_BYTES;
         command_count = room < LIMIT_BATCH_COMMANDS ? (uint32_t)room : LIMIT_BATCH_COMMANDS;
         entry_bytes = entry_bytes < most_bytes ? entry_bytes : most_bytes;
     }

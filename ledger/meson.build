@@ -51,7 +51,7 @@ ledger_sources = files(
   'commands/orders/reserve.c',
   'commands/orders/return_order.c',
   'commands/orders/set_lines.c',
-  'commands/repetition.c',
+  'commands/idempotency.c',
   'commands/results.c',
   'commands/shared_ids.c',
   'commands/stock/adjustments.c',

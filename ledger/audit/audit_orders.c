@@ -25,7 +25,7 @@ static bool check_waiting(struct audit_run *run, struct bytes id, const struct o
     if (result == STORE_ERROR) {
         return false;
     }
-    if (result == STORE_ABSENT || !ledger_read_waiting(value, &order_id) ||
+    if (result == STORE_ABSENT || !ledger_decode_queue_entry(value, &order_id) ||
         !bytes_equal(order_id, id)) {
         audit_violation(
             run, "order %.*s has a backorder for %.*s but is not in the backorder queue",

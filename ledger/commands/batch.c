@@ -28,9 +28,9 @@ static void join_batch(const struct ledger_command *batch, struct ledger_command
     command->requested_at_ms = batch->requested_at_ms;
 }
 
-struct ledger_command ledger_judged_command(struct ledger *ledger,
-                                            const struct ledger_command *command,
-                                            const struct ledger_result *result)
+struct ledger_command ledger_command_of_result(struct ledger *ledger,
+                                               const struct ledger_command *command,
+                                               const struct ledger_result *result)
 {
     struct ledger_command judged = *command;
     if (command->kind == LEDGER_BATCH && result->refused != 0) {

@@ -15,8 +15,8 @@ uint32_t ledger_visit_batch(struct ledger *ledger, const struct ledger_command *
 /* Returns the command that the result refers to. For a batch in which a command was refused, this
  * is the refused command, with the batch's request id and time. Its lines are decoded into
  * ledger->command_lines. */
-struct ledger_command ledger_judged_command(struct ledger *ledger,
-                                            const struct ledger_command *command,
-                                            const struct ledger_result *result);
+struct ledger_command ledger_command_of_result(struct ledger *ledger,
+                                               const struct ledger_command *command,
+                                               const struct ledger_result *result);
 
 #endif

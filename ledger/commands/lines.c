@@ -132,7 +132,7 @@ void line_set_sort_by_appearance(struct line_set *set)
     }
 }
 
-int64_t line_check_room(struct summed_line *line, int64_t room)
+int64_t line_check_capacity(struct summed_line *line, int64_t room)
 {
     if (line->reason == LEDGER_VERDICT_UNSPECIFIED && line->quantity > room) {
         line->reason = LEDGER_OVERFLOW;

@@ -31,8 +31,8 @@ struct summed_line {
 
 /* The minimum encoded sizes of a command and of a line (entry_codec.c). They bound the number of
  * commands and lines in a log entry. */
-enum { LEDGER_COMMAND_LEAST_BYTES = 1 + 1 + 2 + 8 + 4 * 2 + 2 /* a RaiseVersion */ };
-enum { LEDGER_LINE_LEAST_BYTES = 2 + 4 + 8 };
+enum { LEDGER_COMMAND_MIN_BYTES = 1 + 1 + 2 + 8 + 4 * 2 + 2 /* a RaiseVersion */ };
+enum { LEDGER_LINE_MIN_BYTES = 2 + 4 + 8 };
 
 struct line_set {
     struct summed_line *items;
@@ -60,7 +60,7 @@ static inline bool line_set_begins_sku(const struct line_set *set, uint32_t i)
 
 /* Refuses a line with OVERFLOW if its quantity exceeds `room`, the number of units that the stock
  * level can still take. Returns the remaining capacity. A refused line uses none of it. */
-int64_t line_check_room(struct summed_line *line, int64_t room);
+int64_t line_check_capacity(struct summed_line *line, int64_t room);
 
 /* Compares stock keys by SKU and then by warehouse. Returns <0, 0 or >0, like strcmp. */
 int stock_compare(struct stock_key a, struct stock_key b);

@@ -143,7 +143,7 @@ bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *rese
     }
     check.confirmed_ms = ledger_confirmation(&check);
     ledger_place_lines(&check);
-    ledger_judge_stocks(&check, NULL, reserve->allow_backorder);
+    ledger_check_availability(&check, NULL, reserve->allow_backorder);
     for (uint32_t i = 0; i < check.lines->count; i++) {
         struct summed_line *line = &check.lines->items[i];
         if (line->quantity > LIMIT_QUANTITY) {

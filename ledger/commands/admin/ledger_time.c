@@ -154,7 +154,7 @@ static int64_t accepted_lead_ms(const struct ledger *ledger)
 }
 
 /* Returns the oldest requested_at for which no record can have been purged. A first attempt is
- * executed no earlier than requested_at minus the margin (repetition.c). */
+ * executed no earlier than requested_at minus the margin (idempotency.c). */
 static int64_t oldest_kept_request_ms(const struct ledger *ledger, int64_t life_ms)
 {
     return time_before(ledger, life_ms) + LEDGER_REQUEST_MARGIN_MS;

@@ -6,9 +6,9 @@
  * refused with LIMIT_EXCEEDED.
  *
  * Changing request_retention needs care. A request is accepted as new only while the record of any
- * earlier attempt would still exist (repetition.c). Records written before an increase still expire
- * after the old retention, so applying the new one to an old request could execute it twice. The
- * ledger therefore stores a "request floor": requests made before the change, plus a margin for
+ * earlier attempt would still exist (idempotency.c). Records written before an increase still
+ * expire after the old retention, so applying the new one to an old request could execute it twice.
+ * The ledger therefore stores a "request floor": requests made before the change, plus a margin for
  * clock skew, always use the old retention. A decrease needs no floor, but gets one to keep the
  * rule uniform. If the previous floor still matters at the next change, the shorter of the two old
  * retentions is kept, so a request that was refused as too old is never accepted later.

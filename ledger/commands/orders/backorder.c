@@ -24,7 +24,7 @@
 
 /* ---- checks ---- */
 
-void ledger_judge_wait(struct summed_line *line, struct own_units own)
+void ledger_check_backorder(struct summed_line *line, struct own_units own)
 {
     const struct stock_slot *stock = line->stock;
     if (line->reason == LEDGER_VERDICT_UNSPECIFIED) {
@@ -47,7 +47,7 @@ void ledger_judge_wait(struct summed_line *line, struct own_units own)
     line->keeps_place = lacking <= own.waiting;
 }
 
-void ledger_keep_waiting(struct summed_line *line, int64_t waiting)
+void ledger_keep_backorder(struct summed_line *line, int64_t waiting)
 {
     int64_t lacking = line->quantity - line->available;
     if (line->reason != LEDGER_VERDICT_UNSPECIFIED && lacking <= waiting) {
@@ -58,13 +58,13 @@ void ledger_keep_waiting(struct summed_line *line, int64_t waiting)
 
 /* ---- queue entries ---- */
 
-static void make_place(struct ledger_key *key, const struct order_line *line)
+static void make_queue_key(struct ledger_key *key, const struct order_line *line)
 {
     ledger_key_waiting(key, STOCK_KEY_OF(line), line->waits_index, line->waits_sub);
 }
 
 /* Encodes the value of a queue entry into ledger->value. */
-static struct bytes waiting_value(struct ledger *ledger, struct bytes order_id)
+static struct bytes encode_queue_entry(struct ledger *ledger, struct bytes order_id)
 {
     struct buffer *value = ledger_value(ledger);
     write_u8(value, 1); /* format */
@@ -72,7 +72,7 @@ static struct bytes waiting_value(struct ledger *ledger, struct bytes order_id)
     return buffer_bytes(value);
 }
 
-bool ledger_read_waiting(struct bytes value, struct bytes *order_id)
+bool ledger_decode_queue_entry(struct bytes value, struct bytes *order_id)
 {
     struct reader in = reader_of(value);
     struct error why;
@@ -85,8 +85,8 @@ void ledger_leave_queue(struct ledger *ledger, const struct order_slot *order,
                         const struct order_line *line)
 {
     struct ledger_key key;
-    make_place(&key, line);
-    ledger_remove(ledger, &key, ledger_record_hash(&key, waiting_value(ledger, order->id)));
+    make_queue_key(&key, line);
+    ledger_remove(ledger, &key, ledger_record_hash(&key, encode_queue_entry(ledger, order->id)));
 }
 
 /* ---- creating backorders ---- */
@@ -109,12 +109,12 @@ static void promise_at(const struct order_context *context, struct order_line *l
     }
     ledger_change_line(ledger, context->order, line, &change);
     struct ledger_key key;
-    make_place(&key, line);
-    ledger_put(ledger, &key, NULL, waiting_value(ledger, context->order->id), NULL);
+    make_queue_key(&key, line);
+    ledger_put(ledger, &key, NULL, encode_queue_entry(ledger, context->order->id), NULL);
 }
 
 /* Returns the position at the end of the queue, which is that of the next history row. */
-static struct ledger_position last_place(const struct ledger *ledger)
+static struct ledger_position queue_tail(const struct ledger *ledger)
 {
     return (struct ledger_position){ledger->index, ledger->state.sub};
 }
@@ -125,7 +125,7 @@ void ledger_promise(const struct order_context *context, struct order_line *line
     if (line->backordered > 0) {
         ledger_leave_queue(context->ledger, context->order, line);
     }
-    promise_at(context, line, units, last_place(context->ledger));
+    promise_at(context, line, units, queue_tail(context->ledger));
 }
 
 void ledger_promise_lines(const struct order_context *context)
@@ -134,7 +134,7 @@ void ledger_promise_lines(const struct order_context *context)
     uint32_t replaced_at = 0;
     for (uint32_t i = 0; i < context->lines->count; i++) {
         const struct summed_line *line = &context->lines->items[i];
-        struct ledger_position place = last_place(context->ledger);
+        struct ledger_position place = queue_tail(context->ledger);
         if (line->backordered == 0) {
             continue;
         }

@@ -6,9 +6,9 @@
 
 /* Accepts a refused line if its missing units can be backordered: clears its refusal reason and
  * sets its `backordered`. Call it after ledger_judge_hold. */
-void ledger_judge_wait(struct summed_line *line, struct own_units own);
-/* Like ledger_judge_wait, but allows only the `waiting` units that are already backordered. */
-void ledger_keep_waiting(struct summed_line *line, int64_t waiting);
+void ledger_check_backorder(struct summed_line *line, struct own_units own);
+/* Like ledger_check_backorder, but allows only the `waiting` units that are already backordered. */
+void ledger_keep_backorder(struct summed_line *line, int64_t waiting);
 /* Backorders the `backordered` units of context->lines. The lines must just have been added to the
  * order. */
 void ledger_promise_lines(const struct order_context *context);
@@ -18,6 +18,6 @@ void ledger_promise(const struct order_context *context, struct order_line *line
 void ledger_leave_queue(struct ledger *ledger, const struct order_slot *order,
                         const struct order_line *line);
 /* Decodes a queue entry into its order id. Returns false if the entry is invalid. */
-bool ledger_read_waiting(struct bytes value, struct bytes *order_id);
+bool ledger_decode_queue_entry(struct bytes value, struct bytes *order_id);
 
 #endif

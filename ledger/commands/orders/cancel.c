@@ -19,7 +19,7 @@ static enum ledger_verdict check(struct order_context *cancel)
     if (!cancel->order->found) {
         return LEDGER_OK;
     }
-    ledger_judge_returns(cancel);
+    ledger_check_returns(cancel);
     cancel->result->replayed =
         cancel->order->record.state != ORDER_ACTIVE && cancel->lines->count == 0;
     return ledger_lines_verdict(cancel->ledger, cancel->lines, cancel->result);
@@ -33,10 +33,10 @@ static void apply(const struct order_context *cancel)
         return;
     }
     if (!PLANTED(CANCEL_KEEPS_SALE)) {
-        ledger_take_back(cancel);
+        ledger_return_units(cancel);
     }
     if (order->record.state == ORDER_ACTIVE) {
-        ledger_give_back_open(cancel->ledger, order, cancel->command, NULL);
+        ledger_release_open_units(cancel->ledger, order, cancel->command, NULL);
         ledger_settle_order(cancel->ledger, order, ORDER_RELEASED);
     } else {
         ledger_save_order(cancel->ledger, order);

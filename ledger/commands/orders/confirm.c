@@ -14,9 +14,9 @@
 
 #include "commands/command.h"
 #include "commands/command_lines.h"
+#include "commands/idempotency.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
-#include "commands/repetition.h"
 
 static enum ledger_verdict check(struct order_context *confirm)
 {
@@ -40,7 +40,7 @@ static enum ledger_verdict check(struct order_context *confirm)
         return ledger_check_confirmable(confirm);
     }
     ledger_select_all_units(confirm, order_line_regainable);
-    ledger_judge_stocks(confirm, NULL, false);
+    ledger_check_availability(confirm, NULL, false);
     return ledger_lines_verdict(confirm->ledger, confirm->lines, confirm->result);
 }
 

@@ -35,7 +35,7 @@
 /* Costs, in the unit of the entry's work limit (lines touched). Covering a line costs 4, because it
  * searches all queue entries that the entry has changed. Reading and writing an order costs 1 for
  * every 16 lines. */
-enum { GIVEN_LINE_COST = 4, ORDER_LINES_FOR_ONE = 16 };
+enum { COVERED_LINE_COST = 4, ORDER_LINES_PER_COST_UNIT = 16 };
 
 struct covering {
     struct ledger *ledger;
@@ -108,7 +108,7 @@ static struct line_set *read_rows(struct ledger *ledger)
 }
 
 /* Defers the stock levels from index `first` onward to the next entry. */
-static void leave_rows(struct ledger *ledger, const struct line_set *levels, uint32_t first)
+static void defer_rows(struct ledger *ledger, const struct line_set *levels, uint32_t first)
 {
     ledger->has_to_cover = first < levels->count;
     ledger->to_cover_from.len = 0;
@@ -122,7 +122,7 @@ static void leave_rows(struct ledger *ledger, const struct line_set *levels, uin
 void ledger_load_to_cover(struct ledger *ledger)
 {
     find_rows(ledger, bytes_of(NULL, 0), 1);
-    leave_rows(ledger, read_rows(ledger), 0);
+    defer_rows(ledger, read_rows(ledger), 0);
 }
 
 /* Loads up to `most` stock levels that have units for backorders. Skips those that were marked but
@@ -223,7 +223,8 @@ static struct order_slot *load_first(struct covering *covering, const struct sto
     ledger_key_waiting(&place, level, at.index, at.sub);
     struct bytes value;
     struct bytes order_id;
-    if (!ledger_get(covering->ledger, &place, &value) || !ledger_read_waiting(value, &order_id)) {
+    if (!ledger_get(covering->ledger, &place, &value) ||
+        !ledger_decode_queue_entry(value, &order_id)) {
         ledger_inconsistent(covering->ledger, "a backorder queue entry has no order id");
         return NULL;
     }
@@ -246,14 +247,14 @@ static void cover_line(struct covering *covering, const struct order_slot *order
         return;
     }
     covering->given++;
-    covering->worked += GIVEN_LINE_COST;
+    covering->worked += COVERED_LINE_COST;
     int64_t units =
         PLANTED(BACKORDER_TAKES_HELD) ? stock->record.on_hand : stock_free(&stock->record);
     units = units < line->backordered ? units : line->backordered;
     const struct line_change change = {.op = HISTORY_COVER, .backordered = -units};
     assert(units > 0);
     stock->knows_first = units < line->backordered;
-    ledger_touch(covering->ledger, GIVEN_LINE_COST);
+    ledger_touch(covering->ledger, COVERED_LINE_COST);
     ledger_change_line(covering->ledger, order, line, &change);
 }
 
@@ -261,7 +262,7 @@ static void cover_order(struct covering *covering, struct order_slot *order)
 {
     struct ledger *ledger = covering->ledger;
     uint32_t given_before = covering->given;
-    covering->worked += order->record.line_count / ORDER_LINES_FOR_ONE;
+    covering->worked += order->record.line_count / ORDER_LINES_PER_COST_UNIT;
     for (uint32_t i = 0; i < order->record.line_count; i++) {
         cover_line(covering, order, &order->lines[i]);
         if (covering->given > given_before && covering->worked >= ledger->entry_lines) {
@@ -283,7 +284,7 @@ void ledger_cover(struct ledger *ledger)
     record_cache_clear(&ledger->cache);
     /* Each stock level covers at least one line, which bounds how many this entry can process. Load
      * one more to detect whether any remain. */
-    find_stocks(&covering, ledger->entry_lines / GIVEN_LINE_COST + 2);
+    find_stocks(&covering, ledger->entry_lines / COVERED_LINE_COST + 2);
     while (covering.worked < ledger->entry_lines && !ledger_failed(ledger)) {
         const struct stock_slot *oldest = find_oldest(&covering);
         struct order_slot *order = oldest == NULL ? NULL : load_first(&covering, oldest);
@@ -296,5 +297,5 @@ void ledger_cover(struct ledger *ledger)
     while (left < covering.levels->count && !covering.levels->items[left].stock->to_cover) {
         left++;
     }
-    leave_rows(ledger, covering.levels, left);
+    defer_rows(ledger, covering.levels, left);
 }

@@ -20,14 +20,14 @@
 
 #include "commands/command.h"
 #include "commands/command_lines.h"
+#include "commands/idempotency.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
-#include "commands/repetition.h"
 #include "commands/stock/late_movement.h"
 
 /* Checks each line against its stock level. Held units must be physically present, and reacquired
  * units must be available. */
-static void judge_stocks(struct order_context *deduct, bool reacquires)
+static void check_stock_levels(struct order_context *deduct, bool reacquires)
 {
     ledger_load_stocks(deduct->ledger, deduct->lines);
     for (uint32_t i = 0; i < deduct->lines->count; i++) {
@@ -67,7 +67,7 @@ static enum ledger_verdict check(struct order_context *deduct)
         return LEDGER_REQUEST_EXPIRED;
     }
     ledger_select_units(deduct, is_closed ? order_line_regainable : order_line_open);
-    judge_stocks(deduct, is_closed);
+    check_stock_levels(deduct, is_closed);
     enum ledger_verdict verdict =
         ledger_lines_verdict(deduct->ledger, deduct->lines, deduct->result);
     if (verdict == LEDGER_INSUFFICIENT_STOCK &&
@@ -98,7 +98,7 @@ static void apply(const struct order_context *deduct)
         ledger_change_line(deduct->ledger, order, of, &change);
     }
     if (deduct->command->final) {
-        ledger_give_back_open(deduct->ledger, order, deduct->command, NULL);
+        ledger_release_open_units(deduct->ledger, order, deduct->command, NULL);
     }
     ledger_settle_order(deduct->ledger, order, ORDER_DEDUCTED);
 }

@@ -14,9 +14,9 @@
 #include "commands/admin/settings.h"
 #include "commands/command.h"
 #include "commands/command_lines.h"
+#include "commands/idempotency.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
-#include "commands/repetition.h"
 #include "commands/stock/late_movement.h"
 #include "records/store_access.h"
 
@@ -49,8 +49,8 @@ static int64_t confirmed_until_sold(const struct order_context *sale, const stru
     return quantity < order_line_held(of) ? quantity : order_line_held(of);
 }
 
-/* Makes the checks that follow ledger_judge_stocks. `replaced` is the replaced order's line, or
- * NULL. */
+/* Makes the checks that follow ledger_check_availability. `replaced` is the replaced order's line,
+ * or NULL. */
 static void check_line(const struct order_context *sale, struct summed_line *line,
                        const struct order_line *replaced)
 {
@@ -89,7 +89,7 @@ static enum ledger_verdict check(struct order_context *sale)
     if (verdict != LEDGER_OK) {
         return verdict;
     }
-    ledger_judge_stocks(sale, NULL, false);
+    ledger_check_availability(sale, NULL, false);
     for (uint32_t i = 0, at = 0; i < sale->lines->count; i++) {
         struct summed_line *line = &sale->lines->items[i];
         check_line(sale, line,
@@ -139,7 +139,7 @@ void ledger_execute_deduct_now(struct ledger *ledger, const struct ledger_comman
     struct order_context sale = ledger_order_context(ledger, command, result);
     sale.lines = ledger_command_lines(ledger, command);
     struct order_request request = ledger_order_request(&sale);
-    if (ledger_answer_creator(&sale, request)) {
+    if (ledger_replay_creating_request(&sale, request)) {
         return;
     }
     result->verdict = check(&sale);
@@ -150,6 +150,6 @@ void ledger_execute_deduct_now(struct ledger *ledger, const struct ledger_comman
         ledger_show_hold(&sale);
     }
     if (result->replayed && request.id != 0) {
-        ledger_keep_request(ledger, command, result);
+        ledger_store_request(ledger, command, result);
     }
 }

@@ -164,7 +164,7 @@ static void sweep_expiry(struct ledger *ledger, uint32_t order_limit, uint64_t l
             scan.next_ms = order->record.expires_hold_ms;
             break;
         }
-        ledger_give_back_open(ledger, order, NULL, NULL);
+        ledger_release_open_units(ledger, order, NULL, NULL);
         ledger_settle_order(ledger, order, ORDER_EXPIRED);
     }
     ledger->first_expiry_hold_ms = first_expiry(&scan);
@@ -263,8 +263,8 @@ static bool trim_summarized_order(struct ledger *ledger, int64_t when_ms, struct
     return true;
 }
 
-static void end_record(struct ledger *ledger, int64_t when_ms, enum ledger_kind kind,
-                       struct bytes id, int64_t *bytes_left)
+static void purge_by_kind(struct ledger *ledger, int64_t when_ms, enum ledger_kind kind,
+                          struct bytes id, int64_t *bytes_left)
 {
     record_cache_clear(&ledger->cache);
     switch (kind) {
@@ -306,7 +306,7 @@ static void sweep_purge(struct ledger *ledger, uint32_t limit, int64_t byte_limi
         struct bytes row = read_bytes16(&keys);
         if (kind != LEDGER_KIND_ORDER ||
             !trim_summarized_order(ledger, when_ms, id, row, &byte_limit)) {
-            end_record(ledger, when_ms, kind, id, &byte_limit);
+            purge_by_kind(ledger, when_ms, kind, id, &byte_limit);
         }
         if (byte_limit < 0) {
             scan.next_ms = when_ms;
@@ -318,7 +318,7 @@ static void sweep_purge(struct ledger *ledger, uint32_t limit, int64_t byte_limi
 
 void ledger_sweep(struct ledger *ledger, uint32_t command_count, size_t entry_bytes)
 {
-    uint32_t entry_lines = (uint32_t)(entry_bytes / LEDGER_LINE_LEAST_BYTES);
+    uint32_t entry_lines = (uint32_t)(entry_bytes / LEDGER_LINE_MIN_BYTES);
     sweep_expiry(ledger, LIMIT_EXPIRED_ORDERS_PER_ENTRY + command_count,
                  LIMIT_EXPIRED_LINES_PER_ENTRY + (uint64_t)entry_lines);
     sweep_purge(ledger, LIMIT_TRIMMED_RECORDS_PER_ENTRY + 2 * command_count,

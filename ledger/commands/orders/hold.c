@@ -42,7 +42,7 @@ static int64_t confirmed_of(const struct order_slot *order, struct own_units uni
 
 /* Refuses the line if too few units are present to confirm it. `own` is the number of its units
  * that are already confirmed. Those are accepted even if they are missing. */
-static void judge_presence(struct summed_line *line, int64_t own)
+static void check_presence(struct summed_line *line, int64_t own)
 {
     const struct stock_record *stock = &line->stock->record;
     int64_t present = stock_sellable(stock) - (stock->confirmed - own);
@@ -54,7 +54,8 @@ static void judge_presence(struct summed_line *line, int64_t own)
     }
 }
 
-void ledger_judge_stocks(struct order_context *context, struct order_slot *edited, bool may_wait)
+void ledger_check_availability(struct order_context *context, struct order_slot *edited,
+                               bool may_wait)
 {
     uint32_t replaced_at = 0;
     uint32_t edited_at = 0;
@@ -66,13 +67,13 @@ void ledger_judge_stocks(struct order_context *context, struct order_slot *edite
         struct own_units own = {freed.held + kept.held, freed.waiting + kept.waiting};
         ledger_judge_hold(line, own);
         if (may_wait) {
-            ledger_judge_wait(line, own);
+            ledger_check_backorder(line, own);
         } else if (kept.waiting > 0 && !context->command->allow_backorder &&
                    ledger_has(context->ledger, FEATURE_EDITS_KEEP_BACKORDERS)) {
-            ledger_keep_waiting(line, kept.waiting);
+            ledger_keep_backorder(line, kept.waiting);
         }
         if (context->confirmed_ms != 0) {
-            judge_presence(line,
+            check_presence(line,
                            confirmed_of(context->replaced, freed) + confirmed_of(edited, kept));
         }
     }
@@ -86,7 +87,7 @@ enum ledger_verdict ledger_check_confirmable(struct order_context *context)
     for (uint32_t i = 0; i < context->lines->count; i++) {
         struct summed_line *line = &context->lines->items[i];
         struct own_units freed = units_of(context->replaced, &at, line);
-        judge_presence(line, confirmed_of(context->replaced, freed));
+        check_presence(line, confirmed_of(context->replaced, freed));
     }
     enum ledger_verdict verdict =
         ledger_lines_verdict(context->ledger, context->lines, context->result);

@@ -17,7 +17,8 @@ int64_t ledger_confirmation(const struct order_context *context);
  * the replaced order count as available, and so do those of `edited`, which may be NULL. `may_wait`
  * allows backorders. If context->confirmed_ms is set, the units to hold must also be physically
  * present. */
-void ledger_judge_stocks(struct order_context *context, struct order_slot *edited, bool may_wait);
+void ledger_check_availability(struct order_context *context, struct order_slot *edited,
+                               bool may_wait);
 /* Refuses to confirm an existing order if any of its held units are missing. Overwrites
  * context->lines. */
 enum ledger_verdict ledger_check_confirmable(struct order_context *context);

@@ -196,9 +196,9 @@ void ledger_leave_tombstone(struct ledger *ledger, struct order_slot *order,
     ledger_save_closed_order(ledger, order);
 }
 
-void ledger_give_back_open(struct ledger *ledger, struct order_slot *order,
-                           const struct ledger_command *command,
-                           const struct line_set *changed_next)
+void ledger_release_open_units(struct ledger *ledger, struct order_slot *order,
+                               const struct ledger_command *command,
+                               const struct line_set *changed_next)
 {
     assert(order->found);
     uint32_t at = 0;
@@ -226,7 +226,7 @@ void ledger_give_back_open(struct ledger *ledger, struct order_slot *order,
 
 /* Makes the released units ineligible for `reacquire`. A late payment can reacquire only the units
  * of the Release that closed the order. */
-static void forget_releases(struct order_slot *order)
+static void clear_reacquirable_releases(struct order_slot *order)
 {
     for (uint32_t i = 0; i < order->record.line_count; i++) {
         order->lines[i].released_last = 0;
@@ -297,7 +297,7 @@ static void close_order(struct ledger *ledger, struct order_slot *order, enum or
     assert(act == ORDER_DEDUCTED || act == ORDER_RELEASED || act == ORDER_EXPIRED);
     if (record->state == ORDER_ACTIVE &&
         (act != ORDER_RELEASED || !ledger_has(ledger, FEATURE_REACQUIRE_RELEASED))) {
-        forget_releases(order);
+        clear_reacquirable_releases(order);
     }
     /* A closed order is closed a second time when a Deduct reacquires its units. */
     if (record->state == ORDER_ACTIVE) {
@@ -327,7 +327,7 @@ static void close_order(struct ledger *ledger, struct order_slot *order, enum or
 void ledger_settle_order(struct ledger *ledger, struct order_slot *order, enum order_state act)
 {
     if (ledger_order_has_units(&order->record, order_line_open)) {
-        forget_releases(order);
+        clear_reacquirable_releases(order);
         ledger_save_order(ledger, order);
     } else {
         close_order(ledger, order, act);

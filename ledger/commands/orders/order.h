@@ -50,9 +50,9 @@ void ledger_note_order_time(struct ledger *ledger, struct bytes id, int64_t time
 
 /* Releases all open units, or expires them if `command` is NULL. The caller will post to the stock
  * levels in `changed_next`, so their alerts are deferred. `changed_next` may be NULL. */
-void ledger_give_back_open(struct ledger *ledger, struct order_slot *order,
-                           const struct ledger_command *command,
-                           const struct line_set *changed_next);
+void ledger_release_open_units(struct ledger *ledger, struct order_slot *order,
+                               const struct ledger_command *command,
+                               const struct line_set *changed_next);
 /* Makes a new or closed order ACTIVE. It expires at `expires_hold_ms` unless it is confirmed. */
 void ledger_open_order(struct ledger *ledger, struct order_slot *order, int64_t expires_hold_ms);
 /* Confirms an ACTIVE order, with the units that it holds. */

@@ -75,7 +75,7 @@ static bool try_source(const struct placement *placement, uint32_t source, bool 
         }
     }
     line_set_sum(context->lines, placement->tried, count);
-    ledger_judge_stocks(context, NULL, may_wait);
+    ledger_check_availability(context, NULL, may_wait);
     for (uint32_t i = 0; i < context->lines->count; i++) {
         if (context->lines->items[i].reason != LEDGER_VERDICT_UNSPECIFIED) {
             return false;
@@ -130,7 +130,7 @@ enum share {
 
 /* Checks the unplaced lines together with those already placed at the source. Sets each summed
  * line's `available` to the part of its quantity that the source supplies. */
-static void judge_share(const struct placement *placement, uint32_t source, enum share share)
+static void check_share(const struct placement *placement, uint32_t source, enum share share)
 {
     struct order_context *context = placement->context;
     bool edits = context->command->mode == LEDGER_RESERVE_SET_LINES;
@@ -143,7 +143,7 @@ static void judge_share(const struct placement *placement, uint32_t source, enum
         }
     }
     line_set_sum(context->lines, placement->tried, count);
-    ledger_judge_stocks(context, context->order, share == SHARE_PROMISED);
+    ledger_check_availability(context, context->order, share == SHARE_PROMISED);
     for (uint32_t i = 0; i < context->lines->count; i++) {
         struct summed_line *line = &context->lines->items[i];
         if (share == SHARE_OWN) {
@@ -165,7 +165,7 @@ static void divide(struct placement *placement, enum share share)
     const struct ledger_command *command = placement->context->command;
     for (uint32_t s = 0; s < command->sources.count && !is_placed(placement); s++) {
         uint32_t source = ledger_warehouse(command->sources.warehouses[s]);
-        judge_share(placement, source, share);
+        check_share(placement, source, share);
         for (uint32_t i = 0; i < command->line_count; i++) {
             struct ledger_line *line = &placement->lines[i];
             if (line->warehouse != 0) {

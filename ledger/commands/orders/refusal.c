@@ -4,7 +4,7 @@
  *
  * A refused command writes one row, for the first line that lacked stock, with the same numbers as
  * the result. A refusal therefore writes less than the order would have. The refusal is also stored
- * under its request id (repetition.c), so a retry gets the same result and writes no second row.
+ * under its request id (idempotency.c), so a retry gets the same result and writes no second row.
  *
  * Only the store can fail.
  */
@@ -14,9 +14,9 @@
 #include "commands/stock/posting.h"
 
 /* Returns the failed line to record in the history, or NULL if there is none. */
-static const struct ledger_failed_line *line_to_tell(const struct ledger *ledger,
-                                                     const struct ledger_command *command,
-                                                     const struct ledger_result *result)
+static const struct ledger_failed_line *line_to_record(const struct ledger *ledger,
+                                                       const struct ledger_command *command,
+                                                       const struct ledger_result *result)
 {
     bool is_order = command->kind == LEDGER_RESERVE || command->kind == LEDGER_DEDUCT_NOW;
     if (ledger->state.settings.reserve_failed_events == 0 || !is_order || result->replayed) {
@@ -30,20 +30,20 @@ static const struct ledger_failed_line *line_to_tell(const struct ledger *ledger
     return NULL;
 }
 
-bool ledger_refusal_is_told(const struct ledger *ledger, const struct ledger_command *command,
-                            const struct ledger_result *result)
+bool ledger_should_record_refusal(const struct ledger *ledger, const struct ledger_command *command,
+                                  const struct ledger_result *result)
 {
-    return result->failed_line_count != 0 && line_to_tell(ledger, command, result) != NULL;
+    return result->failed_line_count != 0 && line_to_record(ledger, command, result) != NULL;
 }
 
-void ledger_tell_refusal(struct ledger *ledger, const struct ledger_command *command,
-                         const struct ledger_result *result)
+void ledger_record_order_refusal(struct ledger *ledger, const struct ledger_command *command,
+                                 const struct ledger_result *result)
 {
     if (ledger->state.settings.reserve_failed_events == 0) {
         return;
     }
-    const struct ledger_command judged = ledger_judged_command(ledger, command, result);
-    const struct ledger_failed_line *line = line_to_tell(ledger, &judged, result);
+    const struct ledger_command judged = ledger_command_of_result(ledger, command, result);
+    const struct ledger_failed_line *line = line_to_record(ledger, &judged, result);
     if (line == NULL) {
         return;
     }

@@ -5,10 +5,10 @@
 #include "state.h"
 
 /* Returns true if the command's refusal must be recorded in the history. */
-bool ledger_refusal_is_told(const struct ledger *ledger, const struct ledger_command *command,
-                            const struct ledger_result *result);
+bool ledger_should_record_refusal(const struct ledger *ledger, const struct ledger_command *command,
+                                  const struct ledger_result *result);
 /* If the refusal must be recorded, writes a history row for the first line that lacked stock. */
-void ledger_tell_refusal(struct ledger *ledger, const struct ledger_command *command,
-                         const struct ledger_result *result);
+void ledger_record_order_refusal(struct ledger *ledger, const struct ledger_command *command,
+                                 const struct ledger_result *result);
 
 #endif

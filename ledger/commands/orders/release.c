@@ -18,8 +18,8 @@
 
 #include "commands/command.h"
 #include "commands/command_lines.h"
+#include "commands/idempotency.h"
 #include "commands/orders/order.h"
-#include "commands/repetition.h"
 
 static enum ledger_verdict check(struct order_context *release)
 {

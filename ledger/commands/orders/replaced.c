@@ -70,7 +70,8 @@ void ledger_release_replaced(const struct order_context *context, bool more_come
         ledger_save_order(ledger, context->replaced);
         return;
     }
-    ledger_give_back_open(ledger, context->replaced, context->command, more_comes ? lines : NULL);
+    ledger_release_open_units(ledger, context->replaced, context->command,
+                              more_comes ? lines : NULL);
     ledger_settle_order(ledger, context->replaced, ORDER_RELEASED);
     assert(context->replaced->record.state == ORDER_RELEASED);
 }

@@ -16,9 +16,9 @@
 #include "commands/admin/settings.h"
 #include "commands/command.h"
 #include "commands/command_lines.h"
+#include "commands/idempotency.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
-#include "commands/repetition.h"
 #include "commands/stock/posting.h"
 
 static bool edits(const struct order_context *reserve)
@@ -105,7 +105,7 @@ static enum ledger_verdict check(struct order_context *reserve)
     if (verdict != LEDGER_OK) {
         return verdict;
     }
-    ledger_judge_stocks(reserve, NULL, reserve->command->allow_backorder);
+    ledger_check_availability(reserve, NULL, reserve->command->allow_backorder);
     return ledger_lines_verdict(ledger, reserve->lines, result);
 }
 
@@ -144,7 +144,7 @@ void ledger_execute_reserve(struct ledger *ledger, const struct ledger_command *
     struct order_context reserve = ledger_order_context(ledger, command, result);
     reserve.lines = ledger_command_lines(ledger, command);
     struct order_request request = ledger_order_request(&reserve);
-    if (!ledger_answer_creator(&reserve, request)) {
+    if (!ledger_replay_creating_request(&reserve, request)) {
         bool existed = reserve.order->found;
         result->verdict = check(&reserve);
         if (ledger_should_apply(ledger, result)) {
@@ -155,7 +155,7 @@ void ledger_execute_reserve(struct ledger *ledger, const struct ledger_command *
         }
         if (existed && request.id != 0 && result->verdict == LEDGER_OK &&
             !ledger_command_needs_request_id(command)) {
-            ledger_keep_request(ledger, command, result);
+            ledger_store_request(ledger, command, result);
         }
     }
     if (PLANTED(HOLD_LEAK_ON_REPLAY) && result->replayed) {

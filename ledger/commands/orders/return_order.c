@@ -31,7 +31,7 @@ static int64_t returnable_units(const struct order_line *line)
     return line->deducted - line->returned;
 }
 
-void ledger_judge_returns(struct order_context *context)
+void ledger_check_returns(struct order_context *context)
 {
     ledger_select_units(context, returnable_units);
     const struct ledger_command *command = context->command;
@@ -42,11 +42,11 @@ void ledger_judge_returns(struct order_context *context)
         if (!command->has_destination || line_set_begins_sku(context->lines, i)) {
             room = LIMIT_QUANTITY - ledger_load_stock(context->ledger, target)->record.on_hand;
         }
-        room = line_check_room(line, room);
+        room = line_check_capacity(line, room);
     }
 }
 
-void ledger_take_back(const struct order_context *context)
+void ledger_return_units(const struct order_context *context)
 {
     for (uint32_t i = 0; i < context->lines->count; i++) {
         const struct summed_line *line = &context->lines->items[i];
@@ -76,7 +76,7 @@ static enum ledger_verdict check(struct order_context *context)
     if (!context->order->found) {
         return LEDGER_ORDER_NOT_FOUND;
     }
-    ledger_judge_returns(context);
+    ledger_check_returns(context);
     if (context->lines->count == 0 && context->order->record.state != ORDER_ACTIVE) {
         return ledger_closed_verdict(context);
     }
@@ -98,7 +98,7 @@ static enum ledger_verdict check(struct order_context *context)
 static void apply(const struct order_context *context)
 {
     assert(context->order->found && context->lines->count > 0);
-    ledger_take_back(context);
+    ledger_return_units(context);
     ledger_save_order(context->ledger, context->order);
     if (context->command->hold_again.len != 0) {
         struct order_context again = *context;

@@ -7,8 +7,8 @@
 #include "commands/orders/order.h"
 
 /* Selects the units to return, and sets a refusal reason on each line that cannot be returned. */
-void ledger_judge_returns(struct order_context *context);
+void ledger_check_returns(struct order_context *context);
 /* Puts the selected units back on hand. The caller saves the order. */
-void ledger_take_back(const struct order_context *context);
+void ledger_return_units(const struct order_context *context);
 
 #endif

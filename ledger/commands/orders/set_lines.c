@@ -46,7 +46,7 @@ static uint32_t count_lines(const struct order_context *context)
 }
 
 /* Refuses each line whose quantity, plus its closed units, would exceed LIMIT_QUANTITY. */
-static void judge_overflow(const struct order_context *context)
+static void check_overflow(const struct order_context *context)
 {
     uint32_t at = 0;
     for (uint32_t i = 0; i < context->lines->count; i++) {
@@ -87,8 +87,8 @@ enum ledger_verdict ledger_check_set_lines(struct order_context *context)
     if (verdict != LEDGER_OK) {
         return verdict;
     }
-    ledger_judge_stocks(context, context->order, context->command->allow_backorder);
-    judge_overflow(context);
+    ledger_check_availability(context, context->order, context->command->allow_backorder);
+    check_overflow(context);
     verdict = ledger_lines_verdict(context->ledger, context->lines, context->result);
     context->result->replayed =
         verdict == LEDGER_OK && !changes_lines(context) && !ledger_changes_hold(context);

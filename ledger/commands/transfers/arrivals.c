@@ -11,8 +11,8 @@
 #include "commands/transfers/transfer.h"
 #include "records/store_access.h"
 
-void ledger_expect(struct ledger *ledger, struct stock_key level, int64_t expected_ms,
-                   int64_t change)
+void ledger_change_arrivals(struct ledger *ledger, struct stock_key level, int64_t expected_ms,
+                            int64_t change)
 {
     struct ledger_key key;
     struct bytes value;

@@ -155,7 +155,7 @@ static void change_incoming(struct shipment *shipment, struct bytes sku, int64_t
     const struct stock_key level = {sku, transfer->to_warehouse};
     struct stock_slot *target = ledger_load_stock(ledger, level);
     target->record.incoming += incoming;
-    ledger_expect(ledger, level, transfer->expected_ms, incoming);
+    ledger_change_arrivals(ledger, level, transfer->expected_ms, incoming);
     if (target->found) {
         ledger_save_stock(ledger, target);
         return;
@@ -254,7 +254,7 @@ static enum ledger_verdict check_receive(struct shipment *shipment)
         if (line->quantity > line->available) {
             line->reason = LEDGER_QUANTITY_EXCEEDS_OPEN;
         }
-        room = line_check_room(line, room);
+        room = line_check_capacity(line, room);
     }
     enum ledger_verdict verdict = ledger_lines_verdict(shipment->ledger, lines, shipment->result);
     if (verdict == LEDGER_QUANTITY_EXCEEDS_OPEN) {
@@ -304,7 +304,7 @@ static enum ledger_verdict check_cancel(struct shipment *shipment)
     ledger_load_stocks(shipment->ledger, shipment->lines);
     for (uint32_t i = 0; i < shipment->lines->count; i++) {
         struct summed_line *line = &shipment->lines->items[i];
-        line_check_room(line, LIMIT_QUANTITY - line->stock->record.on_hand);
+        line_check_capacity(line, LIMIT_QUANTITY - line->stock->record.on_hand);
     }
     return ledger_lines_verdict(shipment->ledger, shipment->lines, shipment->result);
 }

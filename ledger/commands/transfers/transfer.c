@@ -33,7 +33,7 @@ enum ledger_verdict ledger_check_departure(struct ledger *ledger,
             ledger_judge_free(line, (struct own_units){0});
             ledger_excuse_observed(ledger, command, line);
         }
-        room = line_check_room(line, room);
+        room = line_check_capacity(line, room);
     }
     return ledger_lines_verdict(ledger, lines, result);
 }

@@ -11,7 +11,7 @@ enum ledger_verdict ledger_check_departure(struct ledger *ledger,
                                            struct line_set *lines, struct ledger_result *result);
 
 /* Changes the number of units that a stock level expects at a time (arrivals.c). */
-void ledger_expect(struct ledger *ledger, struct stock_key level, int64_t expected_ms,
-                   int64_t change);
+void ledger_change_arrivals(struct ledger *ledger, struct stock_key level, int64_t expected_ms,
+                            int64_t change);
 
 #endif

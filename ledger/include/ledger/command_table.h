@@ -1,6 +1,6 @@
 /*
  * command_table.h - the ledger's commands and their fields, one row each. They determine the bytes
- * of log entries (entry_codec.c), the hash of a request (repetition.c), validation (command.c),
+ * of log entries (entry_codec.c), the hash of a request (idempotency.c), validation (command.c),
  * dispatch (ledger.c) and decoding from protobuf (node/requests/command_reader.c).
  *
  * The rows of the commands that clients send are generated from ledger.proto and

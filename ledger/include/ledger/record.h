@@ -230,7 +230,7 @@ static inline int64_t order_line_regainable(const struct order_line *line)
  * All 0 if the request had no id, or the ledger was at version 1. */
 struct order_request {
     uint64_t id;     /* hash of the request id */
-    uint64_t fields; /* hash of the request's fields (repetition.c) */
+    uint64_t fields; /* hash of the request's fields (idempotency.c) */
 };
 
 /* The expiry that replies show for a confirmed order: 2200-01-01. Programs that keep times in

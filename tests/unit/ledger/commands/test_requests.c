@@ -7,7 +7,7 @@
 #include <stdio.h>
 
 #include "base/limits.h"
-#include "commands/repetition.h"
+#include "commands/idempotency.h"
 
 #define ANN " actor=ann authenticated"
 #define BOB " actor=bob authenticated"

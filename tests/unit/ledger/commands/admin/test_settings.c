@@ -9,7 +9,7 @@
 
 #include "base/random.h"
 #include "commands/admin/settings.h"
-#include "commands/repetition.h"
+#include "commands/idempotency.h"
 
 static const struct fixture_case cases[] = {
     {"before version 2 there is no such command", "version 1\n"

@@ -1,5 +1,5 @@
 /*
- * repetition.c - detecting retries by their request id, and making verdicts final.
+ * idempotency.c - detecting retries by their request id, and making verdicts final.
  *
  * Some commands can be deduplicated only by their request id. If the id is unknown, the command is
  * executed, and its verdict is stored with a hash of its fields. Refusals are stored too.
@@ -34,7 +34,7 @@
  * If a resent request is refused because requested_at is too far in the future, that refusal is
  * stored too. It is kept only for the usual retention, even though requested_at may be later still.
  */
-#include "commands/repetition.h"
+#include "commands/idempotency.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -64,7 +64,7 @@ bool ledger_request_is_timely(const struct ledger *ledger, const struct ledger_c
                                        ledger_request_life_ms(ledger, requested_at_ms));
 }
 
-static const char *in_words(char *room, size_t size, int64_t ms)
+static const char *format_duration(char *room, size_t size, int64_t ms)
 {
     int64_t minutes = ms / 60000;
     int64_t hours = minutes / 60;
@@ -89,13 +89,14 @@ void ledger_explain_untimely(struct ledger *ledger, const struct ledger_command 
     if (age_ms > oldest_ms) {
         snprintf(ledger->message, sizeof ledger->message,
                  "the request is %s old; duplicates can be detected for only %s",
-                 in_words(by, sizeof by, age_ms), in_words(most, sizeof most, oldest_ms));
+                 format_duration(by, sizeof by, age_ms),
+                 format_duration(most, sizeof most, oldest_ms));
         result->message = ledger->message;
     } else if (-age_ms > LEDGER_REQUEST_MARGIN_MS) {
         snprintf(ledger->message, sizeof ledger->message,
                  "requested_at is %s ahead of ledger time (maximum: %s); check that it is in UTC",
-                 in_words(by, sizeof by, -age_ms),
-                 in_words(most, sizeof most, LEDGER_REQUEST_MARGIN_MS));
+                 format_duration(by, sizeof by, -age_ms),
+                 format_duration(most, sizeof most, LEDGER_REQUEST_MARGIN_MS));
         result->message = ledger->message;
     } else if (command->requested_at_ms < ledger->times.oldest_request_ms) {
         result->message = "the request is older than a correction of ledger time, so a duplicate "
@@ -134,8 +135,9 @@ static void write_unplaced(struct buffer *fields, const struct ledger_command *c
  * version 1 are included only if they are set, so the hashes of version 1 requests stay valid.
  * Version 1 did not hash the ttl. `lines` must be the command's summed lines. Overwrites
  * ledger->value. */
-static struct hash128 summed_fields(struct ledger *ledger, const struct ledger_command *command,
-                                    const struct line_set *lines)
+static struct hash128 hash_command_fields(struct ledger *ledger,
+                                          const struct ledger_command *command,
+                                          const struct line_set *lines)
 {
     struct buffer *fields = ledger_value(ledger);
     write_u8(fields, (uint8_t)command->kind);
@@ -164,7 +166,7 @@ static struct hash128 summed_fields(struct ledger *ledger, const struct ledger_c
 }
 
 /* Returns a hash of the fields of all commands in a batch. It depends on their order. */
-static struct hash128 batch_fields(struct ledger *ledger, const struct ledger_command *batch)
+static struct hash128 hash_batch_fields(struct ledger *ledger, const struct ledger_command *batch)
 {
     struct ledger_entry_reader reader = ledger_batch_open(&batch->commands);
     struct ledger_command command;
@@ -172,7 +174,7 @@ static struct hash128 batch_fields(struct ledger *ledger, const struct ledger_co
     struct hash128 all = {0};
     while (ledger_entry_next(&reader, &command, &ledger->command_lines, &damage)) {
         struct hash128 one =
-            summed_fields(ledger, &command, ledger_command_lines(ledger, &command));
+            hash_command_fields(ledger, &command, ledger_command_lines(ledger, &command));
         struct buffer *both = ledger_value(ledger);
         write_u64(both, all.low);
         write_u64(both, all.high);
@@ -183,12 +185,13 @@ static struct hash128 batch_fields(struct ledger *ledger, const struct ledger_co
     return all;
 }
 
-static struct hash128 request_fields(struct ledger *ledger, const struct ledger_command *command)
+static struct hash128 hash_request_fields(struct ledger *ledger,
+                                          const struct ledger_command *command)
 {
     if (command->kind == LEDGER_BATCH) {
-        return batch_fields(ledger, command);
+        return hash_batch_fields(ledger, command);
     }
-    return summed_fields(ledger, command, ledger_command_lines(ledger, command));
+    return hash_command_fields(ledger, command, ledger_command_lines(ledger, command));
 }
 
 struct order_request ledger_order_request(const struct order_context *context)
@@ -201,10 +204,12 @@ struct order_request ledger_order_request(const struct order_context *context)
         return (struct order_request){0};
     }
     return (struct order_request){.id = hash128_of(command->request_id).low,
-                                  .fields = summed_fields(ledger, command, context->lines).low};
+                                  .fields =
+                                      hash_command_fields(ledger, command, context->lines).low};
 }
 
-bool ledger_answer_creator(const struct order_context *context, struct order_request request)
+bool ledger_replay_creating_request(const struct order_context *context,
+                                    struct order_request request)
 {
     const struct order_record *order = &context->order->record;
     if (request.id == 0 || request.id != order->request.id) {
@@ -223,7 +228,7 @@ bool ledger_answer_creator(const struct order_context *context, struct order_req
     return true;
 }
 
-static void repeat_result(struct ledger *ledger, const struct request_record *record,
+static void replay_result(struct ledger *ledger, const struct request_record *record,
                           const struct ledger_command *command, struct ledger_result *result)
 {
     result->verdict = record->verdict;
@@ -274,22 +279,22 @@ static bool load_request(struct ledger *ledger, const struct ledger_command *com
     if (!found && !ledger->may_have_shared_ids) {
         return false;
     }
-    struct hash128 fields = request_fields(ledger, command);
+    struct hash128 fields = hash_request_fields(ledger, command);
     uint64_t owner = owner_of(command);
     if (found && hash128_equal(record->fields, fields)) {
         return true;
     }
     ledger->is_id_taken = found && record->owner != 0 && owner != 0 && record->owner != owner;
-    struct request_record further;
+    struct request_record secondary;
     if (ledger->may_have_shared_ids &&
-        ledger_load_shared_request(ledger, command->request_id, fields, owner, &further)) {
-        *record = further;
+        ledger_load_shared_request(ledger, command->request_id, fields, owner, &secondary)) {
+        *record = secondary;
         return true;
     }
     return found && !ledger->is_id_taken;
 }
 
-bool ledger_repeat_request(struct ledger *ledger, const struct ledger_command *command,
+bool ledger_replay_request(struct ledger *ledger, const struct ledger_command *command,
                            struct ledger_result *result)
 {
     struct request_record record;
@@ -305,11 +310,11 @@ bool ledger_repeat_request(struct ledger *ledger, const struct ledger_command *c
     if (!load_request(ledger, command, &record) || PLANTED(NO_DEDUPLICATION)) {
         return false;
     }
-    if (!hash128_equal(record.fields, request_fields(ledger, command))) {
+    if (!hash128_equal(record.fields, hash_request_fields(ledger, command))) {
         result->verdict = LEDGER_IDEMPOTENCY_MISMATCH;
         return true;
     }
-    repeat_result(ledger, &record, command, result);
+    replay_result(ledger, &record, command, result);
     if (ledger_is_on_count(command->kind)) {
         ledger_show_count(ledger_load_count(ledger, command->count_id), result); /* current state */
     }
@@ -325,14 +330,14 @@ bool ledger_repeat_request(struct ledger *ledger, const struct ledger_command *c
     return true;
 }
 
-bool ledger_request_is_kept(const struct ledger *ledger, const struct ledger_command *command,
-                            const struct ledger_result *result)
+bool ledger_should_store_request(const struct ledger *ledger, const struct ledger_command *command,
+                                 const struct ledger_result *result)
 {
     if (result->verdict == LEDGER_IDEMPOTENCY_MISMATCH) {
         return false; /* the id belongs to the request that created the order */
     }
     if ((command->resent && result->verdict != LEDGER_OK) ||
-        ledger_refusal_is_told(ledger, command, result)) {
+        ledger_should_record_refusal(ledger, command, result)) {
         return true;
     }
     if (result->verdict == LEDGER_OK && ledger_request_outlasts_order(ledger, command)) {
@@ -357,19 +362,19 @@ bool ledger_request_is_kept(const struct ledger *ledger, const struct ledger_com
 static uint32_t kept_line_count(struct ledger *ledger, const struct ledger_command *command,
                                 const struct ledger_result *result)
 {
-    struct ledger_command judged = ledger_judged_command(ledger, command, result);
+    struct ledger_command judged = ledger_command_of_result(ledger, command, result);
     bool has_lines = judged.line_count > 0 || result->verdict == LEDGER_OK;
     uint32_t most = has_lines ? LIMIT_STORED_FAILED_LINES : 1;
     return result->failed_line_count < most ? result->failed_line_count : most;
 }
 
-void ledger_keep_request(struct ledger *ledger, const struct ledger_command *command,
-                         const struct ledger_result *result)
+void ledger_store_request(struct ledger *ledger, const struct ledger_command *command,
+                          const struct ledger_result *result)
 {
     /* Keep the record of a pending adjustment longer, so that retries can get its final verdict. */
     int64_t waits_ms = result->verdict == LEDGER_AWAITS_APPROVAL ? LEDGER_ADJUSTMENT_LIFE_MS : 0;
     struct request_record record = {
-        .fields = request_fields(ledger, command),
+        .fields = hash_request_fields(ledger, command),
         .owner = owner_of(command),
         .purge_ms = ledger_request_purge_ms(ledger, command) + waits_ms,
         .verdict = result->verdict,

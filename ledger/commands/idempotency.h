@@ -1,6 +1,7 @@
-/* repetition.h - recognizing retries by their request id, and storing results to replay to them. */
-#ifndef LEDGER_COMMANDS_REPETITION_H
-#define LEDGER_COMMANDS_REPETITION_H
+/* idempotency.h - recognizing retries by their request id, and storing results to replay to them.
+ */
+#ifndef LEDGER_COMMANDS_IDEMPOTENCY_H
+#define LEDGER_COMMANDS_IDEMPOTENCY_H
 
 #include "state.h"
 
@@ -24,17 +25,18 @@ struct order_request ledger_order_request(const struct order_context *context);
 /* If the request has the same id as the one that created the order, sets the result to a replay or
  * to IDEMPOTENCY_MISMATCH, and returns true. Returns false for a new request, including a different
  * command that another authenticated user sends under that id. */
-bool ledger_answer_creator(const struct order_context *context, struct order_request request);
+bool ledger_replay_creating_request(const struct order_context *context,
+                                    struct order_request request);
 
 /* If a result is stored under the request's id, replays it or refuses the command with
- * IDEMPOTENCY_MISMATCH, and returns true. This function and ledger_keep_request overwrite the set
+ * IDEMPOTENCY_MISMATCH, and returns true. This function and ledger_store_request overwrite the set
  * that ledger_command_lines returned. */
-bool ledger_repeat_request(struct ledger *ledger, const struct ledger_command *command,
+bool ledger_replay_request(struct ledger *ledger, const struct ledger_command *command,
                            struct ledger_result *result);
 /* Returns true if the result of a new request must be stored for retries. */
-bool ledger_request_is_kept(const struct ledger *ledger, const struct ledger_command *command,
-                            const struct ledger_result *result);
-void ledger_keep_request(struct ledger *ledger, const struct ledger_command *command,
-                         const struct ledger_result *result);
+bool ledger_should_store_request(const struct ledger *ledger, const struct ledger_command *command,
+                                 const struct ledger_result *result);
+void ledger_store_request(struct ledger *ledger, const struct ledger_command *command,
+                          const struct ledger_result *result);
 
 #endif
