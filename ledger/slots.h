@@ -17,7 +17,7 @@ struct stock_slot {
     const struct ledger_key *record_key; /* in the cache */
     bool found;
     /* The status that the history last reported. These three flags lag behind the record between
-     * the postings of a command that sets `more_comes`. */
+     * the postings of a command that sets `more_follows`. */
     bool is_low;
     bool is_overcommitted;
     bool in_stock;

@@ -413,7 +413,7 @@ static bool run_once(struct ledger_store store, const atomic_bool *stop,
                             .balances = memory_zalloc(AUDIT_BUCKETS * sizeof *run.balances),
                             .suspects = suspects,
                             .named_from = {UINT64_MAX, UINT32_MAX},
-                            .cut_ms = -1};
+                            .purged_until_ms = -1};
     *audit = (struct ledger_audit){0};
     bool read = check_records(&run, error);
     if (read) {

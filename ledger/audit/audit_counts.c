@@ -50,20 +50,20 @@ static bool check_lines(struct audit_run *run, struct bytes id, const struct cou
     ledger_key_count_line(&from, count, bytes_of(NULL, 0));
     struct ledger_key to;
     ledger_key_count_end(&to, count);
-    const struct count_totals *said = &count->totals;
+    const struct count_totals *stated = &count->totals;
     const struct count_totals *found = &check.found;
     if (!run->store.ops->scan(run->store.store, LEDGER_KIND_COUNT, ledger_key_bytes(&from),
                               ledger_key_bytes(&to), check_line, &check, error)) {
         return false;
     }
     run->lines_of_counts += found->lines;
-    if (said->lines != found->lines || said->counted != found->counted ||
-        said->posted != found->posted) {
+    if (stated->lines != found->lines || stated->counted != found->counted ||
+        stated->posted != found->posted) {
         audit_violation(run,
                         "count %.*s: expected %" PRIu32 " lines, %" PRIu32 " counted, %" PRIu32
                         " posted; found %" PRIu32 ", %" PRIu32 ", %" PRIu32,
-                        (int)id.len, (const char *)id.data, said->lines, said->counted,
-                        said->posted, found->lines, found->counted, found->posted);
+                        (int)id.len, (const char *)id.data, stated->lines, stated->counted,
+                        stated->posted, found->lines, found->counted, found->posted);
     }
     return true;
 }

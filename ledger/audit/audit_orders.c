@@ -101,8 +101,9 @@ static int64_t moved_by(enum order_state act, const struct order_line *line)
 static void check_past(struct audit_run *run, struct bytes id, const struct order_record *order)
 {
     bool has_moved = order->tombstone;
-    bool is_of_2 = order->expires_ms != 0 || (order->request.id | order->request.fields) != 0 ||
-                   order->changed.len != 0;
+    bool has_version_2_fields = order->expires_ms != 0 ||
+                                (order->request.id | order->request.fields) != 0 ||
+                                order->changed.len != 0;
     for (uint32_t i = 0; i < order->line_count; i++) {
         has_moved = has_moved || moved_by(order->state, &order->lines[i]) > 0;
     }
@@ -111,8 +112,9 @@ static void check_past(struct audit_run *run, struct bytes id, const struct orde
                         "order %.*s: closed in state %d, but no line has a quantity in that state",
                         (int)id.len, (const char *)id.data, (int)order->state);
     }
-    if (is_of_2 && (order->tombstone || (run->has_clock && !version_has(run->clock.ledger_version,
-                                                                        FEATURE_ORDER_REQUESTS)))) {
+    if (has_version_2_fields &&
+        (order->tombstone ||
+         (run->has_clock && !version_has(run->clock.ledger_version, FEATURE_ORDER_REQUESTS)))) {
         audit_violation(run, "order %.*s: %s has fields of ledger version 2", (int)id.len,
                         (const char *)id.data,
                         order->tombstone ? "a tombstone" : "a version 1 record");

@@ -54,7 +54,7 @@ struct stock_total {
     uint64_t index;
     bool is_cut; /* its first rows may have been purged */
     struct alarm low;
-    struct alarm short_of_units; /* the overcommitted alert */
+    struct alarm overcommitted_alarm; /* the overcommitted alert */
     /* True if the last row is from ledger version 4 or later. The members below are then the values
      * after that row. */
     bool has_available;
@@ -95,7 +95,7 @@ struct audit_run {
     struct time_record times;
     struct ledger_position old_end; /* end of the history rows of ledger version 1 */
     struct ledger_key old_from;     /* key of the first such row not yet in the change feed */
-    int64_t cut_ms;                 /* time of the last purged history row; -1 if none */
+    int64_t purged_until_ms;        /* time of the last purged history row; -1 if none */
     bool has_clock;
     bool has_digest;
     struct ledger_position named_from; /* position of the first row in the change feed */

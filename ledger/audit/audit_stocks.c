@@ -58,7 +58,7 @@ static void note_trimmed(struct audit_run *run, struct bytes value)
         audit_violation(run, "%s", why.text);
         return;
     }
-    run->cut_ms = trimmed.last.index != 0 ? trimmed.last_ms : run->cut_ms;
+    run->purged_until_ms = trimmed.last.index != 0 ? trimmed.last_ms : run->purged_until_ms;
     run->old_end = trimmed.old_end;
     ledger_key_of(&run->old_from, LEDGER_KIND_HISTORY, trimmed.old_from);
 }
@@ -159,9 +159,9 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
                         STOCK_KEY_ARGUMENTS(level), stock->last_index);
     }
     total->is_cut = time_from_stored(&run->times, stock->created_ms) <=
-                    time_from_stored(&run->times, run->cut_ms);
+                    time_from_stored(&run->times, run->purged_until_ms);
     total->low.is_known = !total->is_cut;
-    total->short_of_units.is_known = !total->is_cut;
+    total->overcommitted_alarm.is_known = !total->is_cut;
     buffer_append_bytes(&run->total_key, key);
     audit_level_found(run, key, stock);
     if (!stock_is_to_cover(stock)) {
@@ -204,13 +204,14 @@ static void check_overcommitted(struct audit_run *run, struct stock_total *total
 
 /* Checks a row of a kind that moves no units. It must change no quantity, and alerts of each kind
  * must alternate between on and off. */
-static void check_told(struct audit_run *run, struct stock_total *total, struct stock_key level,
-                       uint64_t index, const struct history_record *row, bool has_moved)
+static void check_non_moving_row(struct audit_run *run, struct stock_total *total,
+                                 struct stock_key level, uint64_t index,
+                                 const struct history_record *row, bool has_moved)
 {
     bool is_on = row->op == HISTORY_LOW_STOCK || row->op == HISTORY_OVERCOMMITTED;
     struct alarm *alarm = row->op == HISTORY_LOW_STOCK || row->op == HISTORY_RECOVERED
                               ? &total->low
-                              : &total->short_of_units;
+                              : &total->overcommitted_alarm;
     bool is_alarm = history_op_is_alarm(row->op);
     if (has_moved || (is_alarm && alarm->is_known && alarm->is_on == is_on)) {
         audit_violation(run,
@@ -286,7 +287,7 @@ static void check_history_row(struct audit_run *run, struct stock_total *total,
     bool moved = !quantities_are_zero(history_change(row));
     check_availability(run, total, level, row, index);
     if (!history_op_moves_units(row->op) && row->op != HISTORY_CREATE) {
-        check_told(run, total, level, index, row, moved);
+        check_non_moving_row(run, total, level, index, row, moved);
         return;
     }
     if (!is_first && !moved) {
@@ -418,12 +419,12 @@ static void check_end(struct audit_run *run, const struct stock_total *total,
                         ": the stock level is%s low, which contradicts its last alert",
                         STOCK_KEY_ARGUMENTS(level), total->low.is_on ? " not" : "");
     }
-    if (total->short_of_units.is_known &&
-        (stock_overcommitted(stock) > 0) != total->short_of_units.is_on) {
+    if (total->overcommitted_alarm.is_known &&
+        (stock_overcommitted(stock) > 0) != total->overcommitted_alarm.is_on) {
         audit_violation(run,
                         "stock " STOCK_KEY_FORMAT
                         ": the stock level is%s overcommitted, which contradicts its last alert",
-                        STOCK_KEY_ARGUMENTS(level), total->short_of_units.is_on ? " not" : "");
+                        STOCK_KEY_ARGUMENTS(level), total->overcommitted_alarm.is_on ? " not" : "");
     }
     if (total->is_cut ? stock->version < total->version : stock->version != total->version) {
         audit_violation(

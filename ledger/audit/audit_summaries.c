@@ -16,7 +16,7 @@ static bool has_summaries(const struct audit_run *run)
     return version_has(run->clock.ledger_version, FEATURE_PURGE_SUMMARIES);
 }
 
-static struct hash128 hash_at_hand(const struct audit_run *run, struct bytes value)
+static struct hash128 current_record_hash(const struct audit_run *run, struct bytes value)
 {
     return hash128_of_pair(buffer_bytes(&run->full_key), value);
 }
@@ -50,7 +50,7 @@ void audit_summarized_row(struct audit_run *run, struct ledger_position at, stru
     struct audit_summaries *sums = &run->summaries;
     if (!ledger_position_is_before(at, sums->rows_from) &&
         ledger_position_is_before(at, sums->rows_end)) {
-        sums->rows = hash128_subtract(sums->rows, hash_at_hand(run, value));
+        sums->rows = hash128_subtract(sums->rows, current_record_hash(run, value));
     }
 }
 
@@ -65,7 +65,7 @@ static struct hash128 weigh(struct bytes row_key, struct order_summary summary)
 void audit_closed_order(struct audit_run *run, const struct ledger_key *row, struct bytes value)
 {
     if (has_summaries(run)) {
-        const struct order_summary summary = {hash_at_hand(run, value), (uint32_t)value.len};
+        const struct order_summary summary = {current_record_hash(run, value), (uint32_t)value.len};
         run->summaries.orders =
             hash128_add(run->summaries.orders, weigh(bytes_of(row->data, row->len), summary));
     }

@@ -273,7 +273,7 @@ bool observations_move_late(struct model *model, struct bytes sku, uint32_t ware
     const struct stock_record now = *now_of(state_stock(model, sku, warehouse));
     struct stock_observed observed = now.observed;
     int64_t visible = seen(observed.net_of, by);
-    struct moved offset = {.occurred_ms = by.occurred_ms, .more_comes = true};
+    struct moved offset = {.occurred_ms = by.occurred_ms, .more_follows = true};
     if (was_seen(model, &now, command)) {
         offset.on_hand = -visible;
     } else if (visible > 0 && by.occurred_ms <= observed.shortfall_ms) {
@@ -297,8 +297,8 @@ bool observations_move_late(struct model *model, struct bytes sku, uint32_t ware
         offset.on_hand = 0;
     }
     offset.on_hand = at_most(offset.on_hand, LIMIT_QUANTITY - now.on_hand - by.on_hand);
-    offset.more_comes = false;
-    by.more_comes = offset.on_hand != 0;
+    offset.more_follows = false;
+    by.more_follows = offset.on_hand != 0;
     state_move(model, sku, warehouse, op, by, id, command);
     if (offset.on_hand != 0) {
         state_move(model, sku, warehouse, HISTORY_CORRECTION, offset, id, command);

@@ -257,13 +257,13 @@ static int64_t for_sale(const struct stock_record *now)
 
 /* The stock's last change has its row and its result: from version 4 on, the row says what was for
  * sale before and after it. */
-static void add_availability(const struct model *model, struct stock *stock, bool more_comes)
+static void add_availability(const struct model *model, struct stock *stock, bool more_follows)
 {
     struct change *change = &stock->changes.items[stock->changes.count - 1];
     const struct change *before = stock->changes.count > 1 ? change - 1 : NULL;
     const struct warehouse *warehouse = stocks_warehouse(model, stock->warehouse);
     struct history_record *row = &change->row;
-    if (!more_comes) {
+    if (!more_follows) {
         change->was_in_stock = for_sale(&change->after) > 0;
     }
     if (model_version(model) >= 4) {
@@ -385,10 +385,10 @@ void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum 
     if (model_version(model) >= 2) {
         settings_note_row(model, stock);
     }
-    bool more_comes =
-        by.more_comes || (model->holds_wants_next && is_wanted(model, sku, warehouse));
-    add_availability(model, stock, more_comes);
-    if (!more_comes) {
+    bool more_follows =
+        by.more_follows || (model->holds_wants_next && is_wanted(model, sku, warehouse));
+    add_availability(model, stock, more_follows);
+    if (!more_follows) {
         state_tell_alarm(model, stock, order_id, command);
     }
 }
@@ -419,7 +419,7 @@ void state_note_quietly(struct model *model, struct stock *stock, const struct s
 }
 
 void state_edit_stock(struct model *model, struct stock *stock, const struct stock_record *record,
-                      const struct ledger_command *command, bool more_comes)
+                      const struct ledger_command *command, bool more_follows)
 {
     const struct stock_record was = *state_stock_now(stock);
     state_note_stock(model, stock, record);
@@ -439,7 +439,7 @@ void state_edit_stock(struct model *model, struct stock *stock, const struct sto
         row->safety_stock = record->safety_stock;
         row->backorder_limit = record->backorder_limit;
     }
-    add_availability(model, stock, more_comes);
+    add_availability(model, stock, more_follows);
 }
 
 void state_switch_warehouse(struct model *model, const struct ledger_command *command)

@@ -374,7 +374,7 @@ struct moved {
     int64_t damaged;
     int64_t inspection;
     int64_t occurred_ms;
-    bool more_comes;
+    bool more_follows;
     const struct stock_observed *observed; /* if that changes too */
     int64_t stays_confirmed;               /* of the reserved units that are given back */
 };
@@ -385,9 +385,9 @@ void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum 
 void state_note_stock(struct model *model, struct stock *stock, const struct stock_record *record);
 
 /* The same for a change of its policies or of `retired`, which has a row from version 4 on. Alarms
- * are the caller's. more_comes: the command changes the stock once more. */
+ * are the caller's. more_follows: the command changes the stock once more. */
 void state_edit_stock(struct model *model, struct stock *stock, const struct stock_record *record,
-                      const struct ledger_command *command, bool more_comes);
+                      const struct ledger_command *command, bool more_follows);
 void state_switch_warehouse(struct model *model, const struct ledger_command *command);
 
 /* The same, and it does not even count as a change. */

@@ -55,8 +55,8 @@ int64_t *ledger_setting_value(struct ledger_settings *settings, unsigned number)
 
 enum { VALUE_BYTES = 32 };
 
-static const char *in_words(const struct ledger_setting *setting, int64_t value,
-                            char room[VALUE_BYTES])
+static const char *format_setting(const struct ledger_setting *setting, int64_t value,
+                                  char room[VALUE_BYTES])
 {
     if (setting->kind == SETTING_DURATION) {
         amount_print((uint64_t)value, amount_ms, room, VALUE_BYTES);
@@ -84,8 +84,8 @@ bool ledger_setting_check(const char *name, int64_t value, struct error *error)
     }
     char least[VALUE_BYTES];
     char most[VALUE_BYTES];
-    in_words(setting, setting->least, least);
-    in_words(setting, setting->most, most);
+    format_setting(setting, setting->least, least);
+    format_setting(setting, setting->most, most);
     return setting->zero == NULL ? error_set(error, "%s must be %s to %s", name, least, most)
                                  : error_set(error, "%s must be %s to %s, or 0 (%s)", name, least,
                                              most, setting->zero);
@@ -98,7 +98,7 @@ enum ledger_verdict ledger_exceeds_setting(struct ledger *ledger, struct ledger_
     char value[VALUE_BYTES];
     snprintf(ledger->message, sizeof ledger->message, "the request exceeds the setting %s (%s, %s)",
              setting->name,
-             in_words(setting, *ledger_setting_value(&ledger->state.settings, number), value),
+             format_setting(setting, *ledger_setting_value(&ledger->state.settings, number), value),
              setting->about);
     result->message = ledger->message;
     return LEDGER_LIMIT_EXCEEDED;
@@ -236,7 +236,7 @@ struct ledger_request_floor ledger_next_floor(const struct ledger *ledger)
 
 /* ---- the command ---- */
 
-static bool take_named(const struct ledger_command *command, struct ledger_settings *settings)
+static bool merge_settings(const struct ledger_command *command, struct ledger_settings *settings)
 {
     bool changes = false;
 #define X(name, ...)                                                                               \
@@ -295,7 +295,7 @@ void ledger_execute_change_settings(struct ledger *ledger, const struct ledger_c
                                     struct ledger_result *result)
 {
     struct ledger_settings wanted = ledger->state.settings;
-    bool changes = take_named(command, &wanted);
+    bool changes = merge_settings(command, &wanted);
     result->message = changes ? contradiction(ledger, &wanted) : NULL;
     result->verdict = result->message != NULL ? LEDGER_LIMIT_EXCEEDED : LEDGER_OK;
     if (changes && ledger_should_apply(ledger, result)) {

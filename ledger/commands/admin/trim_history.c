@@ -152,7 +152,7 @@ struct oldest {
     struct buffer *record; /* empty if there is no record */
     struct ledger_position last;
     bool is_only;
-    bool has_summary; /* set by `weigh` */
+    bool has_summary; /* set by `measure_oldest` */
     bool damaged;
 };
 
@@ -184,8 +184,8 @@ static void find_oldest(struct ledger *ledger, struct oldest *oldest)
 
 /* Sets *count to the number of rows that the record lists, plus one for the record itself. Sets
  * *time_ms to the time of its last row. Returns false on error. */
-static bool weigh(struct ledger *ledger, struct oldest *oldest, uint32_t *count, int64_t *time_ms,
-                  struct error *error)
+static bool measure_oldest(struct ledger *ledger, struct oldest *oldest, uint32_t *count,
+                           int64_t *time_ms, struct error *error)
 {
     struct change_reader reader = change_reader_of(buffer_bytes(oldest->record));
     struct change change;
@@ -238,7 +238,7 @@ static bool trim_ordered(struct ledger *ledger, uint32_t left)
         find_oldest(ledger, &oldest);
         ledger->awaits_changes = oldest.is_only;
         if (oldest.is_only || ledger_failed(ledger) ||
-            !weigh(ledger, &oldest, &count, &time_ms, &ledger->error) ||
+            !measure_oldest(ledger, &oldest, &count, &time_ms, &ledger->error) ||
             !is_due(ledger, time_ms, oldest.last.index)) {
             return has_trimmed;
         }
@@ -254,11 +254,11 @@ static bool trim_ordered(struct ledger *ledger, uint32_t left)
     }
 }
 
-void ledger_trim_history(struct ledger *ledger, uint32_t most_rows)
+void ledger_trim_history(struct ledger *ledger, uint32_t max_rows)
 {
     ledger->history_due_ms = INT64_MAX; /* lowered below if a record will become due */
     ledger->history_waits = false;
-    if (ledger->state.settings.history_retention != 0 && trim_ordered(ledger, most_rows)) {
+    if (ledger->state.settings.history_retention != 0 && trim_ordered(ledger, max_rows)) {
         ledger_save_trimmed(ledger);
     }
 }

@@ -83,7 +83,7 @@ static void set_enabled(struct ledger *ledger, const struct ledger_command *comm
 /* ---- the command ---- */
 
 /* Sets *field to `value` if `named` is true. Returns whether the field changed. */
-static bool take(bool named, struct bytes value, struct bytes *field)
+static bool update_field(bool named, struct bytes value, struct bytes *field)
 {
     bool changes = named && !bytes_equal(value, *field);
     if (changes) {
@@ -103,10 +103,10 @@ static void apply(struct ledger *ledger, const struct ledger_command *command)
                  warehouse_record_decode(value, &warehouse, &ledger->error);
     bool switched = command->has_enabled && command->enabled != warehouse.enabled;
     bool changes = !found || switched;
-    changes |= take(command->has_name, command->name, &warehouse.name);
-    changes |= take(command->has_address, command->address, &warehouse.address);
-    changes |= take(command->has_contact, command->contact, &warehouse.contact);
-    changes |= take(command->has_kind, command->warehouse_kind, &warehouse.kind);
+    changes |= update_field(command->has_name, command->name, &warehouse.name);
+    changes |= update_field(command->has_address, command->address, &warehouse.address);
+    changes |= update_field(command->has_contact, command->contact, &warehouse.contact);
+    changes |= update_field(command->has_kind, command->warehouse_kind, &warehouse.kind);
     if (!changes) {
         return;
     }

@@ -128,8 +128,8 @@ static struct posting correction_of(const struct count_command *post, struct sto
                             .command = post->command};
 }
 
-static bool needs_second_person(const struct count_command *post, struct stock_slot *level,
-                                const struct count_line *line)
+static bool needs_other_approver(const struct count_command *post, struct stock_slot *level,
+                                 const struct count_line *line)
 {
     const struct posting correction = correction_of(post, level, line);
     return ledger_exceeds_adjustment_limit(post->ledger, &correction) &&
@@ -160,7 +160,7 @@ static const char *check_line(struct count_command *post, struct summed_line *li
         line->reason = LEDGER_COUNT_STALE;
     } else if (observation_overflows(&observation, &level->record)) {
         line->reason = LEDGER_OVERFLOW;
-    } else if (needs_second_person(post, level, &counted)) {
+    } else if (needs_other_approver(post, level, &counted)) {
         line->reason = LEDGER_NOT_APPROVED;
     }
     return stale;

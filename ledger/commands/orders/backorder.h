@@ -5,7 +5,7 @@
 #include "commands/orders/order.h"
 
 /* Accepts a refused line if its missing units can be backordered: clears its refusal reason and
- * sets its `backordered`. Call it after ledger_judge_hold. */
+ * sets its `backordered`. Call it after ledger_check_line_hold. */
 void ledger_check_backorder(struct summed_line *line, struct own_units own);
 /* Like ledger_check_backorder, but allows only the `waiting` units that are already backordered. */
 void ledger_keep_backorder(struct summed_line *line, int64_t waiting);

@@ -37,18 +37,18 @@ static void check_stock_levels(struct order_context *deduct, bool reacquires)
             continue;
         }
         if (reacquires) {
-            ledger_judge_hold(line, (struct own_units){0});
-            ledger_excuse_observed(deduct->ledger, deduct->command, line);
+            ledger_check_line_hold(line, (struct own_units){0});
+            ledger_allow_observed_departure(deduct->ledger, deduct->command, line);
             continue;
         }
         int64_t held = order_line_held(line->selected);
         int64_t present = ledger_shippable(deduct->order, &stock->record);
-        ledger_judge_line(line, held < present ? held : present);
+        ledger_check_line_available(line, held < present ? held : present);
         /* An observation that excludes confirmed units cannot already reflect their shipment. */
         bool was_left_out = deduct->order->record.confirmed_ms != 0 &&
                             (stock->record.observed.net_of & NET_OF_CONFIRMED) != 0;
         if (line->quantity <= held && !was_left_out) {
-            ledger_excuse_observed(deduct->ledger, deduct->command, line);
+            ledger_allow_observed_departure(deduct->ledger, deduct->command, line);
         }
     }
 }

@@ -60,13 +60,13 @@ static void check_line(const struct order_context *sale, struct summed_line *lin
     }
     /* The replaced order's units count as available, but may be missing after a count. */
     if (replaced != NULL && line->reason == LEDGER_VERDICT_UNSPECIFIED) {
-        ledger_judge_line(line, ledger_shippable(sale->replaced, stock));
+        ledger_check_line_available(line, ledger_shippable(sale->replaced, stock));
     }
     /* An observation cannot already reflect the sale of units that it excluded, so those units must
      * be present. */
     if ((stock->observed.net_of & NET_OF_CONFIRMED) == 0 ||
         line->confirmed <= stock_sellable(stock)) {
-        ledger_excuse_observed(sale->ledger, sale->command, line);
+        ledger_allow_observed_departure(sale->ledger, sale->command, line);
     }
 }
 

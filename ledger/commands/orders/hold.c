@@ -65,7 +65,7 @@ void ledger_check_availability(struct order_context *context, struct order_slot 
         struct own_units freed = units_of(context->replaced, &replaced_at, line);
         struct own_units kept = units_of(edited, &edited_at, line);
         struct own_units own = {freed.held + kept.held, freed.waiting + kept.waiting};
-        ledger_judge_hold(line, own);
+        ledger_check_line_hold(line, own);
         if (may_wait) {
             ledger_check_backorder(line, own);
         } else if (kept.waiting > 0 && !context->command->allow_backorder &&

@@ -46,9 +46,9 @@ void ledger_load_replaced(struct order_context *context);
 enum ledger_verdict ledger_check_replaced(const struct order_context *context);
 /* Returns true if ledger_release_replaced has anything to do. */
 bool ledger_has_replaced(const struct order_context *context);
-/* Releases the replaced order. `more_comes` means that the caller will post to the stock levels of
- * context->lines next, so their alerts are deferred until then. */
-void ledger_release_replaced(const struct order_context *context, bool more_comes);
+/* Releases the replaced order. `more_follows` means that the caller will post to the stock levels
+ * of context->lines next, so their alerts are deferred until then. */
+void ledger_release_replaced(const struct order_context *context, bool more_follows);
 
 /* ---- reacquire.c ---- */
 

@@ -217,7 +217,7 @@ void ledger_release_open_units(struct ledger *ledger, struct order_slot *order,
             .expired = command != NULL ? 0 : open,
             .backordered = -line->backordered,
             .confirmed = next != NULL ? next->confirmed : 0, /* these units stay confirmed */
-            .more_comes = next != NULL && next->quantity > 0,
+            .more_follows = next != NULL && next->quantity > 0,
         };
         ledger_change_line(ledger, order, line, &change);
         assert(order_line_open(line) == 0);

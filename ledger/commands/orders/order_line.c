@@ -50,7 +50,7 @@ void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
                    .confirmed = change->confirmed + (order->record.confirmed_ms != 0 ? held : 0)},
         .document = order->id,
         .command = change->command,
-        .more_comes = change->more_comes,
+        .more_follows = change->more_follows,
     };
     assert(!quantities_are_zero(posting.change));
     if (change->returned != 0) {

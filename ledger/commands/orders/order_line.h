@@ -24,7 +24,7 @@ struct line_change {
     /* An extra delta for the stock level's `confirmed`. Changes to the held units of a confirmed
      * order are counted automatically. */
     int64_t confirmed;
-    bool more_comes; /* as in struct posting */
+    bool more_follows; /* as in struct posting */
 };
 
 /* Changes a line of the order, and posts the effect on stock. A line that no longer has backordered

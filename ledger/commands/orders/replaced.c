@@ -52,7 +52,7 @@ bool ledger_has_replaced(const struct order_context *context)
            (!replaced->found || replaced->record.state == ORDER_ACTIVE || needs_successor(context));
 }
 
-void ledger_release_replaced(const struct order_context *context, bool more_comes)
+void ledger_release_replaced(const struct order_context *context, bool more_follows)
 {
     struct ledger *ledger = context->ledger;
     const struct line_set *lines = context->lines;
@@ -71,7 +71,7 @@ void ledger_release_replaced(const struct order_context *context, bool more_come
         return;
     }
     ledger_release_open_units(ledger, context->replaced, context->command,
-                              more_comes ? lines : NULL);
+                              more_follows ? lines : NULL);
     ledger_settle_order(ledger, context->replaced, ORDER_RELEASED);
     assert(context->replaced->record.state == ORDER_RELEASED);
 }

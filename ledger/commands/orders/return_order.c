@@ -55,7 +55,7 @@ void ledger_return_units(const struct order_context *context)
         const struct line_change change = {.op = HISTORY_RETURN,
                                            .command = context->command,
                                            .returned = line->quantity,
-                                           .more_comes = context->command->hold_again.len != 0};
+                                           .more_follows = context->command->hold_again.len != 0};
         ledger_change_line(context->ledger, context->order, of, &change);
     }
 }

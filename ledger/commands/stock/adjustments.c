@@ -230,8 +230,8 @@ struct outcome {
     const struct ledger_command *rejection; /* NULL unless rejected */
 };
 
-static void answer_request(struct ledger *ledger, const struct adjustment_slot *slot,
-                           struct outcome outcome)
+static void store_outcome(struct ledger *ledger, const struct adjustment_slot *slot,
+                          struct outcome outcome)
 {
     struct request_record request;
     struct ledger_key key;
@@ -274,7 +274,7 @@ static void close_pending(struct ledger *ledger, const struct adjustment_slot *s
     }
     totals.record.waiting--;
     save_totals(ledger, &totals);
-    answer_request(ledger, slot, outcome);
+    store_outcome(ledger, slot, outcome);
     if (record->from.index != 0) {
         ledger_remove_row(ledger, ledger_key_pending(&key, STOCK_KEY_OF(record), slot->number));
     }

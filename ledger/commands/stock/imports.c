@@ -144,8 +144,8 @@ struct import_record ledger_import_of(struct ledger *ledger, const struct ledger
 /* Removes the level record of an earlier feed row that changed nothing, when a newer observation
  * from another import arrives. Otherwise a feed that runs every few minutes would pile up such
  * records. */
-static void forget_unchanged(struct ledger *ledger, const struct stock_slot *level,
-                             const struct observation *observation)
+static void remove_unchanged_feed_record(struct ledger *ledger, const struct stock_slot *level,
+                                         const struct observation *observation)
 {
     const struct stock_record *stock = &level->record;
     int64_t tag = stock->observed.import;
@@ -168,7 +168,7 @@ void ledger_note_imported_stock(struct ledger *ledger, const struct ledger_comma
     const struct stock_record *stock = &level->record;
     struct imported_level *imported = &slot.record;
     assert(observation->import != 0 && observation->import == import_tag(command->import_id));
-    forget_unchanged(ledger, level, observation);
+    remove_unchanged_feed_record(ledger, level, observation);
     if ((imported->flags & IMPORTED_STOCK) == 0 || stock->observed.import != observation->import) {
         imported->flags = (imported->flags & ~IMPORTED_REVIVAL) | IMPORTED_STOCK;
         imported->from = ledger_next_row(ledger);

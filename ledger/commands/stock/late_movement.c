@@ -26,8 +26,8 @@ bool ledger_departure_is_observed(const struct ledger *ledger, const struct ledg
            units <= LIMIT_QUANTITY - stock->record.on_hand;
 }
 
-void ledger_excuse_observed(const struct ledger *ledger, const struct ledger_command *command,
-                            struct summed_line *line)
+void ledger_allow_observed_departure(const struct ledger *ledger,
+                                     const struct ledger_command *command, struct summed_line *line)
 {
     if (line->reason == LEDGER_INSUFFICIENT_STOCK &&
         ledger_departure_is_observed(ledger, command, line->stock, line->quantity)) {
@@ -67,7 +67,7 @@ static void settle_feed(struct stock_observed *observed, bool feed_wins)
 }
 
 static void post_offset(struct ledger *ledger, const struct posting *movement, int64_t offset,
-                        bool more_comes)
+                        bool more_follows)
 {
     int64_t on_hand = movement->stock->record.on_hand;
     struct posting correction = *movement;
@@ -75,7 +75,7 @@ static void post_offset(struct ledger *ledger, const struct posting *movement, i
     correction.op = HISTORY_CORRECTION;
     correction.change = (struct stock_quantities){
         .on_hand = larger(smaller(offset, LIMIT_QUANTITY - on_hand), -on_hand)};
-    correction.more_comes = more_comes;
+    correction.more_follows = more_follows;
     correction_fit_marks(&correction);
     ledger_post(ledger, &correction);
 }
@@ -85,16 +85,16 @@ static void post_offset(struct ledger *ledger, const struct posting *movement, i
 static void post_with_offset(struct ledger *ledger, struct posting movement, int64_t offset)
 {
     int64_t room = LIMIT_QUANTITY - movement.stock->record.on_hand;
-    bool more_comes = movement.more_comes;
+    bool more_follows = movement.more_follows;
     bool offset_first = offset > 0 && offset <= room;
     bool offset_last = offset < 0 || (offset > room && movement.change.on_hand < room);
     if (offset_first) {
         post_offset(ledger, &movement, offset, true);
     }
-    movement.more_comes = more_comes || offset_last;
+    movement.more_follows = more_follows || offset_last;
     ledger_post(ledger, &movement);
     if (offset_last) {
-        post_offset(ledger, &movement, offset, more_comes);
+        post_offset(ledger, &movement, offset, more_follows);
     }
 }
 

@@ -32,7 +32,8 @@ void ledger_post_late_movement(struct ledger *ledger, struct posting movement);
 bool ledger_departure_is_observed(const struct ledger *ledger, const struct ledger_command *command,
                                   const struct stock_slot *stock, int64_t units);
 /* Clears the line's INSUFFICIENT_STOCK refusal if ledger_departure_is_observed is true for it. */
-void ledger_excuse_observed(const struct ledger *ledger, const struct ledger_command *command,
-                            struct summed_line *line);
+void ledger_allow_observed_departure(const struct ledger *ledger,
+                                     const struct ledger_command *command,
+                                     struct summed_line *line);
 
 #endif

@@ -58,8 +58,10 @@ void correction_fit_marks(struct posting *correction)
 
 /* Returns the stock level's new `observed` state. is_weak means that the observation is a feed row
  * that made no correction. */
-static struct stock_observed remember(const struct ledger *ledger, const struct stock_record *stock,
-                                      const struct observation *observation, bool is_weak)
+static struct stock_observed next_observed_state(const struct ledger *ledger,
+                                                 const struct stock_record *stock,
+                                                 const struct observation *observation,
+                                                 bool is_weak)
 {
     int64_t time_ms = observation->time_ms;
     int64_t correction = observation_correction(observation, stock);
@@ -107,7 +109,7 @@ void ledger_observe(struct ledger *ledger, const struct observation *observation
     bool has_row = correction.change.on_hand != 0 || !slot->found;
     bool is_weak = observation->is_feed && !has_row;
     if (is_dated) {
-        stock->observed = remember(ledger, stock, observation, is_weak);
+        stock->observed = next_observed_state(ledger, stock, observation, is_weak);
         correction.occurred_ms = observation->time_ms;
     }
     if (has_row && is_plain(ledger, observation, &correction)) {

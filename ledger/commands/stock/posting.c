@@ -69,7 +69,7 @@ static inline void finish_row(struct history_record *row, const struct posting *
         return;
     }
     row->available_after = stock_available_if_enabled(&slot->record);
-    if (!posting->more_comes) {
+    if (!posting->more_follows) {
         bool in_stock = row->available_after > 0 && !row->warehouse_disabled;
         row->crossed_zero = slot->found && in_stock != slot->in_stock;
         slot->in_stock = in_stock;
@@ -116,7 +116,7 @@ static void write_alert(struct ledger *ledger, const struct posting *cause, enum
 static inline void update_alerts(struct ledger *ledger, const struct posting *cause)
 {
     struct stock_slot *slot = cause->stock;
-    if (cause->more_comes) {
+    if (cause->more_follows) {
         return;
     }
     if (stock_is_low(&slot->record) != slot->is_low) {
@@ -207,7 +207,7 @@ void ledger_post(struct ledger *ledger, const struct posting *posting)
 
 void ledger_record_edit(struct ledger *ledger, struct stock_slot *slot,
                         const struct stock_record *before, const struct ledger_command *command,
-                        bool more_comes)
+                        bool more_follows)
 {
     const struct stock_record *stock = &slot->record;
     const struct posting edit = {
@@ -216,7 +216,7 @@ void ledger_record_edit(struct ledger *ledger, struct stock_slot *slot,
               : stock->retired                  ? HISTORY_RETIRE
                                                 : HISTORY_REVIVE,
         .command = command,
-        .more_comes = more_comes,
+        .more_follows = more_follows,
     };
     struct history_record row;
     assert(slot->found);

@@ -21,7 +21,7 @@ struct posting {
      * (past.h). Callers leave this 0 for a movement, which takes its time from the command. */
     int64_t occurred_ms;
     /* True if the command will post to this stock level again. Alerts wait for the last posting. */
-    bool more_comes;
+    bool more_follows;
 };
 
 enum posting_kind {
@@ -52,7 +52,7 @@ void ledger_post(struct ledger *ledger, const struct posting *posting);
  * row and alerts. */
 void ledger_record_edit(struct ledger *ledger, struct stock_slot *slot,
                         const struct stock_record *before, const struct ledger_command *command,
-                        bool more_comes);
+                        bool more_follows);
 /* Records that units of the command's transfer were lost in transit. No quantity changes, because
  * the units were not on hand in any warehouse. */
 void ledger_record_lost(struct ledger *ledger, struct stock_slot *slot, int64_t units,

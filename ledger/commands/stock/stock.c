@@ -89,7 +89,7 @@ void ledger_result_stock(struct ledger_result *result, const struct ledger_comma
 
 /* ---- checks ---- */
 
-void ledger_judge_line(struct summed_line *line, int64_t available)
+void ledger_check_line_available(struct summed_line *line, int64_t available)
 {
     assert(line->stock != NULL);
     line->available = available > 0 ? available : 0;
@@ -100,24 +100,24 @@ void ledger_judge_line(struct summed_line *line, int64_t available)
     }
 }
 
-void ledger_judge_free(struct summed_line *line, struct own_units own)
+void ledger_check_line_replacing(struct summed_line *line, struct own_units own)
 {
     assert(line->stock != NULL && own.held >= 0 && own.waiting >= 0);
     struct stock_record without = line->stock->record;
     without.reserved -= own.held;
     without.backordered -= own.waiting;
-    ledger_judge_line(line, stock_available_if_enabled(&without));
+    ledger_check_line_available(line, stock_available_if_enabled(&without));
     if (without.retired) {
         line->reason = LEDGER_SKU_NOT_FOUND;
     }
 }
 
-void ledger_judge_hold(struct summed_line *line, struct own_units own)
+void ledger_check_line_hold(struct summed_line *line, struct own_units own)
 {
     if (line->quantity <= own.held) {
         return; /* the order already holds these units, and can always keep them */
     }
-    ledger_judge_free(line, own);
+    ledger_check_line_replacing(line, own);
     if (line->stock->record.disabled && line->reason != LEDGER_SKU_NOT_FOUND) {
         line->available = 0;
         line->reason = LEDGER_WAREHOUSE_DISABLED;

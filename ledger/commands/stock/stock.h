@@ -32,7 +32,7 @@ void ledger_result_stock(struct ledger_result *result, const struct ledger_comma
 
 /* Checks the line against `available`. Stores that number in the line, and a refusal reason if it
  * is too small or the stock level does not exist. */
-void ledger_judge_line(struct summed_line *line, int64_t available);
+void ledger_check_line_available(struct summed_line *line, int64_t available);
 
 /* Units that an order already has in a stock level, and that its new hold replaces. */
 struct own_units {
@@ -41,9 +41,9 @@ struct own_units {
 };
 /* Checks the line against the units that would be available if `own` were released. A retired SKU
  * is refused with SKU_NOT_FOUND. */
-void ledger_judge_free(struct summed_line *line, struct own_units own);
-/* Checks a line of a new hold like ledger_judge_free, and also requires an enabled warehouse. A
- * quantity up to own.held is always accepted. */
-void ledger_judge_hold(struct summed_line *line, struct own_units own);
+void ledger_check_line_replacing(struct summed_line *line, struct own_units own);
+/* Checks a line of a new hold like ledger_check_line_replacing, and also requires an enabled
+ * warehouse. A quantity up to own.held is always accepted. */
+void ledger_check_line_hold(struct summed_line *line, struct own_units own);
 
 #endif

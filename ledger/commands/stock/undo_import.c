@@ -106,19 +106,19 @@ static enum ledger_verdict withdraw(struct undo *undo, struct imported_level imp
 
 /* Writes one history row if the policies changed, and another if the SKU was retired again. */
 static void save_edits(struct undo *undo, struct stock_slot *level,
-                       const struct stock_record *before, bool more_comes)
+                       const struct stock_record *before, bool more_follows)
 {
     struct stock_record *stock = &level->record;
     bool retires = stock->retired != before->retired;
     assert(stock->retired || !before->retired); /* an undo never revives a SKU */
     stock->retired = before->retired;
     if (!stock_has_same_policies(stock, before)) {
-        ledger_record_edit(undo->ledger, level, before, undo->command, more_comes || retires);
+        ledger_record_edit(undo->ledger, level, before, undo->command, more_follows || retires);
     }
     if (retires) {
         const struct stock_record active = *stock;
         stock->retired = true;
-        ledger_record_edit(undo->ledger, level, &active, undo->command, more_comes);
+        ledger_record_edit(undo->ledger, level, &active, undo->command, more_follows);
     }
 }
 

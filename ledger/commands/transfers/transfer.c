@@ -30,8 +30,8 @@ enum ledger_verdict ledger_check_departure(struct ledger *ledger,
         }
         if (!command->from_outside) {
             line->stock = ledger_load_stock(ledger, STOCK_KEY_OF(line));
-            ledger_judge_free(line, (struct own_units){0});
-            ledger_excuse_observed(ledger, command, line);
+            ledger_check_line_replacing(line, (struct own_units){0});
+            ledger_allow_observed_departure(ledger, command, line);
         }
         room = line_check_capacity(line, room);
     }
