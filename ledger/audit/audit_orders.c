@@ -16,7 +16,7 @@ static bool check_waiting(struct audit_run *run, struct bytes id, const struct o
                           struct error *error)
 {
     struct ledger_key key;
-    ledger_key_waiting(&key, STOCK_KEY_OF(line), line->waits_index, line->waits_sub);
+    ledger_key_backorder(&key, STOCK_KEY_OF(line), line->waits_index, line->waits_sub);
     struct bytes value;
     struct bytes order_id;
     enum store_result result = run->store.ops->get(run->store.store, LEDGER_KIND_BACKORDER,

@@ -104,7 +104,7 @@ void ledger_execute_batch(struct ledger *ledger, const struct ledger_command *co
             ledger_undo(ledger);
         }
     }
-    ledger_forget_undo(ledger);
+    ledger_discard_undo(ledger);
 }
 
 /* Returns the result for the command at index `at`. */

@@ -38,7 +38,7 @@ struct change_cursor {
 struct span_search {
     struct history_search *search;
     struct span span;
-    bool is_left; /* a row outside the span was reached */
+    bool is_past_span; /* a row outside the span was reached */
 };
 
 static void set_cursor(struct buffer *out, const struct history_record *row)
@@ -138,17 +138,17 @@ static bool visit_change(void *context, struct bytes sku, uint32_t warehouse,
                          const struct history_record *row)
 {
     struct span_search *in = context;
-    in->is_left = row->time_ms < in->span.from_ms || row->time_ms >= in->span.to_ms;
-    if (in->is_left) {
+    in->is_past_span = row->time_ms < in->span.from_ms || row->time_ms >= in->span.to_ms;
+    if (in->is_past_span) {
         return false;
     }
     set_cursor(in->search->stopped, row);
-    return ledger_search_looks(in->search, (struct stock_key){sku, warehouse}, row);
+    return ledger_search_examine_row(in->search, (struct stock_key){sku, warehouse}, row);
 }
 
 static bool is_over(const struct history_search *search)
 {
-    return search->ended || search->looked >= search->looked_most;
+    return search->ended || search->examined >= search->max_examined;
 }
 
 /* Sets *at to the starting position. The search resumes after the cursor if the cursor is in the
@@ -181,12 +181,12 @@ static bool search_span(struct history_search *search, struct span span,
     }
     uint32_t before;
     do {
-        before = search->looked;
+        before = search->examined;
         if (!(search->filter->newest_first ? ledger_list_changes_back : ledger_list_changes)(
                 search->ledger, &at, visit_change, &in, search->error)) {
             return false;
         }
-    } while (search->looked > before && !in.is_left && !is_over(search));
+    } while (search->examined > before && !in.is_past_span && !is_over(search));
     return true;
 }
 

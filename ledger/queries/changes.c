@@ -43,8 +43,8 @@ static uint8_t *put_number(uint8_t *at, uint64_t value, unsigned width)
 
 /* Appends a reference to a history row. `at` is the row's position, or NULL if the row directly
  * follows the previous one. */
-static void write_name(struct buffer *changes, const struct ledger_position *at,
-                       struct stock_key level)
+static void write_reference(struct buffer *changes, const struct ledger_position *at,
+                            struct stock_key level)
 {
     uint8_t *end = buffer_reserve(changes, 1 + 8 + 4 + 1 + level.sku.len + 4);
     assert(level.sku.len >= 1 && level.sku.len <= UINT8_MAX);
@@ -116,7 +116,7 @@ void ledger_note_change(struct ledger *ledger, struct stock_key level, struct ha
     }
     bool is_first = ledger->changes.len == 0 || ledger->state.changes_index != ledger->index;
     const struct ledger_position at = {ledger->index, sub};
-    write_name(&ledger->changes, is_first ? &at : NULL, level);
+    write_reference(&ledger->changes, is_first ? &at : NULL, level);
     ledger->state.changes_index = ledger->index;
     ledger->state.changes_hash = hash128_add(ledger->state.changes_hash, row_hash);
     ledger->state.changes_count++;
@@ -134,12 +134,12 @@ void ledger_end_changes(struct ledger *ledger)
     }
 }
 
-void ledger_place_change(struct ledger *ledger, const struct change *change)
+void ledger_index_old_change(struct ledger *ledger, const struct change *change)
 {
     struct ledger_key key;
     ledger_key_changes(&key, change->at.index, change->at.sub);
     struct buffer *value = ledger_value(ledger);
-    write_name(value, &change->at, change->level);
+    write_reference(value, &change->at, change->level);
     ledger_put(ledger, &key, NULL, buffer_bytes(value), NULL);
 }
 
@@ -207,7 +207,7 @@ static bool copy_record(void *context, struct bytes key, struct bytes value)
 
 /* Returns the position from which the index is complete. Earlier keys may be tombstones of purged
  * records, which are slow to scan, or version 1 changes that are only partly indexed. */
-static struct ledger_position first_place(const struct ledger *ledger)
+static struct ledger_position first_position(const struct ledger *ledger)
 {
     const struct trimmed_record *history = &ledger->trimmed;
     if (history->old_end.index != 0) {
@@ -223,7 +223,7 @@ static struct ledger_position first_place(const struct ledger *ledger)
 static bool find_record(struct ledger *ledger, const struct ledger_position *at,
                         struct buffer *record, struct error *error)
 {
-    struct ledger_position first = first_place(ledger);
+    struct ledger_position first = first_position(ledger);
     first = ledger_position_is_before(first, *at) ? *at : first;
     struct ledger_key from;
     ledger_key_changes(&from, first.index, first.sub);
@@ -341,7 +341,7 @@ bool ledger_list_changes_back(struct ledger *ledger, struct ledger_position *at,
         find_record(ledger, at, &record, error) &&
         visit_record_back(ledger, buffer_bytes(&record), at, visit, context, &is_any, error);
     if (read && !is_any) {
-        struct ledger_position first = first_place(ledger);
+        struct ledger_position first = first_position(ledger);
         struct ledger_key from;
         ledger_key_changes(&from, first.index, first.sub);
         struct ledger_key to;
@@ -387,7 +387,7 @@ bool ledger_list_changes(struct ledger *ledger, struct ledger_position *at,
 
 /* The maximum number of rows between the two rows of a transfer. Such rows are alarms of the source
  * stock level. */
-#define MOST_BETWEEN 2
+#define MAX_ROWS_BETWEEN 2
 
 struct other_end {
     struct ledger_position at;
@@ -421,8 +421,8 @@ bool ledger_find_other_end(struct ledger *ledger, struct ledger_position at, str
     struct ledger_position next = {at.index, came ? 0 : at.sub + 1};
     struct ledger_position before;
     bool read = true;
-    if (came && at.sub > MOST_BETWEEN) {
-        next.sub = at.sub - MOST_BETWEEN - 1;
+    if (came && at.sub > MAX_ROWS_BETWEEN) {
+        next.sub = at.sub - MAX_ROWS_BETWEEN - 1;
     }
     do {
         before = next;
@@ -439,7 +439,7 @@ struct ledger_position ledger_oldest_change(const struct ledger *ledger)
     if (!ledger_has(ledger, FEATURE_CHANGE_FEED)) { /* no change is indexed yet */
         return (struct ledger_position){ledger->clock.last_index + 1, 0};
     }
-    return first_place(ledger);
+    return first_position(ledger);
 }
 
 bool ledger_first_change(struct ledger *ledger, struct ledger_position *first, bool *found,

@@ -43,7 +43,7 @@ bool ledger_read_change(struct change_reader *reader, struct change *change);
 /* Returns the hash of the change's history row. A missing row is a storage error. */
 struct hash128 ledger_hash_change(struct ledger *ledger, const struct change *change);
 /* Adds a change from ledger version 1 to the index, in a record of its own. */
-void ledger_place_change(struct ledger *ledger, const struct change *change);
+void ledger_index_old_change(struct ledger *ledger, const struct change *change);
 /* Loads the change's history row. The row's texts are valid until the next call on the store. */
 bool ledger_load_change(struct ledger *ledger, const struct change *change,
                         struct history_record *row, struct error *error);

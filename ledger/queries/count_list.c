@@ -126,7 +126,7 @@ bool ledger_list_counts(struct ledger *ledger, struct bytes cursor, ledger_count
 
 /* ---- lines ---- */
 
-enum { PAGE_SKUS = 128, LOOKS_FOR_SKU = 5 /* the cost of reading its line and stock level */ };
+enum { PAGE_SKUS = 128, SKU_LOOKUP_COST = 5 /* the cost of reading its line and stock level */ };
 
 /* The state of a line listing. SKUs are collected in batches before their lines and stock levels
  * are loaded, because a scan callback must not call the store. */
@@ -138,8 +138,8 @@ struct line_list {
     struct buffer skus;
     struct buffer last; /* the last SKU examined */
     struct buffer cursor;
-    uint32_t found;  /* SKUs in the current batch */
-    uint32_t looked; /* records examined in total */
+    uint32_t found;    /* SKUs in the current batch */
+    uint32_t examined; /* records examined in total */
     bool more;
     bool ended; /* the visitor stopped the listing */
     bool failed;
@@ -158,18 +158,18 @@ static bool note_sku(void *context, struct bytes key, struct bytes value)
         list->failed = true;
         return ledger_contradiction(list->error, "invalid SKU in a key");
     }
-    list->looked++;
+    list->examined++;
     if (level.warehouse == list->count.warehouse) {
         write_bytes16(&list->skus, level.sku);
         list->found++;
-        list->looked += LOOKS_FOR_SKU;
+        list->examined += SKU_LOOKUP_COST;
     }
     buffer_clear(&list->last);
     buffer_append_bytes(&list->last, level.sku);
     /* The next scan resumes after this SKU, so do not stop before reaching the SKU's level in the
      * counted warehouse. */
     list->more = list->found == PAGE_SKUS ||
-                 (list->looked >= LIMIT_PAGE_RECORDS && level.warehouse >= list->count.warehouse);
+                 (list->examined >= LIMIT_PAGE_RECORDS && level.warehouse >= list->count.warehouse);
     return !list->more;
 }
 
@@ -200,7 +200,7 @@ static bool find_skus(struct line_list *list)
     return read && !list->failed;
 }
 
-static bool is_meant(const struct line_list *list, const struct ledger_counted *line)
+static bool matches_filter(const struct line_list *list, const struct ledger_counted *line)
 {
     switch (list->which) {
     case COUNT_LINES_COUNTED:
@@ -231,7 +231,7 @@ static bool show_line(struct line_list *list, struct bytes sku)
         .stock = level->record,
         .is_stale = is_stale,
     };
-    list->ended = is_meant(list, &line) &&
+    list->ended = matches_filter(list, &line) &&
                   !list->visit(list->context, &line, make_cursor(&list->cursor, LINE_CURSOR, sku));
     return true;
 }
@@ -260,7 +260,7 @@ bool ledger_list_count_lines(struct ledger *ledger, struct bytes count_id,
                 ledger_get_count(ledger, count_id, &list.count, &found, error);
     list.of_stocks = which == COUNT_LINES_TO_COUNT && list.count.whole;
     list.more = read && found;
-    while (read && list.more && !list.ended && list.looked < LIMIT_PAGE_RECORDS) {
+    while (read && list.more && !list.ended && list.examined < LIMIT_PAGE_RECORDS) {
         read = find_skus(&list) && show_lines(&list);
     }
     if (read && list.more && !list.ended) {

@@ -16,8 +16,8 @@ enum { HISTORY_CURSOR = 'h' };
 
 /* ---- row filtering, shared by both kinds of search ---- */
 
-bool ledger_history_is_meant(const struct ledger_history_filter *filter,
-                             const struct history_record *row)
+bool ledger_history_matches(const struct ledger_history_filter *filter,
+                            const struct history_record *row)
 {
     return !history_op_is_of_warehouse(row->op) &&
            (filter->order_id.len == 0 ||
@@ -25,19 +25,19 @@ bool ledger_history_is_meant(const struct ledger_history_filter *filter,
            (filter->actor.len == 0 || bytes_equal(row->actor, filter->actor));
 }
 
-bool ledger_search_looks(struct history_search *search, struct stock_key level,
-                         const struct history_record *row)
+bool ledger_search_examine_row(struct history_search *search, struct stock_key level,
+                               const struct history_record *row)
 {
     const struct ledger_history_filter *filter = search->filter;
-    search->looked++;
+    search->examined++;
     if ((filter->warehouse == 0 || filter->warehouse == level.warehouse) &&
-        ledger_history_is_meant(filter, row) &&
+        ledger_history_matches(filter, row) &&
         !search->visit(search->context, level.sku, level.warehouse, row,
                        buffer_bytes(search->stopped))) {
         search->ended = true;
         return false;
     }
-    return search->looked < search->looked_most;
+    return search->examined < search->max_examined;
 }
 
 /* ---- searching one stock level ---- */
@@ -66,7 +66,7 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
     buffer_clear(search->stopped);
     write_u8(search->stopped, HISTORY_CURSOR);
     buffer_append_bytes(search->stopped, key);
-    return ledger_search_looks(search, level, &row);
+    return ledger_search_examine_row(search, level, &row);
 }
 
 /* Parses a cursor into *at. Returns false unless it refers to a row of the filter's stock level. */
@@ -136,27 +136,27 @@ bool ledger_find_changes(struct ledger *ledger, const struct ledger_history_filt
                          struct bytes cursor, ledger_found_visit visit, void *context,
                          struct buffer *stopped, struct error *error)
 {
-    struct ledger_history_filter meant = *filter;
+    struct ledger_history_filter effective = *filter;
     struct error why;
     bool is_stock = filter->sku.len != 0;
     struct history_search search = {
         .ledger = ledger,
-        .filter = &meant,
+        .filter = &effective,
         .visit = visit,
         .context = context,
         .stopped = stopped,
-        .looked_most = is_stock ? LIMIT_PAGE_RECORDS : LIMIT_LISTED_LINES,
+        .max_examined = is_stock ? LIMIT_PAGE_RECORDS : LIMIT_LISTED_LINES,
         .error = error,
     };
-    meant.until_ms = filter->until_ms != 0 ? filter->until_ms : INT64_MAX;
-    meant.warehouse = is_stock ? ledger_warehouse(filter->warehouse) : filter->warehouse;
+    effective.until_ms = filter->until_ms != 0 ? filter->until_ms : INT64_MAX;
+    effective.warehouse = is_stock ? ledger_warehouse(filter->warehouse) : filter->warehouse;
     buffer_clear(stopped);
     if (is_stock && !ledger_id_check("sku", filter->sku, &why)) {
         return true; /* an invalid SKU has no history */
     }
     bool searched =
         is_stock ? ledger_search_stock(&search, cursor) : ledger_search_changes(&search, cursor);
-    if (search.ended || search.looked < search.looked_most) {
+    if (search.ended || search.examined < search.max_examined) {
         buffer_clear(stopped); /* the visitor stopped the search, or no rows remain */
     }
     return searched;

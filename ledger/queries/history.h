@@ -31,8 +31,8 @@ bool ledger_place_in_changes(struct ledger *ledger, struct time_place *place, st
 
 /* Returns whether the row matches the filter's order id and actor. Rows about a warehouse never
  * match. The caller must check the time range and the filter's warehouse. */
-bool ledger_history_is_meant(const struct ledger_history_filter *filter,
-                             const struct history_record *row);
+bool ledger_history_matches(const struct ledger_history_filter *filter,
+                            const struct history_record *row);
 
 /* The state of a search, shared by history.c and change_search.c. */
 struct history_search {
@@ -41,8 +41,8 @@ struct history_search {
     ledger_found_visit visit;
     void *context;
     struct buffer *stopped; /* the cursor of the last row examined */
-    uint32_t looked;        /* rows examined so far */
-    uint32_t looked_most;
+    uint32_t examined;      /* rows examined so far */
+    uint32_t max_examined;
     bool ended;  /* the visitor stopped the search */
     bool failed; /* `error` is set */
     struct error *error;
@@ -50,8 +50,8 @@ struct history_search {
 
 /* Counts the row, and passes it to the visitor if it matches. The row's cursor must be in
  * search->stopped. Returns false if the search must stop. */
-bool ledger_search_looks(struct history_search *search, struct stock_key level,
-                         const struct history_record *row);
+bool ledger_search_examine_row(struct history_search *search, struct stock_key level,
+                               const struct history_record *row);
 /* ledger_search_stock searches one stock level. ledger_search_changes searches all stock levels, or
  * one order, in log order. Both return false on error. */
 bool ledger_search_stock(struct history_search *search, struct bytes cursor);

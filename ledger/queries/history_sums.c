@@ -72,7 +72,7 @@ static bool sum_row(void *context, struct bytes key, struct bytes value)
     if (row.time_ms >= sums->filter->until_ms) {
         return false;
     }
-    if (!history_op_is_edit(row.op) && ledger_history_is_meant(sums->filter, &row)) {
+    if (!history_op_is_edit(row.op) && ledger_history_matches(sums->filter, &row)) {
         assert(row.op < HISTORY_KINDS);
         add_row(&sums->kinds[row.op], &row);
         sums->is_any = true;
@@ -125,10 +125,10 @@ bool ledger_sum_changes(struct ledger *ledger, const struct ledger_history_filte
                         ledger_sums_visit visit, void *context, struct buffer *stopped,
                         struct error *error)
 {
-    struct ledger_history_filter meant = *filter;
+    struct ledger_history_filter effective = *filter;
     struct summing sums = {
         .walk = {.ledger = ledger, .visit = sum_stock, .context = &sums, .error = error},
-        .filter = &meant,
+        .filter = &effective,
         .breaks = breaks,
         .place = ledger_time_place(ledger, filter->since_ms),
         .visit = visit,
@@ -137,17 +137,17 @@ bool ledger_sum_changes(struct ledger *ledger, const struct ledger_history_filte
     };
     struct stock_record stock;
     bool found;
-    meant.until_ms = filter->until_ms != 0 ? filter->until_ms : INT64_MAX;
+    effective.until_ms = filter->until_ms != 0 ? filter->until_ms : INT64_MAX;
     buffer_clear(stopped);
     if (filter->sku.len == 0) {
         return ledger_walk_stocks(&sums.walk, SUMS_CURSOR, cursor) && !sums.failed;
     }
-    meant.warehouse = ledger_warehouse(filter->warehouse);
-    if (!ledger_get_stock(ledger, filter->sku, meant.warehouse, &stock, &found, error)) {
+    effective.warehouse = ledger_warehouse(filter->warehouse);
+    if (!ledger_get_stock(ledger, filter->sku, effective.warehouse, &stock, &found, error)) {
         return false;
     }
     if (found) {
-        sum_stock(&sums, filter->sku, meant.warehouse, &stock, bytes_of(NULL, 0));
+        sum_stock(&sums, filter->sku, effective.warehouse, &stock, bytes_of(NULL, 0));
     }
     return !sums.failed;
 }

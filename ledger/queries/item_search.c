@@ -37,7 +37,7 @@ struct search {
     struct buffer from;   /* the first key that is not examined yet */
     struct buffer keys;   /* a batch of keys, copied because a scan must not call the store */
     uint32_t key_count;
-    uint32_t most_keys;
+    uint32_t max_keys;
 };
 
 static bool collect_key(void *context, struct bytes key, struct bytes value)
@@ -45,17 +45,17 @@ static bool collect_key(void *context, struct bytes key, struct bytes value)
     struct search *search = context;
     (void)value;
     write_bytes16(&search->keys, key);
-    return ++search->key_count < search->most_keys;
+    return ++search->key_count < search->max_keys;
 }
 
-static void collect_keys(struct search *search, uint32_t most_keys)
+static void collect_keys(struct search *search, uint32_t max_keys)
 {
     struct buffer end = {0};
     buffer_append_bytes(&end, buffer_bytes(&search->prefix));
     write_u8(&end, 0xff); /* this byte never occurs in UTF-8 */
     buffer_clear(&search->keys);
     search->key_count = 0;
-    search->most_keys = most_keys;
+    search->max_keys = max_keys;
     ledger_scan(search->ledger, search->kind, buffer_bytes(&search->from), buffer_bytes(&end),
                 collect_key, search);
     buffer_free(&end);
@@ -219,7 +219,7 @@ static bool walk(struct search *search, ledger_item_visit visit, void *context,
                 return false;
             }
         }
-        if (search->key_count < search->most_keys || ledger_failed(search->ledger)) {
+        if (search->key_count < search->max_keys || ledger_failed(search->ledger)) {
             return false;
         }
     }

@@ -183,7 +183,7 @@ static struct bytes make_cursor(struct cursor *cursor, uint8_t letter, struct by
 }
 
 /* Returns the smallest key after the cursor's key, which is that key followed by a NUL. */
-static struct bytes key_behind(struct cursor *from, struct bytes cursor)
+static struct bytes key_after(struct cursor *from, struct bytes cursor)
 {
     from->len = cursor.len;
     memcpy(from->data, cursor.data + 1, cursor.len - 1);
@@ -300,7 +300,7 @@ bool ledger_list_warehouse_stock(struct ledger *ledger, struct bytes prefix, uin
             !ledger_key_read_stock(bytes_of(cursor.data + 1, cursor.len - 1), &level)) {
             return refuse_cursor(error);
         }
-        struct bytes next = key_behind(&from, cursor);
+        struct bytes next = key_after(&from, cursor);
         from_key = bytes_compare(next, prefix) > 0 ? next : prefix;
     }
     const struct bytes none = {NULL, 0};
@@ -356,7 +356,7 @@ bool ledger_list_warehouses(struct ledger *ledger, struct bytes cursor,
             !ledger_key_read_warehouse(bytes_of(cursor.data + 1, cursor.len - 1), &number)) {
             return refuse_cursor(error);
         }
-        from_key = key_behind(&from, cursor);
+        from_key = key_after(&from, cursor);
     }
     return ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_WAREHOUSE, from_key,
                                    bytes_of(NULL, 0), list_warehouse_visit, &list, error) &&
@@ -397,7 +397,7 @@ bool ledger_list_transfers(struct ledger *ledger, bool closed, struct bytes curs
             cursor.len > LIMIT_ID_BYTES + 1) {
             return refuse_cursor(error);
         }
-        from_key = key_behind(&from, cursor);
+        from_key = key_after(&from, cursor);
     }
     return ledger->store.ops->scan(ledger->store.store, transfer_kind(closed), from_key,
                                    bytes_of(NULL, 0), list_transfer_visit, &list, error) &&
@@ -445,7 +445,7 @@ bool ledger_list_adjustments(struct ledger *ledger, struct bytes cursor,
             !ledger_key_read_adjustment(bytes_of(cursor.data + 1, cursor.len - 1), &number)) {
             return refuse_cursor(error);
         }
-        from_key = key_behind(&from, cursor);
+        from_key = key_after(&from, cursor);
     }
     return ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_ADJUSTMENT, from_key,
                                    bytes_of(NULL, 0), list_adjustment_visit, &list, error) &&
@@ -511,7 +511,7 @@ bool ledger_list_history(struct ledger *ledger, struct bytes sku, uint32_t wareh
     struct ledger_key end;
     ledger_key_history_end(&end, level);
     struct cursor from = {0};
-    struct bytes from_key = cursor.len != 0 ? key_behind(&from, cursor) : ledger_key_bytes(&begin);
+    struct bytes from_key = cursor.len != 0 ? key_after(&from, cursor) : ledger_key_bytes(&begin);
     return ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_HISTORY, from_key,
                                    ledger_key_bytes(&end), list_history_visit, &list, error) &&
            !list.failed;

@@ -46,8 +46,8 @@ static void set_cursor(struct buffer *cursor, uint8_t letter, struct bytes key)
 
 /* Decodes an order, and passes it to the visitor if it matches. Returns false if the listing must
  * stop. */
-static bool look_at(struct order_list *list, uint8_t letter, struct bytes key,
-                    struct bytes order_id, struct bytes value)
+static bool examine_order(struct order_list *list, uint8_t letter, struct bytes key,
+                          struct bytes order_id, struct bytes value)
 {
     struct order_record order;
     if (!stored_order_decode(&list->ledger->times, value, &order,
@@ -59,8 +59,9 @@ static bool look_at(struct order_list *list, uint8_t letter, struct bytes key,
     list->lines += 1 + order.line_count;
     order.expires_ms = ledger_shown_expiry_ms(list->ledger, &order);
     order.state = ledger_shown_state(list->ledger, &order);
-    bool is_meant = list->filter->state == ORDER_STATE_NONE || list->filter->state == order.state;
-    if (is_meant && names_sku(list->filter, &order) &&
+    bool matches_filter =
+        list->filter->state == ORDER_STATE_NONE || list->filter->state == order.state;
+    if (matches_filter && names_sku(list->filter, &order) &&
         !list->visit(list->context, order_id, &order, buffer_bytes(list->stopped))) {
         list->ended = true;
         return false;
@@ -72,7 +73,7 @@ static bool look_at(struct order_list *list, uint8_t letter, struct bytes key,
 
 static bool visit_order(void *context, struct bytes key, struct bytes value)
 {
-    return look_at(context, ORDER_CURSOR, key, key, value);
+    return examine_order(context, ORDER_CURSOR, key, key, value);
 }
 
 static bool list_all(struct order_list *list, struct bytes from)
@@ -112,7 +113,7 @@ static bool visit_expiry(void *context, struct bytes key, struct bytes value)
     return !rows->more;
 }
 
-static bool look_at_rows(struct order_list *list, struct bytes rows)
+static bool examine_expiry_rows(struct order_list *list, struct bytes rows)
 {
     struct reader keys = reader_of(rows);
     while (reader_left(&keys) > 0) {
@@ -135,7 +136,7 @@ static bool look_at_rows(struct order_list *list, struct bytes rows)
             list->failed = true;
             return ledger_contradiction(list->error, "an expiry row refers to a missing order");
         }
-        if (!look_at(list, EXPIRY_CURSOR, row, order_id, value)) {
+        if (!examine_order(list, EXPIRY_CURSOR, row, order_id, value)) {
             return false;
         }
     }
@@ -168,7 +169,7 @@ static bool list_open(struct order_list *list, struct bytes from)
             list->failed = true;
             break;
         }
-        goes_on = look_at_rows(list, buffer_bytes(rows.keys));
+        goes_on = examine_expiry_rows(list, buffer_bytes(rows.keys));
         if (list->stopped->len > 0) { /* resume at the smallest key after the last one examined */
             buffer_clear(&next);
             buffer_append(&next, list->stopped->data + 1, list->stopped->len - 1);

@@ -87,7 +87,7 @@ struct past_list {
     ledger_past_visit visit;
     void *context;
     struct buffer *stopped;
-    uint32_t looked;
+    uint32_t examined;
     bool ended; /* the visitor stopped the listing */
     bool failed;
 };
@@ -103,8 +103,8 @@ static bool list_one(void *context, struct bytes sku, uint32_t warehouse,
         return false;
     }
     list->ended = stock.found && !list->visit(list->context, sku, warehouse, &stock, cursor);
-    list->looked++;
-    if (!list->ended && list->looked == LIMIT_PAGE_RECORDS) {
+    list->examined++;
+    if (!list->ended && list->examined == LIMIT_PAGE_RECORDS) {
         buffer_append_bytes(list->stopped, cursor);
     }
     return !list->ended && list->stopped->len == 0;

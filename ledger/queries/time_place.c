@@ -57,7 +57,7 @@ static bool take_change(void *context, struct bytes sku, uint32_t warehouse,
 
 /* Finds the first row at or after index `from`. The row may be at or after `to`, so the caller must
  * check its index. Returns false on error. */
-static bool ask(struct probe *probe, uint64_t from, uint64_t to)
+static bool run_probe(struct probe *probe, uint64_t from, uint64_t to)
 {
     struct ledger *ledger = probe->ledger;
     probe->found = false;
@@ -83,7 +83,7 @@ static bool narrow(struct probe *probe, struct time_place *place)
     }
     while (end - place->before > 1) {
         uint64_t middle = place->before + (end - place->before) / 2;
-        if (!ask(probe, middle, end)) {
+        if (!run_probe(probe, middle, end)) {
             return false;
         }
         if (!probe->found || probe->index >= end) {

@@ -4,8 +4,8 @@
 
 #define USER_CURSOR 'u'
 
-static bool show(struct ledger *ledger, struct bytes name, struct user_record *user, bool *found,
-                 struct error *error)
+static bool load_user(struct ledger *ledger, struct bytes name, struct user_record *user,
+                      bool *found, struct error *error)
 {
     record_cache_clear(&ledger->cache);
     const struct user_slot *slot = ledger_load_user(ledger, name);
@@ -19,7 +19,7 @@ bool ledger_get_user(struct ledger *ledger, struct bytes name, struct user_recor
 {
     struct error why;
     *found = false;
-    return !ledger_id_check("user", name, &why) || show(ledger, name, user, found, error);
+    return !ledger_id_check("user", name, &why) || load_user(ledger, name, user, found, error);
 }
 
 bool ledger_get_token_user(struct ledger *ledger, struct bytes hash, struct user_record *user,
@@ -36,8 +36,8 @@ bool ledger_get_token_user(struct ledger *ledger, struct bytes hash, struct user
     if (!ledger_load(ledger, &key, &value, found, error)) {
         return false;
     }
-    return !*found ||
-           (token_record_decode(value, &name, error) && show(ledger, name, user, found, error));
+    return !*found || (token_record_decode(value, &name, error) &&
+                       load_user(ledger, name, user, found, error));
 }
 
 uint64_t ledger_users_changed(const struct ledger *ledger)

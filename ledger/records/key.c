@@ -248,8 +248,8 @@ struct ledger_key *ledger_key_count_end(struct ledger_key *key, const struct cou
     return ledger_key_count_line(key, &next, bytes_of(NULL, 0));
 }
 
-struct ledger_key *ledger_key_waiting(struct ledger_key *key, struct stock_key level,
-                                      uint64_t index, uint32_t sub)
+struct ledger_key *ledger_key_backorder(struct ledger_key *key, struct stock_key level,
+                                        uint64_t index, uint32_t sub)
 {
     ledger_key_history(key, level, index, sub);
     key->data[0] = LEDGER_KIND_BACKORDER;

@@ -112,8 +112,8 @@ struct ledger_key *ledger_key_count_end(struct ledger_key *key, const struct cou
 bool ledger_key_read_count_line(struct bytes key, struct bytes *sku);
 /* Builds the key of an entry in a stock level's backorder queue. Index 0 gives the lower bound of
  * the queue, and UINT64_MAX the upper bound. */
-struct ledger_key *ledger_key_waiting(struct ledger_key *key, struct stock_key level,
-                                      uint64_t index, uint32_t sub);
+struct ledger_key *ledger_key_backorder(struct ledger_key *key, struct stock_key level,
+                                        uint64_t index, uint32_t sub);
 struct ledger_key *ledger_key_to_cover(struct ledger_key *key, struct stock_key level);
 /* `kind` is LEDGER_KIND_WAREHOUSE or LEDGER_KIND_DISABLED. */
 struct ledger_key *ledger_key_warehouse(struct ledger_key *key, enum ledger_kind kind,

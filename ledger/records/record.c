@@ -57,13 +57,13 @@
 #define ORDER_FORMAT     2
 #define CONFIRMED_FORMAT 3 /* an order that was confirmed or replaced */
 #define BATCH_FORMAT     3 /* the request of a refused batch */
-#define WAITING_FORMAT   4 /* a request that needs or needed approval */
+#define APPROVAL_FORMAT  4 /* a request that needs or needed approval */
 #define OWNED_FORMAT     5 /* the request of an authenticated user */
 #define CLOCK_FORMAT     2
 
 enum {
-    ORDER_LINE_LEAST_BYTES = 2 + 4 + 5 * 8,
-    FAILED_LINE_LEAST_BYTES = 2 + 4 + 2 * 8 + 1,
+    ORDER_LINE_MIN_BYTES = 2 + 4 + 5 * 8,
+    FAILED_LINE_MIN_BYTES = 2 + 4 + 2 * 8 + 1,
 };
 
 /* Reads a line's SKU and warehouse, and returns the SKU. */
@@ -105,7 +105,7 @@ enum {
     ORDER_PARTS = ORDER_RELEASED_LAST | ORDER_CHANGED | ORDER_CLOSED_BY_1 | ORDER_BACKORDERED
 };
 
-static uint8_t what_lines_have_more(const struct order_record *order)
+static uint8_t optional_line_parts(const struct order_record *order)
 {
     for (uint32_t i = 0; i < order->line_count; i++) {
         if ((order->lines[i].released_last | order->lines[i].backordered) != 0) {
@@ -126,7 +126,7 @@ static void write_backordered(struct buffer *out, const struct order_line *line)
 
 void order_record_encode(struct buffer *out, const struct order_record *order)
 {
-    uint8_t lines_have = what_lines_have_more(order);
+    uint8_t lines_have = optional_line_parts(order);
     uint8_t parts = (uint8_t)((order->tombstone ? ORDER_TOMBSTONE : 0) | lines_have |
                               (order->changed.len != 0 ? ORDER_CHANGED : 0));
     bool is_third_format = order->confirmed_ms != 0 || order->replaced_by.len != 0;
@@ -186,7 +186,7 @@ static void read_order_lines(struct reader *in, struct order_record *order, uint
                              struct order_lines *room)
 {
     uint32_t count = read_u32(in);
-    if (count > reader_left(in) / ORDER_LINE_LEAST_BYTES) {
+    if (count > reader_left(in) / ORDER_LINE_MIN_BYTES) {
         in->failed = true;
         return;
     }
@@ -315,7 +315,7 @@ void request_record_encode(struct buffer *out, const struct request_record *requ
         write_u64(out, request->owner);
     }
     write_u8(out, request->refused != 0 ? BATCH_FORMAT
-                  : names_format        ? WAITING_FORMAT
+                  : names_format        ? APPROVAL_FORMAT
                   : request->has_stock  ? stock_format
                                         : RECORD_FORMAT);
     write_u64(out, request->fields.low);
@@ -350,7 +350,7 @@ static void read_failed_lines(struct reader *in, struct request_record *request,
                               struct failed_lines *room)
 {
     uint32_t count = read_u32(in);
-    if (count > LIMIT_STORED_FAILED_LINES || count > reader_left(in) / FAILED_LINE_LEAST_BYTES) {
+    if (count > LIMIT_STORED_FAILED_LINES || count > reader_left(in) / FAILED_LINE_MIN_BYTES) {
         in->failed = true;
         return;
     }
@@ -377,7 +377,7 @@ bool request_record_decode(struct bytes value, struct request_record *request,
     }
     if (format == OWNED_FORMAT) {
         request->owner = read_u64(&in);
-        format = read_enum(&in, RECORD_FORMAT, WAITING_FORMAT);
+        format = read_enum(&in, RECORD_FORMAT, APPROVAL_FORMAT);
         in.failed = in.failed || request->owner == 0;
     }
     request->fields.low = read_u64(&in);
@@ -386,17 +386,17 @@ bool request_record_decode(struct bytes value, struct request_record *request,
     request->verdict = read_verdict(&in);
     request->order_state = (enum order_state)read_enum(&in, ORDER_STATE_NONE, ORDER_RETURNED);
     request->existed = read_flag(&in);
-    uint8_t stock_format = read_enum(&in, 0, format == WAITING_FORMAT ? STOCK_FORMAT_SHELF : 1);
+    uint8_t stock_format = read_enum(&in, 0, format == APPROVAL_FORMAT ? STOCK_FORMAT_SHELF : 1);
     request->has_stock = stock_format != 0;
     in.failed = in.failed || (request->has_stock && format == BATCH_FORMAT);
     if (request->has_stock) {
-        stock_fields_read(&in, format == WAITING_FORMAT ? stock_format : format, &request->stock);
+        stock_fields_read(&in, format == APPROVAL_FORMAT ? stock_format : format, &request->stock);
     }
     read_failed_lines(&in, request, room);
     if (format == BATCH_FORMAT) {
         request->refused = read_u32(&in);
         in.failed = in.failed || request->refused == 0;
-    } else if (format == WAITING_FORMAT) {
+    } else if (format == APPROVAL_FORMAT) {
         request->adjustment = read_u64(&in);
         request->rejected_by = read_bytes16(&in);
         request->rejected_why = read_bytes16(&in);

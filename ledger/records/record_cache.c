@@ -44,7 +44,7 @@ static void free_block(struct record_cache *cache)
     free(block);
 }
 
-static void make_room(struct record_cache *cache, size_t bytes)
+static void ensure_capacity(struct record_cache *cache, size_t bytes)
 {
     if (cache->block == NULL) {
         add_block(cache, BLOCK_BYTES); /* the first block is kept, so it must not be oversized */
@@ -58,7 +58,7 @@ static inline void *allocate(struct record_cache *cache, size_t bytes)
 {
     bytes = (bytes + alignof(max_align_t) - 1) & ~(alignof(max_align_t) - 1);
     if (cache->block == NULL || bytes > cache->block->capacity - cache->used) {
-        make_room(cache, bytes);
+        ensure_capacity(cache, bytes);
     }
     void *memory = cache->block->data + cache->used;
     cache->used += bytes;

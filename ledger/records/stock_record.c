@@ -59,7 +59,7 @@ uint8_t stock_fields_format(const struct stock_record *stock)
     return is_first ? 1 : STOCK_FORMAT;
 }
 
-static void write_more_of_stock(struct buffer *out, const struct stock_record *stock)
+static void write_format2_fields(struct buffer *out, const struct stock_record *stock)
 {
     write_i64(out, stock->safety_stock);
     write_i64(out, stock->incoming);
@@ -90,7 +90,7 @@ void stock_fields_write(struct buffer *out, uint8_t format, const struct stock_r
     write_i64(out, stock->updated_ms);
     write_u64(out, stock->last_index);
     if (format >= STOCK_FORMAT) {
-        write_more_of_stock(out, stock);
+        write_format2_fields(out, stock);
     }
     if (format == STOCK_FORMAT_SHELF) {
         sparse_write(out, stock, numbers, SPARSE_COUNT(numbers));

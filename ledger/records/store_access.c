@@ -85,7 +85,7 @@ struct hash128 ledger_record_hash(const struct ledger_key *key, struct bytes val
 
 /* Appends the current state of a record to the undo log. An entry is: key, found u8, value, and the
  * length of those three as a u32. The trailing length lets the log be read backwards. */
-static void note_before(struct ledger *ledger, const struct ledger_key *key)
+static void log_old_value(struct ledger *ledger, const struct ledger_key *key)
 {
     struct bytes value = {NULL, 0};
     bool found = ledger_get(ledger, key, &value);
@@ -107,7 +107,7 @@ void ledger_begin_undo(struct ledger *ledger)
     buffer_append_bytes(&undo->changes, buffer_bytes(&ledger->changes));
 }
 
-void ledger_forget_undo(struct ledger *ledger)
+void ledger_discard_undo(struct ledger *ledger)
 {
     ledger->undo.is_open = false;
 }
@@ -123,14 +123,14 @@ static void invalidate_cache(struct ledger *ledger, enum ledger_kind kind)
     }
 }
 
-static void put_back(struct ledger *ledger, struct bytes note)
+static void restore_old_value(struct ledger *ledger, struct bytes note)
 {
     const struct ledger_store *store = &ledger->store;
     struct reader in = reader_of(note);
     struct bytes key = read_bytes16(&in);
     bool found = read_u8(&in) != 0;
     struct bytes value = read_bytes32(&in);
-    assert(!in.failed && key.data != NULL && key.len > 0); /* note_before wrote this entry */
+    assert(!in.failed && key.data != NULL && key.len > 0); /* log_old_value wrote this entry */
     enum ledger_kind kind = (enum ledger_kind)key.data[0];
     key = bytes_of(key.data + 1, key.len - 1);
     invalidate_cache(ledger, kind);
@@ -150,7 +150,7 @@ void ledger_undo(struct ledger *ledger)
         struct reader length = reader_of(bytes_of(undo->records.data + end - 4, 4));
         size_t note = read_u32(&length);
         end -= note + 4;
-        put_back(ledger, bytes_of(undo->records.data + end, note));
+        restore_old_value(ledger, bytes_of(undo->records.data + end, note));
     }
     ledger->state = undo->state;
     buffer_clear(&ledger->changes);
@@ -163,7 +163,7 @@ void ledger_undo(struct ledger *ledger)
 static inline bool begin_write(struct ledger *ledger, const struct ledger_key *key)
 {
     if (ledger->undo.is_open) {
-        note_before(ledger, key);
+        log_old_value(ledger, key);
     }
     return !ledger_failed(ledger);
 }

@@ -48,10 +48,10 @@ struct hash128 ledger_record_hash(const struct ledger_key *key, struct bytes val
 bool ledger_meta_in_digest(struct bytes name);
 void ledger_store_digest(struct ledger *ledger);
 
-/* ledger_begin_undo starts logging changes. ledger_forget_undo keeps the changes, and ledger_undo
+/* ledger_begin_undo starts logging changes. ledger_discard_undo keeps the changes, and ledger_undo
  * reverts them. */
 void ledger_begin_undo(struct ledger *ledger);
-void ledger_forget_undo(struct ledger *ledger);
+void ledger_discard_undo(struct ledger *ledger);
 void ledger_undo(struct ledger *ledger);
 
 #endif

@@ -101,12 +101,12 @@ int64_t time_from_stored(const struct time_record *record, int64_t stored_ms)
 
 int64_t time_to_stored(const struct time_record *record, int64_t time_ms)
 {
-    int64_t most_ms = time_ms > LIMIT_TIME_MS ? time_ms : LIMIT_TIME_MS;
+    int64_t max_ms = time_ms > LIMIT_TIME_MS ? time_ms : LIMIT_TIME_MS;
     for (uint32_t i = record->rewind_count; i-- > 0;) {
         const struct time_rewind *rewind = &record->rewinds[i];
         if (time_ms >= rewind->pivot_ms && time_ms + rewind->by_ms >= rewind->gap_end_ms) {
             time_ms += rewind->by_ms;
         }
     }
-    return time_ms < most_ms ? time_ms : most_ms;
+    return time_ms < max_ms ? time_ms : max_ms;
 }

@@ -199,7 +199,7 @@ static bool read_cursor(struct builder *builder)
     return true;
 }
 
-static bool settle_period(struct builder *builder)
+static bool resolve_period(struct builder *builder)
 {
     const struct report_request *request = builder->request;
     struct report *report = builder->report;
@@ -277,7 +277,7 @@ bool ledger_report(struct ledger *ledger, const struct report_request *request,
         .page.size = request->max_rows != 0 ? request->max_rows : DEFAULT_PAGE_ROWS,
         .low_stock.size = LOW_STOCK_ROWS,
     };
-    if (!settle_period(&builder)) {
+    if (!resolve_period(&builder)) {
         return false;
     }
     prepare_scan(&builder);

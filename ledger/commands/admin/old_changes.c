@@ -83,7 +83,7 @@ static void place_rows(struct ledger *ledger, struct bytes found)
         struct bytes order_id = read_bytes16(&in);
         struct change change;
         ledger_key_read_history(key, &change.level, &change.at.index, &change.at.sub);
-        ledger_place_change(ledger, &change);
+        ledger_index_old_change(ledger, &change);
         if (order_id.len != 0) {
             record_cache_clear(&ledger->cache);
             ledger_note_order_time(ledger, order_id, time_ms);

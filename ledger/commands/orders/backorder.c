@@ -60,7 +60,7 @@ void ledger_keep_backorder(struct summed_line *line, int64_t waiting)
 
 static void make_queue_key(struct ledger_key *key, const struct order_line *line)
 {
-    ledger_key_waiting(key, STOCK_KEY_OF(line), line->waits_index, line->waits_sub);
+    ledger_key_backorder(key, STOCK_KEY_OF(line), line->waits_index, line->waits_sub);
 }
 
 /* Encodes the value of a queue entry into ledger->value. */

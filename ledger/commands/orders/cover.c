@@ -177,9 +177,9 @@ static void find_first(const struct covering *covering, struct stock_slot *stock
         return;
     }
     struct ledger_key from;
-    ledger_key_waiting(&from, level, first.at.index, first.at.sub);
+    ledger_key_backorder(&from, level, first.at.index, first.at.sub);
     struct ledger_key to;
-    ledger_key_waiting(&to, level, UINT64_MAX, 0);
+    ledger_key_backorder(&to, level, UINT64_MAX, 0);
     ledger_scan(covering->ledger, LEDGER_KIND_BACKORDER, ledger_key_bytes(&from),
                 ledger_key_bytes(&to), take_first, &first);
     stock->knows_first = true;
@@ -220,7 +220,7 @@ static struct order_slot *load_first(struct covering *covering, const struct sto
     struct ledger_position at = first_of(stock);
     assert(stock->knows_first);
     struct ledger_key place;
-    ledger_key_waiting(&place, level, at.index, at.sub);
+    ledger_key_backorder(&place, level, at.index, at.sub);
     struct bytes value;
     struct bytes order_id;
     if (!ledger_get(covering->ledger, &place, &value) ||
