@@ -216,10 +216,10 @@ bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
         .disconnected = on_disconnected,
         .admit = on_admit,
         .removed_at = on_removed_at,
-        .told_removed = on_told_removed,
-        .told_wiped = on_told_wiped,
+        .refused_as_removed = on_told_removed,
+        .refused_as_wiped = on_told_wiped,
         .refused = on_refused,
-        .turned_away = on_turned_away,
+        .connection_rejected = on_turned_away,
         .mark_announced = on_mark_announced,
         .recall_mark = on_recall_mark,
         .reminded = on_reminded,
@@ -300,7 +300,7 @@ static void note_unreached(struct peers *peers, const struct replica_member *mem
     bool is_reached = core_knows_leader(peers->core);
     for (size_t i = 0; i < count; i++) {
         reaches_one |= transport_is_connected(peers->transport, members[i].id);
-        is_reached |= transport_is_reached_by(peers->transport, members[i].id);
+        is_reached |= transport_has_incoming(peers->transport, members[i].id);
     }
     uint64_t now_ms = core_now_ms(peers->core);
     if (!reaches_one || is_reached) {
@@ -403,7 +403,7 @@ void peers_follow(struct peers *peers)
     peers->is_following = true;
     peers->followed = now;
     size_t count = was_removed ? 0 : replica_members(replica, members, LIMIT_NODES);
-    transport_follow(peers->transport, members, count);
+    transport_set_members(peers->transport, members, count);
     if (count > 0 && now.committed_index == replica_members_index(replica)) {
         transport_members_committed(peers->transport, now.committed_index);
     }

@@ -37,7 +37,7 @@ static uint64_t may_apply_up_to(const struct replica *replica)
 bool replica_has_more_to_apply(const struct replica *replica)
 {
     /* Rule 12: nothing is applied while a snapshot install replaces the state. */
-    return !replica->install.under_way && replica->applying == NULL && !replica->is_halted &&
+    return !replica->install.in_progress && replica->applying == NULL && !replica->is_halted &&
            replica->applied_index < may_apply_up_to(replica);
 }
 
@@ -52,12 +52,12 @@ static void note_applied(struct replica *replica, const struct entry *entry)
     }
 }
 
-/* Passes one entry to the owner. Sets *goes_on to false if later entries must wait. */
-static bool apply_entry(struct replica *replica, struct entry *entry, bool *goes_on,
+/* Passes one entry to the owner. Sets *can_continue to false if later entries must wait. */
+static bool apply_entry(struct replica *replica, struct entry *entry, bool *can_continue,
                         struct error *error)
 {
     enum replica_apply outcome = replica->env.apply(replica->env.context, entry, error);
-    *goes_on = outcome == REPLICA_APPLIED;
+    *can_continue = outcome == REPLICA_APPLIED;
     switch (outcome) {
     case REPLICA_APPLY_FAILED:
         return error_wrap(error, "applying entry %" PRIu64, entry->index);
@@ -77,25 +77,25 @@ bool replica_apply_committed(struct replica *replica, struct error *error)
 {
     const struct replica_limits *limits = &replica->limits;
     struct entry *entries[APPLY_READ_ENTRIES];
-    bool goes_on = true;
-    while (goes_on && replica_has_more_to_apply(replica) &&
-           replica->applied_entries < limits->apply_turn_entries &&
-           replica->applied_bytes < limits->apply_turn_bytes) {
+    bool can_continue = true;
+    while (can_continue && replica_has_more_to_apply(replica) &&
+           replica->applied_entries < limits->apply_iteration_entries &&
+           replica->applied_bytes < limits->apply_iteration_bytes) {
         uint64_t first = replica->applied_index + 1;
         uint64_t left = may_apply_up_to(replica) - first + 1;
-        size_t wanted = limits->apply_turn_entries - replica->applied_entries;
+        size_t wanted = limits->apply_iteration_entries - replica->applied_entries;
         wanted = wanted < APPLY_READ_ENTRIES ? wanted : APPLY_READ_ENTRIES;
         wanted = left < wanted ? (size_t)left : wanted;
-        size_t count =
-            replica_entries_get(replica, first, wanted,
-                                limits->apply_turn_bytes - replica->applied_bytes, entries, error);
+        size_t count = replica_entries_get(replica, first, wanted,
+                                           limits->apply_iteration_bytes - replica->applied_bytes,
+                                           entries, error);
         if (count == 0) {
             return false;
         }
         bool succeeded = true;
         for (size_t i = 0; i < count; i++) {
-            succeeded =
-                succeeded && (!goes_on || apply_entry(replica, entries[i], &goes_on, error));
+            succeeded = succeeded &&
+                        (!can_continue || apply_entry(replica, entries[i], &can_continue, error));
             entry_release(entries[i]);
         }
         if (!succeeded) {
@@ -108,12 +108,12 @@ bool replica_apply_committed(struct replica *replica, struct error *error)
 bool replica_applied(struct replica *replica, uint64_t now_ms, struct error *error)
 {
     assert(replica->applying != NULL);
-    if (!replica_turn_begin(replica, now_ms, error)) {
+    if (!replica_call_begin(replica, now_ms, error)) {
         return false;
     }
     struct entry *entry = replica->applying;
     replica->applying = NULL;
     note_applied(replica, entry);
     entry_release(entry);
-    return replica_turn_end(replica, true, error);
+    return replica_call_end(replica, true, error);
 }

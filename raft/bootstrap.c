@@ -30,7 +30,7 @@ bool replica_address_in(struct bytes configuration, uint64_t id,
     struct raft_configuration decoded;
     struct error error;
     bool found = false;
-    if (!configuration_is_sound(configuration, &error) ||
+    if (!configuration_is_valid(configuration, &error) ||
         !configuration_decode(configuration, &decoded, &error)) {
         return false;
     }
@@ -62,7 +62,7 @@ size_t replica_count_members(struct bytes configuration)
 {
     struct raft_configuration decoded;
     struct error ignored;
-    if (!configuration_is_sound(configuration, &ignored) ||
+    if (!configuration_is_valid(configuration, &ignored) ||
         !configuration_decode(configuration, &decoded, &ignored)) {
         return 0;
     }

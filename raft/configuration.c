@@ -1,7 +1,7 @@
 /*
  * configuration.c - validates, encodes and decodes the list of cluster members.
  *
- * Bytes from the network or the disk must pass configuration_is_sound before libraft sees them.
+ * Bytes from the network or the disk must pass configuration_is_valid before libraft sees them.
  * That function parses them with a bounds-checked reader, and rejects input that libraft checks
  * only with assertions. The actual encoding and decoding are left to libraft, so the format always
  * matches libraft's.
@@ -60,7 +60,7 @@ static struct bytes read_address(struct reader *in)
     return address;
 }
 
-bool configuration_is_sound(struct bytes encoded, struct error *why)
+bool configuration_is_valid(struct bytes encoded, struct error *why)
 {
     struct reader in = reader_of(encoded);
     struct server_view servers[LIMIT_NODES];
@@ -136,7 +136,7 @@ bool configuration_encode(const struct replica_member *members, size_t count, st
     }
     buffer_append(out, encoded.base, encoded.len);
     raft_free(encoded.base);
-    if (!configuration_is_sound(bytes_of(out->data + begin, out->len - begin), error)) {
+    if (!configuration_is_valid(bytes_of(out->data + begin, out->len - begin), error)) {
         out->len = begin;
         return false;
     }

@@ -22,14 +22,14 @@
  * - distinct addresses of 1 to LIMIT_ADDRESS_BYTES bytes;
  * - only the roles VOTER and STANDBY, never SPARE (rule 11), and at least one voter;
  * - nothing but the zero padding at its end. */
-bool configuration_is_sound(struct bytes encoded, struct error *why);
+bool configuration_is_valid(struct bytes encoded, struct error *why);
 
 /* Encodes the members in the given order and appends the bytes to `out`. Returns false if they do
  * not form a valid configuration. */
 bool configuration_encode(const struct replica_member *members, size_t count, struct buffer *out,
                           struct error *error);
 
-/* Decodes bytes that have passed configuration_is_sound. The caller must close the result, unless
+/* Decodes bytes that have passed configuration_is_valid. The caller must close the result, unless
  * libraft takes ownership of it. */
 bool configuration_decode(struct bytes encoded, struct raft_configuration *out,
                           struct error *error);

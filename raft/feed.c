@@ -94,7 +94,7 @@ struct raft_entry *replica_raft_entries(struct replica *replica, struct entry *c
     return replica->scratch;
 }
 
-void replica_remember_change(struct replica *replica, struct entry *entry)
+void replica_add_pending_change(struct replica *replica, struct entry *entry)
 {
     if (replica->change_count == replica->change_capacity) {
         replica->change_capacity = replica->change_capacity * 2 + 4;
@@ -215,7 +215,7 @@ void replica_became_durable(struct replica *replica, uint64_t index)
 
 /* Copies and writes the entries that libraft created itself. The only such entry is a new leader's
  * no-op, which is stored in `struct raft` and is valid until the next raft_step. */
-static void take_own_entries(struct replica *replica, const struct raft_update *update)
+static void write_libraft_entries(struct replica *replica, const struct raft_update *update)
 {
     for (unsigned i = 0; i < update->entries.n; i++) {
         const struct raft_entry *own = &update->entries.batch[i];
@@ -227,8 +227,8 @@ static void take_own_entries(struct replica *replica, const struct raft_update *
     }
 }
 
-static bool take_entries(struct replica *replica, const struct raft_update *update,
-                         struct entry *const *source, size_t source_count, struct error *error)
+static bool write_new_entries(struct replica *replica, const struct raft_update *update,
+                              struct entry *const *source, size_t source_count, struct error *error)
 {
     uint64_t index = update->entries.index;
     unsigned count = update->entries.n;
@@ -244,7 +244,7 @@ static bool take_entries(struct replica *replica, const struct raft_update *upda
     }
     /* A barrier without a source entry is libraft's own no-op. */
     if (source_count == 0 && count == 1 && update->entries.batch[0].type == RAFT_BARRIER) {
-        take_own_entries(replica, update);
+        write_libraft_entries(replica, update);
     } else {
         uint64_t skipped = source_count > 0 ? index - source[0]->index : 0;
         if (source_count == 0 || index < source[0]->index || skipped + count != source_count) {
@@ -255,7 +255,7 @@ static bool take_entries(struct replica *replica, const struct raft_update *upda
         }
         for (size_t i = skipped; i < source_count; i++) {
             if (source[i]->type == ENTRY_CHANGE) {
-                replica_remember_change(replica, source[i]);
+                replica_add_pending_change(replica, source[i]);
             }
         }
         replica_write(replica, source + skipped, count);
@@ -312,18 +312,18 @@ static void arm_timer(struct replica *replica)
 }
 
 /* Processes the update from raft_step, in the order listed at the top of this file. */
-static bool take_update(struct replica *replica, const struct raft_update *update,
-                        struct entry *const *source, size_t source_count, struct error *error)
+static bool process_update(struct replica *replica, const struct raft_update *update,
+                           struct entry *const *source, size_t source_count, struct error *error)
 {
     if (!PLANTED(VOTE_AFTER_MESSAGES) && !store_hard_state(replica, error)) {
         return false;
     }
     report_state(replica);
-    if ((update->flags & RAFT_UPDATE_SNAPSHOT) && !replica_take_snapshot(replica, update, error)) {
+    if ((update->flags & RAFT_UPDATE_SNAPSHOT) && !replica_begin_install(replica, update, error)) {
         return false;
     }
     if ((update->flags & RAFT_UPDATE_ENTRIES) &&
-        !take_entries(replica, update, source, source_count, error)) {
+        !write_new_entries(replica, update, source, source_count, error)) {
         return false;
     }
     if (!note_commit(replica, error)) {
@@ -366,8 +366,8 @@ bool replica_feed(struct replica *replica, struct raft_event *event, struct entr
     }
     bool has_entries = (update.flags & RAFT_UPDATE_ENTRIES) != 0 && update.entries.n > 0;
     void *batch = has_entries ? update.entries.batch[0].batch : NULL;
-    bool taken = take_update(replica, &update, source, source_count, error);
-    raft_free(batch); /* the replica owns the batch, even if take_update failed */
+    bool taken = process_update(replica, &update, source, source_count, error);
+    raft_free(batch); /* the replica owns the batch, even if process_update failed */
     return taken;
 }
 

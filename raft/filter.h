@@ -15,12 +15,12 @@
 
 /* Returns true if a correct member with the id peer_id could have sent this message. Otherwise
  * stores the reason in `why`, and the message must be ignored. */
-bool filter_message_is_sound(uint64_t peer_id, const struct peer_message *message,
+bool filter_message_is_valid(uint64_t peer_id, const struct peer_message *message,
                              struct error *why);
 
 /* Returns false if the append contains an entry 1 whose hash is not cluster_id (rule 0), in which
  * case it must be ignored. A joining node has no entry 1 of its own to compare with. */
-bool filter_append_is_of_cluster(const struct peer_message *append, uint64_t cluster_id);
+bool filter_append_matches_cluster(const struct peer_message *append, uint64_t cluster_id);
 
 /* ---- filter_term.c: rule 5 ---- */
 
@@ -35,19 +35,20 @@ struct peer_message filter_stale_offer_rejection(const struct peer_message *offe
                                                  uint64_t current_term);
 
 /* The state of the receiving replica that determines whether a reply is stale. */
-struct filter_asked {
+struct filter_reply_context {
     enum replica_state state;
     uint64_t current_term;
     bool over_this_connection; /* a request was sent to the peer over its current connection */
     uint64_t match_index;      /* leader only: highest index that the peer is known to have */
 };
 /* Returns true if the reply must be processed, and false if it is stale. */
-bool filter_reply_counts(const struct peer_message *reply, const struct filter_asked *asked);
+bool filter_reply_is_current(const struct peer_message *reply,
+                             const struct filter_reply_context *asked);
 
 /* ---- filter_vote.c: rule 6 ---- */
 
 /* If `reply` denies a pre-vote, replaces its term with this node's current term. */
-void filter_mend_pre_vote_denial(struct peer_message *reply, uint64_t current_term);
+void filter_fix_pre_vote_denial(struct peer_message *reply, uint64_t current_term);
 
 /* ---- filter_append.c: rules 7, 12 and 14 ---- */
 

@@ -22,7 +22,7 @@ static bool is_plausible(uint64_t number)
     return number < LIMIT_RAFT_NUMBER;
 }
 
-static bool request_vote_is_sound(uint64_t peer_id, const struct peer_message *message,
+static bool request_vote_is_valid(uint64_t peer_id, const struct peer_message *message,
                                   struct error *why)
 {
     /* A pre-vote request is for the term after the sender's (dissertation, section 9.6). */
@@ -48,15 +48,15 @@ static bool request_vote_is_sound(uint64_t peer_id, const struct peer_message *m
     return true;
 }
 
-static bool entry_is_sound(const struct entry *entry, uint64_t index, uint64_t least_term,
-                           uint64_t most_term, struct error *why)
+static bool entry_is_valid(const struct entry *entry, uint64_t index, uint64_t min_term,
+                           uint64_t max_term, struct error *why)
 {
     if (entry->index != index) {
         return error_set(why, "found entry %" PRIu64 ", expected %" PRIu64, entry->index, index);
     }
-    if (entry->term == 0 || entry->term < least_term || entry->term > most_term) {
+    if (entry->term == 0 || entry->term < min_term || entry->term > max_term) {
         return error_set(why, "entry %" PRIu64 " has term %" PRIu64 ", not %" PRIu64 " to %" PRIu64,
-                         index, entry->term, least_term, most_term);
+                         index, entry->term, min_term, max_term);
     }
     if (entry->data.len > LIMIT_ENTRY_BYTES) {
         return error_set(why, "entry %" PRIu64 " has %zu bytes, more than %u", index,
@@ -67,12 +67,12 @@ static bool entry_is_sound(const struct entry *entry, uint64_t index, uint64_t l
     case ENTRY_BARRIER:
         return true;
     case ENTRY_CHANGE:
-        return configuration_is_sound(entry->data, why) || error_wrap(why, "entry %" PRIu64, index);
+        return configuration_is_valid(entry->data, why) || error_wrap(why, "entry %" PRIu64, index);
     }
     return error_set(why, "entry %" PRIu64 " has the unknown type %d", index, (int)entry->type);
 }
 
-static bool append_entries_is_sound(const struct peer_message *message, struct error *why)
+static bool append_entries_is_valid(const struct peer_message *message, struct error *why)
 {
     uint64_t term = message->append_entries.term;
     uint64_t index = message->append_entries.prev_log_index;
@@ -96,7 +96,7 @@ static bool append_entries_is_sound(const struct peer_message *message, struct e
     }
     for (size_t i = 0; i < count; i++) {
         const struct entry *entry = message->append_entries.entries[i];
-        if (!entry_is_sound(entry, ++index, last_term, term, why)) {
+        if (!entry_is_valid(entry, ++index, last_term, term, why)) {
             return false;
         }
         last_term = entry->term;
@@ -104,7 +104,7 @@ static bool append_entries_is_sound(const struct peer_message *message, struct e
     return true;
 }
 
-static bool append_entries_result_is_sound(const struct peer_message *message, struct error *why)
+static bool append_entries_result_is_valid(const struct peer_message *message, struct error *why)
 {
     uint64_t rejected = message->append_entries_result.rejected;
     uint64_t last = message->append_entries_result.last_log_index;
@@ -120,7 +120,7 @@ static bool append_entries_result_is_sound(const struct peer_message *message, s
     return true;
 }
 
-static bool install_snapshot_is_sound(const struct peer_message *message, struct error *why)
+static bool install_snapshot_is_valid(const struct peer_message *message, struct error *why)
 {
     uint64_t term = message->install_snapshot.term;
     uint64_t index = message->install_snapshot.index;
@@ -138,13 +138,13 @@ static bool install_snapshot_is_sound(const struct peer_message *message, struct
                          ", configuration index %" PRIu64,
                          index, last_term, configuration->index);
     }
-    return configuration_is_sound(configuration->data, why) ||
+    return configuration_is_valid(configuration->data, why) ||
            error_wrap(why, "a snapshot at %" PRIu64, index);
 }
 
 /* Validates a read message. Rounds and terms both start at 1. `number` is the term or index that
  * the message carries, or 0 if it has neither. */
-static bool read_is_sound(const struct peer_message *message, uint64_t round, uint64_t number,
+static bool read_is_valid(const struct peer_message *message, uint64_t round, uint64_t number,
                           struct error *why)
 {
     return (message->sent_term > 0 && is_plausible(message->sent_term) && round > 0 &&
@@ -155,20 +155,20 @@ static bool read_is_sound(const struct peer_message *message, uint64_t round, ui
                      (int)message->type, message->sent_term, round, number);
 }
 
-bool filter_message_is_sound(uint64_t peer_id, const struct peer_message *message,
+bool filter_message_is_valid(uint64_t peer_id, const struct peer_message *message,
                              struct error *why)
 {
     switch (message->type) {
     case PEER_REQUEST_VOTE:
-        return request_vote_is_sound(peer_id, message, why);
+        return request_vote_is_valid(peer_id, message, why);
     case PEER_REQUEST_VOTE_RESULT:
         return is_plausible(message->request_vote_result.term) ||
                error_set(why, "invalid vote reply: term %" PRIu64,
                          message->request_vote_result.term);
     case PEER_APPEND_ENTRIES:
-        return append_entries_is_sound(message, why);
+        return append_entries_is_valid(message, why);
     case PEER_APPEND_ENTRIES_RESULT:
-        return append_entries_result_is_sound(message, why);
+        return append_entries_result_is_valid(message, why);
     case PEER_TIMEOUT_NOW:
         return (message->timeout_now.term == message->sent_term &&
                 is_plausible(message->timeout_now.term)) ||
@@ -176,16 +176,16 @@ bool filter_message_is_sound(uint64_t peer_id, const struct peer_message *messag
                    why, "invalid TimeoutNow: it has term %" PRIu64 " and was sent in term %" PRIu64,
                    message->timeout_now.term, message->sent_term);
     case PEER_INSTALL_SNAPSHOT:
-        return install_snapshot_is_sound(message, why);
+        return install_snapshot_is_valid(message, why);
     case PEER_READ_INDEX:
-        return read_is_sound(message, message->read_index.round, 0, why);
+        return read_is_valid(message, message->read_index.round, 0, why);
     case PEER_READ_INDEX_RESULT:
-        return read_is_sound(message, message->read_index_result.round,
+        return read_is_valid(message, message->read_index_result.round,
                              message->read_index_result.term, why);
     case PEER_READ_ASK:
-        return read_is_sound(message, message->read_ask.round, 0, why);
+        return read_is_valid(message, message->read_ask.round, 0, why);
     case PEER_READ_ANSWER:
-        return read_is_sound(message, message->read_answer.round, message->read_answer.index, why);
+        return read_is_valid(message, message->read_answer.round, message->read_answer.index, why);
     case PEER_CHECKPOINT_ASK:
     case PEER_CHECKPOINT_PART:
     case PEER_DIGEST_REPORT:
@@ -198,7 +198,7 @@ bool filter_message_is_sound(uint64_t peer_id, const struct peer_message *messag
     return error_set(why, "unknown message type %d", (int)message->type);
 }
 
-bool filter_append_is_of_cluster(const struct peer_message *append, uint64_t cluster_id)
+bool filter_append_matches_cluster(const struct peer_message *append, uint64_t cluster_id)
 {
     if (append->append_entries.prev_log_index > 0 || append->append_entries.entry_count == 0) {
         return true;

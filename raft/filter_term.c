@@ -65,7 +65,8 @@ struct peer_message filter_stale_offer_rejection(const struct peer_message *offe
     return rejection(offer->sent_term, offer->install_snapshot.index, current_term);
 }
 
-bool filter_reply_counts(const struct peer_message *reply, const struct filter_asked *asked)
+bool filter_reply_is_current(const struct peer_message *reply,
+                             const struct filter_reply_context *asked)
 {
     if (reply->sent_term != asked->current_term && !PLANTED(OLD_ECHO_COUNTS)) {
         return false;

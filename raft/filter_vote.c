@@ -13,7 +13,7 @@
 #include "base/planted.h"
 #include "filter.h"
 
-void filter_mend_pre_vote_denial(struct peer_message *reply, uint64_t current_term)
+void filter_fix_pre_vote_denial(struct peer_message *reply, uint64_t current_term)
 {
     if (reply->type == PEER_REQUEST_VOTE_RESULT && reply->request_vote_result.pre_vote &&
         !reply->request_vote_result.vote_granted && !PLANTED(PRE_VOTE_NOT_MENDED)) {

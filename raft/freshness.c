@@ -54,7 +54,7 @@ void replica_freshness_settle(struct replica *replica)
     }
 }
 
-static void note(struct replica *replica, uint64_t ms, uint64_t commit_index)
+static void add_moment(struct replica *replica, uint64_t ms, uint64_t commit_index)
 {
     struct replica_freshness *freshness = &replica->freshness;
     if (commit_index > freshness->commit_index) {
@@ -78,23 +78,23 @@ static int later_first(const void *a, const void *b)
  * majority has replied yet. */
 static uint64_t confirmed_ms(const struct replica *replica)
 {
-    uint64_t heard_ms[LIMIT_NODES];
+    uint64_t echoed_ms[LIMIT_NODES];
     uint64_t voters[LIMIT_NODES];
     size_t count = replica_voters(replica, voters);
     for (size_t i = 0; i < count; i++) {
-        heard_ms[i] = voters[i] == replica->id ? replica->now_ms : 0;
+        echoed_ms[i] = voters[i] == replica->id ? replica->now_ms : 0;
         for (size_t k = 0; k < LIMIT_PEERS_KNOWN; k++) {
             const struct replica_peer *peer = &replica->peers[k];
-            if (peer->id == voters[i] && peer->heard_term == replica->term) {
-                heard_ms[i] = peer->heard_ms;
+            if (peer->id == voters[i] && peer->echoed_term == replica->term) {
+                echoed_ms[i] = peer->echoed_ms;
             }
         }
     }
     if (PLANTED(AGE_OF_OLD_ECHO)) {
         return replica->now_ms;
     }
-    qsort(heard_ms, count, sizeof heard_ms[0], later_first);
-    return heard_ms[count / 2];
+    qsort(echoed_ms, count, sizeof echoed_ms[0], later_first);
+    return echoed_ms[count / 2];
 }
 
 void replica_freshness_tick(struct replica *replica)
@@ -102,7 +102,7 @@ void replica_freshness_tick(struct replica *replica)
     if (replica->state == REPLICA_LEADER) {
         uint64_t ms = confirmed_ms(replica);
         if (ms != 0) {
-            note(replica, ms, replica->commit_index);
+            add_moment(replica, ms, replica->commit_index);
         }
     }
 }
@@ -127,30 +127,30 @@ struct peer_clock replica_freshness_for_result(const struct replica *replica,
     return (struct peer_clock){.now_ms = replica->now_ms, .echo_ms = peer->clock_ms};
 }
 
-void replica_freshness_heard_leader(struct replica *replica, const struct peer_message *append)
+void replica_freshness_on_append(struct replica *replica, const struct peer_message *append)
 {
     const struct peer_clock *clock = &append->append_entries.clock;
     if (PLANTED(AGE_OF_LAST_APPEND)) {
-        note(replica, replica->now_ms, append->append_entries.leader_commit);
+        add_moment(replica, replica->now_ms, append->append_entries.leader_commit);
         return;
     }
     if (clock->echo_ms <= replica->now_ms && clock->echo_ms > clock->confirmed_ago_ms) {
-        note(replica, clock->echo_ms - clock->confirmed_ago_ms,
-             append->append_entries.leader_commit);
+        add_moment(replica, clock->echo_ms - clock->confirmed_ago_ms,
+                   append->append_entries.leader_commit);
     }
 }
 
-void replica_freshness_heard_follower(struct replica *replica, struct replica_peer *peer,
-                                      const struct peer_message *result)
+void replica_freshness_on_result(struct replica *replica, struct replica_peer *peer,
+                                 const struct peer_message *result)
 {
     const struct peer_clock *clock = &result->append_entries_result.clock;
     peer->clock_ms = clock->now_ms;
-    if (peer->heard_term != replica->term) {
-        peer->heard_term = replica->term;
-        peer->heard_ms = 0;
+    if (peer->echoed_term != replica->term) {
+        peer->echoed_term = replica->term;
+        peer->echoed_ms = 0;
     }
-    if (clock->echo_ms <= replica->now_ms && clock->echo_ms > peer->heard_ms) {
-        peer->heard_ms = clock->echo_ms;
+    if (clock->echo_ms <= replica->now_ms && clock->echo_ms > peer->echoed_ms) {
+        peer->echoed_ms = clock->echo_ms;
     }
 }
 

@@ -36,11 +36,11 @@ bool replica_postpones_campaign(const struct replica *replica)
     if (replica->abstains || PLANTED(HALTED_NEVER_CAMPAIGNS)) {
         return true;
     }
-    uint64_t since_ms = replica->leader_heard_ms > replica->leaderless_ms ? replica->leader_heard_ms
-                                                                          : replica->leaderless_ms;
-    uint64_t patience_ms =
-        REPLICA_HALTED_ELECTION_TIMEOUTS * (uint64_t)replica->election_timeout_ms;
-    return replica->now_ms - since_ms < patience_ms && !PLANTED(HALTED_CAMPAIGNS_EARLY);
+    uint64_t since_ms = replica->leader_contact_ms > replica->leaderless_ms
+                            ? replica->leader_contact_ms
+                            : replica->leaderless_ms;
+    uint64_t delay_ms = REPLICA_HALTED_ELECTION_TIMEOUTS * (uint64_t)replica->election_timeout_ms;
+    return replica->now_ms - since_ms < delay_ms && !PLANTED(HALTED_CAMPAIGNS_EARLY);
 }
 
 /*
@@ -60,12 +60,12 @@ static bool is_known_committed(const struct replica *replica, const struct repli
 bool replica_check_copy(struct replica *replica, const struct replica_copy *copy,
                         enum replica_fit *fit, struct error *error)
 {
-    assert(replica->started && !replica->in_turn);
+    assert(replica->started && !replica->in_call);
     if (copy->index == 0 || copy->index < replica->snapshot.index) {
         *fit = PLANTED(REPAIR_TOO_OLD) ? REPLICA_COPY_FITS : REPLICA_COPY_UNUSABLE;
         return true;
     }
-    if (replica->install.under_way || copy->index > replica->durable_index ||
+    if (replica->install.in_progress || copy->index > replica->durable_index ||
         !is_known_committed(replica, copy)) {
         *fit = PLANTED(REPAIR_AHEAD_OF_LOG) ? REPLICA_COPY_FITS : REPLICA_COPY_IS_AHEAD;
         return true;
@@ -82,8 +82,8 @@ bool replica_check_copy(struct replica *replica, const struct replica_copy *copy
 bool replica_resume(struct replica *replica, const struct replica_copy *copy, uint64_t now_ms,
                     struct error *error)
 {
-    assert(replica->is_halted && !replica->install.under_way);
-    if (!replica_turn_begin(replica, now_ms, error)) {
+    assert(replica->is_halted && !replica->install.in_progress);
+    if (!replica_call_begin(replica, now_ms, error)) {
         return false;
     }
     replica_end_halt(replica);
@@ -99,7 +99,7 @@ bool replica_resume(struct replica *replica, const struct replica_copy *copy, ui
         replica->inflight_bytes = 0;
         replica->barrier_index = replica->last_index;
     }
-    return replica_turn_end(replica, true, error);
+    return replica_call_end(replica, true, error);
 }
 
 void replica_discard_entries(struct replica *replica, uint64_t up_to)

@@ -28,16 +28,19 @@ struct replica_limits replica_limits_complete(const struct replica_limits *given
             limit_or(given->raft_inflight_entries, LIMIT_RAFT_INFLIGHT_ENTRIES),
         .append_entries = limit_or(given->append_entries, LIMIT_APPEND_ENTRIES),
         .append_bytes = limit_or(given->append_bytes, LIMIT_APPEND_BYTES),
-        .append_turn_bytes = limit_or(given->append_turn_bytes, LIMIT_APPEND_ITERATION_BYTES),
-        .apply_turn_entries = limit_or(given->apply_turn_entries, LIMIT_APPLY_ITERATION_ENTRIES),
-        .apply_turn_bytes = limit_or(given->apply_turn_bytes, LIMIT_APPLY_ITERATION_BYTES),
+        .append_iteration_bytes =
+            limit_or(given->append_iteration_bytes, LIMIT_APPEND_ITERATION_BYTES),
+        .apply_iteration_entries =
+            limit_or(given->apply_iteration_entries, LIMIT_APPLY_ITERATION_ENTRIES),
+        .apply_iteration_bytes =
+            limit_or(given->apply_iteration_bytes, LIMIT_APPLY_ITERATION_BYTES),
         .trailing_entries = limit_or(given->trailing_entries, SNAPSHOT_TRAILING_ENTRIES),
     };
     /* Peers refuse larger appends, and the transport's queue must hold all frames of one append. */
     assert(limits.append_entries <= LIMIT_APPEND_ENTRIES);
     assert(limits.append_bytes <= LIMIT_APPEND_BYTES);
-    assert(limits.append_bytes <= limits.append_turn_bytes);
-    assert(limits.append_turn_bytes <= LIMIT_APPEND_ITERATION_BYTES);
+    assert(limits.append_bytes <= limits.append_iteration_bytes);
+    assert(limits.append_iteration_bytes <= LIMIT_APPEND_ITERATION_BYTES);
     /* The queue of log writes must have space for all of a leader's in-flight entries. */
     assert(limits.inflight_entries <= LIMIT_INFLIGHT_ENTRIES);
     /* The replica must reach its in-flight limit before libraft reaches its own. The log must also

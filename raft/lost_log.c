@@ -22,7 +22,7 @@
 
 /* The number of round trips after which the replica concludes that it has lost entries. One would
  * be enough on an ordered connection, but a full send queue can drop messages. */
-#define IMPASSE_ROUND_TRIPS 16
+#define LOST_LOG_ROUND_TRIPS 16
 
 bool replica_has_lost_entries(const struct replica *replica)
 {
@@ -53,9 +53,9 @@ static bool step_down(struct replica *replica, uint64_t peer_id, struct error *e
                          .candidate_id = peer_id,
                          .disrupt_leader = true},
     };
-    replica->is_silent = true;
+    replica->discard_messages = true;
     bool fed = replica_feed_message(replica, peer_id, &message, NULL, 0, error);
-    replica->is_silent = false;
+    replica->discard_messages = false;
     return fed;
 }
 
@@ -65,13 +65,13 @@ bool replica_note_reverted(struct replica *replica, uint64_t peer_id, uint64_t t
     if (term <= replica->lost_term || term < durable_term(replica) || term >= LIMIT_RAFT_NUMBER) {
         return true;
     }
-    if (!replica_turn_begin(replica, now_ms, error)) {
+    if (!replica_call_begin(replica, now_ms, error)) {
         return false;
     }
     replica->lost_term = term > replica->term ? term : replica->term;
     bool noted = replica->env.log_lost(replica->env.context, replica->lost_term, 0, error) &&
                  step_down(replica, peer_id, error);
-    return replica_turn_end(replica, noted, error);
+    return replica_call_end(replica, noted, error);
 }
 
 /* Moves to the next term. libraft adopts a new term only from a message, so this feeds it a
@@ -84,30 +84,30 @@ static bool leave_term(struct replica *replica, struct error *error)
                            .prev_log_index = replica->last_index + 1,
                            .prev_log_term = replica->term},
     };
-    replica->is_silent = true;
+    replica->discard_messages = true;
     bool fed = replica_feed_message(replica, replica->leader_id, &message, NULL, 0, error);
-    replica->is_silent = false;
+    replica->discard_messages = false;
     return fed;
 }
 
-bool replica_check_impasse(struct replica *replica, const struct peer_message *append,
-                           struct error *error)
+bool replica_check_repeated_append(struct replica *replica, const struct peer_message *append,
+                                   struct error *error)
 {
-    struct replica_impasse *impasse = &replica->impasse;
+    struct replica_repeated_append *repeated = &replica->repeated;
     uint64_t prev_index = append->append_entries.prev_log_index;
     uint64_t echo_ms = append->append_entries.clock.echo_ms;
-    if (!replica->rejected || replica->install.under_way) {
-        impasse->term = 0;
+    if (!replica->rejected || replica->install.in_progress) {
+        repeated->term = 0;
         return true;
     }
-    if (impasse->term != replica->term || impasse->prev_index != prev_index ||
-        impasse->echo_ms != echo_ms) {
-        *impasse = (struct replica_impasse){
+    if (repeated->term != replica->term || repeated->prev_index != prev_index ||
+        repeated->echo_ms != echo_ms) {
+        *repeated = (struct replica_repeated_append){
             .term = replica->term, .prev_index = prev_index, .echo_ms = echo_ms};
         return true;
     }
-    if (impasse->round_trips < IMPASSE_ROUND_TRIPS) {
-        impasse->is_asking = true;
+    if (repeated->round_trips < LOST_LOG_ROUND_TRIPS) {
+        repeated->is_asking = true;
         replica->reads.wanted = true;
         return true;
     }
@@ -118,6 +118,6 @@ bool replica_check_impasse(struct replica *replica, const struct peer_message *a
 
 void replica_note_round_trip(struct replica *replica)
 {
-    replica->impasse.round_trips += replica->impasse.is_asking;
-    replica->impasse.is_asking = false;
+    replica->repeated.round_trips += replica->repeated.is_asking;
+    replica->repeated.is_asking = false;
 }

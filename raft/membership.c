@@ -146,6 +146,6 @@ bool replica_change_members(struct replica *replica, const struct replica_change
         return true;
     }
     uint64_t index;
-    return replica_submit_in_turn(replica, entry_new_take(ENTRY_CHANGE, &encoded), now_ms, &index,
-                                  error);
+    return replica_submit_call(replica, entry_new_take(ENTRY_CHANGE, &encoded), now_ms, &index,
+                               error);
 }

@@ -51,31 +51,31 @@
 void replica_reads_open(struct replica *replica, uint32_t seed)
 {
     replica->reads.number = (uint64_t)seed << 32;
-    replica->reads.collecting = 1;
+    replica->reads.next_round = 1;
 }
 
 bool replica_read_join(struct replica *replica, uint64_t *round)
 {
     struct replica_reads *reads = &replica->reads;
-    assert(replica->started && !replica->in_turn);
+    assert(replica->started && !replica->in_call);
     if (replica->broken || (replica->state != REPLICA_LEADER && replica->leader_id == 0)) {
         return false;
     }
-    if (PLANTED(READ_JOINS_SENT_ROUND) && reads->under_way && reads->own_round != 0) {
+    if (PLANTED(READ_JOINS_SENT_ROUND) && reads->in_progress && reads->own_round != 0) {
         *round = reads->own_round;
         return true;
     }
     reads->wanted = true;
-    *round = reads->collecting;
+    *round = reads->next_round;
     return true;
 }
 
 /* ---- leader ---- */
 
-static bool is_wanted(const struct replica *replica)
+static bool has_queued_reads(const struct replica *replica)
 {
     for (size_t i = 0; i < LIMIT_PEERS_KNOWN; i++) {
-        if (replica->peers[i].read_waits != 0) {
+        if (replica->peers[i].read_queued != 0) {
             return true;
         }
     }
@@ -91,10 +91,10 @@ static bool voters_have_changed(const struct replica *replica)
            memcmp(voters, reads->voters, count * sizeof voters[0]) != 0;
 }
 
-static void ask_voters(struct replica *replica)
+static void request_confirmations(struct replica *replica)
 {
     struct replica_reads *reads = &replica->reads;
-    const struct peer_message question = {
+    const struct peer_message request = {
         .type = PEER_READ_INDEX,
         .sent_term = replica->term,
         .read_index = {.round = reads->number},
@@ -102,7 +102,7 @@ static void ask_voters(struct replica *replica)
     reads->asked_ms = replica->now_ms;
     for (size_t i = 0; i < reads->voter_count; i++) {
         if (!reads->agreed[i]) {
-            replica_send_message(replica, reads->voters[i], &question);
+            replica_send_message(replica, reads->voters[i], &request);
         }
     }
 }
@@ -110,14 +110,14 @@ static void ask_voters(struct replica *replica)
 static void end_confirmed(struct replica *replica, uint64_t index)
 {
     struct replica_reads *reads = &replica->reads;
-    reads->under_way = false;
+    reads->in_progress = false;
     if (reads->own_round != 0) {
         replica->env.read_confirmed(replica->env.context, reads->own_round, index);
     }
 }
 
 /* Completes the round in flight if a majority has confirmed it. */
-static void count_majority(struct replica *replica)
+static void complete_if_confirmed(struct replica *replica)
 {
     struct replica_reads *reads = &replica->reads;
     size_t agreed = 0;
@@ -129,13 +129,13 @@ static void count_majority(struct replica *replica)
     }
     for (size_t i = 0; i < LIMIT_PEERS_KNOWN; i++) {
         struct replica_peer *peer = &replica->peers[i];
-        if (peer->read_under_way != 0) {
+        if (peer->read_in_flight != 0) {
             const struct peer_message answer = {
                 .type = PEER_READ_ANSWER,
                 .sent_term = replica->term,
-                .read_answer = {.round = peer->read_under_way, .index = reads->index},
+                .read_answer = {.round = peer->read_in_flight, .index = reads->index},
             };
-            peer->read_under_way = 0;
+            peer->read_in_flight = 0;
             replica_send_message(replica, peer->id, &answer);
         }
     }
@@ -151,20 +151,20 @@ static void send_round(struct replica *replica)
     for (size_t i = 0; i < reads->voter_count; i++) {
         reads->agreed[i] = reads->voters[i] == replica->id;
     }
-    ask_voters(replica);
-    count_majority(replica); /* a sole voter is a majority by itself */
+    request_confirmations(replica);
+    complete_if_confirmed(replica); /* a sole voter is a majority by itself */
 }
 
 /* Moves all waiting reads, both local ones and those of followers, into the round in flight. */
-static void close_collecting(struct replica *replica)
+static void start_queued_reads(struct replica *replica)
 {
     struct replica_reads *reads = &replica->reads;
-    reads->under_way = true;
-    reads->own_round = reads->wanted ? reads->collecting++ : 0;
+    reads->in_progress = true;
+    reads->own_round = reads->wanted ? reads->next_round++ : 0;
     reads->wanted = false;
     for (size_t i = 0; i < LIMIT_PEERS_KNOWN; i++) {
-        replica->peers[i].read_under_way = replica->peers[i].read_waits;
-        replica->peers[i].read_waits = 0;
+        replica->peers[i].read_in_flight = replica->peers[i].read_queued;
+        replica->peers[i].read_queued = 0;
     }
 }
 
@@ -173,21 +173,21 @@ static bool is_due(const struct replica *replica)
     return replica->now_ms >= replica->reads.asked_ms + replica->heartbeat_ms;
 }
 
-static void lead_rounds(struct replica *replica)
+static void tick_as_leader(struct replica *replica)
 {
     struct replica_reads *reads = &replica->reads;
     if (!replica_barrier_is_applied(replica) && !PLANTED(READ_BEFORE_BARRIER)) {
         return;
     }
-    if (!reads->under_way) {
-        if (is_wanted(replica)) {
-            close_collecting(replica);
+    if (!reads->in_progress) {
+        if (has_queued_reads(replica)) {
+            start_queued_reads(replica);
             send_round(replica);
         }
     } else if (voters_have_changed(replica)) {
         send_round(replica);
     } else if (is_due(replica)) {
-        ask_voters(replica);
+        request_confirmations(replica);
     }
 }
 
@@ -195,7 +195,7 @@ void replica_receive_read_index_result(struct replica *replica, uint64_t peer_id
                                        const struct peer_message *result)
 {
     struct replica_reads *reads = &replica->reads;
-    if (!reads->under_way || result->read_index_result.round != reads->number ||
+    if (!reads->in_progress || result->read_index_result.round != reads->number ||
         result->read_index_result.term != replica->term) {
         return;
     }
@@ -204,7 +204,7 @@ void replica_receive_read_index_result(struct replica *replica, uint64_t peer_id
             reads->agreed[i] = true;
         }
     }
-    count_majority(replica);
+    complete_if_confirmed(replica);
 }
 
 /* Adds a follower's request to the next round, unless it repeats a request that is in flight. */
@@ -212,30 +212,30 @@ void replica_receive_read_ask(struct replica *replica, struct replica_peer *peer
                               const struct peer_message *ask)
 {
     if (replica->state == REPLICA_LEADER && ask->sent_term == replica->term &&
-        ask->read_ask.round != peer->read_under_way) {
-        peer->read_waits = ask->read_ask.round;
+        ask->read_ask.round != peer->read_in_flight) {
+        peer->read_queued = ask->read_ask.round;
     }
 }
 
 /* ---- voter ---- */
 
 void replica_receive_read_index(struct replica *replica, uint64_t peer_id,
-                                const struct peer_message *question)
+                                const struct peer_message *request)
 {
     const struct peer_message result = {
         .type = PEER_READ_INDEX_RESULT,
-        .sent_term = question->sent_term,
-        .read_index_result = {.round = question->read_index.round, .term = replica->term},
+        .sent_term = request->sent_term,
+        .read_index_result = {.round = request->read_index.round, .term = replica->term},
     };
     /* Rule 15: ignore a request from a second leader in this replica's own term. */
-    if (replica->state != REPLICA_LEADER || question->sent_term != replica->term) {
+    if (replica->state != REPLICA_LEADER || request->sent_term != replica->term) {
         replica_send_message(replica, peer_id, &result);
     }
 }
 
 /* ---- follower ---- */
 
-static void ask_leader(struct replica *replica)
+static void request_read_index(struct replica *replica)
 {
     const struct peer_message ask = {
         .type = PEER_READ_ASK,
@@ -246,15 +246,15 @@ static void ask_leader(struct replica *replica)
     replica_send_message(replica, replica->leader_id, &ask);
 }
 
-static void follow_rounds(struct replica *replica)
+static void tick_as_follower(struct replica *replica)
 {
     struct replica_reads *reads = &replica->reads;
-    if (!reads->under_way && reads->wanted) {
-        close_collecting(replica);
+    if (!reads->in_progress && reads->wanted) {
+        start_queued_reads(replica);
         reads->number++;
-        ask_leader(replica);
-    } else if (reads->under_way && is_due(replica)) {
-        ask_leader(replica);
+        request_read_index(replica);
+    } else if (reads->in_progress && is_due(replica)) {
+        request_read_index(replica);
     }
 }
 
@@ -287,9 +287,9 @@ static bool feed_commit(struct replica *replica, uint64_t index, struct error *e
                 .leader_commit = index,
             },
     };
-    replica->is_silent = true;
+    replica->discard_messages = true;
     bool fed = replica_feed_message(replica, replica->leader_id, &message, NULL, 0, error);
-    replica->is_silent = false;
+    replica->discard_messages = false;
     return fed;
 }
 
@@ -298,7 +298,7 @@ bool replica_receive_read_answer(struct replica *replica, uint64_t peer_id,
 {
     struct replica_reads *reads = &replica->reads;
     uint64_t index = answer->read_answer.index;
-    if (!reads->under_way || peer_id != replica->leader_id ||
+    if (!reads->in_progress || peer_id != replica->leader_id ||
         answer->read_answer.round != reads->number) {
         return true;
     }
@@ -315,9 +315,9 @@ bool replica_receive_read_answer(struct replica *replica, uint64_t peer_id,
 void replica_reads_tick(struct replica *replica)
 {
     if (replica->state == REPLICA_LEADER) {
-        lead_rounds(replica);
+        tick_as_leader(replica);
     } else if (replica->leader_id != 0) {
-        follow_rounds(replica);
+        tick_as_follower(replica);
     }
 }
 
@@ -328,27 +328,27 @@ uint64_t replica_reads_next_ms(const struct replica *replica)
     if (leads ? !replica_barrier_is_applied(replica) : replica->leader_id == 0) {
         return UINT64_MAX;
     }
-    if (reads->under_way) {
+    if (reads->in_progress) {
         return reads->asked_ms + replica->heartbeat_ms;
     }
-    return (leads ? is_wanted(replica) : reads->wanted) ? replica->now_ms : UINT64_MAX;
+    return (leads ? has_queued_reads(replica) : reads->wanted) ? replica->now_ms : UINT64_MAX;
 }
 
 void replica_reads_fail(struct replica *replica)
 {
     struct replica_reads *reads = &replica->reads;
-    uint64_t own_round = reads->under_way ? reads->own_round : 0;
-    uint64_t collecting = reads->wanted ? reads->collecting++ : 0;
-    reads->under_way = false;
+    uint64_t own_round = reads->in_progress ? reads->own_round : 0;
+    uint64_t next_round = reads->wanted ? reads->next_round++ : 0;
+    reads->in_progress = false;
     reads->wanted = false;
     for (size_t i = 0; i < LIMIT_PEERS_KNOWN; i++) {
-        replica->peers[i].read_waits = 0;
-        replica->peers[i].read_under_way = 0;
+        replica->peers[i].read_queued = 0;
+        replica->peers[i].read_in_flight = 0;
     }
     if (own_round != 0) {
         replica->env.read_failed(replica->env.context, own_round);
     }
-    if (collecting != 0) {
-        replica->env.read_failed(replica->env.context, collecting);
+    if (next_round != 0) {
+        replica->env.read_failed(replica->env.context, next_round);
     }
 }

@@ -72,7 +72,7 @@ static bool feed_append_part(struct replica *replica, uint64_t peer_id,
                 .prev_log_index = part->prev_log_index,
                 .prev_log_term = part->prev_log_term,
                 /* Rule 12: nothing is committed before the snapshot is durable. */
-                .leader_commit = replica->install.under_way ? 0 : part->leader_commit,
+                .leader_commit = replica->install.in_progress ? 0 : part->leader_commit,
                 .n_entries = (unsigned)part->count,
             },
     };
@@ -83,7 +83,7 @@ static bool feed_append_part(struct replica *replica, uint64_t peer_id,
         }
     }
     replica->leader_term = append->append_entries.term;
-    replica->leader_heard_ms = replica->now_ms;
+    replica->leader_contact_ms = replica->now_ms;
     return replica_feed_message(replica, peer_id, &message, part->count > 0 ? source : NULL,
                                 part->count, error);
 }
@@ -97,8 +97,8 @@ static void note_match(struct replica *replica, const struct peer_message *appen
     uint64_t term = count > 0 ? append->append_entries.entries[count - 1]->term
                               : append->append_entries.prev_log_term;
     const struct entry *ours = tail_get(&replica->tail, index);
-    bool is_news = replica->matched_term != replica->term || index > replica->matched_index;
-    if (ours != NULL && ours->term == term && is_news) {
+    bool is_newer = replica->matched_term != replica->term || index > replica->matched_index;
+    if (ours != NULL && ours->term == term && is_newer) {
         replica->matched_index = index;
         replica->matched_term = replica->term;
     }
@@ -128,14 +128,14 @@ static bool receive_append_entries(struct replica *replica, uint64_t peer_id,
     if (replica->state == REPLICA_LEADER && append->append_entries.term == replica->term) {
         return true;
     }
-    if (!filter_append_is_of_cluster(append, replica->cluster_id)) {
+    if (!filter_append_matches_cluster(append, replica->cluster_id)) {
         replica->refused_count++;
         return true;
     }
     filter_append_skip_trimmed(append, replica->first_index, replica->snapshot.index,
                                replica->snapshot.term);
     bool full = backlog_is_full(replica);
-    if ((replica->install.under_way || full) && append->append_entries.entry_count > 0) {
+    if ((replica->install.in_progress || full) && append->append_entries.entry_count > 0) {
         replica->dropped_count += full ? 1 : 0;
         filter_append_drop_entries(append);
     }
@@ -158,8 +158,8 @@ static bool receive_append_entries(struct replica *replica, uint64_t peer_id,
     replica->answering = NULL;
     if (replica->leader_id == peer_id) {
         note_match(replica, append);
-        replica_freshness_heard_leader(replica, append);
-        fed = fed && replica_check_impasse(replica, append, error);
+        replica_freshness_on_append(replica, append);
+        fed = fed && replica_check_repeated_append(replica, append, error);
     }
     return fed;
 }
@@ -186,10 +186,10 @@ static bool receive_request_vote(struct replica *replica, uint64_t peer_id,
     return fed;
 }
 
-static struct filter_asked what_was_asked(const struct replica *replica,
-                                          const struct replica_peer *peer)
+static struct filter_reply_context reply_context(const struct replica *replica,
+                                                 const struct replica_peer *peer)
 {
-    return (struct filter_asked){
+    return (struct filter_reply_context){
         .state = replica->state,
         .current_term = replica->term,
         .over_this_connection = peer->asked,
@@ -200,9 +200,9 @@ static struct filter_asked what_was_asked(const struct replica *replica,
 static bool receive_reply(struct replica *replica, struct replica_peer *peer,
                           const struct peer_message *reply, struct error *error)
 {
-    struct filter_asked asked = what_was_asked(replica, peer);
+    struct filter_reply_context asked = reply_context(replica, peer);
     struct raft_message message = {0};
-    if (!filter_reply_counts(reply, &asked)) {
+    if (!filter_reply_is_current(reply, &asked)) {
         return true;
     }
     if (reply->type == PEER_REQUEST_VOTE_RESULT) {
@@ -223,7 +223,7 @@ static bool receive_reply(struct replica *replica, struct replica_peer *peer,
             .capacity = (unsigned short)reply->append_entries_result.capacity,
         };
         if (reply->append_entries_result.term == replica->term) {
-            replica_freshness_heard_follower(replica, peer, reply);
+            replica_freshness_on_result(replica, peer, reply);
         }
     }
     return replica_feed_message(replica, peer->id, &message, NULL, 0, error);
@@ -234,8 +234,8 @@ static bool receive_reply(struct replica *replica, struct replica_peer *peer,
 static bool receive_read_reply(struct replica *replica, const struct replica_peer *peer,
                                const struct peer_message *reply, struct error *error)
 {
-    struct filter_asked asked = what_was_asked(replica, peer);
-    if (!filter_reply_counts(reply, &asked)) {
+    struct filter_reply_context asked = reply_context(replica, peer);
+    if (!filter_reply_is_current(reply, &asked)) {
         return true;
     }
     if (reply->type == PEER_READ_ANSWER) {
@@ -270,7 +270,7 @@ bool replica_receive_message(struct replica *replica, uint64_t peer_id,
 {
     struct error why;
     struct replica_peer *peer = replica_peer_slot(replica, peer_id);
-    if (peer == NULL || !filter_message_is_sound(peer_id, message, &why)) {
+    if (peer == NULL || !filter_message_is_valid(peer_id, message, &why)) {
         replica->refused_count++;
         return true;
     }
@@ -305,7 +305,7 @@ bool replica_receive_message(struct replica *replica, uint64_t peer_id,
     case PEER_DIGEST_BORNE_OUT:
     case PEER_PING:
     case PEER_PONG:
-        break; /* handled by the owner; filter_message_is_sound rejects them */
+        break; /* handled by the owner; filter_message_is_valid rejects them */
     }
     return true;
 }

@@ -1,8 +1,8 @@
 /*
  * replica.c - the public entry points of a replica.
  *
- * Each call that feeds events to libraft is enclosed in replica_turn_begin and replica_turn_end.
- * Calls must not be nested (rule 1). After the event has been fed, replica_turn_end does the
+ * Each call that feeds events to libraft is enclosed in replica_call_begin and replica_call_end.
+ * Calls must not be nested (rule 1). After the event has been fed, replica_call_end does the
  * follow-up work:
  *   1. It reports newly committed configurations to libraft (rule 8).
  *   2. It submits the barrier if the replica has just become the leader (rule 10).
@@ -20,9 +20,9 @@
 #include "configuration.h"
 #include "replica_internal.h"
 
-bool replica_turn_begin(struct replica *replica, uint64_t now_ms, struct error *error)
+bool replica_call_begin(struct replica *replica, uint64_t now_ms, struct error *error)
 {
-    assert(!replica->in_turn); /* rule 1: callbacks must not call the replica */
+    assert(!replica->in_call); /* rule 1: callbacks must not call the replica */
     if (replica->broken) {
         *error = replica->failure;
         return false;
@@ -36,7 +36,7 @@ bool replica_turn_begin(struct replica *replica, uint64_t now_ms, struct error *
         return false;
     }
     replica->now_ms = now_ms;
-    replica->in_turn = true;
+    replica->in_call = true;
     return true;
 }
 
@@ -56,7 +56,7 @@ static bool submit_barrier_if_owed(struct replica *replica, struct error *error)
     return replica_submit_entry(replica, barrier, &replica->barrier_index, error);
 }
 
-bool replica_turn_end(struct replica *replica, bool succeeded, struct error *error)
+bool replica_call_end(struct replica *replica, bool succeeded, struct error *error)
 {
     /* Report configurations again after the barrier, because a sole voter commits immediately. */
     succeeded = succeeded && replica_feed_configurations(replica, error) &&
@@ -64,7 +64,7 @@ bool replica_turn_end(struct replica *replica, bool succeeded, struct error *err
                 replica_feed_configurations(replica, error) &&
                 replica_apply_committed(replica, error) && replica_transfer_step(replica, error);
     if (succeeded) {
-        replica_install_when_quiet(replica);
+        replica_install_when_drained(replica);
         replica_check_caught_up(replica);
         replica_freshness_settle(replica);
         replica->evicted_count += tail_evict(&replica->tail, replica->durable_index);
@@ -72,7 +72,7 @@ bool replica_turn_end(struct replica *replica, bool succeeded, struct error *err
         replica->broken = true;
         replica->failure = *error;
     }
-    replica->in_turn = false;
+    replica->in_call = false;
     return succeeded;
 }
 
@@ -80,21 +80,21 @@ bool replica_start(struct replica *replica, const struct replica_disk *disk, uin
                    struct error *error)
 {
     assert(!replica->started);
-    if (!replica_turn_begin(replica, now_ms, error)) {
+    if (!replica_call_begin(replica, now_ms, error)) {
         return false;
     }
     replica->started = true;
     replica->leaderless_ms = now_ms;
-    return replica_turn_end(replica, replica_start_from(replica, disk, error), error);
+    return replica_call_end(replica, replica_start_from(replica, disk, error), error);
 }
 
 bool replica_receive(struct replica *replica, uint64_t peer_id, struct peer_message *message,
                      uint64_t now_ms, struct error *error)
 {
     assert(replica->started);
-    bool received = replica_turn_begin(replica, now_ms, error);
+    bool received = replica_call_begin(replica, now_ms, error);
     if (received) {
-        received = replica_turn_end(
+        received = replica_call_end(
             replica, replica_receive_message(replica, peer_id, message, error), error);
     }
     peer_message_free(message);
@@ -103,7 +103,7 @@ bool replica_receive(struct replica *replica, uint64_t peer_id, struct peer_mess
 
 void replica_peer_connected(struct replica *replica, uint64_t peer_id)
 {
-    assert(replica->started && !replica->in_turn);
+    assert(replica->started && !replica->in_call);
     struct replica_peer *peer = replica_peer_slot(replica, peer_id);
     if (peer != NULL) {
         peer->asked = false;
@@ -156,8 +156,8 @@ bool replica_log_written(struct replica *replica, uint64_t generation, uint64_t 
                          uint64_t now_ms, struct error *error)
 {
     assert(replica->started);
-    return replica_turn_begin(replica, now_ms, error) &&
-           replica_turn_end(replica, log_written(replica, generation, last_index, error), error);
+    return replica_call_begin(replica, now_ms, error) &&
+           replica_call_end(replica, log_written(replica, generation, last_index, error), error);
 }
 
 static bool tick(struct replica *replica, struct error *error)
@@ -184,7 +184,7 @@ bool replica_tick(struct replica *replica, uint64_t now_ms, struct error *error)
     /* A new event-loop iteration begins, so renew the budget for applying entries. */
     replica->applied_entries = 0;
     replica->applied_bytes = 0;
-    if (!replica_turn_begin(replica, now_ms, error)) {
+    if (!replica_call_begin(replica, now_ms, error)) {
         return false;
     }
     bool ticked = tick(replica, error);
@@ -192,7 +192,7 @@ bool replica_tick(struct replica *replica, uint64_t now_ms, struct error *error)
         replica_reads_tick(replica);
         replica_freshness_tick(replica);
     }
-    return replica_turn_end(replica, ticked, error);
+    return replica_call_end(replica, ticked, error);
 }
 
 uint64_t replica_next_ms(const struct replica *replica)
@@ -240,14 +240,14 @@ bool replica_submit_entry(struct replica *replica, struct entry *entry, uint64_t
     return submitted;
 }
 
-bool replica_submit_in_turn(struct replica *replica, struct entry *entry, uint64_t now_ms,
-                            uint64_t *index, struct error *error)
+bool replica_submit_call(struct replica *replica, struct entry *entry, uint64_t now_ms,
+                         uint64_t *index, struct error *error)
 {
-    if (!replica_turn_begin(replica, now_ms, error)) {
+    if (!replica_call_begin(replica, now_ms, error)) {
         entry_release(entry);
         return false;
     }
-    return replica_turn_end(replica, replica_submit_entry(replica, entry, index, error), error);
+    return replica_call_end(replica, replica_submit_entry(replica, entry, index, error), error);
 }
 
 bool replica_submit(struct replica *replica, struct entry *entry, uint64_t now_ms, uint64_t *index,
@@ -256,7 +256,7 @@ bool replica_submit(struct replica *replica, struct entry *entry, uint64_t now_m
     assert(replica_can_submit(replica));
     assert(entry->type == ENTRY_COMMAND && entry->index == 0 &&
            entry->data.len <= LIMIT_ENTRY_BYTES);
-    return replica_submit_in_turn(replica, entry, now_ms, index, error);
+    return replica_submit_call(replica, entry, now_ms, index, error);
 }
 
 bool replica_barrier_is_applied(const struct replica *replica)
@@ -278,7 +278,7 @@ void replica_status_get(const struct replica *replica, struct replica_status *st
         .snapshot_index = replica->snapshot.index,
         .snapshot_term = replica->snapshot.term,
         .first_index = replica->first_index,
-        .installing = replica->install.under_way,
+        .installing = replica->install.in_progress,
         .transferring_to = replica->transfer.to,
         .refused_count = replica->refused_count,
         .tail_first_index = replica->tail.first_index,

@@ -43,22 +43,22 @@ struct replica_peer {
     uint64_t id; /* 0 if the slot is free */
     bool asked;  /* a request was sent over the current connection (rule 5) */
     /* Leader only: the round numbers in the peer's READ_ASK requests; 0 if there is no request. */
-    uint64_t read_waits;     /* the request that waits for the leader's next round */
-    uint64_t read_under_way; /* the request that is part of the round in flight */
-    /* Timestamps for freshness.c. clock_ms is the last clock reading that the peer sent. heard_ms
-     * is the latest reading of our own clock that the peer echoed in the term heard_term. */
+    uint64_t read_queued;    /* the request that waits for the leader's next round */
+    uint64_t read_in_flight; /* the request that is part of the round in flight */
+    /* Timestamps for freshness.c. clock_ms is the last clock reading that the peer sent. echoed_ms
+     * is the latest reading of our own clock that the peer echoed in the term echoed_term. */
     uint64_t clock_ms;
-    uint64_t heard_ms;
-    uint64_t heard_term;
+    uint64_t echoed_ms;
+    uint64_t echoed_term;
 };
 
 /* The state of read rounds (read_index.c). At most one round is in flight. Reads that arrive
  * meanwhile join the next round. */
 struct replica_reads {
     uint64_t number;     /* round number in the last request sent to peers */
-    uint64_t collecting; /* round number that replica_read_join gives to new reads */
+    uint64_t next_round; /* round number that replica_read_join gives to new reads */
     bool wanted;         /* a local read has joined the next round */
-    bool under_way;
+    bool in_progress;
     uint64_t own_round; /* the owner's number for the round in flight; 0 if no local read joined */
     uint64_t asked_ms;
     /* Leader only: the round in flight. */
@@ -84,7 +84,7 @@ struct replica_freshness {
 };
 
 /* The log position and configuration of a snapshot (snapshot.c). */
-struct replica_point {
+struct replica_snapshot_point {
     uint64_t index; /* 0 if there is no snapshot */
     uint64_t term;
     struct entry *configuration; /* owned reference; NULL if there is no snapshot */
@@ -93,7 +93,7 @@ struct replica_point {
 /* A snapshot install. It begins when libraft accepts the InstallSnapshot message, and ends with
  * replica_snapshot_installed. */
 struct replica_install {
-    bool under_way;
+    bool in_progress;
     bool asked;                             /* the install_snapshot callback has been called */
     struct raft_snapshot_metadata metadata; /* owns its configuration */
 };
@@ -107,7 +107,7 @@ struct replica_transfer {
 };
 
 /* Tracks an AppendEntries that the leader keeps repeating although it was rejected (lost_log.c). */
-struct replica_impasse {
+struct replica_repeated_append {
     uint64_t term; /* 0 if no append is being tracked */
     uint64_t prev_index;
     uint64_t echo_ms;
@@ -126,7 +126,7 @@ struct replica {
     struct replica_limits limits;
 
     bool started;
-    bool in_turn; /* a public call is running; detects re-entry (rule 1) */
+    bool in_call; /* a public call is running; detects re-entry (rule 1) */
     bool broken;  /* every further call fails with `failure` (rule 2) */
     struct error failure;
     uint64_t now_ms;
@@ -139,8 +139,8 @@ struct replica {
     enum replica_state state;
     uint64_t term;
     uint64_t leader_id;
-    uint64_t leader_term;     /* term of the last append or snapshot from a leader */
-    uint64_t leader_heard_ms; /* time of the last append from a leader */
+    uint64_t leader_term;       /* term of the last append or snapshot from a leader */
+    uint64_t leader_contact_ms; /* time of the last append from a leader */
 
     /* Follower only: the log is known to match that of the leader of matched_term up to
      * matched_index. */
@@ -178,7 +178,7 @@ struct replica {
     struct entry **settled;
     size_t settled_count;
     size_t settled_capacity;
-    struct replica_point snapshot;
+    struct replica_snapshot_point snapshot;
     /* The InstallSnapshot whose checkpoint is being fetched. Its term is 0 if there is none. */
     struct peer_message offer;
     uint64_t offer_peer;
@@ -199,7 +199,7 @@ struct replica {
 
     /* State of lost_log.c. */
     uint64_t lost_term;
-    struct replica_impasse impasse;
+    struct replica_repeated_append repeated;
 
     uint64_t timer_ms;
     uint64_t last_timeout_ms;
@@ -220,7 +220,7 @@ struct replica {
      * the next replica_tick. */
     const struct peer_message *answering; /* the request being fed, whose term replies echo */
     bool rejected;                        /* the current AppendEntries was rejected */
-    bool is_silent;                       /* discard libraft's outgoing messages */
+    bool discard_messages;                /* discard libraft's outgoing messages */
     size_t applied_entries;
     size_t applied_bytes;
 
@@ -244,7 +244,7 @@ bool replica_feed_configurations(struct replica *replica, struct error *error);
  * index is committed, even if libraft does not. */
 bool replica_settle_changes(struct replica *replica, uint64_t up_to, struct error *error);
 /* Adds an ENTRY_CHANGE to the pending changes, and takes a reference to it. */
-void replica_remember_change(struct replica *replica, struct entry *entry);
+void replica_add_pending_change(struct replica *replica, struct entry *entry);
 /* Converts entries to libraft's form. The result is valid until the next call, and is NULL if
  * memory runs out. The converted entries share one `batch` allocation, which libraft or
  * replica_feed frees. */
@@ -307,10 +307,10 @@ bool replica_send_snapshot(struct replica *replica, uint64_t peer_id,
 void replica_receive_snapshot(struct replica *replica, uint64_t peer_id,
                               const struct peer_message *offer);
 /* Begins installing the snapshot that libraft has accepted in `update`. */
-bool replica_take_snapshot(struct replica *replica, const struct raft_update *update,
+bool replica_begin_install(struct replica *replica, const struct raft_update *update,
                            struct error *error);
 /* Calls the install_snapshot callback if an install is waiting and no log write is pending. */
-void replica_install_when_quiet(struct replica *replica);
+void replica_install_when_drained(struct replica *replica);
 void replica_snapshots_close(struct replica *replica);
 
 /* halt.c */
@@ -323,8 +323,8 @@ void replica_end_halt(struct replica *replica);
 /* lost_log.c */
 /* Detects a leader that relies on entries that this log has lost. Call it after feeding the
  * leader's append. */
-bool replica_check_impasse(struct replica *replica, const struct peer_message *append,
-                           struct error *error);
+bool replica_check_repeated_append(struct replica *replica, const struct peer_message *append,
+                                   struct error *error);
 /* Records that the leader has answered a read index request. */
 void replica_note_round_trip(struct replica *replica);
 /* Ends the abstention if the log has caught up. Call it before entries are evicted from the
@@ -346,7 +346,7 @@ uint64_t replica_reads_next_ms(const struct replica *replica);
 /* Fails all read rounds, after a change of state, term or leader. */
 void replica_reads_fail(struct replica *replica);
 void replica_receive_read_index(struct replica *replica, uint64_t peer_id,
-                                const struct peer_message *question);
+                                const struct peer_message *request);
 void replica_receive_read_index_result(struct replica *replica, uint64_t peer_id,
                                        const struct peer_message *result);
 void replica_receive_read_ask(struct replica *replica, struct replica_peer *peer,
@@ -361,30 +361,30 @@ struct peer_clock replica_freshness_for_append(const struct replica *replica,
 struct peer_clock replica_freshness_for_result(const struct replica *replica,
                                                const struct replica_peer *peer);
 /* These two functions process the timestamps of an incoming message from the current term. */
-void replica_freshness_heard_leader(struct replica *replica, const struct peer_message *append);
-void replica_freshness_heard_follower(struct replica *replica, struct replica_peer *peer,
-                                      const struct peer_message *result);
+void replica_freshness_on_append(struct replica *replica, const struct peer_message *append);
+void replica_freshness_on_result(struct replica *replica, struct replica_peer *peer,
+                                 const struct peer_message *result);
 /* On the leader, records the latest time at which a majority confirmed its leadership. */
 void replica_freshness_tick(struct replica *replica);
 /* Updates the age of the state after entries have been applied. */
 void replica_freshness_settle(struct replica *replica);
 
 /* replica.c */
-/* These two functions enclose each public call that feeds events. replica_turn_begin returns false
- * if the replica is broken. replica_turn_end runs the follow-up work, and marks the replica as
+/* These two functions enclose each public call that feeds events. replica_call_begin returns false
+ * if the replica is broken. replica_call_end runs the follow-up work, and marks the replica as
  * broken if the call or that work failed. */
-bool replica_turn_begin(struct replica *replica, uint64_t now_ms, struct error *error);
-bool replica_turn_end(struct replica *replica, bool succeeded, struct error *error);
+bool replica_call_begin(struct replica *replica, uint64_t now_ms, struct error *error);
+bool replica_call_end(struct replica *replica, bool succeeded, struct error *error);
 /* Stores the ids of the voters in the latest configuration, and returns their number. `voters` must
  * have space for LIMIT_NODES ids. */
 size_t replica_voters(const struct replica *replica, uint64_t *voters);
 /* Returns true if the replica is the leader, is not halted, and has applied its barrier (rule
  * 10). */
 bool replica_barrier_is_applied(const struct replica *replica);
-/* Submits the entry, enclosed in replica_turn_begin and replica_turn_end. Requires
+/* Submits the entry, enclosed in replica_call_begin and replica_call_end. Requires
  * replica_can_submit. */
-bool replica_submit_in_turn(struct replica *replica, struct entry *entry, uint64_t now_ms,
-                            uint64_t *index, struct error *error);
+bool replica_submit_call(struct replica *replica, struct entry *entry, uint64_t now_ms,
+                         uint64_t *index, struct error *error);
 bool replica_submit_entry(struct replica *replica, struct entry *entry, uint64_t *index,
                           struct error *error);
 

@@ -124,7 +124,7 @@ static bool send_append_entries(struct replica *replica, uint64_t peer_id,
     uint64_t prev_index = append->prev_log_index;
     uint64_t prev_term = append->prev_log_term;
     uint64_t end = append->prev_log_index + append->n_entries;
-    size_t turn_bytes = 0;
+    size_t sent_bytes = 0;
     size_t frames = 0;
     const struct peer_clock clock =
         replica_freshness_for_append(replica, replica_peer_slot(replica, peer_id));
@@ -167,12 +167,12 @@ static bool send_append_entries(struct replica *replica, uint64_t peer_id,
         replica_send_message(replica, peer_id, &message);
         frames++;
         for (size_t i = 0; i < count; i++) {
-            turn_bytes += entries[i]->data.len;
+            sent_bytes += entries[i]->data.len;
             prev_term = entries[i]->term;
             entry_release(entries[i]);
         }
         prev_index += count;
-    } while (prev_index < end && turn_bytes < limits->append_turn_bytes);
+    } while (prev_index < end && sent_bytes < limits->append_iteration_bytes);
     replica->split_count += frames > 1;
     replica->cut_count += prev_index < end;
     return true;
@@ -186,7 +186,7 @@ static uint64_t echo(const struct replica *replica)
 bool replica_send(struct replica *replica, const struct raft_message *message, struct error *error)
 {
     struct peer_message out = {0};
-    if (replica->is_silent) {
+    if (replica->discard_messages) {
         return true;
     }
     switch (message->type) {
@@ -219,7 +219,7 @@ bool replica_send(struct replica *replica, const struct raft_message *message, s
         out.request_vote_result.term = message->request_vote_result.term;
         out.request_vote_result.vote_granted = message->request_vote_result.vote_granted;
         out.request_vote_result.pre_vote = message->request_vote_result.pre_vote;
-        filter_mend_pre_vote_denial(&out, replica->term);
+        filter_fix_pre_vote_denial(&out, replica->term);
         break;
     case RAFT_TIMEOUT_NOW:
         out.type = PEER_TIMEOUT_NOW;

@@ -32,7 +32,7 @@
  *   snapshot's index as committing the snapshot before it is durable. It would also leak a second
  *   InstallSnapshot message, and it answers neither message.
  * - An install never discards committed entries that the snapshot does not cover.
- *   replica_take_snapshot checks this.
+ *   replica_begin_install checks this.
  *
  * Errors: a failure of libraft or of the owner's disk is fatal (rule 2). After a failed fetch, the
  * offer is discarded.
@@ -76,7 +76,8 @@ void replica_set_snapshot(struct replica *replica, uint64_t index, uint64_t term
                           struct entry *configuration)
 {
     struct entry *before = replica->snapshot.configuration;
-    replica->snapshot = (struct replica_point){index, term, entry_reference(configuration)};
+    replica->snapshot =
+        (struct replica_snapshot_point){index, term, entry_reference(configuration)};
     entry_release(before);
 }
 
@@ -109,7 +110,7 @@ static struct replica_snapshot public_form(uint64_t index, uint64_t term,
 
 bool replica_can_snapshot(const struct replica *replica)
 {
-    return replica->started && !replica->broken && !replica->install.under_way &&
+    return replica->started && !replica->broken && !replica->install.in_progress &&
            replica->applied_index > replica->snapshot.index &&
            replica->raft_commit_index >= replica->applied_index;
 }
@@ -128,7 +129,7 @@ bool replica_term_of(struct replica *replica, uint64_t index, uint64_t *term, st
 bool replica_snapshot_at(struct replica *replica, uint64_t index, struct replica_snapshot *snapshot,
                          struct error *error)
 {
-    assert(replica_can_snapshot(replica) && !replica->in_turn);
+    assert(replica_can_snapshot(replica) && !replica->in_call);
     assert(index > replica->snapshot.index && index <= replica->applied_index);
     uint64_t term;
     if (!replica_term_of(replica, index, &term, error)) {
@@ -191,8 +192,8 @@ bool replica_snapshot_taken(struct replica *replica, const struct replica_snapsh
 {
     assert(replica_can_snapshot(replica));
     assert(snapshot->index > replica->snapshot.index && snapshot->index <= replica->applied_index);
-    return replica_turn_begin(replica, now_ms, error) &&
-           replica_turn_end(replica, feed_snapshot(replica, snapshot, trim_up_to, error), error);
+    return replica_call_begin(replica, now_ms, error) &&
+           replica_call_end(replica, feed_snapshot(replica, snapshot, trim_up_to, error), error);
 }
 
 /* ---- sending ---- */
@@ -200,7 +201,7 @@ bool replica_snapshot_taken(struct replica *replica, const struct replica_snapsh
 bool replica_send_snapshot(struct replica *replica, uint64_t peer_id,
                            const struct raft_install_snapshot *install, struct error *error)
 {
-    const struct replica_point *snapshot = &replica->snapshot;
+    const struct replica_snapshot_point *snapshot = &replica->snapshot;
     if (install->term != replica->term || install->last_index != snapshot->index ||
         install->last_term != snapshot->term) {
         return error_set(error,
@@ -245,7 +246,7 @@ static bool is_same_offer(const struct replica *replica, uint64_t peer_id,
            hash128_equal(known->install_snapshot.checkpoint, offer->install_snapshot.checkpoint);
 }
 
-static void forget_offer(struct replica *replica)
+static void clear_offer(struct replica *replica)
 {
     if (has_offer(replica)) {
         peer_message_free(&replica->offer);
@@ -258,7 +259,7 @@ static bool is_wanted(const struct replica *replica, uint64_t peer_id,
                       const struct peer_message *offer)
 {
     return replica->state == REPLICA_FOLLOWER && replica->leader_id == peer_id &&
-           offer->install_snapshot.term == replica->term && !replica->install.under_way &&
+           offer->install_snapshot.term == replica->term && !replica->install.in_progress &&
            offer->install_snapshot.index > replica->commit_index;
 }
 
@@ -280,7 +281,7 @@ void replica_receive_snapshot(struct replica *replica, uint64_t peer_id,
         replica->offer.install_snapshot.term = offer->install_snapshot.term;
         return;
     }
-    forget_offer(replica);
+    clear_offer(replica);
     replica->offer = peer_message_copy(offer);
     replica->offer_peer = peer_id;
     const struct replica_snapshot snapshot =
@@ -290,10 +291,10 @@ void replica_receive_snapshot(struct replica *replica, uint64_t peer_id,
                                 offer->install_snapshot.checkpoint);
 }
 
-void replica_snapshot_forget(struct replica *replica)
+void replica_snapshot_fetch_failed(struct replica *replica)
 {
-    assert(!replica->in_turn && !replica->install.under_way);
-    forget_offer(replica);
+    assert(!replica->in_call && !replica->install.in_progress);
+    clear_offer(replica);
 }
 
 static bool feed_offer(struct replica *replica, struct error *error)
@@ -324,25 +325,25 @@ static bool feed_offer(struct replica *replica, struct error *error)
 bool replica_snapshot_staged(struct replica *replica, uint64_t now_ms, bool *wanted,
                              struct error *error)
 {
-    assert(replica->started && has_offer(replica) && !replica->install.under_way);
+    assert(replica->started && has_offer(replica) && !replica->install.in_progress);
     *wanted = false;
-    if (!replica_turn_begin(replica, now_ms, error)) {
+    if (!replica_call_begin(replica, now_ms, error)) {
         return false;
     }
     bool fed = true;
     if (is_wanted(replica, replica->offer_peer, &replica->offer)) {
         fed = feed_offer(replica, error);
-        *wanted = replica->install.under_way;
+        *wanted = replica->install.in_progress;
     }
     if (!*wanted) {
-        forget_offer(replica);
+        clear_offer(replica);
     }
-    return replica_turn_end(replica, fed, error);
+    return replica_call_end(replica, fed, error);
 }
 
 /* ---- installing ---- */
 
-static void forget_log(struct replica *replica)
+static void discard_log(struct replica *replica)
 {
     replica->generation++; /* rule 4: ignore the completions of pending writes */
     replica->matched_term = 0;
@@ -358,14 +359,14 @@ static void forget_log(struct replica *replica)
     replica->members_version++;
 }
 
-bool replica_take_snapshot(struct replica *replica, const struct raft_update *update,
+bool replica_begin_install(struct replica *replica, const struct raft_update *update,
                            struct error *error)
 {
     struct replica_install *install = &replica->install;
-    assert(!install->under_way && has_offer(replica));
+    assert(!install->in_progress && has_offer(replica));
     install->metadata = update->snapshot.metadata;
     uint64_t index = install->metadata.index;
-    install->under_way = true;
+    install->in_progress = true;
     if (index != replica->offer.install_snapshot.index ||
         install->metadata.term != replica->offer.install_snapshot.last_term ||
         index <= replica->commit_index || raft_last_index(&replica->raft) != index) {
@@ -375,17 +376,17 @@ bool replica_take_snapshot(struct replica *replica, const struct raft_update *up
             " of term %llu: the commit index is %" PRIu64 " and the log now ends at %llu",
             index, install->metadata.term, replica->commit_index, raft_last_index(&replica->raft));
     }
-    forget_log(replica);
+    discard_log(replica);
     tail_init(&replica->tail, index + 1, replica->limits.tail_entries, replica->limits.tail_bytes);
     replica->last_index = index;
     replica->first_index = index + 1;
     return true;
 }
 
-void replica_install_when_quiet(struct replica *replica)
+void replica_install_when_drained(struct replica *replica)
 {
     struct replica_install *install = &replica->install;
-    if (!install->under_way || install->asked || replica->write_count > 0) {
+    if (!install->in_progress || install->asked || replica->write_count > 0) {
         return;
     }
     install->asked = true;
@@ -398,7 +399,7 @@ void replica_install_when_quiet(struct replica *replica)
 
 /* Updates the replica after an install. All entries up to the snapshot count as committed, durable
  * and applied. */
-static void stand_at_snapshot(struct replica *replica)
+static void advance_to_snapshot(struct replica *replica)
 {
     const struct peer_message *offer = &replica->offer;
     struct entry *configuration = offer->install_snapshot.configuration;
@@ -412,7 +413,7 @@ static void stand_at_snapshot(struct replica *replica)
     drop_settled(replica, replica->settled_count);
     replica_settle_configuration(replica, configuration);
     replica->members_version++;
-    forget_offer(replica);
+    clear_offer(replica);
 }
 
 static bool feed_installed(struct replica *replica, struct error *error)
@@ -425,7 +426,7 @@ static bool feed_installed(struct replica *replica, struct error *error)
         .persisted_snapshot = {.metadata = install->metadata, .offset = 0, .last = true},
     };
     *install = (struct replica_install){0};
-    stand_at_snapshot(replica);
+    advance_to_snapshot(replica);
     if (!replica_feed(replica, &event, NULL, 0, error)) {
         return false;
     }
@@ -436,17 +437,17 @@ static bool feed_installed(struct replica *replica, struct error *error)
 
 bool replica_snapshot_installed(struct replica *replica, uint64_t now_ms, struct error *error)
 {
-    assert(replica->started && replica->install.under_way && replica->install.asked);
-    return replica_turn_begin(replica, now_ms, error) &&
-           replica_turn_end(replica, feed_installed(replica, error), error);
+    assert(replica->started && replica->install.in_progress && replica->install.asked);
+    return replica_call_begin(replica, now_ms, error) &&
+           replica_call_end(replica, feed_installed(replica, error), error);
 }
 
 void replica_snapshots_close(struct replica *replica)
 {
-    if (replica->install.under_way) {
+    if (replica->install.in_progress) {
         raft_configuration_close(&replica->install.metadata.configuration);
     }
-    forget_offer(replica);
+    clear_offer(replica);
     drop_settled(replica, replica->settled_count);
     free((void *)replica->settled);
     entry_release(replica->snapshot.configuration);

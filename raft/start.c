@@ -157,7 +157,7 @@ static bool check_entries(const struct replica_disk *disk, struct error *error)
             return error_set(error, "entry %" PRIu64 " on disk has the unknown type %d",
                              entry->index, (int)entry->type);
         }
-        if (entry->type == ENTRY_CHANGE && !configuration_is_sound(entry->data, error)) {
+        if (entry->type == ENTRY_CHANGE && !configuration_is_valid(entry->data, error)) {
             return error_wrap(error, "the configuration in entry %" PRIu64 " on disk",
                               entry->index);
         }
@@ -186,8 +186,8 @@ static bool check_applied(const struct replica_disk *disk, struct error *error)
 
 /* Checks that entry 1 matches the cluster id. If entry 1 has been trimmed, there is nothing to
  * check: the cluster id in the data directory is already its hash. */
-static bool check_founders(const struct replica *replica, const struct replica_disk *disk,
-                           struct error *error)
+static bool check_initial_members(const struct replica *replica, const struct replica_disk *disk,
+                                  struct error *error)
 {
     const struct entry *first = entry_at(disk, 1);
     if (first == NULL ? disk->snapshot.index > 0
@@ -213,7 +213,7 @@ static bool check_snapshot(const struct replica_disk *disk, struct error *error)
     if (snapshot->index >= LIMIT_RAFT_NUMBER || snapshot->term == 0 ||
         snapshot->term > disk->term || snapshot->configuration_index == 0 ||
         snapshot->configuration_index > snapshot->index ||
-        !configuration_is_sound(snapshot->configuration, error)) {
+        !configuration_is_valid(snapshot->configuration, error)) {
         return error_set(error,
                          "the snapshot on disk is damaged: entry %" PRIu64 " of term %" PRIu64
                          ", members of entry %" PRIu64,
@@ -357,7 +357,7 @@ static struct replica_disk as_of_applied(const struct replica_disk *disk)
 
 /* Initializes the lists of settled and pending configurations (rule 8). START treats only the
  * snapshot, or else entry 1, as committed (raft.c, stepStart). All later changes are pending. */
-static void set_cursor(struct replica *replica, const struct replica_disk *disk)
+static void init_configurations(struct replica *replica, const struct replica_disk *disk)
 {
     uint64_t cursor = disk->snapshot.index > 0 ? disk->snapshot.index : 1;
     if (disk->snapshot.index > 0) {
@@ -375,7 +375,7 @@ static void set_cursor(struct replica *replica, const struct replica_disk *disk)
     for (size_t i = 0; i < disk->entry_count; i++) {
         struct entry *entry = disk->entries[i];
         if (entry->type == ENTRY_CHANGE && entry->index > cursor) {
-            replica_remember_change(replica, entry);
+            replica_add_pending_change(replica, entry);
         }
     }
 }
@@ -420,7 +420,7 @@ static bool start_log(struct replica *replica, const struct replica_disk *disk, 
     if (is_new) {
         replica_write(replica, disk->entries, disk->entry_count);
     }
-    set_cursor(replica, disk);
+    init_configurations(replica, disk);
     const struct entry *applied = entry_at(disk, disk->applied_index);
     replica->applied_index = disk->applied_index;
     replica->applied_term = applied != NULL ? applied->term : disk->snapshot.term;
@@ -440,7 +440,7 @@ bool replica_start_from(struct replica *replica, const struct replica_disk *disk
     }
     if (disk->entry_count > 0 || disk->snapshot.index > 0) {
         if (!check_entries(disk, error) || !check_snapshot(disk, error) ||
-            !check_applied(disk, error) || !check_founders(replica, disk, error)) {
+            !check_applied(disk, error) || !check_initial_members(replica, disk, error)) {
             return false;
         }
         const struct replica_disk as_of = as_of_applied(disk);
@@ -456,10 +456,10 @@ bool replica_start_from(struct replica *replica, const struct replica_disk *disk
         return start_log(replica, disk, false, error);
     }
     struct entry *first = entry_new_copy(1, 1, ENTRY_CHANGE, buffer_bytes(&replica->bootstrap));
-    struct replica_disk founded = *disk;
-    founded.entries = &first;
-    founded.entry_count = 1;
-    bool started = start_log(replica, &founded, true, error);
+    struct replica_disk bootstrapped = *disk;
+    bootstrapped.entries = &first;
+    bootstrapped.entry_count = 1;
+    bool started = start_log(replica, &bootstrapped, true, error);
     entry_release(first);
     return started;
 }

@@ -52,8 +52,8 @@ static uint64_t best_voter(const struct replica *replica)
     return best;
 }
 
-static bool may_hand_over(const struct replica *replica, uint64_t to, bool is_abdication,
-                          struct error *why)
+static bool may_transfer(const struct replica *replica, uint64_t to, bool is_abdication,
+                         struct error *why)
 {
     if (replica->state != REPLICA_LEADER ||
         !(is_abdication || replica_barrier_is_applied(replica))) {
@@ -90,13 +90,13 @@ static bool begin_transfer(struct replica *replica, uint64_t to, bool is_abdicat
                            uint64_t now_ms, bool *accepted, struct error *why, struct error *error)
 {
     *accepted = false;
-    if (!replica_turn_begin(replica, now_ms, error)) {
+    if (!replica_call_begin(replica, now_ms, error)) {
         return false;
     }
     if (to == 0 && replica->state == REPLICA_LEADER) {
         to = best_voter(replica);
     }
-    *accepted = may_hand_over(replica, to, is_abdication, why);
+    *accepted = may_transfer(replica, to, is_abdication, why);
     if (*accepted) {
         replica->transfer = (struct replica_transfer){
             .to = to,
@@ -104,7 +104,7 @@ static bool begin_transfer(struct replica *replica, uint64_t to, bool is_abdicat
             .deadline_ms = replica->now_ms + WAIT_TIMEOUTS * (uint64_t)replica->election_timeout_ms,
         };
     }
-    return replica_turn_end(replica, true, error);
+    return replica_call_end(replica, true, error);
 }
 
 bool replica_transfer_leadership(struct replica *replica, uint64_t to, uint64_t now_ms,

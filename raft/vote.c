@@ -56,7 +56,7 @@ void replica_lend_vote(struct replica *replica, const struct raft_event *event,
     lent->self =
         (struct raft_server){.id = replica->id, .address = raft->address, .role = RAFT_VOTER};
     raft->configuration = (struct raft_configuration){.servers = &lent->self, .n = 1};
-    if (replica->now_ms - replica->leader_heard_ms >= replica->election_timeout_ms) {
+    if (replica->now_ms - replica->leader_contact_ms >= replica->election_timeout_ms) {
         raft->follower_state.current_leader.id = 0;
     }
 }
@@ -73,10 +73,10 @@ void replica_begin_lone_term(struct replica *replica)
 {
     struct raft *raft = &replica->raft;
     /* These are libraft's conditions for turning a follower into a candidate (timeout.c). */
-    bool stands = raft_state(raft) == RAFT_FOLLOWER && has_vote(replica) &&
-                  replica->now_ms >= raft_timeout(raft) &&
-                  raft->last_stored == raft_last_index(raft);
-    if (stands && configuration_voter_count(&raft->configuration) == 1 &&
+    bool will_campaign = raft_state(raft) == RAFT_FOLLOWER && has_vote(replica) &&
+                         replica->now_ms >= raft_timeout(raft) &&
+                         raft->last_stored == raft_last_index(raft);
+    if (will_campaign && configuration_voter_count(&raft->configuration) == 1 &&
         !PLANTED(LONE_VOTER_KEEPS_TERM)) {
         raft->current_term++;
         raft->voted_for = replica->id;

@@ -12,8 +12,8 @@
 
 #include "core/core.h"
 
-/* Handles transport_events.told_wiped. Stores the rejection and ends the process, unless the sender
- * is not trusted. */
+/* Handles transport_events.refused_as_wiped. Stores the rejection and ends the process, unless the
+ * sender is not trusted. */
 void rejection_received(struct core *core, uint64_t peer_id, const char *reason);
 /* Returns false and sets `error` if the open data directory contains a stored rejection. */
 bool rejection_check(const struct core *core, struct error *error);

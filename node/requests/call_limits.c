@@ -84,9 +84,10 @@ static const char *handed_on_for(const struct peers *peers, const struct rpc_cal
 {
     const char *client = rpc_call_metadata(call, METADATA_FORWARDED);
     bool is_from_node =
-        client != NULL && (rpc_call_is_from_node(call) ||
-                           (peers->options->tls != TLS_STEP_REQUIRE &&
-                            transport_is_reached_from(peers->transport, rpc_call_origin(call))));
+        client != NULL &&
+        (rpc_call_is_from_node(call) ||
+         (peers->options->tls != TLS_STEP_REQUIRE &&
+          transport_has_incoming_from_host(peers->transport, rpc_call_origin(call))));
     return is_from_node ? client : NULL;
 }
 

@@ -2,9 +2,9 @@
  * accept.c - incoming connections. A connection is pending until it has sent an acceptable hello.
  * It then belongs to a peer, and its messages are delivered.
  *
- * on_connection accepts the socket. stranger_on_frame receives the hello and validates it with
- * is_welcome. `welcome` sends the answer and closes the peer's previous connection. From then on,
- * member_on_frame passes each message to the `received` callback.
+ * on_connection accepts the socket. pending_on_frame receives the hello and validates it with
+ * admit_hello. `establish` sends the answer and closes the peer's previous connection. From then
+ * on, member_on_frame passes each message to the `received` callback.
  *
  * Invariants:
  * - At most LIMIT_UNIDENTIFIED_PEERS connections are pending. Each has a deadline and a receive
@@ -38,7 +38,8 @@ static bool may_report(struct transport *transport, const char *text)
     uint64_t now_ms = uv_now(transport->loop);
     for (size_t i = 0; i < PEER_REPORTS_KEPT; i++) {
         const struct report *report = &transport->reports[i];
-        if (strcmp(report->text, text) == 0 && now_ms - report->told_ms < PEER_REPORT_REPEAT_MS) {
+        if (strcmp(report->text, text) == 0 &&
+            now_ms - report->reported_ms < PEER_REPORT_REPEAT_MS) {
             return false;
         }
     }
@@ -52,17 +53,17 @@ static bool may_report(struct transport *transport, const char *text)
     transport->reports_in_window++;
     struct report *report = &transport->reports[transport->report_next++ % PEER_REPORTS_KEPT];
     snprintf(report->text, sizeof report->text, "%s", text);
-    report->told_ms = now_ms;
+    report->reported_ms = now_ms;
     return true;
 }
 
 void transport_report(struct transport *transport, const char *who, const char *reason)
 {
-    transport->statistics.turned_away++;
+    transport->statistics.connection_rejected++;
     char text[LIMIT_PEER_REASON_BYTES + 1];
     snprintf(text, sizeof text, "%s: %s", who, reason);
-    if (may_report(transport, text) && transport->events.turned_away != NULL) {
-        transport->events.turned_away(transport->events.context, who, reason);
+    if (may_report(transport, text) && transport->events.connection_rejected != NULL) {
+        transport->events.connection_rejected(transport->events.context, who, reason);
     }
 }
 
@@ -105,10 +106,10 @@ static void member_on_end(struct connection *connection, enum connection_end how
     struct transport *transport = peer->transport;
     uint64_t id = peer->id;
     peer->incoming = NULL;
-    peer_rest(peer);
+    peer_release_if_idle(peer);
     /* A lost connection is not reported here, because the outgoing connection reports the same
      * failure. */
-    if (how == CONNECTION_RUBBISH) {
+    if (how == CONNECTION_PROTOCOL_ERROR) {
         char who[64];
         snprintf(who, sizeof who, "node %" PRIu64, id);
         transport_report(transport, who, reason);
@@ -122,11 +123,11 @@ static const struct connection_handler member_handler = {
 
 /* ---- pending connections ---- */
 
-static void forget_stranger(struct connection *connection)
+static void remove_pending(struct connection *connection)
 {
     struct transport *transport = connection->transport;
-    TAILQ_REMOVE(&transport->strangers, connection, sibling);
-    transport->stranger_count--;
+    TAILQ_REMOVE(&transport->pending, connection, sibling);
+    transport->pending_count--;
 }
 
 static bool lacks_tls(const struct connection *connection)
@@ -137,7 +138,7 @@ static bool lacks_tls(const struct connection *connection)
 static bool is_of_ancestor(const struct transport *transport, const struct hello *theirs)
 {
     const struct transport_events *events = &transport->events;
-    return hello_succeeds(&transport->self, theirs) ||
+    return hello_is_successor(&transport->self, theirs) ||
            (theirs->cluster_id != transport->self.cluster_id && events->is_ancestor != NULL &&
             events->is_ancestor(events->context, theirs->cluster_id));
 }
@@ -190,25 +191,25 @@ static void refuse_certificate(struct connection *connection, const struct hello
         assert(queued); /* the queue is still empty */
         connection->refused = true;
     } else {
-        forget_stranger(connection);
+        remove_pending(connection);
         connection_close(connection);
     }
     transport_report(transport, who, reason);
 }
 
 /* Sends the answer that accepts a connection, after the connection has been assigned to `peer`. */
-static void say_welcome(struct connection *connection, struct peer *peer,
-                        const struct hello *theirs)
+static void send_acceptance(struct connection *connection, struct peer *peer,
+                            const struct hello *theirs)
 {
-    connection_welcome(connection);
-    transport_keep_client_address(peer, theirs);
+    connection_allow_full_frames(connection);
+    transport_store_hello(peer, theirs);
     bool queued = connection_send(connection, answer(connection, theirs, "", 0));
     assert(queued); /* the queue is still empty */
 }
 
-static void welcome(struct connection *connection, struct peer *peer, const struct hello *theirs)
+static void establish(struct connection *connection, struct peer *peer, const struct hello *theirs)
 {
-    forget_stranger(connection);
+    remove_pending(connection);
     if (peer->incoming != NULL) {
         connection_close(peer->incoming);
     }
@@ -218,17 +219,17 @@ static void welcome(struct connection *connection, struct peer *peer, const stru
     peer->incoming_incarnation = theirs->incarnation;
     connection->handler = &member_handler;
     connection->owner = peer;
-    say_welcome(connection, peer, theirs);
-    dial_hurry(peer);
+    send_acceptance(connection, peer, theirs);
+    dial_skip_backoff(peer);
     marks_remind(peer, theirs);
 }
 
-static void welcome_bulk(struct connection *connection, struct peer *peer,
-                         const struct hello *theirs)
+static void establish_bulk(struct connection *connection, struct peer *peer,
+                           const struct hello *theirs)
 {
-    forget_stranger(connection);
-    bulk_take(peer, connection, theirs);
-    say_welcome(connection, peer, theirs);
+    remove_pending(connection);
+    bulk_accept(peer, connection, theirs);
+    send_acceptance(connection, peer, theirs);
 }
 
 static bool is_older(const struct peer *peer, const struct hello *hello)
@@ -238,8 +239,8 @@ static bool is_older(const struct peer *peer, const struct hello *hello)
                : hello_is_older(hello, peer->incoming_session, peer->incoming_number);
 }
 
-static bool is_welcome(const struct connection *connection, const struct hello *theirs,
-                       struct peer **peer, uint64_t *removed_index, struct error *why)
+static bool admit_hello(const struct connection *connection, const struct hello *theirs,
+                        struct peer **peer, uint64_t *removed_index, struct error *why)
 {
     struct transport *transport = connection->transport;
     *removed_index = 0;
@@ -254,7 +255,7 @@ static bool is_welcome(const struct connection *connection, const struct hello *
         !transport_admits(transport, theirs, removed_index, why) || transport->closing) {
         return false;
     }
-    *peer = peers_host(transport, theirs, why);
+    *peer = peers_find_or_add(transport, theirs, why);
     return *peer != NULL;
 }
 
@@ -293,8 +294,8 @@ static void refuse_predecessor(struct connection *connection, const struct hello
     refuse(connection, theirs, why.text, 0);
 }
 
-static bool stranger_on_frame(struct connection *connection, struct frame_content *content,
-                              struct error *error)
+static bool pending_on_frame(struct connection *connection, struct frame_content *content,
+                             struct error *error)
 {
     if (content->kind != FRAME_HELLO) {
         if (content->kind == FRAME_MESSAGE) {
@@ -317,7 +318,7 @@ static bool stranger_on_frame(struct connection *connection, struct frame_conten
         return true;
     }
     uint64_t removed_index;
-    bool accepted = is_welcome(connection, &content->hello, &peer, &removed_index, &why);
+    bool accepted = admit_hello(connection, &content->hello, &peer, &removed_index, &why);
     if (connection->ended) {
         return true; /* a callback has closed the transport */
     }
@@ -326,23 +327,23 @@ static bool stranger_on_frame(struct connection *connection, struct frame_conten
     } else if (is_older(peer, &content->hello)) {
         /* The peer abandoned this connection and made a newer one while this one waited in the
          * listen backlog. */
-        forget_stranger(connection);
+        remove_pending(connection);
         connection_close(connection);
-        peer_rest(peer);
+        peer_release_if_idle(peer);
     } else if (content->hello.purpose == HELLO_BULK) {
-        welcome_bulk(connection, peer, &content->hello);
+        establish_bulk(connection, peer, &content->hello);
     } else {
-        welcome(connection, peer, &content->hello);
+        establish(connection, peer, &content->hello);
     }
     return true;
 }
 
-static void stranger_on_end(struct connection *connection, enum connection_end how,
-                            const char *reason)
+static void pending_on_end(struct connection *connection, enum connection_end how,
+                           const char *reason)
 {
-    forget_stranger(connection);
+    remove_pending(connection);
     /* A plain disconnect is not reported, because port scanners and health checks cause them. */
-    if (how == CONNECTION_RUBBISH && !connection->refused) {
+    if (how == CONNECTION_PROTOCOL_ERROR && !connection->refused) {
         char who[128];
         snprintf(who, sizeof who, "an unidentified peer from %s",
                  address_plain(connection->remote_host));
@@ -353,9 +354,9 @@ static void stranger_on_end(struct connection *connection, enum connection_end h
 /* Handles a client that uses HTTP or unexpected TLS, and probably meant to reach the client port.
  * Sends an error in the client's protocol, with an explanation if the protocol allows one. The
  * connection then stays open until the client closes it or the deadline passes. */
-static bool stranger_on_foreign(struct connection *connection, struct bytes input)
+static bool pending_on_other_protocol(struct connection *connection, struct bytes input)
 {
-    static const char *const spoken[] = {
+    static const char *const protocol_names[] = {
         [FIRST_BYTES_HTTP2] = "HTTP/2 (probably a gRPC client)",
         [FIRST_BYTES_HTTP1] = "HTTP/1.1",
         [FIRST_BYTES_TLS] = "TLS (which requires --tls accept on this node)",
@@ -365,45 +366,45 @@ static bool stranger_on_foreign(struct connection *connection, struct bytes inpu
         return false;
     }
     const char *clients = connection->transport->self.client_address;
-    struct error words;
-    error_set(&words, "this is the peer port of a Holdfast node%s%s",
+    struct error explanation;
+    error_set(&explanation, "this is the peer port of a Holdfast node%s%s",
               clients[0] != '\0' ? "; clients connect to " : "", clients);
     struct buffer answer = {0};
-    first_bytes_refuse(&answer, input, words.text);
-    connection_say_last(connection, buffer_bytes(&answer));
+    first_bytes_refuse(&answer, input, explanation.text);
+    connection_send_final(connection, buffer_bytes(&answer));
     buffer_free(&answer);
     connection->refused = true;
     char who[128];
     struct error reason;
     snprintf(who, sizeof who, "an unidentified peer from %s",
              address_plain(connection->remote_host));
-    error_set(&reason, "the peer uses %s: %s", spoken[first], words.text);
+    error_set(&reason, "the peer uses %s: %s", protocol_names[first], explanation.text);
     transport_report(connection->transport, who, reason.text);
     return true;
 }
 
 /* Reports a TLS failure. If the connection was already refused, it is closed without another
  * report. */
-static bool stranger_on_tls_failure(struct connection *connection, const char *reason)
+static bool pending_on_tls_failure(struct connection *connection, const char *reason)
 {
     char who[128];
-    struct error words;
+    struct error explanation;
     if (connection->refused) {
         return false;
     }
     connection->refused = true;
     snprintf(who, sizeof who, "an unidentified peer from %s",
              address_plain(connection->remote_host));
-    error_set(&words, "TLS connection failed: %s", reason);
-    transport_report(connection->transport, who, words.text);
+    error_set(&explanation, "TLS connection failed: %s", reason);
+    transport_report(connection->transport, who, explanation.text);
     return true;
 }
 
-static const struct connection_handler stranger_handler = {
-    .on_frame = stranger_on_frame,
-    .on_end = stranger_on_end,
-    .on_foreign = stranger_on_foreign,
-    .on_tls_failure = stranger_on_tls_failure,
+static const struct connection_handler pending_handler = {
+    .on_frame = pending_on_frame,
+    .on_end = pending_on_end,
+    .on_other_protocol = pending_on_other_protocol,
+    .on_tls_failure = pending_on_tls_failure,
 };
 
 static void on_connection(uv_stream_t *listener, int status)
@@ -416,7 +417,7 @@ static void on_connection(uv_stream_t *listener, int status)
         transport_report(transport, "an incoming connection", uv_strerror(status));
         return;
     }
-    struct connection *connection = connection_new(transport, &stranger_handler, NULL);
+    struct connection *connection = connection_new(transport, &pending_handler, NULL);
     struct error error;
     status = connection_accept(connection, listener);
     if (status < 0 || !connection_start(connection, &error)) {
@@ -427,9 +428,9 @@ static void on_connection(uv_stream_t *listener, int status)
         transport_report(transport, "an incoming connection", error.text);
         return;
     }
-    if (transport->stranger_count == LIMIT_UNIDENTIFIED_PEERS) {
-        struct connection *oldest = TAILQ_FIRST(&transport->strangers);
-        connection_fail(oldest, CONNECTION_RUBBISH,
+    if (transport->pending_count == LIMIT_UNIDENTIFIED_PEERS) {
+        struct connection *oldest = TAILQ_FIRST(&transport->pending);
+        connection_fail(oldest, CONNECTION_PROTOCOL_ERROR,
                         "too many connections are waiting for a handshake");
         if (transport->closing) {
             connection_close(connection);
@@ -441,21 +442,21 @@ static void on_connection(uv_stream_t *listener, int status)
     connection->deadline_ms =
         uv_now(transport->loop) +
         (transport->tls.accept != NULL ? PEER_TLS_HELLO_TIMEOUT_MS : PEER_HELLO_TIMEOUT_MS);
-    TAILQ_INSERT_TAIL(&transport->strangers, connection, sibling);
-    transport->stranger_count++;
+    TAILQ_INSERT_TAIL(&transport->pending, connection, sibling);
+    transport->pending_count++;
     transport_arm_timer(transport);
 }
 
 uint64_t accept_deadline(const struct transport *transport)
 {
-    const struct connection *first = TAILQ_FIRST(&transport->strangers);
+    const struct connection *first = TAILQ_FIRST(&transport->pending);
     return first != NULL ? first->deadline_ms : NO_DEADLINE;
 }
 
 void accept_expire(struct transport *transport, uint64_t now_ms)
 {
     while (accept_deadline(transport) <= now_ms) {
-        connection_fail(TAILQ_FIRST(&transport->strangers), CONNECTION_RUBBISH,
+        connection_fail(TAILQ_FIRST(&transport->pending), CONNECTION_PROTOCOL_ERROR,
                         "timed out waiting for the peer's handshake");
     }
 }
@@ -471,7 +472,7 @@ bool accept_begin(struct transport *transport, const char *text, struct error *e
         int status = uv_tcp_init(transport->loop, listener);
         assert(status == 0);
         listener->data = transport;
-        transport_hold(transport);
+        transport_ref(transport);
         status = uv_tcp_open(listener, listening.sockets[i]);
         assert(status == 0); /* cannot fail for a listening socket that is new to the loop */
         status = uv_listen((uv_stream_t *)listener, LISTENING_BACKLOG, on_connection);
@@ -487,9 +488,9 @@ void accept_close(struct transport *transport)
     for (size_t i = 0; i < transport->listener_count; i++) {
         uv_close((uv_handle_t *)&transport->listeners[i], transport_on_handle_closed);
     }
-    while (!TAILQ_EMPTY(&transport->strangers)) {
-        struct connection *connection = TAILQ_FIRST(&transport->strangers);
-        forget_stranger(connection);
+    while (!TAILQ_EMPTY(&transport->pending)) {
+        struct connection *connection = TAILQ_FIRST(&transport->pending);
+        remove_pending(connection);
         connection_close(connection);
     }
     for (size_t i = 0; i < transport->peer_count; i++) {

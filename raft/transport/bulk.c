@@ -3,12 +3,12 @@
  * megabytes of data. The fetching node opens it and sends requests, and the serving node returns
  * parts over the same connection.
  *
- * Fetching side: bulk_ask opens the connection (BULK_CONNECTING), and bulk_on_connect sends the
- * hello (BULK_GREETING). When dialled_on_frame receives the answer (BULK_CONNECTED), the waiting
- * request is sent. The connection is closed after PEER_BULK_IDLE_MS without a request.
+ * Fetching side: bulk_send_request opens the connection (BULK_CONNECTING), and bulk_on_connect
+ * sends the hello (BULK_GREETING). When dialled_on_frame receives the answer (BULK_CONNECTED), the
+ * waiting request is sent. The connection is closed after PEER_BULK_IDLE_MS without a request.
  *
- * Serving side: accept.c validates the hello and passes the connection to bulk_take. Requests go to
- * the `received` callback, and bulk_give sends the parts.
+ * Serving side: accept.c validates the hello and passes the connection to bulk_accept. Requests go
+ * to the `received` callback, and bulk_send_part sends the parts.
  *
  * This file never retries or resolves a name. It connects to the address of the peer's regular
  * connection, and drops a request if that connection is down. The fetching node repeats its request
@@ -47,13 +47,13 @@ static void report(struct peer *peer, const char *reason)
 
 /* ---- fetching side ---- */
 
-static void forget_outgoing(struct peer *peer)
+static void clear_outgoing(struct peer *peer)
 {
     struct bulk *bulk = &peer->bulk;
     bulk->outgoing = NULL;
-    if (bulk->question != NULL) {
-        frame_free(bulk->question);
-        bulk->question = NULL;
+    if (bulk->request_frame != NULL) {
+        frame_free(bulk->request_frame);
+        bulk->request_frame = NULL;
     }
     enter(bulk, peer, BULK_NONE, 0);
 }
@@ -61,8 +61,8 @@ static void forget_outgoing(struct peer *peer)
 static void bulk_on_connect(struct connection *connection)
 {
     struct peer *peer = connection->owner;
-    if (dial_greet(connection, HELLO_BULK)) {
-        enter(&peer->bulk, peer, BULK_GREETING, dial_patience_ms(peer->transport));
+    if (dial_send_hello(connection, HELLO_BULK)) {
+        enter(&peer->bulk, peer, BULK_GREETING, dial_hello_timeout_ms(peer->transport));
     }
 }
 
@@ -72,7 +72,7 @@ static bool take_answer(struct peer *peer, const struct frame_content *content, 
     struct connection *connection = bulk->outgoing;
     if (content->refusal[0] != '\0') {
         connection_close(connection);
-        forget_outgoing(peer);
+        clear_outgoing(peer);
         report(peer, content->refusal);
         return true;
     }
@@ -80,11 +80,11 @@ static bool take_answer(struct peer *peer, const struct frame_content *content, 
     if (connection->ended || !accepted) {
         return accepted; /* if the connection has ended, a callback closed the transport */
     }
-    struct frame *question = bulk->question;
-    bulk->question = NULL;
-    connection_welcome(connection);
+    struct frame *request_frame = bulk->request_frame;
+    bulk->request_frame = NULL;
+    connection_allow_full_frames(connection);
     enter(bulk, peer, BULK_CONNECTED, PEER_BULK_IDLE_MS);
-    bool queued = connection_send(connection, question);
+    bool queued = connection_send(connection, request_frame);
     assert(queued); /* only the hello was queued before, and it has been sent */
     return true;
 }
@@ -113,9 +113,9 @@ static void dialled_on_end(struct connection *connection, enum connection_end ho
                            const char *reason)
 {
     struct peer *peer = connection->owner;
-    forget_outgoing(peer);
+    clear_outgoing(peer);
     /* A lost connection is not reported here. The fetch reports it if it has to give up. */
-    if (how == CONNECTION_RUBBISH) {
+    if (how == CONNECTION_PROTOCOL_ERROR) {
         report(peer, reason);
     }
 }
@@ -126,33 +126,33 @@ static const struct connection_handler dialled_handler = {
     .on_end = dialled_on_end,
 };
 
-bool bulk_ask(struct peer *peer, struct frame *question)
+bool bulk_send_request(struct peer *peer, struct frame *request_frame)
 {
     struct bulk *bulk = &peer->bulk;
     const struct sockaddr *address = dial_reached(peer);
     if (bulk->state == BULK_CONNECTED) {
         bulk->deadline_ms = now_ms(peer) + PEER_BULK_IDLE_MS;
-        return connection_send(bulk->outgoing, question);
+        return connection_send(bulk->outgoing, request_frame);
     }
     if (bulk->state != BULK_NONE) {
-        frame_free(bulk->question);
-        bulk->question = question;
+        frame_free(bulk->request_frame);
+        bulk->request_frame = request_frame;
         peer->transport->statistics.frames_dropped++;
         return true;
     }
     if (address == NULL) {
-        frame_free(question);
+        frame_free(request_frame);
         return false;
     }
-    bulk->question = question;
+    bulk->request_frame = request_frame;
     bulk->outgoing = connection_new(peer->transport, &dialled_handler, peer);
     enter(bulk, peer, BULK_CONNECTING, PEER_CONNECT_TIMEOUT_MS);
     if (connection_connect(bulk->outgoing, address) < 0) {
         /* Drop the request silently, because a send must not invoke callbacks. */
         connection_close(bulk->outgoing);
-        bulk->question = NULL;
-        forget_outgoing(peer);
-        frame_free(question);
+        bulk->request_frame = NULL;
+        clear_outgoing(peer);
+        frame_free(request_frame);
         return false;
     }
     return true;
@@ -169,8 +169,8 @@ void bulk_expire(struct peer *peer, uint64_t now)
 
 /* ---- serving side ---- */
 
-static bool taken_on_frame(struct connection *connection, struct frame_content *content,
-                           struct error *error)
+static bool accepted_on_frame(struct connection *connection, struct frame_content *content,
+                              struct error *error)
 {
     struct peer *peer = connection->owner;
     struct transport *transport = peer->transport;
@@ -185,19 +185,20 @@ static bool taken_on_frame(struct connection *connection, struct frame_content *
     return error_set(error, "the peer sent something other than a snapshot request");
 }
 
-static void taken_on_end(struct connection *connection, enum connection_end how, const char *reason)
+static void accepted_on_end(struct connection *connection, enum connection_end how,
+                            const char *reason)
 {
     struct peer *peer = connection->owner;
     peer->bulk.incoming = NULL;
-    if (how == CONNECTION_RUBBISH) {
+    if (how == CONNECTION_PROTOCOL_ERROR) {
         report(peer, reason);
     }
-    peer_rest(peer);
+    peer_release_if_idle(peer);
 }
 
-static const struct connection_handler taken_handler = {
-    .on_frame = taken_on_frame,
-    .on_end = taken_on_end,
+static const struct connection_handler accepted_handler = {
+    .on_frame = accepted_on_frame,
+    .on_end = accepted_on_end,
 };
 
 bool bulk_is_older(const struct peer *peer, const struct hello *hello)
@@ -205,7 +206,7 @@ bool bulk_is_older(const struct peer *peer, const struct hello *hello)
     return hello_is_older(hello, peer->bulk.incoming_session, peer->bulk.incoming_number);
 }
 
-void bulk_take(struct peer *peer, struct connection *connection, const struct hello *hello)
+void bulk_accept(struct peer *peer, struct connection *connection, const struct hello *hello)
 {
     struct bulk *bulk = &peer->bulk;
     if (bulk->incoming != NULL) {
@@ -214,11 +215,11 @@ void bulk_take(struct peer *peer, struct connection *connection, const struct he
     bulk->incoming = connection;
     bulk->incoming_session = hello->session;
     bulk->incoming_number = hello->connection;
-    connection->handler = &taken_handler;
+    connection->handler = &accepted_handler;
     connection->owner = peer;
 }
 
-bool bulk_give(struct peer *peer, struct frame *part)
+bool bulk_send_part(struct peer *peer, struct frame *part)
 {
     struct connection *connection = peer->bulk.incoming;
     if (connection == NULL ||
@@ -241,7 +242,7 @@ void bulk_close(struct peer *peer)
     struct bulk *bulk = &peer->bulk;
     if (bulk->outgoing != NULL) {
         connection_close(bulk->outgoing);
-        forget_outgoing(peer);
+        clear_outgoing(peer);
     }
     if (bulk->incoming != NULL) {
         connection_close(bulk->incoming);

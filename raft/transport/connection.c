@@ -44,7 +44,7 @@ struct connection *connection_new(struct transport *transport,
     int status = uv_tcp_init(transport->loop, &connection->tcp);
     assert(status == 0); /* cannot fail, because it does not open a socket yet */
     connection->tcp.data = connection;
-    transport_hold(transport);
+    transport_ref(transport);
     return connection;
 }
 
@@ -73,7 +73,7 @@ static void on_closed(uv_handle_t *handle)
     connection_tls_free(connection);
     buffer_free(&connection->received);
     free(connection);
-    transport_let_go(transport);
+    transport_unref(transport);
 }
 
 void connection_close(struct connection *connection)
@@ -96,7 +96,7 @@ void connection_fail(struct connection *connection, enum connection_end how, con
 
 /* ---- input ---- */
 
-static size_t least_capacity(const struct connection *connection)
+static size_t min_capacity(const struct connection *connection)
 {
     return connection->limit_bytes < PEER_RECEIVE_BYTES ? connection->limit_bytes
                                                         : PEER_RECEIVE_BYTES;
@@ -114,11 +114,11 @@ static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out)
     struct connection *connection = handle->data;
     struct buffer *received = &connection->received;
     if (connection->tls != NULL) {
-        *out = connection_tls_room(connection);
+        *out = connection_tls_read_buffer(connection);
         return;
     }
     if (received->data == NULL) {
-        set_capacity(received, least_capacity(connection));
+        set_capacity(received, min_capacity(connection));
     }
     assert(received->len < received->capacity);
     *out = uv_buf_init((char *)received->data + received->len,
@@ -129,7 +129,7 @@ static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out)
 static void fit_buffer(struct connection *connection, size_t need_bytes)
 {
     struct buffer *received = &connection->received;
-    size_t least = least_capacity(connection);
+    size_t least = min_capacity(connection);
     size_t capacity = need_bytes > least ? need_bytes : least;
     if (connection->tls != NULL) {
         capacity += PEER_TLS_EXTRA_BYTES; /* a read may extend beyond the frame */
@@ -153,18 +153,18 @@ static bool take_frames(struct connection *connection, size_t *taken, size_t *ne
         struct bytes rest =
             bytes_of(connection->received.data + *taken, connection->received.len - *taken);
         if (!frame_measure(rest, connection->limit_bytes, need_bytes, &error)) {
-            if (connection->tls == NULL && connection->handler->on_foreign != NULL &&
-                connection->handler->on_foreign(connection, rest)) {
+            if (connection->tls == NULL && connection->handler->on_other_protocol != NULL &&
+                connection->handler->on_other_protocol(connection, rest)) {
                 return false;
             }
-            connection_fail(connection, CONNECTION_RUBBISH, error.text);
+            connection_fail(connection, CONNECTION_PROTOCOL_ERROR, error.text);
             return false;
         }
         if (*need_bytes == 0 || *need_bytes > rest.len) {
             return true;
         }
         if (!frame_decode(bytes_of(rest.data, *need_bytes), &content, &error)) {
-            connection_fail(connection, CONNECTION_RUBBISH, error.text);
+            connection_fail(connection, CONNECTION_PROTOCOL_ERROR, error.text);
             return false;
         }
         *taken += *need_bytes;
@@ -174,13 +174,13 @@ static bool take_frames(struct connection *connection, size_t *taken, size_t *ne
             return false;
         }
         if (!belongs) {
-            connection_fail(connection, CONNECTION_RUBBISH, error.text);
+            connection_fail(connection, CONNECTION_PROTOCOL_ERROR, error.text);
             return false;
         }
     }
 }
 
-void connection_heard(struct connection *connection)
+void connection_deliver_frames(struct connection *connection)
 {
     struct buffer *received = &connection->received;
     size_t taken;
@@ -203,15 +203,16 @@ static void on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buffer)
     }
     if (count == UV_EOF) {
         connection_fail(connection, CONNECTION_LOST,
-                        connection_tls_is_ignored(connection) ? NO_ANSWER_IN_TLS
-                                                              : "the peer closed the connection");
+                        connection_tls_is_unanswered(connection)
+                            ? NO_ANSWER_IN_TLS
+                            : "the peer closed the connection");
         return;
     }
     if (count < 0) {
         connection_fail(connection, CONNECTION_LOST, uv_strerror((int)count));
         return;
     }
-    if (connection->deaf) {
+    if (connection->discards_input) {
         return;
     }
     bool was_fresh = connection->fresh;
@@ -222,18 +223,18 @@ static void on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buffer)
     }
     connection->received.len += (size_t)count;
     if (!was_fresh || !connection_tls_accept(connection)) {
-        connection_heard(connection);
+        connection_deliver_frames(connection);
     }
 }
 
 /* ---- output ---- */
 
-void connection_say_last(struct connection *connection, struct bytes words)
+void connection_send_final(struct connection *connection, struct bytes response)
 {
     assert(!connection->ended && connection->queued_frames == 0);
-    uv_buf_t part = uv_buf_init((char *)(uintptr_t)words.data, (unsigned)words.len);
+    uv_buf_t part = uv_buf_init((char *)(uintptr_t)response.data, (unsigned)response.len);
     (void)uv_try_write((uv_stream_t *)&connection->tcp, &part, 1);
-    connection->deaf = true;
+    connection->discards_input = true;
     buffer_clear(&connection->received);
 }
 
@@ -468,7 +469,7 @@ bool connection_start(struct connection *connection, struct error *error)
     return status == 0 || error_set(error, "cannot start reading: %s", uv_strerror(status));
 }
 
-void connection_welcome(struct connection *connection)
+void connection_allow_full_frames(struct connection *connection)
 {
     connection->limit_bytes = LIMIT_PEER_FRAME_BYTES;
 }

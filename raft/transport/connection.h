@@ -24,8 +24,8 @@ struct connection_tls;
 struct transport;
 
 enum connection_end {
-    CONNECTION_LOST = 1,    /* a network failure: closed, reset or timed out */
-    CONNECTION_RUBBISH = 2, /* the other end violated the protocol */
+    CONNECTION_LOST = 1,           /* a network failure: closed, reset or timed out */
+    CONNECTION_PROTOCOL_ERROR = 2, /* the other end violated the protocol */
 };
 
 /* The callbacks of a connection's owner. They may close any connection, or the whole transport. */
@@ -37,10 +37,10 @@ struct connection_handler {
                      struct error *error);
     void (*on_end)(struct connection *connection, enum connection_end how, const char *reason);
     /* Called when plaintext input is not a valid frame. Returns true to keep the connection open
-     * until the owner ends it (see connection_say_last), or false to end it now. May be NULL. */
-    bool (*on_foreign)(struct connection *connection, struct bytes input);
+     * until the owner ends it (see connection_send_final), or false to end it now. May be NULL. */
+    bool (*on_other_protocol)(struct connection *connection, struct bytes input);
     /* Called when TLS has failed, after the TLS alert has been sent. The result has the same
-     * meaning as for on_foreign. May be NULL. */
+     * meaning as for on_other_protocol. May be NULL. */
     bool (*on_tls_failure)(struct connection *connection, const char *reason);
 };
 
@@ -64,9 +64,9 @@ struct connection {
 
     /* Input. `received` holds the bytes that do not form a complete frame yet. */
     struct buffer received;
-    size_t limit_bytes; /* maximum size of an incoming frame */
-    bool fresh;         /* accepted, and no data received yet */
-    bool deaf;          /* all further input is discarded */
+    size_t limit_bytes;  /* maximum size of an incoming frame */
+    bool fresh;          /* accepted, and no data received yet */
+    bool discards_input; /* all further input is discarded */
 
     /* Output. The first writing_count frames of the queue are being written. With TLS, a write can
      * also consist of handshake data alone. */
@@ -77,7 +77,7 @@ struct connection {
     bool writing;
     bool dirty;
     TAILQ_ENTRY(connection) next_dirty;
-    bool shaking; /* the connection is in transport->handshakes */
+    bool handshake_queued; /* the connection is in transport->handshakes */
     TAILQ_ENTRY(connection) next_handshake;
 
     bool ended;
@@ -95,10 +95,10 @@ bool connection_start(struct connection *connection, struct error *error);
 
 int connection_read(struct connection *connection); /* returns 0 or a libuv error code */
 /* Passes each complete frame in `received` to on_frame. Call it after adding input. */
-void connection_heard(struct connection *connection);
+void connection_deliver_frames(struct connection *connection);
 
 /* Raises the size limit for incoming frames, after a successful handshake. */
-void connection_welcome(struct connection *connection);
+void connection_allow_full_frames(struct connection *connection);
 
 /* Takes ownership of the frame and queues it, to be written at the end of this event-loop
  * iteration. If the queue is full, frees the frame and returns false. */
@@ -107,7 +107,7 @@ bool connection_send(struct connection *connection, struct frame *frame);
 void connection_wake(struct connection *connection);
 /* Writes a final response to a client that uses another protocol, as far as the socket accepts it
  * immediately. All further input is discarded. */
-void connection_say_last(struct connection *connection, struct bytes words);
+void connection_send_final(struct connection *connection, struct bytes response);
 /* Writes the queued frames. The transport calls it at the end of the event-loop iteration. */
 void connection_flush(struct connection *connection);
 

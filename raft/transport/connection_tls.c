@@ -3,7 +3,7 @@
  * tls/session.h implements the protocol.
  *
  * On an accepted connection, connection_tls_receive queues the input of each handshake step, and
- * connection_tls_take_turn processes it later. A dialed connection processes its handshake
+ * connection_tls_run_handshakes processes it later. A dialed connection processes its handshake
  * immediately. After the handshake, connection_tls_receive decrypts each read and
  * connection_tls_seal encrypts each write.
  *
@@ -33,7 +33,7 @@ struct connection_tls {
     size_t handshake_bytes;    /* bytes received during the handshake */
     struct buffer out;         /* ciphertext for the next write */
     struct buffer leaving;     /* ciphertext of the write in progress */
-    bool has_heard;
+    bool has_received;
 };
 
 void connection_tls_free(struct connection *connection)
@@ -51,7 +51,7 @@ void connection_tls_free(struct connection *connection)
 
 bool connection_tls_is_open(const struct connection *connection)
 {
-    return tls_session_is_open(connection->tls->session) && !connection->deaf;
+    return tls_session_is_open(connection->tls->session) && !connection->discards_input;
 }
 
 struct tls_session *connection_tls_session(const struct connection *connection)
@@ -59,15 +59,15 @@ struct tls_session *connection_tls_session(const struct connection *connection)
     return connection->tls->session;
 }
 
-bool connection_tls_is_ignored(const struct connection *connection)
+bool connection_tls_is_unanswered(const struct connection *connection)
 {
     return connection->tls != NULL && connection->tls->target != NULL &&
-           !connection->tls->has_heard;
+           !connection->tls->has_received;
 }
 
 /* ---- input ---- */
 
-uv_buf_t connection_tls_room(struct connection *connection)
+uv_buf_t connection_tls_read_buffer(struct connection *connection)
 {
     struct transport *transport = connection->transport;
     return uv_buf_init((char *)transport->sealed, sizeof transport->sealed);
@@ -81,11 +81,11 @@ static void fail(struct connection *connection, const char *reason)
         uv_buf_t last = uv_buf_init((char *)out->data, (unsigned)out->len);
         (void)uv_try_write((uv_stream_t *)&connection->tcp, &last, 1);
     }
-    connection->deaf = true;
+    connection->discards_input = true;
     buffer_clear(out);
     buffer_clear(&connection->received);
     if (handler->on_tls_failure == NULL || !handler->on_tls_failure(connection, reason)) {
-        connection_fail(connection, CONNECTION_RUBBISH, reason);
+        connection_fail(connection, CONNECTION_PROTOCOL_ERROR, reason);
     }
 }
 
@@ -108,7 +108,7 @@ static void unseal(struct connection *connection, struct bytes input)
         connection_wake(connection);
     }
     if (connection->received.len > before) {
-        connection_heard(connection);
+        connection_deliver_frames(connection);
     }
 }
 
@@ -116,7 +116,7 @@ void connection_tls_receive(struct connection *connection, struct bytes input)
 {
     struct connection_tls *tls = connection->tls;
     struct transport *transport = connection->transport;
-    tls->has_heard = true;
+    tls->has_received = true;
     if (tls->target != NULL || tls_session_is_open(tls->session)) {
         unseal(connection, input);
         return;
@@ -124,15 +124,15 @@ void connection_tls_receive(struct connection *connection, struct bytes input)
     buffer_append_bytes(&tls->waiting, input);
     uv_read_stop((uv_stream_t *)&connection->tcp);
     TAILQ_INSERT_TAIL(&transport->handshakes, connection, next_handshake);
-    connection->shaking = true;
+    connection->handshake_queued = true;
     transport_arm_timer(transport);
 }
 
 void connection_tls_leave_queue(struct connection *connection)
 {
-    if (connection->shaking) {
+    if (connection->handshake_queued) {
         TAILQ_REMOVE(&connection->transport->handshakes, connection, next_handshake);
-        connection->shaking = false;
+        connection->handshake_queued = false;
     }
 }
 
@@ -142,7 +142,7 @@ uint64_t connection_tls_deadline(const struct transport *transport)
     return TAILQ_EMPTY(&transport->handshakes) ? NO_DEADLINE : uv_now(transport->loop) + 1;
 }
 
-void connection_tls_take_turn(struct transport *transport)
+void connection_tls_run_handshakes(struct transport *transport)
 {
     uint64_t end_ns = uv_hrtime() + LOOP_HANDSHAKE_BUDGET_MS * UINT64_C(1000000);
     while (!transport->closing && !TAILQ_EMPTY(&transport->handshakes) && uv_hrtime() < end_ns) {

@@ -31,11 +31,11 @@ void connection_tls_free(struct connection *connection); /* does nothing for pla
 
 /* Returns the buffer for the next read. All connections share it, which is safe because libuv
  * delivers each read before it starts another. */
-uv_buf_t connection_tls_room(struct connection *connection);
+uv_buf_t connection_tls_read_buffer(struct connection *connection);
 void connection_tls_receive(struct connection *connection, struct bytes input);
 /* Runs queued handshake steps until the queue is empty or LOOP_HANDSHAKE_BUDGET_MS have passed. */
-void connection_tls_take_turn(struct transport *transport);
-/* Returns when connection_tls_take_turn is due, or NO_DEADLINE if no handshake is queued. */
+void connection_tls_run_handshakes(struct transport *transport);
+/* Returns when connection_tls_run_handshakes is due, or NO_DEADLINE if no handshake is queued. */
 uint64_t connection_tls_deadline(const struct transport *transport);
 void connection_tls_leave_queue(struct connection *connection); /* does nothing if not queued */
 
@@ -50,6 +50,6 @@ uv_buf_t connection_tls_seal(struct connection *connection, const uv_buf_t *part
 struct tls_session *connection_tls_session(const struct connection *connection);
 
 /* Returns true if the connection was dialed with TLS and has received nothing yet. */
-bool connection_tls_is_ignored(const struct connection *connection);
+bool connection_tls_is_unanswered(const struct connection *connection);
 
 #endif

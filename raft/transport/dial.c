@@ -60,7 +60,7 @@ static uint64_t now_ms(const struct peer *peer)
 
 /* Returns a random delay between half of whole_ms and whole_ms. The jitter keeps nodes that lost
  * their connections at the same time from reconnecting at the same time. */
-static uint64_t spread(struct peer *peer, uint64_t whole_ms)
+static uint64_t jitter(struct peer *peer, uint64_t whole_ms)
 {
     return whole_ms / 2 + random_next(&peer->transport->random) % (whole_ms / 2 + 1);
 }
@@ -78,22 +78,22 @@ static void wait_and_retry(struct peer *peer)
         whole_ms = PEER_BACKOFF_LAST_MS;
     }
     peer->failures++;
-    uint64_t spread_out_ms = peer->attempt_ms + spread(peer, whole_ms);
-    uint64_t soonest_ms = now_ms(peer) + spread(peer, PEER_BACKOFF_FIRST_MS);
+    uint64_t spread_out_ms = peer->attempt_ms + jitter(peer, whole_ms);
+    uint64_t soonest_ms = now_ms(peer) + jitter(peer, PEER_BACKOFF_FIRST_MS);
     enter(peer, DIAL_WAITING, spread_out_ms > soonest_ms ? spread_out_ms : soonest_ms);
 }
 
-static void remember(struct peer *peer, const char *reason)
+static void set_last_reason(struct peer *peer, const char *reason)
 {
-    snprintf(peer->told, sizeof peer->told, "%s", reason);
+    snprintf(peer->last_reason, sizeof peer->last_reason, "%s", reason);
 }
 
 /* Records `reason`, and returns true if it differs from the last reason that was reported. */
-static bool is_news(struct peer *peer, const char *reason)
+static bool is_new_reason(struct peer *peer, const char *reason)
 {
-    bool news = strcmp(peer->told, reason) != 0;
-    remember(peer, reason);
-    return news;
+    bool is_new = strcmp(peer->last_reason, reason) != 0;
+    set_last_reason(peer, reason);
+    return is_new;
 }
 
 static void connect_next(struct peer *peer);
@@ -103,10 +103,10 @@ static void give_up(struct peer *peer, const char *reason)
 {
     wait_and_retry(peer);
     const struct transport_events *events = &peer->transport->events;
-    if (is_news(peer, reason)) {
+    if (is_new_reason(peer, reason)) {
         events->disconnected(events->context, peer->id, reason);
     }
-    peer_rest(peer);
+    peer_release_if_idle(peer);
 }
 
 /* Tries the next address after a failure, or gives up if there is none. */
@@ -137,19 +137,19 @@ static void dialled_on_end(struct connection *connection, enum connection_end ho
     }
     wait_and_retry(peer);
     const struct transport_events *events = &peer->transport->events;
-    remember(peer, text);
+    set_last_reason(peer, text);
     events->disconnected(events->context, peer->id, text);
-    peer_rest(peer);
+    peer_release_if_idle(peer);
 }
 
 /* ---- handshake ---- */
 
-uint64_t dial_patience_ms(const struct transport *transport)
+uint64_t dial_hello_timeout_ms(const struct transport *transport)
 {
     return transport->tls.dial != NULL ? PEER_TLS_HELLO_TIMEOUT_MS : PEER_HELLO_TIMEOUT_MS;
 }
 
-bool dial_greet(struct connection *connection, enum hello_purpose purpose)
+bool dial_send_hello(struct connection *connection, enum hello_purpose purpose)
 {
     struct peer *peer = connection->owner;
     struct transport *transport = peer->transport;
@@ -174,8 +174,8 @@ bool dial_greet(struct connection *connection, enum hello_purpose purpose)
 static void dialled_on_connect(struct connection *connection)
 {
     struct peer *peer = connection->owner;
-    if (dial_greet(connection, HELLO_MESSAGES)) {
-        enter(peer, DIAL_GREETING, now_ms(peer) + dial_patience_ms(peer->transport));
+    if (dial_send_hello(connection, HELLO_MESSAGES)) {
+        enter(peer, DIAL_GREETING, now_ms(peer) + dial_hello_timeout_ms(peer->transport));
     }
 }
 
@@ -188,13 +188,13 @@ static void refused(struct peer *peer, const char *reason, uint64_t removed_inde
     peer->outgoing = NULL;
     wait_and_retry(peer);
     const struct transport_events *events = &transport->events;
-    if (removed_index != 0 && events->told_removed != NULL) {
-        events->told_removed(events->context, peer->id, removed_index);
+    if (removed_index != 0 && events->refused_as_removed != NULL) {
+        events->refused_as_removed(events->context, peer->id, removed_index);
     }
-    if (!transport->closing && is_news(peer, reason)) {
+    if (!transport->closing && is_new_reason(peer, reason)) {
         events->refused(events->context, peer->id, reason);
     }
-    peer_rest(peer);
+    peer_release_if_idle(peer);
 }
 
 bool dial_accepts(struct peer *peer, const struct hello *theirs, struct error *why)
@@ -217,16 +217,16 @@ static void note_wiped(struct peer *peer, const struct frame_content *answer)
 {
     const struct transport_events *events = &peer->transport->events;
     struct error ignored;
-    if (events->told_wiped != NULL && strstr(answer->refusal, PEER_REFUSAL_WIPED) != NULL &&
+    if (events->refused_as_wiped != NULL && strstr(answer->refusal, PEER_REFUSAL_WIPED) != NULL &&
         dial_accepts(peer, &answer->hello, &ignored)) {
-        events->told_wiped(events->context, peer->id, answer->refusal);
+        events->refused_as_wiped(events->context, peer->id, answer->refusal);
     }
 }
 
 static void note_successor(struct peer *peer, const struct hello *theirs)
 {
     const struct transport_events *events = &peer->transport->events;
-    bool is_direct = hello_succeeds(theirs, &peer->transport->self);
+    bool is_direct = hello_is_successor(theirs, &peer->transport->self);
     if (events->met_successor != NULL && peer->is_member &&
         (is_direct || theirs->succeeds_caller)) {
         const struct transport_relative node = {
@@ -268,12 +268,12 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
     marks_remind(peer, &content->hello);
     enter(peer, DIAL_CONNECTED, NO_DEADLINE);
     peer->connected_ms = now_ms(peer);
-    peer->told[0] = '\0';
+    peer->last_reason[0] = '\0';
     peer->checks_hosts = content->hello.checks_hosts;
     node_hosts_announce(peer); /* cannot fail: the queue holds at most the hello */
     peer->keeps_marks = content->hello.keeps_marks;
     marks_announce(peer);
-    transport_keep_client_address(peer, &content->hello);
+    transport_store_hello(peer, &content->hello);
     transport->events.connected(transport->events.context, peer->id, content->hello.incarnation,
                                 peer->client_address);
     return true;
@@ -341,7 +341,7 @@ static void on_resolved(uv_getaddrinfo_t *request, int status, struct addrinfo *
             try_another(peer, text);
         }
     }
-    transport_let_go(transport);
+    transport_unref(transport);
 }
 
 /* Resolves the host name. Every attempt does so again, because the addresses change when nodes are
@@ -365,7 +365,7 @@ static void resolve(struct peer *peer)
         return;
     }
     peer->lookup = lookup;
-    transport_hold(peer->transport);
+    transport_ref(peer->transport);
 }
 
 /* Selects the address for this attempt. If the member has advertised its own address, attempts
@@ -373,8 +373,8 @@ static void resolve(struct peer *peer)
 static void choose_address(struct peer *peer)
 {
     struct error ignored; /* hello_check has validated the address */
-    bool may_have_moved = peer->told_text[0] != '\0' && peer->failures % 2 == 1;
-    const char *text = may_have_moved ? peer->told_text : peer->address_text;
+    bool may_have_moved = peer->advertised_text[0] != '\0' && peer->failures % 2 == 1;
+    const char *text = may_have_moved ? peer->advertised_text : peer->address_text;
     peer->dialled = peer->address;
     if (may_have_moved) {
         (void)address_parse(text, ADDRESS_TO_CONNECT, &peer->dialled, &ignored);
@@ -431,7 +431,7 @@ void dial_expire(struct peer *peer, uint64_t now)
         break;
     case DIAL_GREETING:
         connection_fail(peer->outgoing, CONNECTION_LOST,
-                        connection_tls_is_ignored(peer->outgoing)
+                        connection_tls_is_unanswered(peer->outgoing)
                             ? NO_ANSWER_IN_TLS
                             : "timed out waiting for the handshake response");
         break;
@@ -441,7 +441,7 @@ void dial_expire(struct peer *peer, uint64_t now)
     }
 }
 
-void dial_hurry(struct peer *peer)
+void dial_skip_backoff(struct peer *peer)
 {
     if (peer->state == DIAL_WAITING && peer->has_address) {
         peer->deadline_ms = now_ms(peer);

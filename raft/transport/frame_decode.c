@@ -122,14 +122,14 @@ static bool decode_answer(const Answer *proto, struct frame_content *content, st
 
 /* Returns true if the message has no unknown fields. Nodes with the same protocol version never
  * send any, and ignoring one could be unsafe. */
-static bool knows_all(const ProtobufCMessage *message)
+static bool has_only_known_fields(const ProtobufCMessage *message)
 {
     return message->n_unknown_fields == 0;
 }
 
 static bool decode_clock(const Clock *proto, struct peer_clock *clock, struct error *error)
 {
-    if (proto == NULL || !knows_all(&proto->base)) {
+    if (proto == NULL || !has_only_known_fields(&proto->base)) {
         return error_set(error, "a message has a missing or unknown clock");
     }
     *clock = (struct peer_clock){
@@ -160,7 +160,8 @@ static bool check_entries(const AppendEntries *append, struct bytes body, struct
     size_t left = body.len;
     for (size_t i = 0; i < append->n_entries; i++) {
         const Entry *entry = append->entries[i];
-        if (!knows_all(&entry->base) || entry->type < ENTRY_COMMAND || entry->type > ENTRY_CHANGE) {
+        if (!has_only_known_fields(&entry->base) || entry->type < ENTRY_COMMAND ||
+            entry->type > ENTRY_CHANGE) {
             return error_set(error, "entry %zu of an AppendEntries is of unknown type %" PRIu32,
                              i + 1, entry->type);
         }
@@ -417,7 +418,7 @@ static bool decode_message(const Header *header, struct bytes body, struct peer_
     default:
         return error_set(error, "unknown frame type");
     }
-    if (!knows_all(inner) || !knows_all(&header->base)) {
+    if (!has_only_known_fields(inner) || !has_only_known_fields(&header->base)) {
         return error_set(error, "a message has unknown fields");
     }
     if (header->body_case == HOLDFAST__PEER__V1__HEADER__BODY_APPEND_ENTRIES) {

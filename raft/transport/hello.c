@@ -65,7 +65,7 @@ bool hello_check(const struct hello *ours, const struct hello *theirs, struct er
     return true;
 }
 
-bool hello_succeeds(const struct hello *successor, const struct hello *predecessor)
+bool hello_is_successor(const struct hello *successor, const struct hello *predecessor)
 {
     return successor->predecessor_id != 0 && successor->predecessor_id == predecessor->cluster_id &&
            successor->cluster_id != predecessor->cluster_id;

@@ -55,7 +55,7 @@ bool hello_check(const struct hello *ours, const struct hello *theirs, struct er
 
 /* Returns true if the cluster of `successor` was created from that of `predecessor`, by a restore
  * or a forced recovery. */
-bool hello_succeeds(const struct hello *successor, const struct hello *predecessor);
+bool hello_is_successor(const struct hello *successor, const struct hello *predecessor);
 
 /* Returns true if the hello belongs to `session` and is not newer than that session's connection
  * with the number `connection`. Different sessions cannot be ordered, so a hello from another

@@ -42,7 +42,7 @@ void node_hosts_update(struct transport *transport)
     append_host_of(all, transport->self.peer_address);
     for (size_t i = 0; i < transport->peer_count; i++) {
         if (transport->peers[i].is_member) {
-            append_host_of(all, transport->peers[i].told_text);
+            append_host_of(all, transport->peers[i].advertised_text);
         }
     }
     if (hosts->announced.index > hosts->committed.index) {
@@ -80,8 +80,8 @@ void transport_set_node_hosts(struct transport *transport, const char *list)
     node_hosts_update(transport);
 }
 
-void node_hosts_follow(struct transport *transport, const struct replica_member *members,
-                       size_t count)
+void node_hosts_set_members(struct transport *transport, const struct replica_member *members,
+                            size_t count)
 {
     struct node_hosts *hosts = &transport->node_hosts;
     struct buffer list = {0};

@@ -39,8 +39,8 @@ void node_hosts_open(struct transport *transport, const struct transport_config 
 void node_hosts_free(struct node_hosts *hosts);
 
 /* Updates the node hosts after the list of members has changed. */
-void node_hosts_follow(struct transport *transport, const struct replica_member *members,
-                       size_t count);
+void node_hosts_set_members(struct transport *transport, const struct replica_member *members,
+                            size_t count);
 /* Rebuilds the list of all node hosts. Call it when a member may have advertised a new address. */
 void node_hosts_update(struct transport *transport);
 /* Sends the committed hosts to a peer, if it is connected over TLS and supports the message. */

@@ -1,14 +1,15 @@
 /*
  * peer_list.c - the table of peers, which holds members and admitted non-members.
  *
- * A member comes from transport_follow, and is dialed for as long as it is on the list. A member
- * that is taken off the list stays as a non-member if it has an incoming connection and is still
- * admitted.
+ * A member comes from transport_set_members, and is dialed for as long as it is on the list. A
+ * member that is taken off the list stays as a non-member if it has an incoming connection and is
+ * still admitted.
  *
- * A non-member is added by peers_host after accept.c has validated its hello. It is dialed back at
- * the address in the hello, and removed when its last connection ends. Non-members are needed
- * because such a node may be a member, or even the leader, of a newer configuration (dissertation,
- * section 4.1), so this node must be able to reply to it. A joining node has only non-member peers.
+ * A non-member is added by peers_find_or_add after accept.c has validated its hello. It is dialed
+ * back at the address in the hello, and removed when its last connection ends. Non-members are
+ * needed because such a node may be a member, or even the leader, of a newer configuration
+ * (dissertation, section 4.1), so this node must be able to reply to it. A joining node has only
+ * non-member peers.
  *
  * A member that has moved advertises its new address in its hello. If the configured address fails,
  * dial.c tries the two addresses alternately. The node that answers is identified by its id and
@@ -18,7 +19,7 @@
  * - The table has LIMIT_PEERS_KNOWN slots. A member always gets one, if necessary by evicting a
  *   non-member.
  * - A non-member has an incoming connection, or an outgoing one that is established or in progress.
- *   Otherwise peer_rest removes it.
+ *   Otherwise peer_release_if_idle removes it.
  * - A free slot (id 0) has no connection, no lookup and no deadline.
  *
  * If a member's address is invalid, the `disconnected` callback reports it and the member is not
@@ -66,22 +67,22 @@ static void release(struct peer *peer)
     transport_arm_timer(peer->transport);
 }
 
-static bool is_idle_guest(const struct peer *peer)
+static bool is_idle_non_member(const struct peer *peer)
 {
     return peer->id != 0 && !peer->is_member && peer->incoming == NULL &&
            peer->bulk.incoming == NULL && peer->state == DIAL_WAITING;
 }
 
-void peer_rest(struct peer *peer)
+void peer_release_if_idle(struct peer *peer)
 {
-    if (!peer->transport->closing && is_idle_guest(peer)) {
+    if (!peer->transport->closing && is_idle_non_member(peer)) {
         release(peer);
     }
 }
 
 /* Returns a free slot, or else the slot of a non-member, preferably one without an outgoing
  * connection. Returns NULL if all slots hold members. */
-static struct peer *find_place(struct transport *transport)
+static struct peer *find_slot(struct transport *transport)
 {
     struct peer *place = NULL;
     for (size_t i = 0; i < transport->peer_count; i++) {
@@ -98,7 +99,7 @@ static struct peer *find_place(struct transport *transport)
 
 static struct peer *peer_new(struct transport *transport, uint64_t id)
 {
-    struct peer *peer = find_place(transport);
+    struct peer *peer = find_slot(transport);
     assert(peer != NULL);
     if (peer->id != 0) {
         release(peer);
@@ -135,7 +136,7 @@ static bool is_among(uint64_t id, const struct replica_member *members, size_t c
     return false;
 }
 
-static void dismiss(struct peer *peer)
+static void drop_membership(struct peer *peer)
 {
     const struct hello theirs = {.node_id = peer->id, .incarnation = peer->incoming_incarnation};
     uint64_t removed_index;
@@ -148,14 +149,14 @@ static void dismiss(struct peer *peer)
     }
 }
 
-void transport_follow(struct transport *transport, const struct replica_member *members,
-                      size_t count)
+void transport_set_members(struct transport *transport, const struct replica_member *members,
+                           size_t count)
 {
     assert(count <= LIMIT_NODES);
     for (size_t i = 0; i < transport->peer_count && !transport->closing; i++) {
         struct peer *peer = &transport->peers[i];
         if (peer->id != 0 && !is_among(peer->id, members, count)) {
-            dismiss(peer);
+            drop_membership(peer);
         }
     }
     for (size_t i = 0; i < count && !transport->closing; i++) {
@@ -173,16 +174,17 @@ void transport_follow(struct transport *transport, const struct replica_member *
             transport->events.disconnected(transport->events.context, members[i].id, why.text);
         }
     }
-    node_hosts_follow(transport, members, count);
+    node_hosts_set_members(transport, members, count);
 }
 
 /* ---- non-members ---- */
 
-struct peer *peers_host(struct transport *transport, const struct hello *theirs, struct error *why)
+struct peer *peers_find_or_add(struct transport *transport, const struct hello *theirs,
+                               struct error *why)
 {
     struct peer *peer = transport_find_peer(transport, theirs->node_id);
     struct error ignored; /* hello_check has validated the address */
-    if (peer == NULL && find_place(transport) == NULL) {
+    if (peer == NULL && find_slot(transport) == NULL) {
         error_set(why, "node %" PRIu64 " already has the maximum of %zu peers",
                   transport->self.node_id, transport->peer_count);
         return NULL;
@@ -193,7 +195,7 @@ struct peer *peers_host(struct transport *transport, const struct hello *theirs,
     if (!peer->is_member && theirs->peer_address[0] != '\0') {
         set_address(peer, theirs->peer_address, &ignored);
     } else if (peer->is_member) {
-        snprintf(peer->told_text, sizeof peer->told_text, "%s", theirs->peer_address);
+        snprintf(peer->advertised_text, sizeof peer->advertised_text, "%s", theirs->peer_address);
         node_hosts_update(transport);
     }
     return peer;

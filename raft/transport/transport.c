@@ -41,7 +41,7 @@ bool transport_admits(struct transport *transport, const struct hello *theirs,
                                    why);
 }
 
-void transport_keep_client_address(struct peer *peer, const struct hello *hello)
+void transport_store_hello(struct peer *peer, const struct hello *hello)
 {
     memcpy(peer->client_address, hello->client_address, sizeof peer->client_address);
     peer->incarnation = hello->incarnation;
@@ -90,7 +90,7 @@ static void on_timer(uv_timer_t *handle)
     if (!transport->closing) {
         accept_expire(transport, now_ms);
     }
-    connection_tls_take_turn(transport);
+    connection_tls_run_handshakes(transport);
     if (!transport->closing) {
         transport_arm_timer(transport);
     }
@@ -99,8 +99,8 @@ static void on_timer(uv_timer_t *handle)
 void transport_arm_timer(struct transport *transport)
 {
     uint64_t nearest_ms = accept_deadline(transport);
-    uint64_t turn_ms = connection_tls_deadline(transport);
-    nearest_ms = turn_ms < nearest_ms ? turn_ms : nearest_ms;
+    uint64_t handshake_ms = connection_tls_deadline(transport);
+    nearest_ms = handshake_ms < nearest_ms ? handshake_ms : nearest_ms;
     for (size_t i = 0; i < transport->peer_count; i++) {
         uint64_t deadline_ms = transport->peers[i].deadline_ms;
         nearest_ms = deadline_ms < nearest_ms ? deadline_ms : nearest_ms;
@@ -200,7 +200,7 @@ struct transport *transport_open(uv_loop_t *loop, const struct transport_config 
     peers_open(transport);
     transport->events = *events;
     TAILQ_INIT(&transport->dirty);
-    TAILQ_INIT(&transport->strangers);
+    TAILQ_INIT(&transport->pending);
     TAILQ_INIT(&transport->handshakes);
     transport->tls = config->tls;
     transport->send_bytes = config->send_bytes != 0 ? config->send_bytes : LIMIT_PEER_SEND_BYTES;
@@ -216,7 +216,7 @@ struct transport *transport_open(uv_loop_t *loop, const struct transport_config 
     }
     node_hosts_open(transport, config);
     uv_update_time(loop);
-    transport_follow(transport, config->members, config->member_count);
+    transport_set_members(transport, config->members, config->member_count);
     return transport;
 }
 
@@ -244,7 +244,8 @@ void transport_send_bulk(struct transport *transport, uint64_t peer_id,
         return;
     }
     struct frame *frame = frame_of_message(message);
-    if (message->type == PEER_CHECKPOINT_ASK ? !bulk_ask(peer, frame) : !bulk_give(peer, frame)) {
+    if (message->type == PEER_CHECKPOINT_ASK ? !bulk_send_request(peer, frame)
+                                             : !bulk_send_part(peer, frame)) {
         transport->statistics.frames_dropped++;
     }
 }
@@ -255,13 +256,13 @@ bool transport_is_connected(const struct transport *transport, uint64_t peer_id)
     return peer != NULL && peer->state == DIAL_CONNECTED;
 }
 
-bool transport_is_reached_by(const struct transport *transport, uint64_t peer_id)
+bool transport_has_incoming(const struct transport *transport, uint64_t peer_id)
 {
     const struct peer *peer = transport_find_peer(transport, peer_id);
     return peer != NULL && peer->incoming != NULL;
 }
 
-bool transport_is_reached_from(const struct transport *transport, const char *host)
+bool transport_has_incoming_from_host(const struct transport *transport, const char *host)
 {
     for (size_t i = 0; i < transport->peer_count; i++) {
         const struct connection *incoming = transport->peers[i].incoming;
@@ -316,12 +317,12 @@ void transport_statistics_get(const struct transport *transport,
 
 /* ---- closing ---- */
 
-void transport_hold(struct transport *transport)
+void transport_ref(struct transport *transport)
 {
     transport->held++;
 }
 
-void transport_let_go(struct transport *transport)
+void transport_unref(struct transport *transport)
 {
     assert(transport->held > 0);
     if (--transport->held == 0) {
@@ -340,7 +341,7 @@ void transport_let_go(struct transport *transport)
 
 void transport_on_handle_closed(uv_handle_t *handle)
 {
-    transport_let_go(handle->data);
+    transport_unref(handle->data);
 }
 
 void transport_close(struct transport *transport, void (*closed)(void *context), void *context)

@@ -45,7 +45,7 @@ struct bulk {
     enum bulk_state state;
     uint64_t deadline_ms;
     struct connection *outgoing; /* NULL exactly in BULK_NONE */
-    struct frame *question;      /* request to send once connected, or NULL */
+    struct frame *request_frame; /* request to send once connected, or NULL */
 
     struct connection *incoming;
     uint64_t incoming_session;
@@ -68,7 +68,7 @@ struct peer {
     bool has_address; /* a peer without an address is not dialed */
     /* Members only: the peer address from the member's hello. It differs from address_text if the
      * member has moved. */
-    char told_text[LIMIT_ADDRESS_BYTES + 1];
+    char advertised_text[LIMIT_ADDRESS_BYTES + 1];
 
     /* The outgoing connection (dial.c). */
     enum dial_state state;
@@ -83,9 +83,9 @@ struct peer {
     uint64_t attempt_ms; /* when the last attempt began */
     unsigned failures;
     uint64_t connected_ms;
-    bool checks_hosts;                      /* from the peer's answer to the hello */
-    bool keeps_marks;                       /* likewise */
-    char told[LIMIT_PEER_REASON_BYTES + 1]; /* last reported reason for a failure */
+    bool checks_hosts;                             /* from the peer's answer to the hello */
+    bool keeps_marks;                              /* likewise */
+    char last_reason[LIMIT_PEER_REASON_BYTES + 1]; /* last reported reason for a failure */
 
     /* The incoming connection (accept.c). */
     struct connection *incoming;
@@ -105,7 +105,7 @@ TAILQ_HEAD(connection_list, connection);
 /* A recent report of a rejected connection, kept to suppress duplicates (accept.c). */
 struct report {
     char text[LIMIT_PEER_REASON_BYTES + 1]; /* empty if the slot is unused */
-    uint64_t told_ms;
+    uint64_t reported_ms;
 };
 
 struct transport {
@@ -130,8 +130,8 @@ struct transport {
     struct buffer unsealed;             /* shared buffer for the plaintext of one write */
 
     /* Accepted connections that have not completed the handshake, ordered by deadline. */
-    struct connection_list strangers;
-    size_t stranger_count;
+    struct connection_list pending;
+    size_t pending_count;
     uint64_t report_window_ms;
     unsigned reports_in_window;
     struct report reports[PEER_REPORTS_KEPT]; /* ring buffer of recent reports */
@@ -156,14 +156,15 @@ void peers_open(struct transport *transport);
 struct peer *transport_find_peer(const struct transport *transport, uint64_t id);
 /* Returns the peer that sent a valid hello, and adds it as a non-member if it is unknown. Returns
  * NULL and sets `why` if the peer table is full. */
-struct peer *peers_host(struct transport *transport, const struct hello *theirs, struct error *why);
+struct peer *peers_find_or_add(struct transport *transport, const struct hello *theirs,
+                               struct error *why);
 /* Frees the peer's slot if the peer is a non-member without connections. Call it after one of the
  * peer's connections has ended. */
-void peer_rest(struct peer *peer);
+void peer_release_if_idle(struct peer *peer);
 
 /* transport.c */
-void transport_hold(struct transport *transport);
-void transport_let_go(struct transport *transport);
+void transport_ref(struct transport *transport);
+void transport_unref(struct transport *transport);
 void transport_on_handle_closed(uv_handle_t *handle); /* handle->data is the transport */
 void transport_flush_soon(struct transport *transport);
 /* Sets the timer to the earliest deadline. Call it after any deadline has changed. */
@@ -173,7 +174,7 @@ void transport_arm_timer(struct transport *transport);
  * cluster. */
 bool transport_admits(struct transport *transport, const struct hello *theirs,
                       uint64_t *removed_index, struct error *why);
-void transport_keep_client_address(struct peer *peer, const struct hello *hello);
+void transport_store_hello(struct peer *peer, const struct hello *hello);
 
 /* Counts a rejected connection and reports it for logging, subject to a rate limit. Defined in
  * accept.c. */
@@ -189,13 +190,13 @@ void accept_close(struct transport *transport);
 /* dial.c */
 void dial_begin(struct peer *peer);
 void dial_expire(struct peer *peer, uint64_t now_ms);
-void dial_hurry(struct peer *peer);
+void dial_skip_backoff(struct peer *peer);
 void dial_close(struct peer *peer);
 /* Returns how long a peer may take to answer the hello. */
-uint64_t dial_patience_ms(const struct transport *transport);
+uint64_t dial_hello_timeout_ms(const struct transport *transport);
 /* Starts reading from a newly established outgoing connection and sends the hello. Returns false if
  * the connection has failed. */
-bool dial_greet(struct connection *connection, enum hello_purpose purpose);
+bool dial_send_hello(struct connection *connection, enum hello_purpose purpose);
 /* Returns true if the hello in an answer is valid, comes from the expected peer, and that peer is
  * admitted. */
 bool dial_accepts(struct peer *peer, const struct hello *theirs, struct error *why);
@@ -211,13 +212,13 @@ void marks_announce(struct peer *peer);
 
 /* bulk.c */
 void bulk_begin(struct peer *peer);
-/* bulk_ask queues a checkpoint request, and bulk_give queues a checkpoint part. Both take ownership
- * of the frame, and return false if it was dropped. */
-bool bulk_ask(struct peer *peer, struct frame *question);
-bool bulk_give(struct peer *peer, struct frame *part);
+/* bulk_send_request queues a checkpoint request, and bulk_send_part queues a checkpoint part. Both
+ * take ownership of the frame, and return false if it was dropped. */
+bool bulk_send_request(struct peer *peer, struct frame *request_frame);
+bool bulk_send_part(struct peer *peer, struct frame *part);
 bool bulk_is_older(const struct peer *peer, const struct hello *hello);
 /* Takes over an accepted bulk connection after its handshake. */
-void bulk_take(struct peer *peer, struct connection *connection, const struct hello *hello);
+void bulk_accept(struct peer *peer, struct connection *connection, const struct hello *hello);
 void bulk_expire(struct peer *peer, uint64_t now_ms);
 void bulk_close(struct peer *peer);
 

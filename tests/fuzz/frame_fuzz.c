@@ -43,7 +43,7 @@ static struct buffer encode(const struct frame_content *content)
     struct frame *frame =
         content->kind == FRAME_MESSAGE        ? frame_of_message(&content->message)
         : content->kind == FRAME_MEMBER_HOSTS ? frame_of_member_hosts(&content->members)
-        : content->kind == FRAME_MARK ? frame_of_mark(&content->mark)
+        : content->kind == FRAME_MARK         ? frame_of_mark(&content->mark)
         : content->kind == FRAME_HELLO        ? frame_of_hello(&content->hello)
         : content->is_temporary
             ? frame_of_temporary_refusal(&content->hello, content->refusal)
@@ -103,7 +103,7 @@ static void take_members(struct bytes encoded)
     struct raft_configuration configuration;
     struct raft_buffer again;
     struct error error;
-    if (!configuration_is_sound(encoded, &error)) {
+    if (!configuration_is_valid(encoded, &error)) {
         return;
     }
     if (!configuration_decode(encoded, &configuration, &error)) {

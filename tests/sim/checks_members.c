@@ -45,7 +45,7 @@ static bool read_members(struct checks *checks, size_t node, struct known *known
 {
     struct error why;
     struct raft_configuration configuration;
-    if (!configuration_is_sound(known->entry->data, &why) ||
+    if (!configuration_is_valid(known->entry->data, &why) ||
         !configuration_decode(known->entry->data, &configuration, &why)) {
         world_fail(checks->world, CHECK_MEMBERS,
                    "n%zu writes a configuration at %" PRIu64 " that can't be read: %s", node + 1,

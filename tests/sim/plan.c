@@ -215,12 +215,12 @@ static void draw_limits(struct plan *plan, struct random *random)
     struct proposer_limits *proposer = &plan->proposer_limits;
     replica->append_entries = between_magnitudes(random, 1, 64);
     replica->append_bytes = between_magnitudes(random, 128, 16384);
-    replica->append_turn_bytes = replica->append_bytes * sim_random_between(random, 1, 8);
+    replica->append_iteration_bytes = replica->append_bytes * sim_random_between(random, 1, 8);
     replica->unsynced_entries = between_magnitudes(random, 1, 64);
     replica->unsynced_bytes = between_magnitudes(random, 256, 65536);
     replica->inflight_bytes = between_magnitudes(random, 256, 65536);
-    replica->apply_turn_entries = between_magnitudes(random, 4, 64);
-    replica->apply_turn_bytes = between_magnitudes(random, 1024, 65536);
+    replica->apply_iteration_entries = between_magnitudes(random, 4, 64);
+    replica->apply_iteration_bytes = between_magnitudes(random, 1024, 65536);
     replica->tail_entries = replica->unsynced_entries + replica->append_entries +
                             sim_random_below(random, 2) * between_magnitudes(random, 1, 256);
     replica->tail_bytes =

@@ -236,7 +236,8 @@ void fetching_offer(struct fetching *fetching, uint64_t peer_id,
                     const struct replica_snapshot *snapshot, struct hash128 checkpoint)
 {
     if (is_held(fetching)) {
-        return; /* the offer is repeated after fetching_upkeep calls replica_snapshot_forget */
+        return; /* the offer is repeated after fetching_upkeep calls replica_snapshot_fetch_failed
+                 */
     }
     fetching->next.peer_id = peer_id;
     fetching->next.checkpoint = checkpoint;
@@ -367,7 +368,7 @@ static void refuse_damaged(struct fetching *fetching)
     notify_sender(fetching);
     fetching->damaged = fetching->offer.checkpoint;
     fetching->damaged_until_ms = core_now_ms(core) + core->config.staging_kept_ms;
-    replica_snapshot_forget(core->replica);
+    replica_snapshot_fetch_failed(core->replica);
     fetching_drop_staged(fetching);
 }
 
@@ -400,7 +401,7 @@ static void check_done(struct pool_work *work)
                   ", but sent one at entry %" PRIu64,
                   fetching->offer.peer_id, fetching->offer.snapshot.index, applied);
         core->env.warn(core->env.context, "snapshot", words.text);
-        replica_snapshot_forget(core->replica);
+        replica_snapshot_fetch_failed(core->replica);
         fetching_drop_staged(fetching);
     }
     core_work_ended(core);
@@ -574,7 +575,7 @@ static bool is_overtaken(struct fetching *fetching)
     }
     fetching_forget(fetching);
     fetching->phase = FETCHING_IDLE;
-    replica_snapshot_forget(core->replica);
+    replica_snapshot_fetch_failed(core->replica);
     remove_staged(fetching);
     return true;
 }
@@ -602,7 +603,7 @@ void fetching_upkeep(struct fetching *fetching)
         if (has_waited && !is_held(fetching)) {
             fetching->phase = FETCHING_IDLE;
             fetching->left_ms = core_now_ms(core);
-            replica_snapshot_forget(core->replica);
+            replica_snapshot_fetch_failed(core->replica);
         }
         break;
     case FETCHING_STAGED:

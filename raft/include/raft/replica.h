@@ -129,7 +129,7 @@ struct replica_env {
                               struct hash128 *checkpoint);
     /* Called on a follower when its leader offers a snapshot. The owner cancels any fetch in
      * progress and fetches this checkpoint from the leader. It then calls replica_snapshot_staged
-     * on success, or replica_snapshot_forget on failure. `snapshot` is valid only during the
+     * on success, or replica_snapshot_fetch_failed on failure. `snapshot` is valid only during the
      * call. */
     void (*fetch_snapshot)(void *context, uint64_t peer_id, const struct replica_snapshot *snapshot,
                            struct hash128 checkpoint);
@@ -158,9 +158,9 @@ struct replica_limits {
     size_t raft_inflight_entries; /* LIMIT_RAFT_INFLIGHT_ENTRIES */
     size_t append_entries;        /* LIMIT_APPEND_* */
     size_t append_bytes;
-    size_t append_turn_bytes;
-    size_t apply_turn_entries; /* LIMIT_APPLY_TURN_* */
-    size_t apply_turn_bytes;
+    size_t append_iteration_bytes;
+    size_t apply_iteration_entries; /* LIMIT_APPLY_TURN_* */
+    size_t apply_iteration_bytes;
     size_t trailing_entries; /* SNAPSHOT_TRAILING_ENTRIES */
 };
 /* Returns a copy of `given` in which each 0 is replaced by its default. */
@@ -308,7 +308,7 @@ bool replica_snapshot_staged(struct replica *replica, uint64_t now_ms, bool *wan
                              struct error *error);
 /* Reports that the checkpoint could not be fetched. The next offer starts a new fetch, even if it
  * is for the same snapshot. */
-void replica_snapshot_forget(struct replica *replica);
+void replica_snapshot_fetch_failed(struct replica *replica);
 /* Reports that the install_snapshot callback has finished. The state is at the snapshot's index,
  * and the log is empty and continues from there. */
 bool replica_snapshot_installed(struct replica *replica, uint64_t now_ms, struct error *error);
@@ -419,7 +419,7 @@ struct replica_status {
     uint64_t evicted_count; /* entries evicted from the in-memory tail */
     uint64_t dropped_count; /* received appends that lost entries to a full write backlog */
     uint64_t split_count;   /* appends that were sent in several frames */
-    uint64_t cut_count;     /* appends that were cut short by append_turn_bytes */
+    uint64_t cut_count;     /* appends that were cut short by append_iteration_bytes */
     /* True on a leader that has applied its barrier, and may therefore answer reads and
      * commands. */
     bool barrier_applied;

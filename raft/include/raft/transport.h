@@ -10,8 +10,8 @@
  * hello. A node is refused if it has another cluster id or protocol version, has been removed, or
  * has an incarnation other than the one registered in the log. Both sides learn the reason.
  *
- * Membership: transport_follow sets the list of members. An admitted node that is not on the list
- * may connect too, because it may have a newer configuration in which it is a member. While it
+ * Membership: transport_set_members sets the list of members. An admitted node that is not on the
+ * list may connect too, because it may have a newer configuration in which it is a member. While it
  * stays connected, the transport dials it back at the address in its hello.
  *
  * TLS: one port accepts both plaintext and TLS, so that a cluster can migrate between them. The
@@ -116,17 +116,17 @@ struct transport_events {
     uint64_t (*removed_at)(void *context, uint64_t peer_id);
     /* Called, in addition to `refused`, when a peer refuses this node because it was removed. May
      * be NULL. */
-    void (*told_removed)(void *context, uint64_t peer_id, uint64_t removed_index);
+    void (*refused_as_removed)(void *context, uint64_t peer_id, uint64_t removed_index);
     /* Called, in addition to `refused`, when an admitted peer refuses this node because another
      * incarnation is registered under its id. May be NULL. */
-    void (*told_wiped)(void *context, uint64_t peer_id, const char *reason);
+    void (*refused_as_wiped)(void *context, uint64_t peer_id, const char *reason);
     /* Called when a peer refuses this node, with the peer's reason. An unchanged reason is not
      * reported again. */
     void (*refused)(void *context, uint64_t peer_id, const char *reason);
     /* Reports, for logging, that this node rejected an incoming connection: the handshake was
      * refused or timed out, or the other end violated the protocol. Reports are deduplicated and
      * rate-limited. May be NULL. */
-    void (*turned_away)(void *context, const char *who, const char *reason);
+    void (*connection_rejected)(void *context, const char *who, const char *reason);
     /* A peer has announced its mark, which recall_mark returns for later handshakes. These two and
      * `reminded` may be NULL, and must not close the transport. */
     void (*mark_announced)(void *context, uint64_t peer_id, const struct peer_mark *mark);
@@ -155,10 +155,10 @@ struct transport *transport_open(uv_loop_t *loop, const struct transport_config 
 /* Replaces the list of members, which the transport keeps dialing. The list has at most LIMIT_NODES
  * members and may include this node. The `admit` callback is asked again about each connected
  * non-member, so also call this function when its answer may have changed. */
-void transport_follow(struct transport *transport, const struct replica_member *members,
-                      size_t count);
-/* Reports that the members last given to transport_follow were committed by the entry at `index`.
- * Their hosts are then announced to the peers. */
+void transport_set_members(struct transport *transport, const struct replica_member *members,
+                           size_t count);
+/* Reports that the members last given to transport_set_members were committed by the entry at
+ * `index`. Their hosts are then announced to the peers. */
 void transport_members_committed(struct transport *transport, uint64_t index);
 /* Replaces transport_config.node_hosts. */
 void transport_set_node_hosts(struct transport *transport, const char *list);
@@ -188,9 +188,9 @@ void transport_send_bulk(struct transport *transport, uint64_t peer_id,
 void transport_flush(struct transport *transport);
 bool transport_is_connected(const struct transport *transport, uint64_t peer_id);
 /* Returns true if the peer has an incoming connection to this node. */
-bool transport_is_reached_by(const struct transport *transport, uint64_t peer_id);
+bool transport_has_incoming(const struct transport *transport, uint64_t peer_id);
 /* Returns true if any peer has an incoming connection from `host`, which is an IP address. */
-bool transport_is_reached_from(const struct transport *transport, const char *host);
+bool transport_has_incoming_from_host(const struct transport *transport, const char *host);
 /* Returns the client address from the peer's last hello, or NULL if none is known. The string is
  * valid until the loop runs again. */
 const char *transport_client_address(const struct transport *transport, uint64_t peer_id);
@@ -214,9 +214,9 @@ struct transport_statistics {
     uint64_t bytes_sent;
     uint64_t writes; /* vectored writes to sockets */
     uint64_t bytes_received;
-    uint64_t frames_dropped; /* dropped for lack of a connection or of queue space */
-    uint64_t turned_away;    /* rejected connections, including those not reported */
-    uint64_t queued_frames;  /* currently queued, for all peers */
+    uint64_t frames_dropped;      /* dropped for lack of a connection or of queue space */
+    uint64_t connection_rejected; /* rejected connections, including those not reported */
+    uint64_t queued_frames;       /* currently queued, for all peers */
     uint64_t queued_bytes;
 };
 void transport_statistics_get(const struct transport *transport,

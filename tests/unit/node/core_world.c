@@ -197,7 +197,7 @@ bool world_start(struct world *world, uint64_t id)
         .checkpoint_kept_ms = world->checkpoint_kept_ms,
         .election_timeout_ms = world->election_timeout_ms,
         .replica_limits = {.trailing_entries = world->trailing_entries,
-                           .apply_turn_entries = world->apply_turn_entries},
+                           .apply_iteration_entries = world->apply_iteration_entries},
     };
     assert_false(node->is_up);
     node->is_stopped = false;

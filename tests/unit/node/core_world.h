@@ -86,7 +86,7 @@ struct world {
     uint64_t held_log_bytes;
     uint64_t digest_interval;
     uint32_t trailing_entries;
-    uint32_t apply_turn_entries;
+    uint32_t apply_iteration_entries;
     uint64_t disk_reserve_bytes;
     uint64_t checkpoint_kept_ms;
     uint32_t election_timeout_ms;

@@ -114,17 +114,17 @@ static void damaged_configurations_are_found(void **state)
     (void)state;
     struct bytes good = fixture_configuration(3);
     struct error error;
-    assert_true(configuration_is_sound(good, &error));
+    assert_true(configuration_is_valid(good, &error));
     for (size_t len = 0; len < good.len; len++) {
         uint8_t *cut = memory_copy(good.data, len);
-        assert_false(configuration_is_sound(bytes_of(cut, len), &error));
+        assert_false(configuration_is_valid(bytes_of(cut, len), &error));
         free(cut);
     }
     for (size_t i = 0; i < good.len; i++) {
         for (unsigned bit = 0; bit < 8; bit++) {
             uint8_t *flipped = memory_copy(good.data, good.len);
             flipped[i] ^= (uint8_t)(1u << bit);
-            if (configuration_is_sound(bytes_of(flipped, good.len), &error)) {
+            if (configuration_is_valid(bytes_of(flipped, good.len), &error)) {
                 struct raft_configuration configuration;
                 assert_true(
                     configuration_decode(bytes_of(flipped, good.len), &configuration, &error));
@@ -145,7 +145,7 @@ static void a_spare_is_not_sound(void **state)
     size_t role = 1 + 8 + 8 + strlen("m1:7000") + 1;
     assert_int_equal(bytes[role], RAFT_VOTER);
     bytes[role] = RAFT_SPARE;
-    assert_false(configuration_is_sound(bytes_of(bytes, good.len), &error));
+    assert_false(configuration_is_valid(bytes_of(bytes, good.len), &error));
     free(bytes);
 }
 

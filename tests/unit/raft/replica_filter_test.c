@@ -29,61 +29,61 @@ static void stale_appends_are_rejected_in_our_term(void **state)
 static void only_replies_to_open_questions_count(void **state)
 {
     (void)state;
-    struct filter_asked leader = {REPLICA_LEADER, 5, true, 10};
-    struct filter_asked candidate = {REPLICA_CANDIDATE, 5, true, 0};
-    struct filter_asked follower = {REPLICA_FOLLOWER, 5, true, 0};
-    struct filter_asked reconnected = {REPLICA_LEADER, 5, false, 10};
+    struct filter_reply_context leader = {REPLICA_LEADER, 5, true, 10};
+    struct filter_reply_context candidate = {REPLICA_CANDIDATE, 5, true, 0};
+    struct filter_reply_context follower = {REPLICA_FOLLOWER, 5, true, 0};
+    struct filter_reply_context reconnected = {REPLICA_LEADER, 5, false, 10};
     struct peer_message success = fixture_append_success(5, 12);
     struct peer_message vote = fixture_vote_result(5, 5, true, false);
 
-    assert_true(filter_reply_counts(&success, &leader));
-    assert_false(filter_reply_counts(&success, &candidate));
-    assert_false(filter_reply_counts(&success, &follower));
-    assert_false(filter_reply_counts(&success, &reconnected));
-    assert_true(filter_reply_counts(&vote, &candidate));
-    assert_false(filter_reply_counts(&vote, &leader));
-    assert_false(filter_reply_counts(&vote, &follower));
+    assert_true(filter_reply_is_current(&success, &leader));
+    assert_false(filter_reply_is_current(&success, &candidate));
+    assert_false(filter_reply_is_current(&success, &follower));
+    assert_false(filter_reply_is_current(&success, &reconnected));
+    assert_true(filter_reply_is_current(&vote, &candidate));
+    assert_false(filter_reply_is_current(&vote, &leader));
+    assert_false(filter_reply_is_current(&vote, &follower));
 
     success.sent_term = 4;
     vote.sent_term = 4;
-    assert_false(filter_reply_counts(&success, &leader));
-    assert_false(filter_reply_counts(&vote, &candidate));
+    assert_false(filter_reply_is_current(&success, &leader));
+    assert_false(filter_reply_is_current(&vote, &candidate));
 }
 
 /* Their numbers say what they answer, so that the connection need not. */
 static void only_who_asks_about_reads_hears_the_answer(void **state)
 {
     (void)state;
-    struct filter_asked leader = {REPLICA_LEADER, 5, false, 0};
-    struct filter_asked candidate = {REPLICA_CANDIDATE, 5, true, 0};
-    struct filter_asked follower = {REPLICA_FOLLOWER, 5, false, 0};
+    struct filter_reply_context leader = {REPLICA_LEADER, 5, false, 0};
+    struct filter_reply_context candidate = {REPLICA_CANDIDATE, 5, true, 0};
+    struct filter_reply_context follower = {REPLICA_FOLLOWER, 5, false, 0};
     struct peer_message result = fixture_read_index_result(5, 1, 5);
     struct peer_message answer = fixture_read_answer(5, 1, 10);
-    assert_true(filter_reply_counts(&result, &leader));
-    assert_false(filter_reply_counts(&result, &candidate));
-    assert_false(filter_reply_counts(&result, &follower));
-    assert_false(filter_reply_counts(&answer, &leader));
-    assert_false(filter_reply_counts(&answer, &candidate));
-    assert_true(filter_reply_counts(&answer, &follower));
+    assert_true(filter_reply_is_current(&result, &leader));
+    assert_false(filter_reply_is_current(&result, &candidate));
+    assert_false(filter_reply_is_current(&result, &follower));
+    assert_false(filter_reply_is_current(&answer, &leader));
+    assert_false(filter_reply_is_current(&answer, &candidate));
+    assert_true(filter_reply_is_current(&answer, &follower));
     leader.current_term = 6;
     follower.current_term = 6;
-    assert_false(filter_reply_counts(&result, &leader));
-    assert_false(filter_reply_counts(&answer, &follower));
+    assert_false(filter_reply_is_current(&result, &leader));
+    assert_false(filter_reply_is_current(&answer, &follower));
 }
 
 static void a_rejection_of_what_matches_is_stale(void **state)
 {
     (void)state;
-    struct filter_asked leader = {REPLICA_LEADER, 5, true, 10};
+    struct filter_reply_context leader = {REPLICA_LEADER, 5, true, 10};
     struct peer_message below = fixture_append_rejection(5, 9, 3);
     struct peer_message at = fixture_append_rejection(5, 10, 3);
     struct peer_message above = fixture_append_rejection(5, 11, 3);
-    assert_false(filter_reply_counts(&below, &leader));
-    assert_false(filter_reply_counts(&at, &leader));
-    assert_true(filter_reply_counts(&above, &leader));
+    assert_false(filter_reply_is_current(&below, &leader));
+    assert_false(filter_reply_is_current(&at, &leader));
+    assert_true(filter_reply_is_current(&above, &leader));
     /* A newer term counts whatever is rejected with it. */
     at.append_entries_result.term = 6;
-    assert_true(filter_reply_counts(&at, &leader));
+    assert_true(filter_reply_is_current(&at, &leader));
 }
 
 /* ---- rule 6 ---- */
@@ -92,13 +92,13 @@ static void denied_pre_votes_carry_our_term(void **state)
 {
     (void)state;
     struct peer_message denial = fixture_vote_result(3, 4, false, true);
-    filter_mend_pre_vote_denial(&denial, 50);
+    filter_fix_pre_vote_denial(&denial, 50);
     assert_int_equal(denial.request_vote_result.term, 50);
     struct peer_message grant = fixture_vote_result(3, 4, true, true);
-    filter_mend_pre_vote_denial(&grant, 2);
+    filter_fix_pre_vote_denial(&grant, 2);
     assert_int_equal(grant.request_vote_result.term, 4);
     struct peer_message vote = fixture_vote_result(4, 4, false, false);
-    filter_mend_pre_vote_denial(&vote, 50);
+    filter_fix_pre_vote_denial(&vote, 50);
     assert_int_equal(vote.request_vote_result.term, 4);
 }
 
@@ -170,10 +170,10 @@ static void sound_messages_pass(void **state)
     fixture_append_entry(&append, 4, ENTRY_COMMAND, BYTES_LITERAL(""));
     fixture_append_entry(&append, 5, ENTRY_BARRIER, BYTES_LITERAL("12345678"));
     fixture_append_entry(&append, 5, ENTRY_CHANGE, fixture_configuration(5));
-    assert_true(filter_message_is_sound(2, &append, &why));
+    assert_true(filter_message_is_valid(2, &append, &why));
     peer_message_free(&append);
     struct peer_message first = fixture_append(5, 0, 0, 0);
-    assert_true(filter_message_is_sound(2, &first, &why));
+    assert_true(filter_message_is_valid(2, &first, &why));
     struct peer_message messages[] = {
         fixture_vote(6, 2, 10, 5, false),
         fixture_vote(6, 2, 10, 5, true),
@@ -187,14 +187,14 @@ static void sound_messages_pass(void **state)
         fixture_read_answer(5, 1, 10),
     };
     for (size_t i = 0; i < sizeof messages / sizeof messages[0]; i++) {
-        assert_true(filter_message_is_sound(2, &messages[i], &why));
+        assert_true(filter_message_is_valid(2, &messages[i], &why));
     }
 }
 
 static void refuse(struct peer_message message)
 {
     struct error why = {0};
-    assert_false(filter_message_is_sound(2, &message, &why));
+    assert_false(filter_message_is_valid(2, &message, &why));
     assert_int_not_equal(why.text[0], '\0');
     peer_message_free(&message);
 }

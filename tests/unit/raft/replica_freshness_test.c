@@ -174,11 +174,11 @@ static void a_lost_leader_leaves_the_age(void **state)
     struct fixture *fixture = fixture_new();
     follow(fixture, 4);
     hear(fixture, 2, 4, 2, 0);
-    uint64_t heard_ms = fixture->now_ms;
+    uint64_t echoed_ms = fixture->now_ms;
     while (fixture->state == REPLICA_FOLLOWER) {
         assert_true(fixture_tick(fixture));
     }
-    assert_int_equal(age_ms(fixture), fixture->now_ms - heard_ms);
+    assert_int_equal(age_ms(fixture), fixture->now_ms - echoed_ms);
     fixture_free(fixture);
 }
 
@@ -320,8 +320,8 @@ static void what_was_heard_in_another_term_does_not_count(void **state)
     lead(fixture, 3);
     for (size_t i = 0; i < LIMIT_PEERS_KNOWN; i++) {
         if (fixture->replica->peers[i].id != 0) {
-            fixture->replica->peers[i].heard_ms = fixture->now_ms;
-            fixture->replica->peers[i].heard_term = fixture->term - 1;
+            fixture->replica->peers[i].echoed_ms = fixture->now_ms;
+            fixture->replica->peers[i].echoed_term = fixture->term - 1;
         }
     }
     pass(fixture, 0);

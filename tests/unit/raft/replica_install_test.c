@@ -107,7 +107,7 @@ static void the_same_offer_is_fetched_once(void **state)
     assert_int_equal(fixture->fetches, 3);
     assert_int_equal(fixture->fetched_index, 60);
     /* It failed: the next offer counts as a new one. */
-    replica_snapshot_forget(fixture->replica);
+    replica_snapshot_fetch_failed(fixture->replica);
     assert_true(fixture_receive(fixture, 2, fixture_offer(2, 60, 2, 1, 3, 11)));
     assert_int_equal(fixture->fetches, 4);
     fixture_free(fixture);

@@ -224,8 +224,10 @@ static void what_was_evicted_is_read_back(void **state)
 {
     (void)state;
     struct fixture *fixture = fixture_new();
-    fixture->limits = (struct replica_limits){
-        .tail_entries = 12, .unsynced_entries = 8, .append_entries = 4, .apply_turn_entries = 3};
+    fixture->limits = (struct replica_limits){.tail_entries = 12,
+                                              .unsynced_entries = 8,
+                                              .append_entries = 4,
+                                              .apply_iteration_entries = 3};
     fixture_start_leader(fixture, 3, 1);
     uint64_t term = fixture->state_term;
     const uint64_t matched = fixture->log_last; /* by 3, which hears nothing of what follows */

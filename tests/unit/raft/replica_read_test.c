@@ -424,8 +424,8 @@ static void lost_leadership_forgets_the_followers_questions(void **state)
     assert_true(fixture_receive(fixture, 3, fixture_read_ask(term, 90)));
     assert_true(fixture_receive(fixture, 2, fixture_append(term + 1, 1, 1, 1)));
     for (size_t i = 0; i < LIMIT_PEERS_KNOWN; i++) {
-        assert_int_equal(fixture->replica->peers[i].read_waits, 0);
-        assert_int_equal(fixture->replica->peers[i].read_under_way, 0);
+        assert_int_equal(fixture->replica->peers[i].read_queued, 0);
+        assert_int_equal(fixture->replica->peers[i].read_in_flight, 0);
     }
     fixture_free(fixture);
 }

@@ -249,7 +249,7 @@ static void nobody_serves_before_the_leader_does(void **state)
     (void)state;
     struct world *world = world_of(3);
     world_write(world, 2000);
-    world->apply_turn_entries = 4;
+    world->apply_iteration_entries = 4;
     for (uint64_t id = 1; id <= 3; id++) {
         world_crash(world, id, SIM_LOSE_ALL);
         world->nodes[id].wall_off_ms = -HOUR_MS;

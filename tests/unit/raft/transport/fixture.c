@@ -93,14 +93,14 @@ static void on_told_removed(void *context, uint64_t peer_id, uint64_t removed_in
 {
     struct node *node = context;
     assert_false(node->closing);
-    node->told_removed[peer_id] = removed_index;
+    node->refused_as_removed[peer_id] = removed_index;
 }
 
 static void on_turned_away(void *context, const char *who, const char *reason)
 {
     struct node *node = context;
     assert_false(node->closing);
-    node->turned_away++;
+    node->connection_rejected++;
     snprintf(node->who, sizeof node->who, "%s", who);
     snprintf(node->why, sizeof node->why, "%s", reason);
     close_in(node, CLOSE_IN_TURNED_AWAY);
@@ -283,9 +283,9 @@ struct node *node_open_with(struct fixture *fixture, uint64_t id,
         .disconnected = on_disconnected,
         .admit = on_admit,
         .removed_at = on_removed_at,
-        .told_removed = on_told_removed,
+        .refused_as_removed = on_told_removed,
         .refused = on_refused,
-        .turned_away = on_turned_away,
+        .connection_rejected = on_turned_away,
     };
     struct error error;
     node->transport = transport_open(&fixture->loop, config, &events, &error);

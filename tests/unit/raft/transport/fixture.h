@@ -43,12 +43,12 @@ struct node {
     size_t refused[NODES + 1];
     uint64_t incarnation[NODES + 1];
     char reason[600]; /* of the last disconnected or refused */
-    size_t turned_away;
-    char who[600]; /* of the last turned_away */
+    size_t connection_rejected;
+    char who[600]; /* of the last connection_rejected */
     char why[600];
-    uint64_t forbidden_incarnation;    /* admit says no to this one */
-    uint64_t removed_index[NODES + 1]; /* what removed_at says of this peer */
-    uint64_t told_removed[NODES + 1];  /* as this peer said */
+    uint64_t forbidden_incarnation;         /* admit says no to this one */
+    uint64_t removed_index[NODES + 1];      /* what removed_at says of this peer */
+    uint64_t refused_as_removed[NODES + 1]; /* as this peer said */
     struct received *received;
     size_t received_count;
     size_t received_capacity;

@@ -24,12 +24,12 @@ static void both_are_told(struct fixture *fixture, const char *reason)
 {
     struct node *a = &fixture->nodes[1];
     struct node *b = &fixture->nodes[2];
-    wait_for(fixture, b->refused[1] == 1 && a->turned_away >= 1);
+    wait_for(fixture, b->refused[1] == 1 && a->connection_rejected >= 1);
     says(b->reason, reason);
     says(a->why, reason);
     says(a->who, "node 2 from 127.0.0.1");
-    wait_for(fixture, statistics_of(a).turned_away >= 3);
-    assert_int_equal(a->turned_away, 1);
+    wait_for(fixture, statistics_of(a).connection_rejected >= 3);
+    assert_int_equal(a->connection_rejected, 1);
     assert_int_equal(b->refused[1], 1);
     assert_int_equal(b->connected[1], 0);
 }
@@ -82,7 +82,7 @@ static void its_own_id_is_refused(void **state)
     config.member_count = 1;
     struct node *impostor = node_open_with(fixture, 2, &config);
     struct node *a = &fixture->nodes[1];
-    wait_for(fixture, impostor->refused[2] == 1 && a->turned_away >= 1);
+    wait_for(fixture, impostor->refused[2] == 1 && a->connection_rejected >= 1);
     says(impostor->reason, "the same id");
     says(a->why, "the same id");
 }
@@ -131,11 +131,11 @@ static void garbage_is_turned_away(void **state)
         int fd = raw_connect(fixture, 1);
         raw_send(fixture, fd, cases[i].bytes);
         raw_wait_closed(fixture, fd);
-        assert_int_equal(a->turned_away, i + 1);
+        assert_int_equal(a->connection_rejected, i + 1);
         says(a->who, "an unidentified peer from 127.0.0.1");
         says(a->why, cases[i].why);
     }
-    assert_int_equal(a->transport->stranger_count, 0);
+    assert_int_equal(a->transport->pending_count, 0);
 }
 
 static void faults_that_take_turns_are_told_once(void **state)
@@ -147,9 +147,9 @@ static void faults_that_take_turns_are_told_once(void **state)
     for (size_t i = 0; i < 6; i++) {
         int fd = raw_connect(fixture, 1);
         raw_send(fixture, fd, bytes_of_string(faults[i % 2]));
-        wait_for(fixture, statistics_of(a).turned_away == i + 1);
+        wait_for(fixture, statistics_of(a).connection_rejected == i + 1);
     }
-    assert_int_equal(a->turned_away, 2);
+    assert_int_equal(a->connection_rejected, 2);
 }
 
 static void messages_before_hello_are_turned_away(void **state)
@@ -179,14 +179,14 @@ static void a_silent_stranger_is_turned_away_in_time(void **state)
     int slow = raw_connect(fixture, 1);
     raw_send(fixture, slow, BYTES_LITERAL("HfPr\x10"));
     uint64_t since_ms = wait_begin(fixture);
-    wait_for(fixture, a->transport->stranger_count == 2);
+    wait_for(fixture, a->transport->pending_count == 2);
     raw_wait_closed(fixture, silent);
     raw_wait_closed(fixture, slow);
     assert_true(wait_begin(fixture) - since_ms + 1 >= PEER_HELLO_TIMEOUT_MS);
-    assert_int_equal(statistics_of(a).turned_away, 2);
-    assert_int_equal(a->turned_away, 1); /* the same words */
+    assert_int_equal(statistics_of(a).connection_rejected, 2);
+    assert_int_equal(a->connection_rejected, 1); /* the same words */
     says(a->why, "timed out waiting for the peer's handshake");
-    assert_int_equal(a->transport->stranger_count, 0);
+    assert_int_equal(a->transport->pending_count, 0);
 }
 
 static void who_hangs_up_before_hello_is_no_news(void **state)
@@ -195,10 +195,10 @@ static void who_hangs_up_before_hello_is_no_news(void **state)
     members(fixture, 2);
     struct node *a = node_open(fixture, 1);
     int fd = raw_connect(fixture, 1);
-    wait_for(fixture, a->transport->stranger_count == 1);
+    wait_for(fixture, a->transport->pending_count == 1);
     shutdown(fd, SHUT_RDWR);
-    wait_for(fixture, a->transport->stranger_count == 0);
-    assert_int_equal(a->turned_away, 0);
+    wait_for(fixture, a->transport->pending_count == 0);
+    assert_int_equal(a->connection_rejected, 0);
 }
 
 /* Who was refused may read why, and is then left no longer than a silent stranger. */
@@ -222,9 +222,9 @@ static void the_refused_are_not_kept(void **state)
     raw_send_frame(fixture, insists, frame_of_hello(&hello));
     raw_wait_closed(fixture, insists);
     raw_wait_closed(fixture, stays);
-    assert_int_equal(statistics_of(a).turned_away, 2); /* and not a third time */
-    assert_int_equal(a->transport->stranger_count, 0);
-    assert_int_equal(a->turned_away, 1);
+    assert_int_equal(statistics_of(a).connection_rejected, 2); /* and not a third time */
+    assert_int_equal(a->transport->pending_count, 0);
+    assert_int_equal(a->connection_rejected, 1);
 }
 
 /* More strangers than there is room for: the oldest go, and a member gets in all the same. */
@@ -234,14 +234,14 @@ static void strangers_are_bounded(void **state)
     members(fixture, 2);
     struct node *a = node_open(fixture, 1);
     enum { MORE = 8 };
-    int strangers[LIMIT_UNIDENTIFIED_PEERS + MORE];
+    int pending[LIMIT_UNIDENTIFIED_PEERS + MORE];
     for (size_t i = 0; i < LIMIT_UNIDENTIFIED_PEERS + MORE; i++) {
-        strangers[i] = raw_connect(fixture, 1);
+        pending[i] = raw_connect(fixture, 1);
     }
     int member = raw_member(fixture, 2, 1, 1, 1);
-    assert_true(a->transport->stranger_count <= LIMIT_UNIDENTIFIED_PEERS);
+    assert_true(a->transport->pending_count <= LIMIT_UNIDENTIFIED_PEERS);
     for (size_t i = 0; i < MORE; i++) {
-        raw_wait_closed(fixture, strangers[i]);
+        raw_wait_closed(fixture, pending[i]);
     }
     says(a->who, "an unidentified peer from 127.0.0.1");
     assert_true(raw_is_open(member));
@@ -265,9 +265,9 @@ static void reports_are_bounded(void **state)
         close(fd);
         fixture->raw_count--;
     }
-    assert_int_equal(statistics_of(a).turned_away, LIMIT_PEER_REPORTS + 20);
+    assert_int_equal(statistics_of(a).connection_rejected, LIMIT_PEER_REPORTS + 20);
     /* A slow machine may have begun another window. */
-    assert_in_range(a->turned_away, LIMIT_PEER_REPORTS, LIMIT_PEER_REPORTS + 19);
+    assert_in_range(a->connection_rejected, LIMIT_PEER_REPORTS, LIMIT_PEER_REPORTS + 19);
 }
 
 /* ---- members ---- */
@@ -297,7 +297,7 @@ static void a_member_that_talks_rubbish_loses_its_connection_only(void **state)
         raw_wait_closed(fixture, fd);
         assert_int_equal(a->received_count, i + 1); /* what came before counts */
         assert_true(received_number(a, i, 2, i));
-        assert_int_equal(a->turned_away, i + 1);
+        assert_int_equal(a->connection_rejected, i + 1);
         assert_string_equal(a->who, "node 2");
     }
     int fd = raw_member(fixture, 2, 1, 1, 3);
@@ -343,7 +343,7 @@ static void random_bytes_do_no_harm(void **state)
         close(fd);
         fixture->raw_count--;
     }
-    wait_for(fixture, a->transport->stranger_count == 0);
+    wait_for(fixture, a->transport->pending_count == 0);
     int fd = raw_member(fixture, 2, 1, 1, 1000);
     raw_number(fixture, fd, 5);
     wait_for(fixture, a->received_count == 1);
@@ -382,7 +382,7 @@ static void a_newer_connection_replaces_the_older(void **state)
     raw_number(fixture, third, 4);
     wait_for(fixture, a->received_count == 4);
     assert_true(received_number(a, 3, 2, 4));
-    assert_int_equal(a->turned_away, 0);
+    assert_int_equal(a->connection_rejected, 0);
 }
 
 /* Both in one turn of the loop, so that the older has whole messages in the socket when the newer

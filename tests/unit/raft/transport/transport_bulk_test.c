@@ -116,7 +116,7 @@ static void it_is_closed_when_idle_and_made_again(void **state)
     transport_arm_timer(b->transport);
     wait_for(fixture, bulk_state_of(b, 1) == BULK_NONE && !is_taken(a, 2));
     assert_int_equal(a->disconnected[2] + b->disconnected[1], 0);
-    assert_int_equal(a->turned_away + b->turned_away, 0);
+    assert_int_equal(a->connection_rejected + b->connection_rejected, 0);
     ask(b, 1, 2);
     wait_for(fixture, a->received_count == 2);
     assert_true(received_ask(a, 1, 2));
@@ -312,7 +312,7 @@ static void each_connection_carries_its_own(void **state)
 static void asked_and_answered(struct fixture *fixture, struct node *a, int listener,
                                struct frame *frame)
 {
-    uint64_t before = statistics_of(a).turned_away;
+    uint64_t before = statistics_of(a).connection_rejected;
     ask(a, 2, 1);
     int fd = raw_welcome(fixture, listener, 2);
     struct frame_content content;
@@ -320,7 +320,7 @@ static void asked_and_answered(struct fixture *fixture, struct node *a, int list
     assert_int_equal(content.message.type, PEER_CHECKPOINT_ASK);
     raw_send_frame(fixture, fd, frame);
     wait_for(fixture, bulk_state_of(a, 2) == BULK_NONE);
-    assert_int_equal(statistics_of(a).turned_away, before + 1);
+    assert_int_equal(statistics_of(a).connection_rejected, before + 1);
     assert_non_null(strstr(a->who, "node 2 (snapshot transfer)"));
     assert_non_null(strstr(a->why, "not requested"));
 }

@@ -169,7 +169,7 @@ static void waiting_grows_to_its_limit_and_no_further(void **state)
         assert_true(peer->deadline_ms - peer->attempt_ms >= whole / 2);
         uint64_t left = peer->deadline_ms - uv_now(&fixture->loop);
         assert_true(left <= whole);
-        dial_hurry(peer); /* as if the time were over */
+        dial_skip_backoff(peer); /* as if the time were over */
     }
 }
 

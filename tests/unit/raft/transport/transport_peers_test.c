@@ -15,7 +15,7 @@ static void follow(struct node *node, const uint64_t *ids, size_t count)
     for (size_t i = 0; i < count; i++) {
         members[i] = (struct replica_member){ids[i], REPLICA_VOTER, node->fixture->address[ids[i]]};
     }
-    transport_follow(node->transport, members, count);
+    transport_set_members(node->transport, members, count);
 }
 
 #define FOLLOW(node, ...)                                                                          \
@@ -73,15 +73,15 @@ static void a_member_that_has_moved_is_found(void **state)
         {.id = 1, .role = REPLICA_VOTER, .address = fixture->address[1]},
         {.id = 2, .role = REPLICA_VOTER, .address = fixture->address[3]},
     };
-    transport_follow(a->transport, members, 2);
+    transport_set_members(a->transport, members, 2);
     wait_for(fixture, a->disconnected[2] == 1);
-    assert_false(transport_is_reached_by(a->transport, 2));
-    assert_false(transport_is_reached_from(a->transport, "127.0.0.1"));
+    assert_false(transport_has_incoming(a->transport, 2));
+    assert_false(transport_has_incoming_from_host(a->transport, "127.0.0.1"));
     FOLLOW(b, 1, 2);
     wait_for(fixture, both_connected(a, b));
-    assert_true(transport_is_reached_by(a->transport, 2));
-    assert_true(transport_is_reached_from(a->transport, "::ffff:127.0.0.1"));
-    assert_false(transport_is_reached_from(a->transport, "127.0.0.2"));
+    assert_true(transport_has_incoming(a->transport, 2));
+    assert_true(transport_has_incoming_from_host(a->transport, "::ffff:127.0.0.1"));
+    assert_false(transport_has_incoming_from_host(a->transport, "127.0.0.2"));
     send_number(a, 2, 7);
     wait_for(fixture, b->received_count == 1);
 }
@@ -212,14 +212,14 @@ static void who_was_removed_is_refused_and_told_so(void **state)
     a->removed_index[2] = 57;
     FOLLOW(a, 1);
     assert_null(transport_find_peer(a->transport, 2));
-    wait_for(fixture, b->told_removed[1] == 57);
+    wait_for(fixture, b->refused_as_removed[1] == 57);
     wait_for(fixture, b->refused[1] == 1);
     says(b->reason, "node 2 was removed at log index 57 of cluster 0000000000c0ffee");
     assert_int_equal(b->disconnected[1], 1);
     assert_false(transport_is_connected(b->transport, 1));
     assert_null(transport_find_peer(a->transport, 2));
     /* It need not go on asking. */
-    transport_follow(b->transport, NULL, 0);
+    transport_set_members(b->transport, NULL, 0);
     assert_null(transport_find_peer(b->transport, 1));
 }
 
@@ -229,13 +229,13 @@ static void a_name_may_be_looked_up_when_nobody_wants_it_any_more(void **state)
     struct node *a = open_alone(fixture, 1);
     const struct replica_member named = {3, REPLICA_VOTER, "localhost:1"};
     for (int i = 0; i < 3; i++) {
-        transport_follow(a->transport, &named, 1);
+        transport_set_members(a->transport, &named, 1);
         wait_for(fixture, node_peer(a, 3)->state == DIAL_RESOLVING);
-        transport_follow(a->transport, NULL, 0);
+        transport_set_members(a->transport, NULL, 0);
         assert_null(transport_find_peer(a->transport, 3));
     }
     size_t before = a->disconnected[3];
-    transport_follow(a->transport, &named, 1);
+    transport_set_members(a->transport, &named, 1);
     wait_for(fixture, a->disconnected[3] > before); /* and it can be dialled again */
     assert_true(a->transport->held >= 3);
 }
@@ -245,11 +245,11 @@ static void a_member_whose_address_is_none_is_told_of(void **state)
     struct fixture *fixture = *state;
     struct node *a = open_alone(fixture, 1);
     const struct replica_member broken = {3, REPLICA_VOTER, "no port"};
-    transport_follow(a->transport, &broken, 1);
+    transport_set_members(a->transport, &broken, 1);
     assert_int_equal(a->disconnected[3], 1);
     assert_true(node_peer(a, 3)->deadline_ms == NO_DEADLINE);
     const struct replica_member mended = {3, REPLICA_VOTER, fixture->address[3]};
-    transport_follow(a->transport, &mended, 1);
+    transport_set_members(a->transport, &mended, 1);
     members(fixture, 0);
     struct node *c = node_open(fixture, 3);
     wait_for(fixture, both_connected(a, c));

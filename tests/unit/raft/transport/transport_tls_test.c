@@ -69,7 +69,7 @@ static void each_step_works_with_the_next(void **state)
             send_number(b, 1, 2);
             wait_for(fixture, b->received_count == 1 && a->received_count == 1);
             assert_true(received_number(b, 0, 1, 1) && received_number(a, 0, 2, 2));
-            assert_int_equal(a->turned_away + b->turned_away, 0);
+            assert_int_equal(a->connection_rejected + b->connection_rejected, 0);
             node_forget_received(a);
             node_forget_received(b);
             close_both(fixture, a, b);
@@ -83,7 +83,7 @@ static void who_skips_a_step_reads_what_to_do(void **state)
     members(fixture, 2);
     struct node *a = open_with(fixture, 1, tls_at(fixture, REQUIRE));
     struct node *b = open_with(fixture, 2, tls_at(fixture, ACCEPT));
-    wait_for(fixture, a->turned_away == 1 && b->refused[1] == 1);
+    wait_for(fixture, a->connection_rejected == 1 && b->refused[1] == 1);
     says(a->who, "node 2 from 127.0.0.1");
     says(a->why, "requires TLS from its peers (--tls require); start node 2 with --tls dial");
     says(b->reason, "requires TLS from its peers (--tls require); start node 2 with --tls dial");
@@ -91,7 +91,7 @@ static void who_skips_a_step_reads_what_to_do(void **state)
 
     open_with(fixture, 1, tls_at(fixture, DIAL));
     open_with(fixture, 2, tls_at(fixture, OFF));
-    wait_for(fixture, a->disconnected[2] == 1 && b->turned_away == 1);
+    wait_for(fixture, a->disconnected[2] == 1 && b->connection_rejected == 1);
     says(a->reason, "the peer does not respond to TLS; set --tls accept on it");
     says(b->why, "the peer uses TLS (which requires --tls accept on this node)");
 }
@@ -138,14 +138,15 @@ static void assert_refused(struct fixture *fixture, const char *dials, const cha
     struct node *a = open_with(fixture, 1, one);
     struct node *b = open_with(fixture, 2, two);
     size_t told = a->disconnected[2]; /* while nobody was there */
-    size_t turned_away = b->turned_away;
-    wait_for(fixture, strstr(a->reason, dialling) != NULL && b->turned_away > turned_away);
+    size_t connection_rejected = b->connection_rejected;
+    wait_for(fixture,
+             strstr(a->reason, dialling) != NULL && b->connection_rejected > connection_rejected);
     says(b->who, "an unidentified peer from 127.0.0.1");
     says(b->why, accepting);
     told = a->disconnected[2];
-    wait_for(fixture, statistics_of(b).turned_away >= 3);
+    wait_for(fixture, statistics_of(b).connection_rejected >= 3);
     assert_int_equal(a->disconnected[2], told);
-    assert_int_equal(b->turned_away, turned_away + 1);
+    assert_int_equal(b->connection_rejected, connection_rejected + 1);
     assert_int_equal(a->connected[2], 0);
     close_both(fixture, a, b);
     tls_context_free(one.dial);
@@ -227,7 +228,7 @@ static void note_turn(uv_prepare_t *prepare)
 static void give_time(struct node *node)
 {
     struct connection *stranger;
-    TAILQ_FOREACH(stranger, &node->transport->strangers, sibling)
+    TAILQ_FOREACH(stranger, &node->transport->pending, sibling)
     {
         stranger->deadline_ms = NO_DEADLINE;
     }
@@ -268,12 +269,12 @@ static void a_handshake_has_an_end(void **state)
     int fd = raw_connect(fixture, 1);
     raw_send(fixture, fd, bytes_of(beginning, sizeof beginning));
     raw_send(fixture, fd, bytes_of(nothing, sizeof nothing - 4));
-    for (size_t sent = 0; sent <= LIMIT_PEER_HANDSHAKE_BYTES && a->turned_away == 0;
+    for (size_t sent = 0; sent <= LIMIT_PEER_HANDSHAKE_BYTES && a->connection_rejected == 0;
          sent += sizeof nothing) {
         raw_send(fixture, fd, bytes_of(record, sizeof record));
         raw_send(fixture, fd, bytes_of(nothing, sizeof nothing));
     }
-    wait_for(fixture, a->turned_away == 1);
+    wait_for(fixture, a->connection_rejected == 1);
     says(a->why, "the TLS handshake is too large");
     raw_wait_closed(fixture, fd);
 }
@@ -329,12 +330,12 @@ static void a_member_that_breaks_tls_is_reported(void **state)
     members(fixture, 2);
     struct node *a = node_open(fixture, 1);
     struct by_hand end = connect_by_hand(fixture);
-    assert_true(transport_is_reached_by(a->transport, 2));
+    assert_true(transport_has_incoming(a->transport, 2));
     raw_send(fixture, end.fd, bytes_of(broken, sizeof broken));
-    wait_for(fixture, a->turned_away == 1);
+    wait_for(fixture, a->connection_rejected == 1);
     assert_string_equal(a->who, "node 2");
     says(a->why, "TLS protocol error");
-    assert_false(transport_is_reached_by(a->transport, 2));
+    assert_false(transport_has_incoming(a->transport, 2));
     tls_session_free(end.session);
     tls_target_free(end.target);
     buffer_free(&end.plain);
