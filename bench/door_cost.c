@@ -57,7 +57,7 @@ static void pass_change(void *context)
     (void)context;
 }
 
-static bool admit(void *context, struct rpc_call *call, const struct rpc_errand *errand,
+static bool admit(void *context, struct rpc_call *call, const struct rpc_request_target *errand,
                   struct rpc_denial *denial)
 {
     const struct bench *bench = context;

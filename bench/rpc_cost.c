@@ -166,7 +166,7 @@ static void end_trace(void *context, void *trace)
     free(traced);
 }
 
-static const struct rpc_call_follower follower = {begin_trace, pass_trace, pass_outcome, end_trace};
+static const struct rpc_call_tracer follower = {begin_trace, pass_trace, pass_outcome, end_trace};
 
 /* ---- TLS ---- */
 
@@ -243,7 +243,7 @@ int main(int argc, char **argv)
     if (strcmp(argv[1], "traces") == 0) { /* to nobody, who refuses them */
         bench.tracer = tracer_open(&bench.loop, "bench", "1");
         tracer_set(bench.tracer, "127.0.0.1:1", 0.01);
-        rpc_server_follow(bench.server, true);
+        rpc_server_set_tracing(bench.server, true);
     }
     snprintf(address, sizeof address, "127.0.0.1:%u", rpc_server_port(bench.server));
     bench.client = rpc_client_open(&bench.loop,

@@ -53,7 +53,7 @@ struct door {
 
 /* ---- audit log ---- */
 
-static const char *what_of(const struct rpc_call *call, const struct rpc_errand *errand)
+static const char *what_of(const struct rpc_call *call, const struct rpc_request_target *errand)
 {
     return errand->method != SIZE_MAX ? rpc_call_path(call)
            : errand->page != NULL     ? errand->page->path
@@ -142,7 +142,7 @@ static void go_on(struct door *door, const struct visitor *visitor, struct rpc_c
     } else if (message != NULL) {
         door->config.enter(door->config.context, call, visitor->client, *message);
     } else {
-        rpc_call_let_in(call);
+        rpc_call_admit(call);
     }
 }
 
@@ -257,7 +257,7 @@ static struct visitor *ask_about(struct door *door, struct rpc_call *call,
     if (door->questions >= LIMIT_QUESTIONS) {
         refuse(denial, RPC_RESOURCE_EXHAUSTED,
                "too many new callers are being authenticated. Nothing was executed; try again");
-        rpc_call_set_pause(call, 0);
+        rpc_call_set_retry_delay(call, 0);
         return NULL;
     }
     if (shown->kind == SHOWN_TOKEN) {
@@ -291,7 +291,7 @@ static struct waiting_call *let_wait(struct visitor *visitor, struct rpc_call *c
     return waiting;
 }
 
-bool door_admit(struct door *door, struct rpc_call *call, const struct rpc_errand *errand,
+bool door_admit(struct door *door, struct rpc_call *call, const struct rpc_request_target *errand,
                 struct rpc_denial *denial)
 {
     struct shown shown;
@@ -309,7 +309,7 @@ bool door_admit(struct door *door, struct rpc_call *call, const struct rpc_erran
     }
     if (visitor != NULL && !visitor->is_judged) {
         if (errand->method != SIZE_MAX && !errand->is_refused) {
-            rpc_call_set_doubt(call, &(struct rpc_denial){.status = RPC_OK});
+            rpc_call_set_fallback_denial(call, &(struct rpc_denial){.status = RPC_OK});
             return true;
         }
         (void)let_wait(visitor, call, what_of(call, errand));

@@ -47,7 +47,7 @@ bool door_check(const char *tokens, const char *audit_log, struct error *error);
 struct door *door_open(const struct door_config *config);
 
 /* Implements rpc_server_config.admit. The server's `let_go` callback must be visitor_let_go. */
-bool door_admit(struct door *door, struct rpc_call *call, const struct rpc_errand *errand,
+bool door_admit(struct door *door, struct rpc_call *call, const struct rpc_request_target *errand,
                 struct rpc_denial *denial);
 /* Passes a call to the `enter` callback once its caller is authenticated, and fails the call if the
  * caller is rejected. This is the RPC handler for all methods. */

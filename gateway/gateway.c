@@ -87,7 +87,7 @@ static void on_call(void *context, struct rpc_call *call, struct bytes message)
     }
 }
 
-static bool admit(void *context, struct rpc_call *call, const struct rpc_errand *errand,
+static bool admit(void *context, struct rpc_call *call, const struct rpc_request_target *errand,
                   struct rpc_denial *denial)
 {
     const struct gateway *gateway = context;
@@ -199,7 +199,7 @@ static void end_trace(void *context, void *trace)
     traces_end(gateway->tracer, trace);
 }
 
-static const struct rpc_call_follower follower = {
+static const struct rpc_call_tracer follower = {
     .begin = begin_trace, .returned = leave_trace, .answered = note_answer, .end = end_trace};
 
 /* ---- metrics ---- */
@@ -221,9 +221,9 @@ static void make_metrics(void *context, struct buffer *out)
     process_write_metrics(&text, gateway->started_ms);
     metric_gauge(&text, "holdfast_gateway_cluster_answers",
                  "1 if the cluster is responding to this gateway.", gateway->answers);
-    call_times_tell(gateway->call_times, NULL, &text);
+    call_times_write_metrics(gateway->call_times, NULL, &text);
     tracer_write_metrics(gateway->tracer, &text);
-    rpc_server_tell(gateway->server, &text);
+    rpc_server_write_metrics(gateway->server, &text);
     own_tls_tell(gateway->tls, &text);
     if (gateway->queues != NULL) {
         queues_tell(gateway->queues, &text);
@@ -419,7 +419,7 @@ void gateway_settle(struct gateway *gateway, const struct gateway_options *optio
     }
     rpc_server_set_host_names(gateway->server, options->host_names);
     tracer_set(gateway->tracer, options->trace_to, options->trace_sample);
-    rpc_server_follow(gateway->server, tracer_is_on(gateway->tracer));
+    rpc_server_set_tracing(gateway->server, tracer_is_on(gateway->tracer));
 }
 
 static int64_t wall_ms(void)

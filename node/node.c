@@ -335,13 +335,14 @@ static void on_notice(void *context, const char *text)
     }
 }
 
-static bool on_admit(void *context, struct rpc_call *call, const struct rpc_errand *errand,
+static bool on_admit(void *context, struct rpc_call *call, const struct rpc_request_target *errand,
                      struct rpc_denial *denial)
 {
     return access_admit(&((struct node *)context)->access, call, errand, denial);
 }
 
-static void on_doubted(void *context, const struct rpc_call *call, const struct rpc_denial *doubt)
+static void on_fallback_denial(void *context, const struct rpc_call *call,
+                               const struct rpc_denial *doubt)
 {
     access_note_doubted(&((struct node *)context)->access, call, doubt);
 }
@@ -358,7 +359,8 @@ static bool check_destination(void *context, const struct rpc_call *call, struct
     return cluster_guard_check(&((struct node *)context)->guard, call, denial);
 }
 
-static void on_admitted(void *context, struct rpc_call *call, const struct rpc_errand *errand)
+static void on_admitted(void *context, struct rpc_call *call,
+                        const struct rpc_request_target *errand)
 {
     const struct node *node = context;
     cluster_guard_label(&node->guard, call, errand, !access_is_undecided(&node->access, call));
@@ -475,7 +477,7 @@ static void on_upkeep(uv_timer_t *timer)
 static void set_tracing(struct node *node)
 {
     tracer_set(node->traces.tracer, node->options->trace_to, node->options->trace_sample);
-    rpc_server_follow(node->server, tracer_is_on(node->traces.tracer));
+    rpc_server_set_tracing(node->server, tracer_is_on(node->traces.tracer));
 }
 
 void node_apply_options(struct node *node)
@@ -536,8 +538,8 @@ static void connect_parts(struct node *node)
 
 static bool open_network(struct node *node, struct error *error)
 {
-    static const struct rpc_call_follower follower = {begin_trace, call_trace_returned,
-                                                      call_trace_answered, call_trace_end};
+    static const struct rpc_call_tracer follower = {begin_trace, call_trace_returned,
+                                                    call_trace_answered, call_trace_end};
     if (!peers_start(&node->peers, node->loop, error)) {
         return false;
     }
@@ -571,7 +573,7 @@ static bool open_network(struct node *node, struct error *error)
         .is_node = is_node,
         .check_destination = check_destination,
         .on_admitted = on_admitted,
-        .on_doubted = on_doubted,
+        .on_fallback_denial = on_fallback_denial,
         .let_go = caller_let_go,
         .count_in = node->ledger.limits != NULL ? count_in : NULL,
         .count_out = call_limits_count_out,

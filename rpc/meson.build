@@ -9,7 +9,7 @@ endif
 # The client and the code that it shares with the server. Only these files go into libholdfast.
 rpc_sources = files(
   'deadline_queue.c',
-  'loop_turn.c',
+  'deferred_queue.c',
   'status.c',
   'wire.c',
   'client/client.c',
@@ -27,15 +27,15 @@ rpc_dep = declare_dependency(link_with: rpc_lib, include_directories: 'include',
   dependencies: [base_dep, tls_dep, nghttp2, uv])
 
 rpc_server_sources = files(
-  'http/http1_server_answers.c',
+  'http/http1_server_response.c',
   'http/http1_server_session.c',
-  'http/http2_server_answers.c',
+  'http/http2_server_response.c',
   'http/http2_server_session.c',
   'protocols/connect_query.c',
-  'protocols/grpc_face.c',
+  'protocols/grpc_protocol.c',
   'protocols/route.c',
   'protocols/web_convert.c',
-  'protocols/web_face.c',
+  'protocols/web_protocol.c',
   'protocols/web_guard.c',
   'protocols/web_page.c',
   'protocols/web_request.c',
@@ -50,13 +50,13 @@ rpc_server_sources = files(
   'server/pool_work.c',
   'server/server.c',
   'server/server_connection.c',
-  'server/server_figures.c',
-  'server/server_opening.c',
-  'server/server_patience.c',
+  'server/server_metrics.c',
+  'server/protocol_detection.c',
+  'server/server_timeouts.c',
   'server/server_session.c',
   'server/server_stream.c',
   'server/server_tls.c',
-  'server/stream_turn.c')
+  'server/stream_task.c')
 rpc_server_lib = static_library('rpc_server', rpc_server_sources,
   c_args: rpc_args,
   dependencies: [rpc_dep, rpc_json_dep, proto_dep, tls_dep, llhttp])

@@ -65,7 +65,7 @@ uint64_t wire_progress(const struct wire *wire)
     return wire->handed_bytes - uv_stream_get_write_queue_size(wire->stream);
 }
 
-void wire_rest(struct wire *wire)
+void wire_release_buffers(struct wire *wire)
 {
     assert(!wire->busy && wire->gathered.len == 0);
     buffer_free(&wire->gathered);

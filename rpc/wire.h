@@ -28,7 +28,7 @@ void wire_open(struct wire *wire, uv_stream_t *stream, void (*done)(struct wire 
 /* Writes the gathered bytes. Returns 0 or a libuv error code. Must not be called while busy. */
 int wire_write(struct wire *wire);
 /* Frees the buffers of an idle connection. Must not be called while busy. */
-void wire_rest(struct wire *wire);
+void wire_release_buffers(struct wire *wire);
 /* Returns the total number of bytes that the socket has accepted, for detecting stalls. */
 uint64_t wire_progress(const struct wire *wire);
 /* Frees the buffers. Call it after the handle has been closed. */

@@ -225,7 +225,7 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
         retry_classify(outcome->status, outcome->answered, outcome->never_sent);
 
     if (last.class == ATTEMPT_OVERLOADED) {
-        last.wait_ms = rpc_outcome_pause_ms(outcome);
+        last.wait_ms = rpc_outcome_retry_delay_ms(outcome);
     }
     if (outcome->status == RPC_UNAUTHENTICATED && last.class == ATTEMPT_REFUSED &&
         tells_strangers(call)) {

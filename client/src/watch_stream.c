@@ -162,7 +162,7 @@ static void on_done(void *context, const struct rpc_outcome *outcome)
         end(watch, outcome->status == RPC_OUT_OF_RANGE ? HF_OUT_OF_RANGE : last.refusal, what);
     } else {
         bool is_overloaded = last.class == ATTEMPT_OVERLOADED;
-        pause_after(watch, is_overloaded ? rpc_outcome_pause_ms(outcome) : 0, where, what);
+        pause_after(watch, is_overloaded ? rpc_outcome_retry_delay_ms(outcome) : 0, where, what);
     }
 }
 

@@ -267,7 +267,7 @@ static void settle_denial(struct access *access, const struct rpc_call *call, co
 /* ---- admission ---- */
 
 static const struct service_method *method_of(const struct access *access,
-                                              const struct rpc_errand *errand)
+                                              const struct rpc_request_target *errand)
 {
     return errand->method != SIZE_MAX ? &access->service->about[errand->method] : NULL;
 }
@@ -275,7 +275,8 @@ static const struct service_method *method_of(const struct access *access,
 /* Returns the permission that a request requires. Pages and unknown paths require `read`. A
  * generated page (/metrics) requires `read` for all stock levels, because it reports totals and
  * names the best-selling SKUs. */
-static struct demand demand_of(const struct service_method *method, const struct rpc_errand *errand)
+static struct demand demand_of(const struct service_method *method,
+                               const struct rpc_request_target *errand)
 {
     return (struct demand){
         .need = method != NULL ? method->need : NEED_READ,
@@ -305,15 +306,16 @@ static bool may_go_undecided(struct access *access)
     return access->undecided_count <= UNDECIDED_PER_S;
 }
 
-static const char *what_of(const struct service_method *method, const struct rpc_errand *errand)
+static const char *what_of(const struct service_method *method,
+                           const struct rpc_request_target *errand)
 {
     return method != NULL         ? method->path
            : errand->page != NULL ? errand->page->path
                                   : "unknown method";
 }
 
-bool access_admit(struct access *access, struct rpc_call *call, const struct rpc_errand *errand,
-                  struct rpc_denial *denial)
+bool access_admit(struct access *access, struct rpc_call *call,
+                  const struct rpc_request_target *errand, struct rpc_denial *denial)
 {
     const struct service_method *method = method_of(access, errand);
     struct credential credential;
@@ -346,7 +348,7 @@ bool access_admit(struct access *access, struct rpc_call *call, const struct rpc
             return refuse(denial, RPC_RESOURCE_EXHAUSTED);
         }
         choose_words(is_strange, denial);
-        rpc_call_set_doubt(call, denial);
+        rpc_call_set_fallback_denial(call, denial);
         rpc_call_set_caller(call, caller_keep(access->undecided));
         return true;
     }

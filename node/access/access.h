@@ -58,9 +58,9 @@ static inline bool access_is_on(const struct access *access)
 }
 
 /* Implements rpc_server_config.admit. */
-bool access_admit(struct access *access, struct rpc_call *call, const struct rpc_errand *errand,
-                  struct rpc_denial *denial);
-/* Implements rpc_server_config.on_doubted. An undecided call was refused before it could be
+bool access_admit(struct access *access, struct rpc_call *call,
+                  const struct rpc_request_target *errand, struct rpc_denial *denial);
+/* Implements rpc_server_config.on_fallback_denial. An undecided call was refused before it could be
  * forwarded, so this node writes the refusal to the audit log. */
 void access_note_doubted(struct access *access, const struct rpc_call *call,
                          const struct rpc_denial *doubt);

@@ -73,7 +73,7 @@ static void set_cookie(struct rpc_call *call, const char *name, const char *valu
     buffer_printf(&cookie, "%s=", name);
     append_encoded(&cookie, value);
     buffer_printf(&cookie, "; Path=/; SameSite=Strict%s%s",
-                  rpc_call_is_secret(call) ? "; Secure" : "", more);
+                  rpc_call_uses_tls(call) ? "; Secure" : "", more);
     buffer_append(&cookie, "", 1);
     rpc_call_set_metadata(call, "set-cookie", (const char *)cookie.data);
     buffer_free(&cookie);

@@ -265,7 +265,7 @@ static void replace_handlers(struct service *service)
 
 /* ---- authentication ---- */
 
-static bool admit(void *context, struct rpc_call *call, const struct rpc_errand *errand,
+static bool admit(void *context, struct rpc_call *call, const struct rpc_request_target *errand,
                   struct rpc_denial *denial)
 {
     struct waiting *waiting = context;

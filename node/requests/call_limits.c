@@ -294,7 +294,7 @@ bool call_limits_count_in(struct call_limits *limits, struct rpc_call *call, siz
     rpc_call_set_metadata(call, RPC_LIMITED_MARK, "1");
     if (!has_room(limits, account, method, &wait_ms, &denial->why)) {
         denial->status = RPC_RESOURCE_EXHAUSTED;
-        rpc_call_set_pause(call, wait_ms);
+        rpc_call_set_retry_delay(call, wait_ms);
         return false;
     }
     for (uint32_t i = 0; i < account->count; i++) {

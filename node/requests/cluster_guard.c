@@ -71,7 +71,7 @@ bool cluster_guard_check(const struct cluster_guard *guard, const struct rpc_cal
 }
 
 void cluster_guard_label(const struct cluster_guard *guard, struct rpc_call *call,
-                         const struct rpc_errand *errand, bool is_authenticated)
+                         const struct rpc_request_target *errand, bool is_authenticated)
 {
     if (errand->method != SIZE_MAX && is_authenticated) {
         rpc_call_set_metadata(call, RPC_CLUSTER, guard->cluster);

@@ -43,6 +43,6 @@ bool cluster_guard_learn(struct cluster_guard *guard, struct core *core,
 bool cluster_guard_check(const struct cluster_guard *guard, const struct rpc_call *call,
                          struct rpc_denial *denial);
 void cluster_guard_label(const struct cluster_guard *guard, struct rpc_call *call,
-                         const struct rpc_errand *errand, bool is_authenticated);
+                         const struct rpc_request_target *errand, bool is_authenticated);
 
 #endif

@@ -164,9 +164,9 @@ static void on_outcome(void *context, const struct rpc_outcome *outcome)
         rpc_call_fail(call, forwarded->is_read ? RPC_UNAVAILABLE : RPC_UNKNOWN,
                       "the leader did not respond: %s", outcome->message);
     } else {
-        uint32_t pause_ms = rpc_outcome_pause_ms(outcome);
+        uint32_t pause_ms = rpc_outcome_retry_delay_ms(outcome);
         if (pause_ms > 0) {
-            rpc_call_set_pause(call, pause_ms);
+            rpc_call_set_retry_delay(call, pause_ms);
         }
         rpc_call_set_not_overload(call); /* the leader counts its own refusals */
         rpc_call_fail(call, outcome->status, "%s", outcome->message);
@@ -221,7 +221,7 @@ void forwarder_forward(struct forwarder *forwarder, struct rpc_call *call, struc
     metadata[metadata_count++] =
         (struct rpc_metadata){METADATA_FORWARDED, origin[0] != '\0' ? origin : "1"};
     metadata[metadata_count++] = (struct rpc_metadata){RPC_EXPECT, forwarded->target->identity};
-    if (rpc_call_was_sent_before(call)) {
+    if (rpc_call_is_retry(call)) {
         metadata[metadata_count++] = (struct rpc_metadata){RPC_PREVIOUS_ATTEMPTS, "1"};
     }
     const char *traced = say_parent(call, parent);

@@ -125,7 +125,7 @@ static void take_commands(struct ledger_service *service, struct rpc_call *call,
         call_trace_follow(service->traces, call, shape == PENDING_SINGLE);
     const struct request_times times = core_request_times(requests->core);
     struct admitted admitted = {
-        .resent = rpc_call_was_sent_before(call),
+        .resent = rpc_call_is_retry(call),
         .turn = turn,
         .ledger_version = requests->core->applier.facts.version,
         .times = {times.after_ms, times.until_ms, times.mean_ms},
@@ -153,7 +153,7 @@ static void take_commands(struct ledger_service *service, struct rpc_call *call,
             pending_call_propose(requests, call, &admitted, shape);
         }
     } else if (counting.wait_ms > 0) {
-        rpc_call_set_pause(call, counting.wait_ms);
+        rpc_call_set_retry_delay(call, counting.wait_ms);
         rpc_call_set_not_overload(call);
         rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "%s", error.text);
     } else if (judgement.status != RPC_OK) {

@@ -35,7 +35,7 @@ struct call_traces {
     size_t count; /* number of calls and commands that are being traced */
 };
 
-/* The hooks of struct rpc_call_follower. Only call_trace_begin uses its context. */
+/* The hooks of struct rpc_call_tracer. Only call_trace_begin uses its context. */
 struct call_trace *call_trace_begin(struct call_traces *traces, struct rpc_call *call);
 void call_trace_returned(void *context, void *trace);
 void call_trace_answered(void *context, void *followed, const struct rpc_call_outcome *outcome);

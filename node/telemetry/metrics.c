@@ -395,8 +395,8 @@ void metrics_page(struct metrics *metrics, struct buffer *out)
     tell_shop(metrics, &text);
     stock_census_write(&metrics->census, &text);
     stock_census_refresh(&metrics->census, metrics->peers->core);
-    call_times_tell(metrics->call_times, verdict_name, &text);
-    rpc_server_tell(metrics->server, &text);
+    call_times_write_metrics(metrics->call_times, verdict_name, &text);
+    rpc_server_write_metrics(metrics->server, &text);
     tell_queues(metrics, &text);
     certificates_tell(metrics->peers->certificates, &text);
     metrics_text_end(&text);

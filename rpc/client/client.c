@@ -43,7 +43,7 @@ struct rpc_client {
     struct request_list waiting;
     struct request_list refused;  /* over a limit; failed at the end of the loop iteration */
     struct request_list answered; /* finished streams with undelivered messages */
-    struct turn_item refuse_item;
+    struct deferred_item refuse_item;
     struct deadline_queue deadlines;
     uv_timer_t timer;
     uint64_t timer_armed_ms; /* UINT64_MAX if the timer is stopped */
@@ -62,7 +62,7 @@ static struct rpc_client *client_of_host(struct client_connection_host *host)
     return (struct rpc_client *)(void *)((char *)host - offsetof(struct rpc_client, host));
 }
 
-static void tell_state(struct rpc_client *client, enum rpc_client_state state, const char *reason)
+static void set_state(struct rpc_client *client, enum rpc_client_state state, const char *reason)
 {
     if (client->state != state) {
         client->state = state;
@@ -236,7 +236,7 @@ const char *rpc_outcome_metadata(const struct rpc_outcome *outcome, const char *
     return header_list_find(outcome->headers, name);
 }
 
-uint32_t rpc_outcome_pause_ms(const struct rpc_outcome *outcome)
+uint32_t rpc_outcome_retry_delay_ms(const struct rpc_outcome *outcome)
 {
     const char *text = rpc_outcome_metadata(outcome, RPC_RETRY_PUSHBACK);
     bool is_number = text != NULL && *text != '\0' && text[strspn(text, "0123456789")] == '\0';
@@ -245,7 +245,7 @@ uint32_t rpc_outcome_pause_ms(const struct rpc_outcome *outcome)
 }
 
 /* Ends a request from the client's side, whether it is queued or submitted. */
-static void end_here(struct rpc_request *request, enum rpc_status status, const char *message)
+static void end_locally(struct rpc_request *request, enum rpc_status status, const char *message)
 {
     enum request_fate fate = request_fate_without_answer(request);
     if (request->session != NULL) {
@@ -276,12 +276,12 @@ static void on_timer(uv_timer_t *timer)
             break;
         }
         struct rpc_request *request = request_of_deadline(entry);
-        end_here(request, RPC_DEADLINE_EXCEEDED,
-                 request->state == REQUEST_WAITING
-                     ? "the deadline passed before a connection was established"
-                 : request->stream != NULL
-                     ? "the deadline passed before the last message was received"
-                     : "the deadline passed before the server answered");
+        end_locally(request, RPC_DEADLINE_EXCEEDED,
+                    request->state == REQUEST_WAITING
+                        ? "the deadline passed before a connection was established"
+                    : request->stream != NULL
+                        ? "the deadline passed before the last message was received"
+                        : "the deadline passed before the server answered");
     }
     struct client_connection *at = client->host.connections;
     while (at != NULL) {
@@ -317,7 +317,7 @@ static void arm(struct rpc_client *client)
 /* ---- the connection ---- */
 
 /* Opens a connection, unless one is already open or being opened. */
-static void connect_anew(struct rpc_client *client)
+static void ensure_connection(struct rpc_client *client)
 {
     if (client->current != NULL || client->closing) {
         return;
@@ -329,7 +329,7 @@ static void connect_anew(struct rpc_client *client)
         (void)tls_context_poll(client->config.tls, uv_now(client->host.loop), &ignored);
     }
     client->current = client_connection_open(&client->host);
-    tell_state(client, RPC_CLIENT_CONNECTING, NULL);
+    set_state(client, RPC_CLIENT_CONNECTING, NULL);
     arm(client);
 }
 
@@ -344,7 +344,7 @@ static void submit(struct rpc_client *client, struct rpc_request *request)
         client->current = NULL;
         client->current_ready = false;
         request_list_add(&client->waiting, request);
-        connect_anew(client);
+        ensure_connection(client);
     }
 }
 
@@ -353,21 +353,21 @@ static void on_ready(struct client_connection_host *host, struct client_connecti
     struct rpc_client *client = client_of_host(host);
     assert(connection == client->current);
     client->current_ready = true;
-    tell_state(client, RPC_CLIENT_CONNECTED, NULL);
+    set_state(client, RPC_CLIENT_CONNECTED, NULL);
     while (client->waiting.first != NULL && client->current_ready) {
         submit(client, request_list_take(&client->waiting));
     }
     arm(client);
 }
 
-static void on_goodbye(struct client_connection_host *host, struct client_connection *connection)
+static void on_goaway(struct client_connection_host *host, struct client_connection *connection)
 {
     struct rpc_client *client = client_of_host(host);
     client_connection_retire(connection);
     if (connection == client->current) {
         client->current = NULL;
         client->current_ready = false;
-        tell_state(client, RPC_CLIENT_DISCONNECTED, "the server is going away");
+        set_state(client, RPC_CLIENT_DISCONNECTED, "the server is going away");
     }
 }
 
@@ -387,7 +387,7 @@ static void on_lost(struct client_connection_host *host, struct client_connectio
     while ((request = request_list_take(&client->waiting)) != NULL) {
         request_list_add(&ending, request);
     }
-    tell_state(client, RPC_CLIENT_DISCONNECTED, reason);
+    set_state(client, RPC_CLIENT_DISCONNECTED, reason);
     while ((request = request_list_take(&ending)) != NULL) {
         request_end(request, RPC_UNAVAILABLE, REQUEST_NEVER_SENT, reason);
     }
@@ -400,7 +400,7 @@ enum rpc_client_state rpc_client_state(const struct rpc_client *client)
 
 /* ---- calls ---- */
 
-static void end_refused(struct turn_item *item)
+static void end_refused(struct deferred_item *item)
 {
     struct rpc_client *client =
         (struct rpc_client *)(void *)((char *)item - offsetof(struct rpc_client, refuse_item));
@@ -412,7 +412,7 @@ static void end_refused(struct turn_item *item)
                     "the client's limit on pending calls or bytes is reached");
     }
     if (client->refused.first != NULL) {
-        loop_turn_add(&client->host.turn, &client->refuse_item);
+        deferred_queue_add(&client->host.turn, &client->refuse_item);
     }
 }
 
@@ -433,7 +433,7 @@ static struct rpc_request *begin(struct rpc_client *client, const char *path, st
     if (too_many || message.len > LIMIT_CLIENT_CALL_BYTES ||
         !request_hold(request, REQUEST_OVERHEAD_BYTES + message.len)) {
         request_list_add(&client->refused, request);
-        loop_turn_add(&client->host.turn, &client->refuse_item);
+        deferred_queue_add(&client->host.turn, &client->refuse_item);
         return request;
     }
     buffer_append_bytes(&request->path, bytes_of_string(path));
@@ -454,7 +454,7 @@ static struct rpc_request *begin(struct rpc_client *client, const char *path, st
         submit(client, request);
     } else {
         request_list_add(&client->waiting, request);
-        connect_anew(client);
+        ensure_connection(client);
     }
     arm(client);
     return request;
@@ -483,7 +483,7 @@ struct rpc_request *rpc_client_call_stream(struct rpc_client *client, const char
 void rpc_client_cancel(struct rpc_request *request)
 {
     assert(request->state != REQUEST_ENDED);
-    end_here(request, RPC_CANCELLED, "the caller cancelled the call");
+    end_locally(request, RPC_CANCELLED, "the caller cancelled the call");
 }
 
 size_t rpc_client_call_count(const struct rpc_client *client)
@@ -509,8 +509,8 @@ static void finish_if_over(struct rpc_client *client)
     deadline_queue_free(&client->deadlines);
     free(client->host.read_buffer);
     tls_target_free(client->host.tls);
-    buffer_free(&client->host.heard);
-    buffer_free(&client->host.said);
+    buffer_free(&client->host.plain_in);
+    buffer_free(&client->host.plain_out);
     free(client);
     if (closed != NULL) {
         closed(context);
@@ -558,14 +558,14 @@ struct rpc_client *rpc_client_open(uv_loop_t *loop, const struct rpc_client_conf
         client->host.tls = tls_target_new(config->tls, address.host);
     }
     client->host.on_ready = on_ready;
-    client->host.on_goodbye = on_goodbye;
+    client->host.on_goaway = on_goaway;
     client->host.on_lost = on_lost;
     client->host.on_closed = on_connection_closed;
     client->refuse_item.run = end_refused;
     client->timer_armed_ms = UINT64_MAX;
     uv_timer_init(loop, &client->timer);
     client->timer.data = client;
-    loop_turn_open(&client->host.turn, loop);
+    deferred_queue_open(&client->host.turn, loop);
     client->open_parts = 2;
     return client;
 }
@@ -593,9 +593,9 @@ void rpc_client_close(struct rpc_client *client, void (*closed)(void *context), 
     struct client_connection *at = client->host.connections;
     while (at != NULL) {
         struct client_connection *next = client_connection_next(at);
-        client_connection_cut(at, NULL);
+        client_connection_close(at, NULL);
         at = next;
     }
     uv_close((uv_handle_t *)&client->timer, on_timer_closed);
-    loop_turn_close(&client->host.turn, on_part_closed, client);
+    deferred_queue_close(&client->host.turn, on_part_closed, client);
 }

@@ -10,8 +10,8 @@
  * server's SETTINGS frame arrives. Requests are therefore sent only to a peer that speaks HTTP/2
  * and, with TLS, only after the server is verified and has accepted this client.
  *
- * Every failure goes through `lose`, which notifies the client, ends the requests and closes the
- * handle, in that order.
+ * Every failure goes through `fail_connection`, which notifies the client, ends the requests and
+ * closes the handle, in that order.
  */
 #include "client_connection.h"
 
@@ -25,7 +25,7 @@
 #include "wire.h"
 
 /* The maximum number of writes per flush, so that one connection cannot monopolize the loop. */
-#define WRITES_PER_TURN 4
+#define WRITES_PER_FLUSH 4
 
 /* The first byte of a TLS record (RFC 8446, section 5.1). */
 #define TLS_ALERT     0x15
@@ -57,10 +57,10 @@ struct client_connection {
     struct http2_client_session *session;
     struct tls_session *tls; /* NULL without TLS, or until connected */
     struct wire wire;
-    struct turn_item item;
+    struct deferred_item item;
     uint64_t started_ms;
-    uint64_t heard_ms; /* when input last arrived, or the connection stopped being idle */
-    uint64_t asked_ms; /* when the unanswered PING was sent; 0 if there is none */
+    uint64_t last_input_ms; /* when input last arrived, or the connection stopped being idle */
+    uint64_t ping_sent_ms;  /* when the unanswered PING was sent; 0 if there is none */
 };
 
 static uint64_t now_ms(const struct client_connection *connection)
@@ -110,13 +110,13 @@ static void close_tcp(struct client_connection *connection, uv_close_cb closed)
 
 /* The lookup callback or the close callback frees the connection. If neither is pending, the caller
  * must call free_if_over. */
-void client_connection_cut(struct client_connection *connection, const char *reason)
+void client_connection_close(struct client_connection *connection, const char *reason)
 {
     if (connection->state == CONNECTION_CLOSING) {
         return;
     }
     connection->state = CONNECTION_CLOSING;
-    loop_turn_remove(&connection->host->turn, &connection->item);
+    deferred_queue_remove(&connection->host->turn, &connection->item);
     if (connection->looking_up) {
         (void)uv_cancel((uv_req_t *)&connection->lookup); /* if this fails, the lookup completes */
     }
@@ -124,14 +124,15 @@ void client_connection_cut(struct client_connection *connection, const char *rea
     http2_client_session_disconnect(connection->session, reason);
 }
 
-static struct client_connection *connection_of_item(struct turn_item *item)
+static struct client_connection *connection_of_item(struct deferred_item *item)
 {
     return (struct client_connection *)(void *)((char *)item -
                                                 offsetof(struct client_connection, item));
 }
 
 /* Fails the connection with the message "address: what: detail". `detail` may be NULL. */
-static void lose(struct client_connection *connection, const char *what, const char *detail)
+static void fail_connection(struct client_connection *connection, const char *what,
+                            const char *detail)
 {
     if (connection->state == CONNECTION_CLOSING) {
         return;
@@ -140,7 +141,7 @@ static void lose(struct client_connection *connection, const char *what, const c
     error_set(&reason, "%s: %s%s%s", connection->host->authority, what, detail != NULL ? ": " : "",
               detail != NULL ? detail : "");
     connection->host->on_lost(connection->host, connection, reason.text);
-    client_connection_cut(connection, reason.text);
+    client_connection_close(connection, reason.text);
 }
 
 /* ---- sending ---- */
@@ -150,7 +151,7 @@ static void lose(struct client_connection *connection, const char *what, const c
 static bool gather(struct client_connection *connection, struct error *error)
 {
     struct buffer *out = &connection->wire.gathered;
-    struct buffer *plain = &connection->host->said;
+    struct buffer *plain = &connection->host->plain_out;
     if (connection->tls == NULL) {
         return http2_client_session_gather(connection->session, out, LIMIT_WRITE_BYTES, error);
     }
@@ -163,9 +164,9 @@ static bool gather(struct client_connection *connection, struct error *error)
 static void flush(struct client_connection *connection)
 {
     struct error error;
-    for (int i = 0; i < WRITES_PER_TURN && !connection->wire.busy; i++) {
+    for (int i = 0; i < WRITES_PER_FLUSH && !connection->wire.busy; i++) {
         if (!gather(connection, &error)) {
-            lose(connection, "the connection failed", error.text);
+            fail_connection(connection, "the connection failed", error.text);
             return;
         }
         if (connection->state == CONNECTION_CLOSING || connection->wire.gathered.len == 0) {
@@ -174,14 +175,14 @@ static void flush(struct client_connection *connection)
         bool more = connection->wire.gathered.len >= LIMIT_WRITE_BYTES;
         int result = wire_write(&connection->wire);
         if (result != 0) {
-            lose(connection, "the connection was lost", uv_strerror(result));
+            fail_connection(connection, "the connection was lost", uv_strerror(result));
             return;
         }
         if (!more) {
             break;
         }
-        if (i == WRITES_PER_TURN - 1) {
-            loop_turn_add(&connection->host->turn, &connection->item);
+        if (i == WRITES_PER_FLUSH - 1) {
+            deferred_queue_add(&connection->host->turn, &connection->item);
         }
     }
 }
@@ -193,16 +194,17 @@ static void close_if_over(struct client_connection *connection)
     }
     if (connection->state == CONNECTION_RETIRED &&
         http2_client_session_request_count(connection->session) == 0) {
-        lose(connection, "the server closed the connection (GOAWAY)", NULL);
+        fail_connection(connection, "the server closed the connection (GOAWAY)", NULL);
     } else if (http2_client_session_is_finished(connection->session)) {
-        lose(connection,
-             connection->state == CONNECTION_GREETING ? "the endpoint is not a gRPC server"
-                                                      : "the server violated the protocol",
-             NULL);
+        fail_connection(connection,
+                        connection->state == CONNECTION_GREETING
+                            ? "the endpoint is not a gRPC server"
+                            : "the server violated the protocol",
+                        NULL);
     }
 }
 
-static void on_turn(struct turn_item *item)
+static void on_deferred(struct deferred_item *item)
 {
     struct client_connection *connection = connection_of_item(item);
     assert(connection->state == CONNECTION_GREETING || connection->state == CONNECTION_READY ||
@@ -222,7 +224,7 @@ static void wake(void *owner)
     case CONNECTION_GREETING:
     case CONNECTION_READY:
     case CONNECTION_RETIRED:
-        loop_turn_add(&connection->host->turn, &connection->item);
+        deferred_queue_add(&connection->host->turn, &connection->item);
         return;
     case CONNECTION_LOOKING_UP:
     case CONNECTION_CONNECTING: /* on_connect triggers the first flush */
@@ -237,7 +239,7 @@ static void on_wire_done(struct wire *wire, int status)
         (struct client_connection *)(void *)((char *)wire -
                                              offsetof(struct client_connection, wire));
     if (status != 0) {
-        lose(connection, "the connection was lost", uv_strerror(status));
+        fail_connection(connection, "the connection was lost", uv_strerror(status));
         return;
     }
     wake(connection);
@@ -255,7 +257,7 @@ static void on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *out)
 
 /* Returns an error message if the first bytes show an HTTP/1.1 server or unexpected TLS. Returns
  * NULL if the peer may be a gRPC server. */
-static const char *describe_stranger(struct bytes input)
+static const char *describe_wrong_protocol(struct bytes input)
 {
     static const char http1[] = "HTTP/1.";
     if (input.len >= sizeof http1 - 1 && memcmp(input.data, http1, sizeof http1 - 1) == 0) {
@@ -272,58 +274,60 @@ static const char *describe_stranger(struct bytes input)
 static bool read_tls(struct client_connection *connection, struct bytes *input)
 {
     struct error error;
-    struct buffer *heard = &connection->host->heard;
-    buffer_clear(heard);
-    if (tls_session_receive(connection->tls, *input, heard, &connection->wire.gathered, &error)) {
-        *input = buffer_bytes(heard);
+    struct buffer *plain_in = &connection->host->plain_in;
+    buffer_clear(plain_in);
+    if (tls_session_receive(connection->tls, *input, plain_in, &connection->wire.gathered,
+                            &error)) {
+        *input = buffer_bytes(plain_in);
         return true;
     }
     if (!connection->wire.busy) {
         (void)wire_write(&connection->wire); /* try to send the TLS alert */
     }
-    lose(connection, "TLS connection failed", error.text);
+    fail_connection(connection, "TLS connection failed", error.text);
     return false;
 }
 
-static void take_end(struct client_connection *connection)
+static void on_eof(struct client_connection *connection)
 {
     bool began_tls = connection->tls != NULL && !tls_session_is_open(connection->tls);
-    lose(connection,
-         began_tls
-             ? "the server closed the connection during the TLS handshake and may not support TLS"
-             : "the server closed the connection",
-         NULL);
+    fail_connection(
+        connection,
+        began_tls
+            ? "the server closed the connection during the TLS handshake and may not support TLS"
+            : "the server closed the connection",
+        NULL);
 }
 
 static void on_read(uv_stream_t *stream, ssize_t len, const uv_buf_t *buffer)
 {
     struct client_connection *connection = stream->data;
     if (len == UV_EOF) {
-        take_end(connection);
+        on_eof(connection);
         return;
     }
     if (len < 0) {
-        lose(connection, "the connection was lost", uv_strerror((int)len));
+        fail_connection(connection, "the connection was lost", uv_strerror((int)len));
         return;
     }
     if (len == 0 || connection->state == CONNECTION_CLOSING) {
         return;
     }
-    connection->heard_ms = now_ms(connection);
-    connection->asked_ms = 0;
+    connection->last_input_ms = now_ms(connection);
+    connection->ping_sent_ms = 0;
     struct error error;
     struct bytes input = bytes_of(buffer->base, (size_t)len);
     if (connection->tls != NULL && !read_tls(connection, &input)) {
         return;
     }
-    const char *stranger =
-        connection->state == CONNECTION_GREETING ? describe_stranger(input) : NULL;
-    if (stranger != NULL) {
-        lose(connection, stranger, NULL);
+    const char *mismatch =
+        connection->state == CONNECTION_GREETING ? describe_wrong_protocol(input) : NULL;
+    if (mismatch != NULL) {
+        fail_connection(connection, mismatch, NULL);
         return;
     }
     if (!http2_client_session_receive(connection->session, input, &error)) {
-        lose(connection, "the server violated the protocol", error.text);
+        fail_connection(connection, "the server violated the protocol", error.text);
         return;
     }
     wake(connection);
@@ -337,13 +341,13 @@ static void on_ready(void *owner)
     connection->host->on_ready(connection->host, connection);
 }
 
-static void on_goodbye(void *owner)
+static void on_goaway(void *owner)
 {
     struct client_connection *connection = owner;
     if (connection->state == CONNECTION_READY) {
-        connection->host->on_goodbye(connection->host, connection);
+        connection->host->on_goaway(connection->host, connection);
     } else if (connection->state == CONNECTION_GREETING) {
-        lose(connection, "the server is not accepting calls", NULL);
+        fail_connection(connection, "the server is not accepting calls", NULL);
     }
 }
 
@@ -362,7 +366,7 @@ static void on_attempt_closed(uv_handle_t *handle)
             start_attempt(connection);
             return;
         }
-        lose(connection, "cannot connect", uv_strerror(connection->connect_error));
+        fail_connection(connection, "cannot connect", uv_strerror(connection->connect_error));
     }
     free_if_over(connection);
 }
@@ -425,7 +429,7 @@ static void on_lookup(uv_getaddrinfo_t *request, int status, struct addrinfo *fo
         struct error why;
         address_describe_lookup_failure(connection->host->address.host, status == UV_EAI_NONAME,
                                         uv_strerror(status), &why);
-        lose(connection, "not found", why.text);
+        fail_connection(connection, "not found", why.text);
     }
     free_if_over(connection);
 }
@@ -461,14 +465,14 @@ struct client_connection *client_connection_open(struct client_connection_host *
     connection->host = host;
     connection->state = CONNECTION_LOOKING_UP;
     connection->started_ms = uv_now(host->loop);
-    connection->item.run = on_turn;
+    connection->item.run = on_deferred;
     connection->next = host->connections;
     if (connection->next != NULL) {
         connection->next->previous = connection;
     }
     host->connections = connection;
     const struct http2_client_session_events events = {
-        .owner = connection, .wake = wake, .ready = on_ready, .goodbye = on_goodbye};
+        .owner = connection, .wake = wake, .ready = on_ready, .goodbye = on_goaway};
     connection->session = http2_client_session_new(host->authority, &events);
     begin(connection);
     return connection;
@@ -481,7 +485,7 @@ bool client_connection_submit(struct client_connection *connection, struct rpc_r
 {
     assert(connection->state == CONNECTION_READY);
     if (http2_client_session_request_count(connection->session) == 0) {
-        connection->heard_ms = now_ms(connection); /* silence while idle does not count */
+        connection->last_input_ms = now_ms(connection); /* silence while idle does not count */
     }
     return http2_client_session_submit(connection->session, request, timeout_ms);
 }
@@ -503,11 +507,11 @@ uint64_t client_connection_due_ms(const struct client_connection *connection)
         return connection->started_ms + host->connect_timeout_ms;
     case CONNECTION_READY:
     case CONNECTION_RETIRED:
-        if (connection->asked_ms != 0) {
-            return connection->asked_ms + host->keepalive_ms;
+        if (connection->ping_sent_ms != 0) {
+            return connection->ping_sent_ms + host->keepalive_ms;
         }
         return http2_client_session_request_count(connection->session) != 0
-                   ? connection->heard_ms + host->keepalive_ms
+                   ? connection->last_input_ms + host->keepalive_ms
                    : UINT64_MAX;
     case CONNECTION_CLOSING:
         return UINT64_MAX;
@@ -522,22 +526,22 @@ void client_connection_sweep(struct client_connection *connection)
     }
     switch (connection->state) {
     case CONNECTION_LOOKING_UP:
-        lose(connection, "name resolution timed out", NULL);
+        fail_connection(connection, "name resolution timed out", NULL);
         return;
     case CONNECTION_CONNECTING:
-        lose(connection, "cannot connect: timed out", NULL);
+        fail_connection(connection, "cannot connect: timed out", NULL);
         return;
     case CONNECTION_GREETING:
-        lose(connection, "connected, but no HTTP/2 server answered in time", NULL);
+        fail_connection(connection, "connected, but no HTTP/2 server answered in time", NULL);
         return;
     case CONNECTION_READY:
     case CONNECTION_RETIRED:
-        if (connection->asked_ms != 0) {
-            lose(connection, "the server stopped responding", NULL);
+        if (connection->ping_sent_ms != 0) {
+            fail_connection(connection, "the server stopped responding", NULL);
             return;
         }
-        connection->asked_ms = now_ms(connection);
-        http2_client_session_ask(connection->session);
+        connection->ping_sent_ms = now_ms(connection);
+        http2_client_session_ping(connection->session);
         return;
     case CONNECTION_CLOSING:
         return;

@@ -8,8 +8,8 @@
 #include <uv.h>
 
 #include "base/address.h"
+#include "deferred_queue.h"
 #include "http/http2_client_session.h"
-#include "loop_turn.h"
 
 struct client_connection;
 
@@ -17,22 +17,22 @@ struct client_connection;
  * from within client_connection_open. */
 struct client_connection_host {
     uv_loop_t *loop;
-    struct loop_turn turn;
+    struct deferred_queue turn;
     struct address address;
     char authority[LIMIT_ADDRESS_BYTES + 1];
     uint64_t connect_timeout_ms;
     uint64_t keepalive_ms;
     char *read_buffer;
     size_t read_buffer_bytes;
-    struct tls_target *tls; /* NULL without TLS */
-    struct buffer heard;    /* decrypted input; used by one connection at a time */
-    struct buffer said;     /* output before encryption; likewise shared */
+    struct tls_target *tls;  /* NULL without TLS */
+    struct buffer plain_in;  /* decrypted input; used by one connection at a time */
+    struct buffer plain_out; /* output before encryption; likewise shared */
     struct client_connection *connections;
     /* Called when the HTTP/2 handshake is complete and requests may be submitted. */
     void (*on_ready)(struct client_connection_host *host, struct client_connection *connection);
     /* Called on GOAWAY. The connection accepts no new requests, but submitted ones may still
      * succeed. */
-    void (*on_goodbye)(struct client_connection_host *host, struct client_connection *connection);
+    void (*on_goaway)(struct client_connection_host *host, struct client_connection *connection);
     /* Called when connecting fails or the connection is lost. Its requests end right afterwards. */
     void (*on_lost)(struct client_connection_host *host, struct client_connection *connection,
                     const char *reason);
@@ -43,7 +43,7 @@ struct client_connection_host {
 struct client_connection *client_connection_open(struct client_connection_host *host);
 /* Closes the connection without calling on_lost. Its requests end with UNAVAILABLE and `reason`, or
  * with CANCELLED if `reason` is NULL. */
-void client_connection_cut(struct client_connection *connection, const char *reason);
+void client_connection_close(struct client_connection *connection, const char *reason);
 /* Submits a request; allowed only after on_ready. Returns false if the connection has run out of
  * stream ids. */
 bool client_connection_submit(struct client_connection *connection, struct rpc_request *request,

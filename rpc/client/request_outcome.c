@@ -72,10 +72,11 @@ void request_conclude(struct rpc_request *request)
     struct buffer message = {0};
     grpc_percent_decode(&message, bytes_of_string(encoded));
     buffer_append(&message, "", 1);
-    const char *words = (const char *)message.data;
+    const char *status_message = (const char *)message.data;
     request_end(request, status,
-                is_servers_own(request, status, words) ? REQUEST_ANSWERED
-                                                       : request_fate_without_answer(request),
-                words);
+                is_servers_own(request, status, status_message)
+                    ? REQUEST_ANSWERED
+                    : request_fate_without_answer(request),
+                status_message);
     buffer_free(&message);
 }

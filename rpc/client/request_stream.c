@@ -23,18 +23,19 @@
 
 /* ---- delivering messages ---- */
 
-static void end_broken(struct rpc_request *request, enum rpc_status status, const char *words)
+static void end_broken(struct rpc_request *request, enum rpc_status status,
+                       const char *status_message)
 {
     if (request->session != NULL) {
         http2_client_session_drop(request);
     } else {
         request_list_remove(request);
     }
-    request_end(request, status, REQUEST_LOST, words);
+    request_end(request, status, REQUEST_LOST, status_message);
 }
 
 /* Passes the complete message to on_message. Returns false if the request has ended. */
-static bool give_message(struct rpc_request *request)
+static bool deliver_message(struct rpc_request *request)
 {
     struct request_stream *stream = request->stream;
     bool gone = false;
@@ -55,7 +56,7 @@ static bool give_message(struct rpc_request *request)
 
 /* Delivers messages from `data` while the receiver wants more, and stores the number of bytes
  * consumed in `used`. Returns false if the request has ended. */
-static bool give(struct rpc_request *request, struct bytes data, size_t *used)
+static bool deliver(struct rpc_request *request, struct bytes data, size_t *used)
 {
     *used = 0;
     while (request->stream->wanted > 0 && *used < data.len) {
@@ -67,7 +68,7 @@ static bool give(struct rpc_request *request, struct bytes data, size_t *used)
         case GRPC_MESSAGE_INCOMPLETE:
             break;
         case GRPC_MESSAGE_COMPLETE:
-            if (!give_message(request)) {
+            if (!deliver_message(request)) {
                 return false;
             }
             break;
@@ -111,7 +112,7 @@ static void conclude_if_taken(struct rpc_request *request)
     }
 }
 
-static void give_waiting(struct turn_item *item)
+static void deliver_buffered(struct deferred_item *item)
 {
     struct request_stream *stream =
         (struct request_stream *)(void *)((char *)item - offsetof(struct request_stream, item));
@@ -119,7 +120,7 @@ static void give_waiting(struct turn_item *item)
     size_t used;
     /* The buffer cannot change during delivery, because new input arrives in another loop
      * callback. */
-    if (!give(request, buffer_bytes(&stream->waiting), &used)) {
+    if (!deliver(request, buffer_bytes(&stream->waiting), &used)) {
         return;
     }
     stream->waiting.len -= used;
@@ -140,7 +141,7 @@ void request_stream_take(struct rpc_request *request, struct bytes data)
                    "the client's buffer is full; read messages faster");
         return;
     }
-    if (stream->waiting.len == 0 && !give(request, data, &used)) {
+    if (stream->waiting.len == 0 && !deliver(request, data, &used)) {
         return;
     }
     buffer_append(&stream->waiting, data.data + used, data.len - used);
@@ -160,21 +161,22 @@ void rpc_client_want(struct rpc_request *request, size_t messages)
     assert(stream != NULL && request->state != REQUEST_ENDED);
     stream->wanted = messages > SIZE_MAX - stream->wanted ? SIZE_MAX : stream->wanted + messages;
     if (stream->waiting.len != 0) {
-        loop_turn_add(stream->turn, &stream->item);
+        deferred_queue_add(stream->turn, &stream->item);
     }
 }
 
 /* ---- creation and destruction ---- */
 
 struct request_stream *request_stream_new(struct rpc_request *request,
-                                          rpc_message_callback on_message, struct loop_turn *turn,
+                                          rpc_message_callback on_message,
+                                          struct deferred_queue *turn,
                                           struct request_list *answered)
 {
     struct request_stream *stream = memory_zalloc(sizeof *stream);
     stream->request = request;
     stream->on_message = on_message;
     stream->turn = turn;
-    stream->item.run = give_waiting;
+    stream->item.run = deliver_buffered;
     stream->answered = answered;
     return stream;
 }
@@ -187,7 +189,7 @@ void request_stream_free(struct request_stream *stream)
     if (stream->gone != NULL) {
         *stream->gone = true;
     }
-    loop_turn_remove(stream->turn, &stream->item);
+    deferred_queue_remove(stream->turn, &stream->item);
     buffer_free(&stream->waiting);
     free(stream);
 }

@@ -10,7 +10,7 @@
 #ifndef RPC_REQUEST_STREAM_H
 #define RPC_REQUEST_STREAM_H
 
-#include "loop_turn.h"
+#include "deferred_queue.h"
 #include "request.h"
 
 struct request_stream {
@@ -18,15 +18,16 @@ struct request_stream {
     rpc_message_callback on_message;
     size_t wanted;         /* messages that the receiver has requested but not received */
     struct buffer waiting; /* buffered input, starting at a message boundary */
-    struct loop_turn *turn;
-    struct turn_item item;         /* deferred task that delivers buffered messages */
+    struct deferred_queue *turn;
+    struct deferred_item item;     /* deferred task that delivers buffered messages */
     struct request_list *answered; /* the client's list of finished, undelivered streams */
     bool finished;                 /* the server has ended the stream */
     bool *gone;                    /* set to true if the request ends during on_message */
 };
 
 struct request_stream *request_stream_new(struct rpc_request *request,
-                                          rpc_message_callback on_message, struct loop_turn *turn,
+                                          rpc_message_callback on_message,
+                                          struct deferred_queue *turn,
                                           struct request_list *answered);
 void request_stream_free(struct request_stream *stream); /* may be NULL */
 

@@ -25,7 +25,7 @@
 
 #include "base/limits.h"
 #include "http1_server_state.h"
-#include "protocols/web_face.h"
+#include "protocols/web_protocol.h"
 #include "server/call_intake.h"
 #include "server/call_request.h"
 
@@ -39,20 +39,20 @@ static struct http1_server_session *session_of(llhttp_t *parser)
 
 /* Answers the request with an error, and discards all further input. Returns STOP. */
 static int refuse(struct http1_server_session *session, enum rpc_status status, int http_status,
-                  const char *words, const char *detail)
+                  const char *status_message, const char *detail)
 {
     session->ends = true;
     bool is_open = session->call != NULL && session->call->intake != NULL;
     if ((session->answer == HTTP1_NO_ANSWER && session->call != NULL) || is_open) {
         struct call_refusal why;
-        call_refuse(&why, status, "%s%s", words, detail);
+        call_refuse(&why, status, "%s%s", status_message, detail);
         why.http_status = http_status;
         rpc_call_set_not_overload(session->call); /* the request itself is at fault */
         call_refuse_request(session->call, &why);
     } else if (session->answer == HTTP1_NO_ANSWER) {
         http1_server_refuse_call(session);
     }
-    session->is_deaf = true;
+    session->discards_input = true;
     return STOP;
 }
 
@@ -68,7 +68,7 @@ static int on_message_begin(llhttp_t *parser)
     session->head_bytes = 0;
     struct rpc_call *call = call_begin(&session->base, 0);
     if (call != NULL) {
-        call->face = &web_face;
+        call->protocol = &web_protocol;
         call->form = &web_plain;
         call_await_headers(call);
     }
@@ -180,7 +180,7 @@ static int on_header_value_complete(llhttp_t *parser)
 static bool awaits_continue(const struct http1_server_session *session)
 {
     const char *expect = header_list_find(&session->call->headers.list, "expect");
-    return expect != NULL && !session->is_old && !session->is_whole &&
+    return expect != NULL && !session->is_http10 && !session->is_whole &&
            strcasecmp(expect, "100-continue") == 0;
 }
 
@@ -196,18 +196,18 @@ static int on_headers_complete(llhttp_t *parser)
     struct http1_server_session *session = session_of(parser);
     buffer_free(&session->text); /* keep idle connections cheap */
     parser->upgrade = 0;         /* ignore any offer to upgrade the protocol */
-    session->is_old = parser->http_minor == 0;
+    session->is_http10 = parser->http_minor == 0;
     session->keeps_alive = llhttp_should_keep_alive(parser) != 0;
     session->is_whole = (parser->flags & F_CHUNKED) == 0 && parser->content_length == 0;
     if (parser->http_major != 1) {
         return refuse(session, RPC_UNIMPLEMENTED, 505,
                       "this port supports only HTTP/1.1 and HTTP/2", "");
     }
-    if (session->hosts != 1 && !(session->is_old && session->hosts == 0)) {
+    if (session->hosts != 1 && !(session->is_http10 && session->hosts == 0)) {
         return refuse(session, RPC_INVALID_ARGUMENT, 400,
                       "the request must have exactly one Host header", "");
     }
-    if (session->codings > (session->is_old ? 0u : 1u)) {
+    if (session->codings > (session->is_http10 ? 0u : 1u)) {
         return refuse(
             session, RPC_INVALID_ARGUMENT, 400,
             "unsupported Transfer-Encoding: only a single chunked encoding in HTTP/1.1 is allowed",
@@ -219,10 +219,10 @@ static int on_headers_complete(llhttp_t *parser)
     bool has_many = takes_many(session);
     bool is_awaited = awaits_continue(session);
     if (is_awaited && has_many) {
-        http1_server_say_continue(session); /* before the handler can start its response */
+        http1_server_send_continue(session); /* before the handler can start its response */
     }
     call_end_headers(session->call);
-    if (session->is_deaf || session->base.disconnected) {
+    if (session->discards_input || session->base.disconnected) {
         return STOP;
     }
     size_t limit = session->base.registry->limits.message_bytes;
@@ -230,11 +230,11 @@ static int on_headers_complete(llhttp_t *parser)
         char sizes[80];
         snprintf(sizes, sizeof sizes, "%" PRIu64 " bytes (maximum: %zu)", parser->content_length,
                  limit);
-        return refuse(session, RPC_RESOURCE_EXHAUSTED, web_status_of_large(session->call),
+        return refuse(session, RPC_RESOURCE_EXHAUSTED, web_too_large_status(session->call),
                       "the request is too large: ", sizes);
     }
     if (is_awaited && !has_many) {
-        http1_server_say_continue(session);
+        http1_server_send_continue(session);
     }
     return 0;
 }
@@ -249,7 +249,7 @@ static int on_body(llhttp_t *parser, const char *at, size_t len)
     if (call != NULL && call->intake != NULL) {
         call_intake_take(call, bytes_of(at, len));
     }
-    return session->is_deaf || session->base.disconnected ? STOP : 0;
+    return session->discards_input || session->base.disconnected ? STOP : 0;
 }
 
 static int on_message_complete(llhttp_t *parser)
@@ -291,7 +291,7 @@ static size_t parse(struct http1_server_session *session, struct bytes data)
     if (result == HPE_PAUSED) {
         return (size_t)(llhttp_get_error_pos(parser) - (const char *)data.data);
     }
-    if (result != HPE_OK && !session->is_deaf && !session->base.disconnected) {
+    if (result != HPE_OK && !session->discards_input && !session->base.disconnected) {
         (void)refuse(session, RPC_INVALID_ARGUMENT, 400,
                      "malformed HTTP/1.1 request: ", llhttp_get_error_reason(parser));
     }
@@ -311,17 +311,17 @@ static bool receive(struct server_session *base, struct bytes data, struct error
     session->pending = (struct buffer){0};
     base->has_input = false;
     size_t used = 0;
-    if (!session->is_deaf && !session->is_paused && input.len != 0) {
+    if (!session->discards_input && !session->is_paused && input.len != 0) {
         base->entered = true;
         used = parse(session, input);
         base->entered = false;
     }
-    if (used < input.len && !session->is_deaf && !session->ends) {
+    if (used < input.len && !session->discards_input && !session->ends) {
         buffer_append(&session->pending, input.data + used, input.len - used);
     }
     buffer_free(&earlier);
-    if (session->is_heard_out && !session->is_paused) {
-        session->is_deaf = true; /* a partial request can never be completed */
+    if (session->is_half_closed && !session->is_paused) {
+        session->discards_input = true; /* a partial request can never be completed */
     }
     base->is_full = session->pending.len >= LIMIT_PIPELINED_BYTES ||
                     (session->call != NULL && call_intake_is_full(session->call));
@@ -335,7 +335,7 @@ void http1_server_next(struct http1_server_session *session)
 {
     session->answer = HTTP1_NO_ANSWER;
     if (session->ends) {
-        session->is_deaf = true;
+        session->discards_input = true;
         buffer_free(&session->pending);
         return;
     }
@@ -344,24 +344,24 @@ void http1_server_next(struct http1_server_session *session)
     if (session->pending.len != 0 || session->base.is_full) {
         session->base.has_input = true; /* even without buffered input, this resumes reading */
         session->base.wake(session->base.owner);
-    } else if (session->is_heard_out) {
-        session->is_deaf = true;
+    } else if (session->is_half_closed) {
+        session->discards_input = true;
     }
 }
 
 /* Handles a half-close. Each later call probes a waiting client with "100 Continue", which a client
  * must tolerate even if it did not ask for it (RFC 9110, section 15.2). If the client has closed
  * completely, the probe causes a TCP error. */
-static void hear_out(struct server_session *base)
+static void half_close(struct server_session *base)
 {
     struct http1_server_session *session = http1_server_of(base);
     bool is_answered = session->answer != HTTP1_NO_ANSWER;
-    if (!session->is_heard_out) {
-        session->is_heard_out = true;
-        session->is_deaf =
-            session->is_deaf || !(session->is_paused || is_answered || session->pending.len != 0);
-    } else if (session->is_paused && !is_answered && !session->is_old) {
-        http1_server_say_continue(session);
+    if (!session->is_half_closed) {
+        session->is_half_closed = true;
+        session->discards_input = session->discards_input ||
+                                  !(session->is_paused || is_answered || session->pending.len != 0);
+    } else if (session->is_paused && !is_answered && !session->is_http10) {
+        http1_server_send_continue(session);
     }
     base->wake(base->owner);
 }
@@ -369,29 +369,29 @@ static void hear_out(struct server_session *base)
 static bool is_finished(const struct server_session *base)
 {
     const struct http1_server_session *session = (const void *)base;
-    return session->is_deaf && session->answer == HTTP1_NO_ANSWER;
+    return session->discards_input && session->answer == HTTP1_NO_ANSWER;
 }
 
 static size_t queued_bytes(const struct server_session *base)
 {
     const struct http1_server_session *session = (const void *)base;
-    return session->said.len;
+    return session->header_out.len;
 }
 
 /* Closes the connection after the current request. An idle connection closes at once, because
  * HTTP/1.1 has no shutdown notice. */
-static void say_goodbye(struct server_session *base)
+static void begin_shutdown(struct server_session *base)
 {
     struct http1_server_session *session = http1_server_of(base);
     session->ends = true;
     if (base->calls == NULL && session->answer == HTTP1_NO_ANSWER && session->pending.len == 0) {
-        session->is_deaf = true;
+        session->discards_input = true;
     }
     base->wake(base->owner);
 }
 
 /* Does nothing, because an HTTP/1.1 shutdown has no second step. */
-static void say_last(struct server_session *base)
+static void finish_shutdown(struct server_session *base)
 {
     (void)base;
 }
@@ -407,7 +407,7 @@ static void free_session(struct server_session *base)
     struct http1_server_session *session = http1_server_of(base);
     buffer_free(&session->text);
     buffer_free(&session->pending);
-    buffer_free(&session->said);
+    buffer_free(&session->header_out);
     free(session);
 }
 
@@ -422,22 +422,22 @@ static void taken(struct server_session *base, int32_t stream_id, size_t bytes)
     }
 }
 
-/* HTTP/1.1 has no ping, so TCP keepalive is used instead (server_opening.c). Trailers are not
+/* HTTP/1.1 has no ping, so TCP keepalive is used instead (protocol_detection.c). Trailers are not
  * supported, because few clients would read them. */
 static const struct server_session_type http1 = {
     .receive = receive,
-    .hear_out = hear_out,
+    .half_close = half_close,
     .gather = http1_server_gather,
     .is_finished = is_finished,
     .queued_bytes = queued_bytes,
-    .say_goodbye = say_goodbye,
-    .say_last = say_last,
+    .begin_shutdown = begin_shutdown,
+    .finish_shutdown = finish_shutdown,
     .free = free_session,
     .assign = assign,
     .answer = http1_server_answer,
     .resume = http1_server_resume,
     .taken = taken,
-    .break_off = http1_server_break_off,
+    .abort_response = http1_server_abort_response,
 };
 
 struct server_session *http1_server_session_new(struct call_registry *registry,
@@ -449,7 +449,7 @@ struct server_session *http1_server_session_new(struct call_registry *registry,
                                             .wake = wake,
                                             .owner = owner,
                                             .greeted = true,
-                                            .is_sparing = true};
+                                            .frees_buffers = true};
     llhttp_init(&session->parser, HTTP_REQUEST, &callbacks);
     session->parser.data = session;
     return &session->base;

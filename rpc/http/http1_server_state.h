@@ -1,6 +1,6 @@
 /*
  * http1_server_state.h - the private state of an HTTP/1.1 server session. http1_server_session.c
- * parses requests, and http1_server_answers.c writes responses.
+ * parses requests, and http1_server_response.c writes responses.
  *
  *      idle -- first byte --> receiving -- request complete --> responding -- all sent --> idle
  *                                 |                                 ^
@@ -19,7 +19,7 @@
 
 enum http1_answer {
     HTTP1_NO_ANSWER, /* no response has started */
-    HTTP1_HEAD_ONLY, /* the entire response is in `said` */
+    HTTP1_HEAD_ONLY, /* the entire response is in `header_out` */
     HTTP1_PLAIN,     /* the body ends after Content-Length, or with the connection */
     HTTP1_CHUNKS,
 };
@@ -29,20 +29,20 @@ struct http1_server_session {
     llhttp_t parser;
     struct rpc_call *call; /* the current request's call, or NULL */
     enum http1_answer answer;
-    bool is_whole;     /* the current request has no more body data to come */
-    bool is_paused;    /* the parser is paused until the current request is answered */
-    bool is_old;       /* HTTP/1.0, which has no chunked encoding */
-    bool keeps_alive;  /* the client asked for a persistent connection */
-    bool ends;         /* close after the current response, or at once if idle */
-    bool is_deaf;      /* further input is discarded */
-    bool is_heard_out; /* the client has half-closed the connection */
-    uint8_t hosts;     /* number of Host headers in the current request */
-    unsigned codings;  /* number of Transfer-Encoding headers; unsupported ones count twice */
-    size_t head_bytes; /* size of the request's URL, headers and chunk extensions */
+    bool is_whole;       /* the current request has no more body data to come */
+    bool is_paused;      /* the parser is paused until the current request is answered */
+    bool is_http10;      /* HTTP/1.0, which has no chunked encoding */
+    bool keeps_alive;    /* the client asked for a persistent connection */
+    bool ends;           /* close after the current response, or at once if idle */
+    bool discards_input; /* further input is discarded */
+    bool is_half_closed; /* the client has half-closed the connection */
+    uint8_t hosts;       /* number of Host headers in the current request */
+    unsigned codings;    /* number of Transfer-Encoding headers; unsupported ones count twice */
+    size_t head_bytes;   /* size of the request's URL, headers and chunk extensions */
     size_t name_len;
-    struct buffer text;    /* the header being parsed: its name, then its value */
-    struct buffer pending; /* pipelined input that is not parsed yet */
-    struct buffer said;    /* response headers waiting to be gathered */
+    struct buffer text;       /* the header being parsed: its name, then its value */
+    struct buffer pending;    /* pipelined input that is not parsed yet */
+    struct buffer header_out; /* response headers waiting to be gathered */
 };
 
 static inline struct http1_server_session *http1_server_of(struct server_session *session)
@@ -56,14 +56,14 @@ bool http1_server_gather(struct server_session *session, struct buffer *out, siz
 void http1_server_answer(struct server_session *session, int32_t stream_id,
                          const struct answer_fields *head, bool has_body);
 void http1_server_resume(struct server_session *session, struct rpc_call *call);
-void http1_server_break_off(struct server_session *session, int32_t stream_id);
+void http1_server_abort_response(struct server_session *session, int32_t stream_id);
 
 /* Answers a request that has no call because the call limit is reached. */
 void http1_server_refuse_call(struct http1_server_session *session);
 /* Sends "100 Continue", which asks the client for the request body. */
-void http1_server_say_continue(struct http1_server_session *session);
+void http1_server_send_continue(struct http1_server_session *session);
 
-/* Finishes the current request and moves on to the next. Called by http1_server_answers.c. */
+/* Finishes the current request and moves on to the next. Called by http1_server_response.c. */
 void http1_server_next(struct http1_server_session *session);
 
 #endif

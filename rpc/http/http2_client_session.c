@@ -32,8 +32,8 @@ struct http2_client_session {
     const char *authority;
     struct request_list requests;
     bool ready;
-    bool said_goodbye;  /* the server sent GOAWAY */
-    char farewell[256]; /* the GOAWAY's debug text, prefixed with ": "; or "" */
+    bool received_goaway;  /* the server sent GOAWAY */
+    char goaway_text[256]; /* the GOAWAY's debug text, prefixed with ": "; or "" */
     bool disconnected;
 };
 
@@ -156,7 +156,7 @@ bool http2_client_session_submit(struct http2_client_session *session, struct rp
     return true;
 }
 
-void http2_client_session_ask(struct http2_client_session *session)
+void http2_client_session_ping(struct http2_client_session *session)
 {
     int result = nghttp2_submit_ping(session->h2, NGHTTP2_FLAG_NONE, NULL);
     assert(result == 0);
@@ -322,14 +322,14 @@ static void on_end_stream(struct http2_client_session *session, struct rpc_reque
 }
 
 /* Saves the GOAWAY's debug text for error messages, with unprintable bytes replaced. */
-static void keep_farewell(struct http2_client_session *session, struct bytes words)
+static void save_goaway_text(struct http2_client_session *session, struct bytes status_message)
 {
-    if (words.len == 0) {
+    if (status_message.len == 0) {
         return;
     }
-    snprintf(session->farewell, sizeof session->farewell, ": %.*s", (int)words.len,
-             (const char *)words.data);
-    for (char *at = session->farewell; *at != '\0'; at++) {
+    snprintf(session->goaway_text, sizeof session->goaway_text, ": %.*s", (int)status_message.len,
+             (const char *)status_message.data);
+    for (char *at = session->goaway_text; *at != '\0'; at++) {
         if ((unsigned char)*at < 0x20 || (unsigned char)*at > 0x7e) {
             *at = '?';
         }
@@ -350,10 +350,10 @@ static int on_frame_recv(nghttp2_session *h2, const nghttp2_frame *frame, void *
         }
         break;
     case NGHTTP2_GOAWAY:
-        if (!session->said_goodbye) {
-            session->said_goodbye = true;
-            keep_farewell(session,
-                          bytes_of(frame->goaway.opaque_data, frame->goaway.opaque_data_len));
+        if (!session->received_goaway) {
+            session->received_goaway = true;
+            save_goaway_text(session,
+                             bytes_of(frame->goaway.opaque_data, frame->goaway.opaque_data_len));
             session->events.goodbye(session->events.owner);
         }
         break;
@@ -380,10 +380,10 @@ static int on_stream_close(nghttp2_session *h2, int32_t stream_id, uint32_t erro
     if (request == NULL) {
         return 0;
     }
-    char text[sizeof session->farewell + 40];
+    char text[sizeof session->goaway_text + 40];
     bool refused = error_code == NGHTTP2_REFUSED_STREAM;
     if (refused) {
-        snprintf(text, sizeof text, "the server refused the call%s", session->farewell);
+        snprintf(text, sizeof text, "the server refused the call%s", session->goaway_text);
     } else {
         snprintf(text, sizeof text, "the server reset the call: %s",
                  nghttp2_http2_strerror(error_code));
@@ -407,9 +407,9 @@ static int on_frame_not_send(nghttp2_session *h2, const nghttp2_frame *frame, in
      * list. */
     for (struct rpc_request *at = session->requests.first; at != NULL; at = at->next) {
         if (at->stream_id == frame->hd.stream_id) {
-            char text[sizeof session->farewell + 40];
+            char text[sizeof session->goaway_text + 40];
             snprintf(text, sizeof text, "the server is no longer accepting calls%s",
-                     session->farewell);
+                     session->goaway_text);
             take_out(at);
             request_end(at, RPC_UNAVAILABLE, REQUEST_NEVER_SENT, text);
             break;

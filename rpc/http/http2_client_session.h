@@ -38,7 +38,7 @@ void http2_client_session_drop(struct rpc_request *request);
 /* Returns flow-control credit for `bytes` consumed bytes of a response stream. */
 void http2_client_session_consume(struct rpc_request *request, size_t bytes);
 /* Pings the server. */
-void http2_client_session_ask(struct http2_client_session *session);
+void http2_client_session_ping(struct http2_client_session *session);
 
 bool http2_client_session_receive(struct http2_client_session *session, struct bytes data,
                                   struct error *error);

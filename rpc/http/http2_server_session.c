@@ -30,7 +30,7 @@
 
 /* An estimate of nghttp2's memory for one queued frame. */
 #define QUEUED_FRAME_BYTES 256
-static const uint8_t goodbye_ping[8] = {'g', 'o', 'o', 'd', 'b', 'y', 'e', 0};
+static const uint8_t shutdown_ping[8] = {'g', 'o', 'o', 'd', 'b', 'y', 'e', 0};
 
 /* Returns the stream's call, or NULL. Checks `latest` first, because consecutive frames usually
  * belong to the same stream. */
@@ -122,9 +122,9 @@ static int on_frame_recv(nghttp2_session *h2, const nghttp2_frame *frame, void *
         session->base.greeted = true;
         return 0;
     case NGHTTP2_PING:
-        if ((frame->hd.flags & NGHTTP2_FLAG_ACK) != 0 && session->saying_goodbye &&
-            memcmp(frame->ping.opaque_data, goodbye_ping, sizeof goodbye_ping) == 0) {
-            session->base.type->say_last(&session->base);
+        if ((frame->hd.flags & NGHTTP2_FLAG_ACK) != 0 && session->is_shutting_down &&
+            memcmp(frame->ping.opaque_data, shutdown_ping, sizeof shutdown_ping) == 0) {
+            session->base.type->finish_shutdown(&session->base);
         }
         return 0;
     case NGHTTP2_DATA:
@@ -149,9 +149,10 @@ static int on_frame_send(nghttp2_session *h2, const nghttp2_frame *frame, void *
     /* The shutdown PING must follow the GOAWAY notice, so that its acknowledgement proves that the
      * client has read the notice. nghttp2 sends PINGs before other frames, so submit it only
      * now. */
-    if (frame->hd.type == NGHTTP2_GOAWAY && session->saying_goodbye && !session->asked) {
-        session->asked = true;
-        int result = nghttp2_submit_ping(h2, NGHTTP2_FLAG_NONE, goodbye_ping);
+    if (frame->hd.type == NGHTTP2_GOAWAY && session->is_shutting_down &&
+        !session->sent_shutdown_ping) {
+        session->sent_shutdown_ping = true;
+        int result = nghttp2_submit_ping(h2, NGHTTP2_FLAG_NONE, shutdown_ping);
         assert(result == 0);
     }
     /* If the response ended before the request did, tell the client to stop sending. */
@@ -276,7 +277,7 @@ static size_t queued_bytes(const struct server_session *base)
     return QUEUED_FRAME_BYTES * nghttp2_session_get_outbound_queue_size(h2);
 }
 
-static void ask(struct server_session *base)
+static void send_ping(struct server_session *base)
 {
     assert(!base->disconnected);
     int result = nghttp2_submit_ping(http2_server_of(base)->h2, NGHTTP2_FLAG_NONE, NULL);
@@ -286,26 +287,26 @@ static void ask(struct server_session *base)
 
 /* Sends a GOAWAY notice. on_frame_send follows it with a PING, whose acknowledgement triggers the
  * final GOAWAY. */
-static void say_goodbye(struct server_session *base)
+static void begin_shutdown(struct server_session *base)
 {
     struct http2_server_session *session = http2_server_of(base);
-    if (base->disconnected || session->saying_goodbye) {
+    if (base->disconnected || session->is_shutting_down) {
         return;
     }
-    session->saying_goodbye = true;
+    session->is_shutting_down = true;
     int result = nghttp2_submit_shutdown_notice(session->h2);
     assert(result == 0);
     base->wake(base->owner);
 }
 
 /* Sends the final GOAWAY. */
-static void say_last(struct server_session *base)
+static void finish_shutdown(struct server_session *base)
 {
     struct http2_server_session *session = http2_server_of(base);
-    if (base->disconnected || session->said_last) {
+    if (base->disconnected || session->sent_final_goaway) {
         return;
     }
-    session->said_last = true;
+    session->sent_final_goaway = true;
     int result = nghttp2_submit_goaway(session->h2, NGHTTP2_FLAG_NONE,
                                        nghttp2_session_get_last_proc_stream_id(session->h2),
                                        NGHTTP2_NO_ERROR, NULL, 0);
@@ -340,16 +341,16 @@ static const struct server_session_type http2 = {
     .gather = gather,
     .is_finished = is_finished,
     .queued_bytes = queued_bytes,
-    .ask = ask,
-    .say_goodbye = say_goodbye,
-    .say_last = say_last,
+    .send_ping = send_ping,
+    .begin_shutdown = begin_shutdown,
+    .finish_shutdown = finish_shutdown,
     .free = free_session,
     .assign = assign,
     .answer = http2_server_answer,
     .resume = http2_server_resume,
     .taken = taken,
     .trail = http2_server_trail,
-    .break_off = http2_server_break_off,
+    .abort_response = http2_server_abort_response,
 };
 
 struct server_session *http2_server_session_new(struct call_registry *registry,

@@ -1,6 +1,6 @@
 /*
  * http2_server_state.h - the private state of an HTTP/2 server session. http2_server_session.c
- * handles input, and http2_server_answers.c sends responses.
+ * handles input, and http2_server_response.c sends responses.
  */
 #ifndef RPC_HTTP2_SERVER_STATE_H
 #define RPC_HTTP2_SERVER_STATE_H
@@ -12,9 +12,9 @@ struct http2_server_session {
     struct server_session base;
     nghttp2_session *h2;
     struct rpc_call *latest; /* the call that received the latest headers or data */
-    bool saying_goodbye;
-    bool asked; /* the shutdown PING has been submitted */
-    bool said_last;
+    bool is_shutting_down;
+    bool sent_shutdown_ping; /* the shutdown PING has been submitted */
+    bool sent_final_goaway;
     /* These two describe the incoming request if it has no call, so that its refusal has the right
      * format. */
     bool refused_is_grpc;
@@ -33,7 +33,7 @@ void http2_server_answer(struct server_session *session, int32_t stream_id,
 void http2_server_resume(struct server_session *session, struct rpc_call *call);
 void http2_server_trail(struct server_session *session, int32_t stream_id,
                         const struct answer_fields *trailers);
-void http2_server_break_off(struct server_session *session, int32_t stream_id);
+void http2_server_abort_response(struct server_session *session, int32_t stream_id);
 
 /* Answers a stream that has no call because the call limit is reached. */
 void http2_server_refuse_call(struct http2_server_session *session, int32_t stream_id);

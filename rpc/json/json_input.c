@@ -295,7 +295,7 @@ bool json_take_element(struct json_input *input, size_t count)
     return input->wanted == NULL;
 }
 
-bool json_pass_over(struct json_input *input, const struct json_value *value)
+bool json_skip_value(struct json_input *input, const struct json_value *value)
 {
     enum json_kind open[LIMIT_JSON_DEPTH];
     size_t depth = 0;

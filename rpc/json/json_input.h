@@ -59,7 +59,7 @@ bool json_take_key(struct json_input *input, size_t count, struct bytes *key);
 bool json_take_element(struct json_input *input, size_t count);
 
 /* Skips the contents of `value` if it is an array or object. */
-bool json_pass_over(struct json_input *input, const struct json_value *value);
+bool json_skip_value(struct json_input *input, const struct json_value *value);
 
 /* Returns whether only whitespace remains. */
 bool json_is_at_end(struct json_input *input);

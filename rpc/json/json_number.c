@@ -11,25 +11,25 @@
 struct whole {
     uint64_t magnitude;
     bool is_negative;
-    bool is_beyond; /* the magnitude overflowed 64 bits */
+    bool overflowed; /* the magnitude overflowed 64 bits */
 };
 
 static void add_digit(struct whole *whole, uint64_t digit)
 {
-    whole->is_beyond = whole->is_beyond ||
-                       __builtin_mul_overflow(whole->magnitude, UINT64_C(10), &whole->magnitude) ||
-                       __builtin_add_overflow(whole->magnitude, digit, &whole->magnitude);
+    whole->overflowed = whole->overflowed ||
+                        __builtin_mul_overflow(whole->magnitude, UINT64_C(10), &whole->magnitude) ||
+                        __builtin_add_overflow(whole->magnitude, digit, &whole->magnitude);
 }
 
 /* Multiplies by 10 to the power `places`, which may be negative. Returns false if the result is not
  * an integer. */
 static bool shift(struct whole *whole, long places)
 {
-    for (; places > 0 && whole->magnitude != 0 && !whole->is_beyond; places--) {
+    for (; places > 0 && whole->magnitude != 0 && !whole->overflowed; places--) {
         add_digit(whole, 0);
     }
     for (; places < 0 && whole->magnitude != 0; places++) {
-        if (whole->magnitude % 10 != 0 || whole->is_beyond) {
+        if (whole->magnitude % 10 != 0 || whole->overflowed) {
             return false;
         }
         whole->magnitude /= 10;
@@ -66,32 +66,32 @@ static bool parse_whole(struct bytes text, struct whole *whole)
 static const char *check_range(ProtobufCType type, struct whole whole)
 {
     bool is_negative = whole.is_negative && whole.magnitude > 0;
-    uint64_t most = (uint64_t)INT32_MAX + is_negative;
+    uint64_t max = (uint64_t)INT32_MAX + is_negative;
     const char *range = "an integer from -2147483648 to 2147483647";
     switch (type) {
     case PROTOBUF_C_TYPE_UINT32:
     case PROTOBUF_C_TYPE_FIXED32:
-        most = is_negative ? 0 : UINT32_MAX;
+        max = is_negative ? 0 : UINT32_MAX;
         range = "an integer from 0 to 4294967295";
         break;
     case PROTOBUF_C_TYPE_UINT64:
     case PROTOBUF_C_TYPE_FIXED64:
-        most = is_negative ? 0 : UINT64_MAX;
+        max = is_negative ? 0 : UINT64_MAX;
         range = "an integer from 0 to 2^64-1";
         break;
     case PROTOBUF_C_TYPE_INT64:
     case PROTOBUF_C_TYPE_SINT64:
     case PROTOBUF_C_TYPE_SFIXED64:
-        most = (uint64_t)INT64_MAX + is_negative;
+        max = (uint64_t)INT64_MAX + is_negative;
         range = "an integer from -2^63 to 2^63-1";
         break;
     default:
         break;
     }
-    return whole.magnitude <= most && !whole.is_beyond ? NULL : range;
+    return whole.magnitude <= max && !whole.overflowed ? NULL : range;
 }
 
-const char *json_whole_number(const struct json_value *value, ProtobufCType type, uint64_t *bits)
+const char *json_to_integer(const struct json_value *value, ProtobufCType type, uint64_t *bits)
 {
     struct whole whole;
     bool is_number = value->kind == VALUE_NUMBER ||
@@ -135,7 +135,7 @@ static double parse_real(struct bytes text)
     return real;
 }
 
-const char *json_real_number(const struct json_value *value, ProtobufCType type, uint64_t *bits)
+const char *json_to_float(const struct json_value *value, ProtobufCType type, uint64_t *bits)
 {
     double real = 0;
     bool is_text = value->kind == VALUE_TEXT;

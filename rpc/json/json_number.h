@@ -14,9 +14,9 @@
 
 /* Converts an integer or an enum number, and stores its wire representation in `bits`. Returns NULL
  * on success, or a description of the expected value. */
-const char *json_whole_number(const struct json_value *value, ProtobufCType type, uint64_t *bits);
+const char *json_to_integer(const struct json_value *value, ProtobufCType type, uint64_t *bits);
 
-/* Like json_whole_number, for PROTOBUF_C_TYPE_DOUBLE and PROTOBUF_C_TYPE_FLOAT. */
-const char *json_real_number(const struct json_value *value, ProtobufCType type, uint64_t *bits);
+/* Like json_to_integer, for PROTOBUF_C_TYPE_DOUBLE and PROTOBUF_C_TYPE_FLOAT. */
+const char *json_to_float(const struct json_value *value, ProtobufCType type, uint64_t *bits);
 
 #endif

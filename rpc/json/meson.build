@@ -4,7 +4,7 @@ rpc_json_sources = files(
   'field_name.c',
   'json_input.c',
   'json_number.c',
-  'json_place.c',
+  'json_path.c',
   'message_from_json.c',
   'message_from_query.c',
   'message_to_json.c',

@@ -6,11 +6,11 @@
 
 static bool read_whole(const struct reading *reading, const ProtobufCMessageDescriptor *type)
 {
-    const struct json_place whole = {.up = NULL};
+    const struct json_path whole = {.up = NULL};
     struct json_value value;
     if (json_is_at_end(reading->input)) {
-        return json_place_refuse(&whole, reading->error,
-                                 "empty; send {} for an object without fields");
+        return json_path_error(&whole, reading->error,
+                               "empty; send {} for an object without fields");
     }
     if (!json_take_value(reading->input, &value)) {
         return read_refuse_input(reading, &whole);

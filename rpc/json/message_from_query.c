@@ -63,7 +63,7 @@ static struct json_value value_of(ProtobufCType type, struct bytes text)
 
 /* Appends one element of a repeated field, or the entire value of a field. */
 static bool read_part(const struct reading *reading, const ProtobufCFieldDescriptor *field,
-                      const struct json_place *place, const struct json_value *value)
+                      const struct json_path *place, const struct json_value *value)
 {
     if (field->label != PROTOBUF_C_LABEL_REPEATED || field_is_map(field) ||
         value->kind == VALUE_LIST) {
@@ -75,7 +75,7 @@ static bool read_part(const struct reading *reading, const ProtobufCFieldDescrip
 
 /* Appends a message field, whose parameter value is a JSON document. */
 static bool read_json(struct reading reading, const ProtobufCFieldDescriptor *field,
-                      const struct json_place *place, struct bytes text)
+                      const struct json_path *place, struct bytes text)
 {
     struct json_input input = json_input_of(text);
     struct json_value value;
@@ -93,10 +93,10 @@ static bool read_json(struct reading reading, const ProtobufCFieldDescriptor *fi
 static bool read_pair(const struct reading *reading, const ProtobufCMessageDescriptor *type,
                       struct given *given, struct bytes key, struct bytes text)
 {
-    const struct json_place whole = {.up = NULL};
-    const struct json_place member = {.up = &whole, .key = key};
+    const struct json_path whole = {.up = NULL};
+    const struct json_path member = {.up = &whole, .key = key};
     unsigned next = 0;
-    if (read_passes_over(reading, type, key, next)) {
+    if (read_skips_key(reading, type, key, next)) {
         return true;
     }
     const ProtobufCFieldDescriptor *field = field_by_name(type, key, &next);
@@ -117,13 +117,13 @@ static bool read_pair(const struct reading *reading, const ProtobufCMessageDescr
     }
     const struct json_value value = value_of(field->type, text);
     return bytes_is_utf8(text) ? read_part(reading, field, &member, &value)
-                               : json_place_refuse(&member, reading->error, "not valid UTF-8");
+                               : json_path_error(&member, reading->error, "not valid UTF-8");
 }
 
 static bool read_query(const struct reading *reading, const ProtobufCMessageDescriptor *type,
                        struct bytes query)
 {
-    const struct json_place whole = {.up = NULL};
+    const struct json_path whole = {.up = NULL};
     struct given given[LIMIT_MESSAGE_FIELDS] = {0};
     struct buffer decoded = {0};
     size_t before = reading->out->len;
@@ -137,7 +137,7 @@ static bool read_query(const struct reading *reading, const ProtobufCMessageDesc
             continue;
         }
         good = (decode(key, ' ', &decoded, &key) && decode(text, ' ', &decoded, &text)) ||
-               json_place_refuse(&whole, reading->error, "invalid percent-encoding in the query");
+               json_path_error(&whole, reading->error, "invalid percent-encoding in the query");
         good = good && read_pair(reading, type, given, key, text);
     }
     buffer_free(&decoded);
@@ -164,11 +164,11 @@ bool message_from_common_query(const ProtobufCMessageDescriptor *type, struct by
 /* Appends the field even if it has its default value, because it must override any earlier
  * value. */
 static bool add_text(const struct reading *reading, const ProtobufCFieldDescriptor *field,
-                     const struct json_place *place, struct bytes text)
+                     const struct json_path *place, struct bytes text)
 {
     const struct json_value value = value_of(field->type, text);
     if (!bytes_is_utf8(text)) {
-        return json_place_refuse(place, reading->error, "not valid UTF-8");
+        return json_path_error(place, reading->error, "not valid UTF-8");
     }
     wire_put_tag(reading->out, field->id, wire_type_of(field->type));
     return read_value(reading, field, place, &value);
@@ -177,15 +177,15 @@ static bool add_text(const struct reading *reading, const ProtobufCFieldDescript
 bool message_add_path_part(const ProtobufCFieldDescriptor *field, struct bytes part,
                            struct buffer *out, struct error *error)
 {
-    const struct json_place whole = {.up = NULL};
-    const struct json_place place = {.up = &whole, .key = bytes_of_string(field->name)};
+    const struct json_path whole = {.up = NULL};
+    const struct json_path place = {.up = &whole, .key = bytes_of_string(field->name)};
     const struct reading reading = {.out = out, .error = error, .is_common = true};
     struct buffer decoded = {0};
     size_t before = out->len;
     assert(field->label != PROTOBUF_C_LABEL_REPEATED && field->type != PROTOBUF_C_TYPE_MESSAGE);
     bool good = decode(part, '+', &decoded, &part)
                     ? add_text(&reading, field, &place, part)
-                    : json_place_refuse(&place, error, "invalid percent-encoding");
+                    : json_path_error(&place, error, "invalid percent-encoding");
     buffer_free(&decoded);
     out->len = good ? out->len : before;
     return good;

@@ -19,7 +19,7 @@
 struct writing {
     struct buffer *out;
     struct error *error;
-    size_t most; /* maximum for out->len */
+    size_t max_len; /* maximum for out->len */
     unsigned depth;
     bool is_common; /* common JSON (see message_json.h) */
 };
@@ -250,7 +250,7 @@ static bool write_message(struct writing *writing, const ProtobufCMessageDescrip
     }
     put(out, '}');
     writing->depth--;
-    return out->len <= writing->most ||
+    return out->len <= writing->max_len ||
            error_set(writing->error, "the response exceeds %u MiB as JSON; request less data",
                      LIMIT_JSON_BYTES >> 20);
 }
@@ -259,7 +259,7 @@ static bool write_whole(struct writing writing, const ProtobufCMessageDescriptor
                         struct bytes message)
 {
     size_t before = writing.out->len;
-    writing.most = before + LIMIT_JSON_BYTES;
+    writing.max_len = before + LIMIT_JSON_BYTES;
     bool good = write_message(&writing, type, message);
     writing.out->len = good ? writing.out->len : before;
     return good;

@@ -15,7 +15,7 @@
 
 /* Appends a singular field. A default value is omitted, unless the field tracks presence. */
 static bool read_single(const struct reading *reading, const ProtobufCFieldDescriptor *field,
-                        const struct json_place *place, const struct json_value *value)
+                        const struct json_path *place, const struct json_value *value)
 {
     struct buffer *out = reading->out;
     size_t before = out->len;
@@ -34,9 +34,9 @@ static bool read_single(const struct reading *reading, const ProtobufCFieldDescr
 }
 
 static bool read_list(const struct reading *reading, const ProtobufCFieldDescriptor *field,
-                      const struct json_place *place)
+                      const struct json_path *place)
 {
-    struct json_place element = {.up = place};
+    struct json_path element = {.up = place};
     struct json_value value;
     bool is_packed = (field->flags & PROTOBUF_C_FIELD_FLAG_PACKED) != 0;
     size_t began = 0;
@@ -72,13 +72,13 @@ static struct json_value key_of_map(const ProtobufCFieldDescriptor *field, struc
 }
 
 static bool read_map(const struct reading *reading, const ProtobufCFieldDescriptor *field,
-                     const struct json_place *place)
+                     const struct json_path *place)
 {
     const ProtobufCMessageDescriptor *type = field->descriptor;
     struct bytes text;
     struct json_value value;
     for (size_t count = 0; json_take_key(reading->input, count, &text); count++) {
-        const struct json_place entry = {.up = place, .key = text};
+        const struct json_path entry = {.up = place, .key = text};
         const struct json_value key = key_of_map(&type->fields[0], text);
         if (!json_take_value(reading->input, &value)) {
             return read_refuse_input(reading, &entry);
@@ -95,7 +95,7 @@ static bool read_map(const struct reading *reading, const ProtobufCFieldDescript
 }
 
 bool read_field(const struct reading *reading, const ProtobufCFieldDescriptor *field,
-                const struct json_place *place, const struct json_value *value)
+                const struct json_path *place, const struct json_value *value)
 {
     if (field->label != PROTOBUF_C_LABEL_REPEATED) {
         return read_single(reading, field, place, value);
@@ -111,26 +111,26 @@ bool read_field(const struct reading *reading, const ProtobufCFieldDescriptor *f
 /* ---- keys ---- */
 
 static bool refuse_key(const struct reading *reading, const ProtobufCMessageDescriptor *type,
-                       const struct json_place *place)
+                       const struct json_path *place)
 {
     struct buffer names = {0};
     for (unsigned i = 0;
-         i < type->n_fields && json_place_list(&names, strlen(type->fields[i].name)); i++) {
+         i < type->n_fields && json_error_list_add(&names, strlen(type->fields[i].name)); i++) {
         field_name_append(&names, type->fields[i].name);
     }
-    json_place_refuse(place, reading->error, "unknown field; %s%.*s",
-                      names.len > 0 ? "valid fields: " : "the message has no fields",
-                      (int)names.len, (const char *)names.data);
+    json_path_error(place, reading->error, "unknown field; %s%.*s",
+                    names.len > 0 ? "valid fields: " : "the message has no fields", (int)names.len,
+                    (const char *)names.data);
     buffer_free(&names);
     return false;
 }
 
 const ProtobufCFieldDescriptor *read_key(const struct reading *reading,
                                          const ProtobufCMessageDescriptor *type,
-                                         const struct json_place *place, struct given *given,
+                                         const struct json_path *place, struct given *given,
                                          struct bytes key, unsigned *next)
 {
-    const struct json_place member = {.up = place, .key = key};
+    const struct json_path member = {.up = place, .key = key};
     const ProtobufCFieldDescriptor *field = field_by_name(type, key, next);
     if (field == NULL) {
         refuse_key(reading, type, &member);
@@ -138,10 +138,10 @@ const ProtobufCFieldDescriptor *read_key(const struct reading *reading,
     }
     struct given *mine = &given[field - type->fields];
     if (mine->key.data != NULL) {
-        json_place_refuse(&member, reading->error, "duplicate field%s%.*s",
-                          bytes_equal(key, mine->key) ? "" : ", already given as ",
-                          bytes_equal(key, mine->key) ? 0 : (int)mine->key.len,
-                          (const char *)mine->key.data);
+        json_path_error(&member, reading->error, "duplicate field%s%.*s",
+                        bytes_equal(key, mine->key) ? "" : ", already given as ",
+                        bytes_equal(key, mine->key) ? 0 : (int)mine->key.len,
+                        (const char *)mine->key.data);
         return NULL;
     }
     mine->key = key;
@@ -149,9 +149,9 @@ const ProtobufCFieldDescriptor *read_key(const struct reading *reading,
 }
 
 /* Returns another member of the field's oneof that is already set, or NULL. */
-static const struct given *rival_of(const ProtobufCMessageDescriptor *type,
-                                    const struct given *given,
-                                    const ProtobufCFieldDescriptor *field)
+static const struct given *set_oneof_sibling(const ProtobufCMessageDescriptor *type,
+                                             const struct given *given,
+                                             const ProtobufCFieldDescriptor *field)
 {
     for (unsigned i = 0; i < type->n_fields && (field->flags & PROTOBUF_C_FIELD_FLAG_ONEOF) != 0;
          i++) {
@@ -180,8 +180,8 @@ static bool is_needed(const struct reading *in, const ProtobufCMessageDescriptor
     return false;
 }
 
-static bool refuse_lack(const struct reading *reading, const struct json_place *place,
-                        const ProtobufCFieldDescriptor *field)
+static bool refuse_missing(const struct reading *reading, const struct json_path *place,
+                           const ProtobufCFieldDescriptor *field)
 {
     struct buffer name = {0};
     if (reading->is_common) {
@@ -189,8 +189,8 @@ static bool refuse_lack(const struct reading *reading, const struct json_place *
     } else {
         field_name_append(&name, field->name);
     }
-    const struct json_place member = {.up = place, .key = buffer_bytes(&name)};
-    json_place_refuse(
+    const struct json_path member = {.up = place, .key = buffer_bytes(&name)};
+    json_path_error(
         &member, reading->error,
         field->label == PROTOBUF_C_LABEL_REPEATED
             ? "must not be empty; omit it to select all, or skip the request to select none"
@@ -208,12 +208,12 @@ static bool is_lacking(const ProtobufCFieldDescriptor *field, const struct given
 }
 
 static bool check_needs(const struct reading *reading, const ProtobufCMessageDescriptor *type,
-                        const struct json_place *place, const struct given *given)
+                        const struct json_path *place, const struct given *given)
 {
     for (unsigned i = 0; i < type->n_fields && reading->needs != NULL; i++) {
         const ProtobufCFieldDescriptor *field = &type->fields[i];
         if (is_lacking(field, &given[i]) && is_needed(reading, type, field)) {
-            return refuse_lack(reading, place, field);
+            return refuse_missing(reading, place, field);
         }
     }
     return true;
@@ -237,7 +237,7 @@ static void put_in_order(struct buffer *out, size_t begin, const ProtobufCMessag
 }
 
 static bool read_member(const struct reading *reading, const ProtobufCMessageDescriptor *type,
-                        const struct json_place *member, struct given *given,
+                        const struct json_path *member, struct given *given,
                         const ProtobufCFieldDescriptor *field)
 {
     struct json_value value;
@@ -247,10 +247,10 @@ static bool read_member(const struct reading *reading, const ProtobufCMessageDes
     if (value.kind == VALUE_NULL) {
         return true;
     }
-    const struct given *rival = rival_of(type, given, field);
-    if (rival != NULL) {
-        return json_place_refuse(member, reading->error, "cannot be combined with %.*s",
-                                 (int)rival->key.len, (const char *)rival->key.data);
+    const struct given *sibling = set_oneof_sibling(type, given, field);
+    if (sibling != NULL) {
+        return json_path_error(member, reading->error, "cannot be combined with %.*s",
+                               (int)sibling->key.len, (const char *)sibling->key.data);
     }
     struct given *mine = &given[field - type->fields];
     mine->is_set = true;
@@ -260,15 +260,15 @@ static bool read_member(const struct reading *reading, const ProtobufCMessageDes
     return good;
 }
 
-static bool pass_over(const struct reading *reading, const struct json_place *member)
+static bool skip_member(const struct reading *reading, const struct json_path *member)
 {
     struct json_value value;
-    return (json_take_value(reading->input, &value) && json_pass_over(reading->input, &value)) ||
+    return (json_take_value(reading->input, &value) && json_skip_value(reading->input, &value)) ||
            read_refuse_input(reading, member);
 }
 
 static bool read_members(const struct reading *reading, const ProtobufCMessageDescriptor *type,
-                         const struct json_place *place, struct given *given)
+                         const struct json_path *place, struct given *given)
 {
     struct reading inner = *reading;
     size_t begin = reading->out->len;
@@ -278,10 +278,10 @@ static bool read_members(const struct reading *reading, const ProtobufCMessageDe
     inner.type = type;
     inner.depth++;
     for (size_t count = 0; json_take_key(reading->input, count, &key); count++) {
-        const struct json_place member = {.up = place, .key = key};
+        const struct json_path member = {.up = place, .key = key};
         unsigned before = next;
-        if (read_passes_over(reading, type, key, next)) {
-            if (!pass_over(reading, &member)) {
+        if (read_skips_key(reading, type, key, next)) {
+            if (!skip_member(reading, &member)) {
                 return false;
             }
             continue;
@@ -302,7 +302,7 @@ static bool read_members(const struct reading *reading, const ProtobufCMessageDe
 }
 
 bool read_message(const struct reading *reading, const ProtobufCMessageDescriptor *type,
-                  const struct json_place *place, const struct json_value *value)
+                  const struct json_path *place, const struct json_value *value)
 {
     struct given given[LIMIT_MESSAGE_FIELDS];
     assert(type->n_fields <= LIMIT_MESSAGE_FIELDS);
@@ -310,8 +310,8 @@ bool read_message(const struct reading *reading, const ProtobufCMessageDescripto
         return read_refuse(reading, place, "an object", value);
     }
     if (reading->depth == LIMIT_JSON_DEPTH) {
-        return json_place_refuse(place, reading->error,
-                                 "messages are nested more than %d levels deep", LIMIT_JSON_DEPTH);
+        return json_path_error(place, reading->error,
+                               "messages are nested more than %d levels deep", LIMIT_JSON_DEPTH);
     }
     memset(given, 0, type->n_fields * sizeof *given);
     return read_members(reading, type, place, given) && check_needs(reading, type, place, given);

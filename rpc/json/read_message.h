@@ -20,24 +20,24 @@ struct given {
  * field_by_name. Returns NULL and sets the error if the key is unknown or a duplicate. */
 const ProtobufCFieldDescriptor *read_key(const struct reading *reading,
                                          const ProtobufCMessageDescriptor *type,
-                                         const struct json_place *place, struct given *given,
+                                         const struct json_path *place, struct given *given,
                                          struct bytes key, unsigned *next);
 
 /* Returns whether to skip `key`, because it is unknown and the input is common JSON. The search
  * starts at index `next`. */
-static inline bool read_passes_over(const struct reading *reading,
-                                    const ProtobufCMessageDescriptor *type, struct bytes key,
-                                    unsigned next)
+static inline bool read_skips_key(const struct reading *reading,
+                                  const ProtobufCMessageDescriptor *type, struct bytes key,
+                                  unsigned next)
 {
     return reading->is_common && field_by_name(type, key, &next) == NULL;
 }
 
 /* Appends a field, given the result of json_take_value. `place` is the path of the value. */
 bool read_field(const struct reading *reading, const ProtobufCFieldDescriptor *field,
-                const struct json_place *place, const struct json_value *value);
+                const struct json_path *place, const struct json_value *value);
 
 /* Appends a message, given the result of json_take_value, which must be the start of an object. */
 bool read_message(const struct reading *reading, const ProtobufCMessageDescriptor *type,
-                  const struct json_place *place, const struct json_value *value);
+                  const struct json_path *place, const struct json_value *value);
 
 #endif

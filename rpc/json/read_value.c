@@ -42,15 +42,15 @@ static void describe(const struct json_value *value, char out[SHOWN_BYTES])
     }
 }
 
-bool read_refuse(const struct reading *reading, const struct json_place *place, const char *wanted,
+bool read_refuse(const struct reading *reading, const struct json_path *place, const char *wanted,
                  const struct json_value *value)
 {
     char shown[SHOWN_BYTES];
     describe(value, shown);
-    return json_place_refuse(place, reading->error, "expected %s, got %s", wanted, shown);
+    return json_path_error(place, reading->error, "expected %s, got %s", wanted, shown);
 }
 
-bool read_refuse_input(const struct reading *reading, const struct json_place *place)
+bool read_refuse_input(const struct reading *reading, const struct json_path *place)
 {
     const struct json_input *input = reading->input;
     char shown[SHOWN_BYTES];
@@ -63,24 +63,24 @@ bool read_refuse_input(const struct reading *reading, const struct json_place *p
         }
     }
     show(input->left, shown);
-    return json_place_refuse(place, reading->error,
-                             "invalid JSON at line %u, byte %zu: expected %s, got %s", line,
-                             (size_t)(input->left.data - begin) + 1, input->wanted,
-                             input->left.len > 0 ? shown : "the end of the input");
+    return json_path_error(place, reading->error,
+                           "invalid JSON at line %u, byte %zu: expected %s, got %s", line,
+                           (size_t)(input->left.data - begin) + 1, input->wanted,
+                           input->left.len > 0 ? shown : "the end of the input");
 }
 
 static bool refuse_enum(const struct reading *reading, const ProtobufCEnumDescriptor *type,
-                        const struct json_place *place, const struct json_value *value)
+                        const struct json_path *place, const struct json_value *value)
 {
     struct buffer wanted = {0};
     for (unsigned i = 0;
-         i < type->n_values && json_place_list(&wanted, strlen(type->values[i].name)); i++) {
+         i < type->n_values && json_error_list_add(&wanted, strlen(type->values[i].name)); i++) {
         buffer_append_bytes(&wanted, bytes_of_string(type->values[i].name));
     }
     char shown[SHOWN_BYTES];
     describe(value, shown);
-    json_place_refuse(place, reading->error, "expected one of %.*s, got %s", (int)wanted.len,
-                      (const char *)wanted.data, shown);
+    json_path_error(place, reading->error, "expected one of %.*s, got %s", (int)wanted.len,
+                    (const char *)wanted.data, shown);
     buffer_free(&wanted);
     return false;
 }
@@ -88,7 +88,7 @@ static bool refuse_enum(const struct reading *reading, const ProtobufCEnumDescri
 /* ---- values ---- */
 
 static bool read_well_known(const struct reading *reading, enum well_known type,
-                            const struct json_place *place, const struct json_value *value)
+                            const struct json_path *place, const struct json_value *value)
 {
     struct instant instant;
     if (value->kind != VALUE_TEXT || !well_known_parse(type, value->text, &instant)) {
@@ -106,7 +106,7 @@ static bool read_well_known(const struct reading *reading, enum well_known type,
 }
 
 static bool read_part(const struct reading *reading, const ProtobufCFieldDescriptor *field,
-                      const struct json_place *place, const struct json_value *value)
+                      const struct json_path *place, const struct json_value *value)
 {
     size_t began = wire_begin_part(reading->out);
     enum well_known known = well_known_of(field->descriptor);
@@ -126,15 +126,14 @@ static bool read_part(const struct reading *reading, const ProtobufCFieldDescrip
 static struct bytes text_of(const struct json_value *value, char digits[WHOLE_BYTES])
 {
     uint64_t bits;
-    if (value->kind == VALUE_TEXT ||
-        json_whole_number(value, PROTOBUF_C_TYPE_INT64, &bits) != NULL) {
+    if (value->kind == VALUE_TEXT || json_to_integer(value, PROTOBUF_C_TYPE_INT64, &bits) != NULL) {
         return value->text;
     }
     int len = snprintf(digits, WHOLE_BYTES, "%lld", (long long)bits);
     return bytes_of(digits, (size_t)len);
 }
 
-static bool read_text(const struct reading *reading, const struct json_place *place,
+static bool read_text(const struct reading *reading, const struct json_path *place,
                       const struct json_value *value)
 {
     char digits[WHOLE_BYTES];
@@ -147,7 +146,7 @@ static bool read_text(const struct reading *reading, const struct json_place *pl
     return true;
 }
 
-static bool read_bytes(const struct reading *reading, const struct json_place *place,
+static bool read_bytes(const struct reading *reading, const struct json_path *place,
                        const struct json_value *value)
 {
     size_t began = wire_begin_part(reading->out);
@@ -173,12 +172,12 @@ static bool enum_by_name(const ProtobufCEnumDescriptor *type, struct bytes name,
 /* Appends an enum given by name or by number. Unknown numbers are accepted, and left for the
  * handler to validate. */
 static bool read_enum(const struct reading *reading, const ProtobufCFieldDescriptor *field,
-                      const struct json_place *place, const struct json_value *value)
+                      const struct json_path *place, const struct json_value *value)
 {
     uint64_t bits = 0;
     if (value->kind == VALUE_TEXT
             ? !enum_by_name(field->descriptor, value->text, &bits)
-            : value->kind != VALUE_NUMBER || json_whole_number(value, field->type, &bits) != NULL) {
+            : value->kind != VALUE_NUMBER || json_to_integer(value, field->type, &bits) != NULL) {
         return refuse_enum(reading, field->descriptor, place, value);
     }
     wire_put_varint(reading->out, bits);
@@ -186,7 +185,7 @@ static bool read_enum(const struct reading *reading, const ProtobufCFieldDescrip
 }
 
 bool read_value(const struct reading *reading, const ProtobufCFieldDescriptor *field,
-                const struct json_place *place, const struct json_value *value)
+                const struct json_path *place, const struct json_value *value)
 {
     uint64_t bits = 0;
     const char *wanted = NULL;
@@ -205,10 +204,10 @@ bool read_value(const struct reading *reading, const ProtobufCFieldDescriptor *f
         break;
     case PROTOBUF_C_TYPE_DOUBLE:
     case PROTOBUF_C_TYPE_FLOAT:
-        wanted = json_real_number(value, field->type, &bits);
+        wanted = json_to_float(value, field->type, &bits);
         break;
     default:
-        wanted = json_whole_number(value, field->type, &bits);
+        wanted = json_to_integer(value, field->type, &bits);
     }
     if (wanted != NULL) {
         return read_refuse(reading, place, wanted, value);

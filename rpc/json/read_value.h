@@ -3,7 +3,7 @@
 #define RPC_JSON_READ_VALUE_H
 
 #include "json_input.h"
-#include "json_place.h"
+#include "json_path.h"
 #include "message_json.h"
 
 struct reading {
@@ -22,13 +22,13 @@ struct reading {
  * object, this function reads the contents. Returns false and sets the error if the value does not
  * fit the field's type. */
 bool read_value(const struct reading *reading, const ProtobufCFieldDescriptor *field,
-                const struct json_place *place, const struct json_value *value);
+                const struct json_path *place, const struct json_value *value);
 
 /* Sets the error "<place>: expected <wanted>, got <value>". Returns false. */
-bool read_refuse(const struct reading *reading, const struct json_place *place, const char *wanted,
+bool read_refuse(const struct reading *reading, const struct json_path *place, const char *wanted,
                  const struct json_value *value);
 
 /* Sets the error from the parser's syntax error, including its position. Returns false. */
-bool read_refuse_input(const struct reading *reading, const struct json_place *place);
+bool read_refuse_input(const struct reading *reading, const struct json_path *place);
 
 #endif

@@ -157,18 +157,18 @@ static bool take(struct bytes *text, char c)
 }
 
 /* Consumes a run of digits into `value`. Returns their count, or 0 if the count is not between
- * `least` and `most`. */
-static int take_digits(struct bytes *text, int least, int most, int64_t *value)
+ * `min_digits` and `max_digits`. */
+static int take_digits(struct bytes *text, int min_digits, int max_digits, int64_t *value)
 {
     int digits = 0;
     for (*value = 0; text->len > 0 && text->data[0] >= '0' && text->data[0] <= '9'; digits++) {
-        if (digits == most) {
+        if (digits == max_digits) {
             return 0;
         }
         *value = *value * 10 + (text->data[0] - '0');
         *text = bytes_of(text->data + 1, text->len - 1);
     }
-    return digits >= least ? digits : 0;
+    return digits >= min_digits ? digits : 0;
 }
 
 static bool take_fraction(struct bytes *text, int64_t *nanos)

@@ -38,8 +38,8 @@ bool wire_take_record(struct bytes *in, struct wire_record *record)
 }
 
 /* Marks the other members of the field's oneof as absent, because the last member wins. */
-static void forget_rivals(const ProtobufCMessageDescriptor *type, struct wire_field *fields,
-                          const ProtobufCFieldDescriptor *field)
+static void clear_oneof_siblings(const ProtobufCMessageDescriptor *type, struct wire_field *fields,
+                                 const ProtobufCFieldDescriptor *field)
 {
     for (unsigned i = 0; i < type->n_fields; i++) {
         const ProtobufCFieldDescriptor *other = &type->fields[i];
@@ -75,7 +75,7 @@ bool wire_find_fields(const ProtobufCMessageDescriptor *type, struct bytes messa
             return false;
         }
         if ((field->flags & PROTOBUF_C_FIELD_FLAG_ONEOF) != 0) {
-            forget_rivals(type, fields, field);
+            clear_oneof_siblings(type, fields, field);
         }
         place = (size_t)(field - type->fields);
         struct wire_field *mine = &fields[place];

@@ -8,7 +8,7 @@
 #include "base/json_text.h"
 #include "json_number.h"
 
-static void put_words(struct buffer *out, const char *words)
+static void put_string(struct buffer *out, const char *words)
 {
     buffer_append(out, words, strlen(words));
 }
@@ -45,16 +45,16 @@ static struct whole whole_of(ProtobufCType type, uint64_t bits)
 static void write_whole(struct buffer *out, struct whole whole)
 {
     if (whole.is_negative) {
-        put_words(out, "-");
+        put_string(out, "-");
     }
     json_append_uint(out, whole.magnitude);
 }
 
 static void write_quoted(struct buffer *out, struct whole whole)
 {
-    put_words(out, "\"");
+    put_string(out, "\"");
     write_whole(out, whole);
-    put_words(out, "\"");
+    put_string(out, "\"");
 }
 
 /* Writes a floating-point number with the fewest digits that parse back to the same value. */
@@ -62,7 +62,7 @@ static void write_real(struct buffer *out, double value, bool is_float)
 {
     char text[32];
     if (!isfinite(value)) {
-        put_words(out, isnan(value) ? "\"NaN\"" : value > 0 ? "\"Infinity\"" : "\"-Infinity\"");
+        put_string(out, isnan(value) ? "\"NaN\"" : value > 0 ? "\"Infinity\"" : "\"-Infinity\"");
         return;
     }
     for (int digits = is_float ? 6 : 15; digits <= (is_float ? 9 : 17); digits++) {
@@ -76,8 +76,8 @@ static void write_real(struct buffer *out, double value, bool is_float)
     if (point != NULL) {
         *point = '.';
     }
-    put_words(out, text);
-    put_words(out, strcmp(text, "-0") == 0 ? ".0" : ""); /* "-0" would be read as integer 0 */
+    put_string(out, text);
+    put_string(out, strcmp(text, "-0") == 0 ? ".0" : ""); /* "-0" would be read as integer 0 */
 }
 
 /* Writes an enum by name, or by number if the value is unknown. */
@@ -96,7 +96,7 @@ void write_number(struct buffer *out, const ProtobufCFieldDescriptor *field, uin
                   bool is_common)
 {
     if (field->type == PROTOBUF_C_TYPE_BOOL) {
-        put_words(out, bits != 0 ? "true" : "false");
+        put_string(out, bits != 0 ? "true" : "false");
     } else if (field->type == PROTOBUF_C_TYPE_ENUM) {
         write_enum(out, field, bits);
     } else if (field->type == PROTOBUF_C_TYPE_DOUBLE) {
@@ -121,7 +121,7 @@ void write_number(struct buffer *out, const ProtobufCFieldDescriptor *field, uin
 void write_number_key(struct buffer *out, const ProtobufCFieldDescriptor *field, uint64_t bits)
 {
     if (field->type == PROTOBUF_C_TYPE_BOOL) {
-        put_words(out, bits != 0 ? "\"true\"" : "\"false\"");
+        put_string(out, bits != 0 ? "\"true\"" : "\"false\"");
     } else {
         write_quoted(out, whole_of(field->type, bits));
     }

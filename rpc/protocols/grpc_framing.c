@@ -16,7 +16,7 @@
  * trusted beyond this. */
 #define FIRST_RESERVE_BYTES (16u << 10)
 /* A timeout has at most eight digits. */
-#define MOST_TIMEOUT 99999999
+#define MAX_TIMEOUT_VALUE 99999999
 
 static uint32_t prefix_length(const uint8_t prefix[GRPC_PREFIX_BYTES])
 {
@@ -119,11 +119,12 @@ void grpc_timeout_format(uint64_t timeout_ms, char out[GRPC_TIMEOUT_TEXT_BYTES])
         char unit;
     } units[] = {{1, 'm'}, {1000, 'S'}, {60000, 'M'}, {3600000, 'H'}};
     size_t at = 0;
-    while (timeout_ms / units[at].ms > MOST_TIMEOUT && at + 1 < sizeof units / sizeof units[0]) {
+    while (timeout_ms / units[at].ms > MAX_TIMEOUT_VALUE &&
+           at + 1 < sizeof units / sizeof units[0]) {
         at++;
     }
     uint64_t value = timeout_ms / units[at].ms;
-    value = value < MOST_TIMEOUT ? value : MOST_TIMEOUT;
+    value = value < MAX_TIMEOUT_VALUE ? value : MAX_TIMEOUT_VALUE;
     /* This runs for every call, and printf would take longer than building all the other
      * headers. */
     size_t len = 1;

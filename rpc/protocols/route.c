@@ -77,7 +77,7 @@ static const char *const verbs[][2] = {{"GET", "GET, HEAD"},
                                        {"DELETE", "DELETE"}};
 #define VERBS (sizeof verbs / sizeof *verbs)
 
-const char *route_verbs(struct route_table *table, struct bytes path)
+const char *route_allowed_methods(struct route_table *table, struct bytes path)
 {
     size_t len = 0;
     for (size_t i = 0; i < VERBS; i++) {

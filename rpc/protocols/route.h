@@ -27,7 +27,7 @@ struct route {
 struct route_table {
     struct route *routes; /* sorted by `fields`, so that the first match wins */
     size_t count;
-    char allowed[ROUTE_ALLOW_BYTES]; /* storage for the result of route_verbs */
+    char allowed[ROUTE_ALLOW_BYTES]; /* storage for the result of route_allowed_methods */
 };
 
 /* Adds a route. Its method must be unary, and each field in its path must be a singular scalar
@@ -41,7 +41,7 @@ const struct route *route_find(const struct route_table *table, const char *verb
                                struct bytes path);
 /* Returns the HTTP methods that the path supports as an Allow header value, or NULL if there are
  * none. The string is valid until the next call. */
-const char *route_verbs(struct route_table *table, struct bytes path);
+const char *route_allowed_methods(struct route_table *table, struct bytes path);
 
 /* Appends the field values from `path` to the request message. Returns false if one is invalid. */
 bool route_add_fields(const struct route *route, struct bytes path, struct buffer *message,

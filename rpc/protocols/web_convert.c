@@ -81,7 +81,7 @@ static bool take_message(struct rpc_call *call, struct buffer *message, struct c
     if (body->len > limit) {
         call_refuse(why, RPC_RESOURCE_EXHAUSTED,
                     "the message is too large: %zu bytes (maximum: %zu)", body->len, limit);
-        why->http_status = web_status_of_large(call);
+        why->http_status = web_too_large_status(call);
         rpc_call_set_not_overload(call);
         return false;
     }
@@ -155,7 +155,7 @@ static void unhold_from_work(const struct call_work *work, struct rpc_call *call
     }
 }
 
-void call_work_give_up(struct call_work *work)
+void call_work_cancel(struct call_work *work)
 {
     work->base.given_up = true;
     work->call = NULL;
@@ -166,19 +166,19 @@ static void run_work(struct pool_work *base)
     convert(&((struct call_work *)(void *)base)->it);
 }
 
-static void go_on_with_request(struct rpc_call *call, struct conversion *from)
+static void resume_request(struct rpc_call *call, struct conversion *from)
 {
     struct call_refusal why;
     if (!take_request(call, from, &why)) {
-        call_refuse_doubted(call, &why);
+        call_readmit_and_refuse(call, &why);
     } else if (call->intake != NULL) {
-        call_intake_go_on(call);
+        call_intake_resume(call);
     } else {
         call_handle(call);
     }
 }
 
-static void go_on_with_reply(struct rpc_call *call, struct conversion *from)
+static void resume_reply(struct rpc_call *call, struct conversion *from)
 {
     if (from->good) {
         take_reply(call, from);
@@ -200,9 +200,9 @@ static void end_work(struct pool_work *base)
         *place = work->from;
         work->from = (struct buffer){0};
         if (work->it.to_json) {
-            go_on_with_reply(call, &work->it);
+            resume_reply(call, &work->it);
         } else {
-            go_on_with_request(call, &work->it);
+            resume_request(call, &work->it);
         }
     }
     buffer_free(&work->from);
@@ -233,7 +233,7 @@ static bool begin_work(struct rpc_call *call, const struct conversion *it)
     return true;
 }
 
-/* ---- for web_face.c ---- */
+/* ---- for web_protocol.c ---- */
 
 /* Converts a query string. The header size limit keeps it small, so this never uses the pool. */
 static enum call_step read_query(struct rpc_call *call, struct call_refusal *why)

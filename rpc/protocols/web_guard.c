@@ -182,9 +182,9 @@ static bool check_origin(const struct rpc_call *call, struct call_refusal *why)
 /* Returns whether the browser runs on this machine. A loopback connection is not proof, because it
  * may come from a local proxy with a remote client. A proxy may also omit the forwarding headers,
  * so the Host must be a loopback name too. A remote browser would not send one. */
-static bool is_near(const struct rpc_call *call)
+static bool is_local(const struct rpc_call *call)
 {
-    return call->session->is_near && is_loopback(host_of(authority_of(call))) &&
+    return call->session->is_local && is_loopback(host_of(authority_of(call))) &&
            header_of(call, "forwarded") == NULL && header_of(call, "x-forwarded-for") == NULL;
 }
 
@@ -193,7 +193,7 @@ static bool check_change(const struct rpc_call *call, struct call_refusal *why)
     bool changes = calls_method(call) && !call->target->method.reads;
     bool is_browser =
         header_of(call, "origin") != NULL || header_of(call, "sec-fetch-site") != NULL;
-    if (!changes || !is_browser || is_near(call) || call->registry->admit != NULL) {
+    if (!changes || !is_browser || is_local(call) || call->registry->admit != NULL) {
         return true;
     }
     return call_refuse(

@@ -27,7 +27,8 @@ static void add_policies(struct answer_fields *head)
 
 /* Adds the caching headers. An error page replaces the requested resource, so it must not be
  * cached. */
-static void add_age(struct answer_fields *head, const struct call_target *target, int http_status)
+static void add_cache_headers(struct answer_fields *head, const struct call_target *target,
+                              int http_status)
 {
     if (http_status == 200 || http_status == 304) {
         ANSWER_ADD(head, "etag", bytes_of_string(target->etag));
@@ -45,7 +46,7 @@ static void send_file(const struct call_target *target, struct rpc_call *answer,
     struct bytes body = is_known ? bytes_of(NULL, 0) : target->page->body;
     struct answer_fields head;
     answer_begin(&head, http_status, metadata);
-    add_age(&head, target, http_status);
+    add_cache_headers(&head, target, http_status);
     add_policies(&head);
     web_add_common(&head, answer->registry);
     if (!is_known) {
@@ -55,8 +56,8 @@ static void send_file(const struct call_target *target, struct rpc_call *answer,
     call_send(answer, &head, body);
 }
 
-static void send_made(const struct call_target *target, struct rpc_call *answer,
-                      const struct header_list *metadata)
+static void send_generated(const struct call_target *target, struct rpc_call *answer,
+                           const struct header_list *metadata)
 {
     struct answer_fields head;
     buffer_clear(&answer->reply);
@@ -75,7 +76,7 @@ void web_send_page(struct rpc_call *call, const struct call_target *page, int ht
     bool is_known = http_status == 200 && has_copy(call, page);
     struct rpc_call *answer = call_take_over(call);
     if (page->page->make != NULL) {
-        send_made(page, answer, &call->reply_headers);
+        send_generated(page, answer, &call->reply_headers);
     } else {
         send_file(page, answer, is_known ? 304 : http_status, &call->reply_headers);
     }

@@ -23,7 +23,8 @@ static const char *header_of(const struct rpc_call *call, const char *name)
 
 /* Sets a refusal's HTTP status and an optional extra header, whose strings are not copied. Returns
  * false. */
-static bool in_http(struct call_refusal *why, int http_status, const char *field, const char *value)
+static bool set_http_error(struct call_refusal *why, int http_status, const char *field,
+                           const char *value)
 {
     why->http_status = http_status;
     why->field = field;
@@ -60,13 +61,13 @@ static void find_route(struct rpc_call *call)
 
 static bool refuse_path(const struct rpc_call *call, struct call_refusal *why)
 {
-    const char *allowed = route_verbs(&call->registry->routes, web_path_of(call));
+    const char *allowed = route_allowed_methods(&call->registry->routes, web_path_of(call));
     (void)call_refuse_unknown(call, why);
     if (allowed == NULL) {
-        return in_http(why, 404, NULL, NULL);
+        return set_http_error(why, 404, NULL, NULL);
     }
     call_refuse(why, RPC_UNIMPLEMENTED, "method not allowed; this path supports %s", allowed);
-    return in_http(why, 405, "allow", allowed);
+    return set_http_error(why, 405, "allow", allowed);
 }
 
 static bool check_target(const struct rpc_call *call, struct call_refusal *why)
@@ -87,7 +88,7 @@ static bool check_target(const struct rpc_call *call, struct call_refusal *why)
     const char *allowed = is_page ? "GET, HEAD" : may_get ? "GET, HEAD, POST" : "POST";
     call_refuse(why, RPC_UNIMPLEMENTED, "method not allowed; %s supports %s", target->path,
                 allowed);
-    return in_http(why, 405, "allow", allowed);
+    return set_http_error(why, 405, "allow", allowed);
 }
 
 /* ---- the format ---- */
@@ -121,22 +122,22 @@ static bool refuse_type(const struct rpc_call *call, const char *type, struct ca
     const char *path = call->route != NULL ? call->route->path : call->target->path;
     if (call->headers.is_grpc) {
         call_refuse(why, RPC_UNIMPLEMENTED, "gRPC requires HTTP/2, but the request uses HTTP/1.1");
-        return in_http(why, 505, NULL, NULL);
+        return set_http_error(why, 505, NULL, NULL);
     }
     if (call->target->method.takes_many) {
         call_refuse(why, RPC_INVALID_ARGUMENT,
                     "%s is a client-streaming method and does not support the content type "
                     "'%.100s'; use gRPC or Connect",
                     path, type);
-        return in_http(why, 415, "accept-post", "application/connect+proto");
+        return set_http_error(why, 415, "accept-post", "application/connect+proto");
     }
     call_refuse(why, RPC_INVALID_ARGUMENT,
                 "%s does not support the content type '%.100s'; send JSON (curl -H 'Content-Type: "
                 "application/json')",
                 path, type);
-    return in_http(why, 415, "accept-post",
-                   call->route != NULL ? "application/json"
-                                       : "application/json, application/proto");
+    return set_http_error(why, 415, "accept-post",
+                          call->route != NULL ? "application/json"
+                                              : "application/json, application/proto");
 }
 
 /* Selects common JSON for a route. A program may omit the content type. A browser may not, because
@@ -178,7 +179,7 @@ static bool choose_queried(struct rpc_call *call, struct call_refusal *why)
     if (streams && (query.is_connect || call->headers.is_head)) {
         call_refuse(why, RPC_UNIMPLEMENTED, "%s is a streaming method; Connect requires POST",
                     call->target->path);
-        return in_http(why, 405, "allow", "GET, POST");
+        return set_http_error(why, 405, "allow", "GET, POST");
     }
     if (!query.is_connect) {
         call->form = streams ? &web_plain_stream : &web_plain;
@@ -190,7 +191,7 @@ static bool choose_queried(struct rpc_call *call, struct call_refusal *why)
     bool is_json = bytes_equal(query.encoding, BYTES_LITERAL("json"));
     if (!is_json && !bytes_equal(query.encoding, BYTES_LITERAL("proto"))) {
         call_refuse(why, RPC_INVALID_ARGUMENT, "with connect=v1, encoding must be json or proto");
-        return in_http(why, 415, NULL, NULL);
+        return set_http_error(why, 415, NULL, NULL);
     }
     call->form = is_json ? &web_connect_json : &web_connect_proto;
     return true;
@@ -232,13 +233,13 @@ static bool take_timeout(struct rpc_call *call, struct call_refusal *why)
 bool web_check_headers(struct rpc_call *call, struct call_refusal *why)
 {
     const struct rpc_server_limits *limits = &call->registry->limits;
-    call->face = &web_face;
+    call->protocol = &web_protocol;
     call->form = &web_plain; /* for errors raised before the format is known */
     if (call->headers.too_large) {
         call_refuse(why, RPC_RESOURCE_EXHAUSTED,
                     "the request's headers exceed %zu fields or %zu bytes", limits->headers,
                     limits->header_bytes);
-        return in_http(why, 431, NULL, NULL);
+        return set_http_error(why, 431, NULL, NULL);
     }
     find_route(call);
     if (!web_guard(call, why) || !check_target(call, why)) {

@@ -2,7 +2,7 @@
 #ifndef RPC_WEB_REQUEST_H
 #define RPC_WEB_REQUEST_H
 
-#include "web_face.h"
+#include "web_protocol.h"
 
 /* Validates the complete headers, and sets call->form. Returns false if the call must be
  * refused. */

@@ -1,9 +1,9 @@
 /*
  * call.c - the life cycle of a server-side call. call.h has the state diagram.
  *
- * A successful unary call goes through call_begin, call_start_clock, call_handle and rpc_call_reply
- * (call_answer.c). The session sends the reply, and calls call_abandon when the stream closes. A
- * request over the limit on calls or memory is refused at once.
+ * A successful unary call goes through call_begin, call_start_timeouts, call_handle and
+ * rpc_call_reply (call_answer.c). The session sends the reply, and calls call_abandon when the
+ * stream closes. A request over the limit on calls or memory is refused at once.
  *
  * Invariants:
  * - stats.calls counts the non-streaming calls in RECEIVING and HANDLED.
@@ -19,7 +19,7 @@
 
 #include "call_ending.h"
 #include "call_intake.h"
-#include "protocols/grpc_face.h"
+#include "protocols/grpc_protocol.h"
 #include "server_stream.h"
 
 /* The maximum length of the free list, and the capacity that each buffer of a free call may
@@ -107,7 +107,7 @@ struct rpc_call *call_begin(struct server_session *session, int32_t stream_id)
     struct rpc_call *call = take_free(registry);
     registry->stats.calls++;
     call_move_to(call, CALL_RECEIVING);
-    call->face = &grpc_face;
+    call->protocol = &grpc_protocol;
     call->stream_id = stream_id;
     call->headers.timeout_ms = UINT64_MAX;
     link_to(call, session);
@@ -119,7 +119,7 @@ struct rpc_call *call_take_over(struct rpc_call *call)
     struct server_session *session = call->session;
     struct rpc_call *other = take_free(call->registry);
     call_move_to(other, CALL_SENDING);
-    other->face = call->face;
+    other->protocol = call->protocol;
     other->form = call->form;
     other->stream_id = call->stream_id;
     other->headers.is_head = call->headers.is_head;
@@ -167,7 +167,7 @@ static void release(struct rpc_call *call)
     if (call->account != NULL) {
         registry->count_out(call->account, call->target->number);
     }
-    free(call->doubt);
+    free(call->fallback_denial);
     free(call->refusal);
     if (call->ending != NULL) {
         call_ending_free(call->ending);
@@ -202,7 +202,7 @@ void call_end(struct rpc_call *call)
         call_intake_close(call);
     }
     if (call->work != NULL) {
-        call_work_give_up(call->work);
+        call_work_cancel(call->work);
         call->work = NULL;
     }
     deadline_queue_remove(&call->registry->deadlines, &call->deadline);
@@ -213,12 +213,12 @@ void call_end(struct rpc_call *call)
 
 /* Returns when an incomplete request times out: at its deadline, or earlier if the header timeout
  * or the stall timeout expires. */
-static uint64_t patience_end_ms(const struct rpc_call *call)
+static uint64_t receive_deadline_ms(const struct rpc_call *call)
 {
     const struct rpc_server_limits *limits = &call->registry->limits;
-    uint64_t patience_ms =
+    uint64_t timeout_span_ms =
         call->headers.complete ? limits->stall_timeout_ms : limits->preface_timeout_ms;
-    uint64_t stalled_ms = call->received_ms + patience_ms;
+    uint64_t stalled_ms = call->received_ms + timeout_span_ms;
     return call->deadline_ms < stalled_ms ? call->deadline_ms : stalled_ms;
 }
 
@@ -227,17 +227,17 @@ void call_await_headers(struct rpc_call *call)
     struct call_registry *registry = call->registry;
     call->deadline_ms = UINT64_MAX;
     call->received_ms = registry->now_ms;
-    deadline_queue_add(&registry->deadlines, &call->deadline, patience_end_ms(call));
+    deadline_queue_add(&registry->deadlines, &call->deadline, receive_deadline_ms(call));
 }
 
-void call_start_clock(struct rpc_call *call)
+void call_start_timeouts(struct rpc_call *call)
 {
     struct call_registry *registry = call->registry;
     uint64_t timeout_ms = call->headers.timeout_ms;
     call->deadline_ms = timeout_ms != UINT64_MAX ? registry->now_ms + timeout_ms : UINT64_MAX;
     call->received_ms = registry->now_ms;
     deadline_queue_remove(&registry->deadlines, &call->deadline);
-    deadline_queue_add(&registry->deadlines, &call->deadline, patience_end_ms(call));
+    deadline_queue_add(&registry->deadlines, &call->deadline, receive_deadline_ms(call));
 }
 
 void call_keep_deadline_only(struct rpc_call *call)
@@ -264,7 +264,7 @@ bool call_hold(struct rpc_call *call, size_t bytes)
 
 /* Returns whether the call's connection is within its share of memory. Shares apply only once half
  * of the limit is in use. */
-static bool has_its_share(const struct rpc_call *call)
+static bool is_within_share(const struct rpc_call *call)
 {
     const struct call_registry *registry = call->registry;
     size_t left = registry->limits.call_bytes - registry->stats.call_bytes;
@@ -283,7 +283,7 @@ bool call_hold_request(struct rpc_call *call, size_t bytes)
     if (!call_hold(call, bytes)) {
         return false;
     }
-    if (!has_its_share(call)) {
+    if (!is_within_share(call)) {
         call_unhold(call, bytes);
         return false;
     }
@@ -347,13 +347,13 @@ bool call_become_stream(struct rpc_call *call, struct call_refusal *why)
     return true;
 }
 
-void call_tell_outcome(struct rpc_call *call, enum rpc_status status, struct bytes reply)
+void call_report_outcome(struct rpc_call *call, enum rpc_status status, struct bytes reply)
 {
     const struct call_registry *registry = call->registry;
     bool is_counted = call->target != NULL && call->target->method.handler != NULL &&
                       call->target->number != SIZE_MAX;
-    if ((registry->on_outcome == NULL && call->trace == NULL) || call->is_told || call->is_stream ||
-        !is_counted) {
+    if ((registry->on_outcome == NULL && call->trace == NULL) || call->outcome_reported ||
+        call->is_stream || !is_counted) {
         return;
     }
     const struct rpc_call_outcome outcome = {
@@ -363,7 +363,7 @@ void call_tell_outcome(struct rpc_call *call, enum rpc_status status, struct byt
         .reply = reply,
         .received_ms = call->received_ms,
     };
-    call->is_told = true;
+    call->outcome_reported = true;
     if (registry->on_outcome != NULL) {
         registry->on_outcome(registry->notice_context, &outcome);
     }
@@ -372,7 +372,7 @@ void call_tell_outcome(struct rpc_call *call, enum rpc_status status, struct byt
     }
 }
 
-void call_tell_cancelled(struct rpc_call *call)
+void call_notify_cancelled(struct rpc_call *call)
 {
     void (*cancelled)(void *context, struct rpc_call *of) = call->cancelled;
     call->cancelled = NULL;
@@ -391,21 +391,21 @@ void call_abandon(struct rpc_call *call)
         return;
     }
     bool is_late = call->deadline_ms <= call->registry->now_ms;
-    call_tell_outcome(call, is_late ? RPC_DEADLINE_EXCEEDED : RPC_CANCELLED, bytes_of(NULL, 0));
+    call_report_outcome(call, is_late ? RPC_DEADLINE_EXCEEDED : RPC_CANCELLED, bytes_of(NULL, 0));
     deadline_queue_remove(&call->registry->deadlines, &call->deadline);
     unlink_from_session(call);
-    call_tell_cancelled(call);
+    call_notify_cancelled(call);
 }
 
 /* ---- timeouts ---- */
 
 /* Progress postpones a timeout without updating the queue. The entry then fires early, and
  * call_registry_expire reschedules it. */
-void call_set_clock(struct rpc_call *call)
+void call_update_timeout(struct rpc_call *call)
 {
     struct deadline_queue *deadlines = &call->registry->deadlines;
-    uint64_t taking_ms = server_stream_patience_end_ms(call);
-    uint64_t due_ms = call_intake_patience_end_ms(call);
+    uint64_t taking_ms = server_stream_stall_deadline_ms(call);
+    uint64_t due_ms = call_intake_stall_deadline_ms(call);
     due_ms = taking_ms < due_ms ? taking_ms : due_ms;
     due_ms = call->deadline_ms < due_ms ? call->deadline_ms : due_ms;
     if (call->deadline.place == 0 || due_ms < call->deadline.due_ms) {
@@ -428,8 +428,8 @@ void call_registry_expire(struct call_registry *registry)
            entry->due_ms <= registry->now_ms) {
         struct rpc_call *call = call_of_deadline(entry);
         bool is_late = call->deadline_ms <= registry->now_ms;
-        if (!is_late && call_intake_patience_end_ms(call) <= registry->now_ms) {
-            call_intake_give_up(call);
+        if (!is_late && call_intake_stall_deadline_ms(call) <= registry->now_ms) {
+            call_intake_time_out(call);
             continue;
         }
         if (call->stream != NULL) {
@@ -441,14 +441,14 @@ void call_registry_expire(struct call_registry *registry)
                                 rpc_status_text(RPC_DEADLINE_EXCEEDED), &call->reply_headers);
         } else if (call->is_stream) {
             deadline_queue_remove(&registry->deadlines, entry);
-            call_set_clock(call);
+            call_update_timeout(call);
             continue;
-        } else if (patience_end_ms(call) <= registry->now_ms) {
+        } else if (receive_deadline_ms(call) <= registry->now_ms) {
             call_answer_failure(call, RPC_UNAVAILABLE, 0,
                                 "timed out receiving the request: nothing was executed", NULL);
         } else {
             deadline_queue_remove(&registry->deadlines, entry);
-            deadline_queue_add(&registry->deadlines, entry, patience_end_ms(call));
+            deadline_queue_add(&registry->deadlines, entry, receive_deadline_ms(call));
             continue;
         }
         call_abandon(call);

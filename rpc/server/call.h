@@ -23,7 +23,7 @@
 #include "call_registry.h"
 #include "deadline_queue.h"
 #include "http/header_list.h"
-#include "protocols/call_face.h"
+#include "protocols/call_protocol.h"
 #include "protocols/grpc_framing.h"
 #include "rpc/server.h"
 #include "server_session.h"
@@ -46,7 +46,7 @@ struct rpc_call {
     struct server_session *session; /* NULL if the client no longer waits for the response */
     struct rpc_call *next;          /* link in the session's list of calls, or in the free list */
     struct rpc_call *previous;
-    const struct call_face *face;
+    const struct call_protocol *protocol;
     const struct web_form *form; /* the format of a Connect or JSON call */
     const struct call_target *target;
     const struct route *route; /* NULL unless the path matched a REST route */
@@ -54,10 +54,10 @@ struct rpc_call {
     enum call_state state;
     bool in_handler; /* the handler is running, so the message must stay valid */
     bool released_in_handler;
-    bool is_stream;       /* counted against the stream limit, not the call limit */
-    bool is_told;         /* the outcome has been reported */
-    bool is_not_overload; /* see rpc_call_set_not_overload */
-    size_t held_bytes;    /* this call's share of stats.call_bytes */
+    bool is_stream;        /* counted against the stream limit, not the call limit */
+    bool outcome_reported; /* the outcome has been reported */
+    bool is_not_overload;  /* see rpc_call_set_not_overload */
+    size_t held_bytes;     /* this call's share of stats.call_bytes */
     /* Entry in the deadline queue. In RECEIVING, it also enforces the stall timeout. */
     struct deadline_entry deadline;
     uint64_t deadline_ms; /* UINT64_MAX if there is no deadline */
@@ -94,9 +94,10 @@ struct rpc_call {
 
     void (*cancelled)(void *context, struct rpc_call *call);
     void *cancelled_context;
-    void *caller;             /* see rpc_call_set_caller; may be NULL */
-    void *account;            /* see rpc_call_set_account; may be NULL */
-    struct rpc_denial *doubt; /* replaces a validation error (rpc_call_set_doubt), or NULL */
+    void *caller;  /* see rpc_call_set_caller; may be NULL */
+    void *account; /* see rpc_call_set_account; may be NULL */
+    struct rpc_denial
+        *fallback_denial; /* replaces a validation error (rpc_call_set_fallback_denial), or NULL */
     /* The error to send if a deferred call is admitted. NULL if the call is for a page. */
     struct call_refusal *refusal;
     void *trace; /* NULL if the call is not traced */
@@ -107,7 +108,7 @@ struct rpc_call *call_begin(struct server_session *session, int32_t stream_id);
 /* Starts the header timeout, for sessions in which headers can arrive in pieces. */
 void call_await_headers(struct rpc_call *call);
 /* Starts the client's timeout and the stall timeout. */
-void call_start_clock(struct rpc_call *call);
+void call_start_timeouts(struct rpc_call *call);
 /* Stops the stall timeout once the request is complete. Only the client's deadline, if any,
  * remains. */
 void call_keep_deadline_only(struct rpc_call *call);
@@ -129,9 +130,9 @@ bool call_leave_handler(struct rpc_call *call);
  * server is shutting down. */
 bool call_become_stream(struct rpc_call *call, struct call_refusal *why);
 /* Updates a stream's entry in the deadline queue from its deadline and its stall timeouts. */
-void call_set_clock(struct rpc_call *call);
+void call_update_timeout(struct rpc_call *call);
 /* Reports the outcome to on_outcome and the tracing hooks, at most once per call. */
-void call_tell_outcome(struct rpc_call *call, enum rpc_status status, struct bytes reply);
+void call_report_outcome(struct rpc_call *call, enum rpc_status status, struct bytes reply);
 /* Detaches the call from its stream, which is closed or has been answered without the handler. If a
  * handler owns the call, it is notified; otherwise the call ends. The call may be freed on
  * return. */
@@ -142,7 +143,7 @@ void call_abandon(struct rpc_call *call);
 /* Sends an error as the entire response. The caller must then end or abandon the call. If
  * http_status is 0, it is derived from `status`. */
 void call_answer_failure(struct rpc_call *call, enum rpc_status status, int http_status,
-                         const char *words, const struct header_list *metadata);
+                         const char *status_message, const struct header_list *metadata);
 /* Adds a handler's header to `list`, and asserts the rules of rpc_call_set_metadata. */
 void call_add_field(struct header_list *list, const char *name, const char *value);
 /* Sends call->reply, once the protocol has encoded it. */
@@ -172,8 +173,8 @@ void call_discard(struct rpc_call *call);
  * takes over the stream and the protocol of `call`, whose session becomes NULL. */
 struct rpc_call *call_take_over(struct rpc_call *call);
 /* Cancels a JSON conversion whose result is no longer needed (web_convert.c). */
-void call_work_give_up(struct call_work *work);
+void call_work_cancel(struct call_work *work);
 /* Runs the handler's `cancelled` callback, at most once and only if the call is unanswered. */
-void call_tell_cancelled(struct rpc_call *call);
+void call_notify_cancelled(struct rpc_call *call);
 
 #endif

@@ -12,7 +12,7 @@
 
 #include "base/limits.h"
 #include "call_intake.h"
-#include "protocols/web_face.h"
+#include "protocols/web_protocol.h"
 #include "server_stream.h"
 
 /* ---- for sessions ---- */
@@ -95,10 +95,10 @@ void call_send(struct rpc_call *call, const struct answer_fields *head, struct b
 }
 
 void call_answer_failure(struct rpc_call *call, enum rpc_status status, int http_status,
-                         const char *words, const struct header_list *metadata)
+                         const char *status_message, const struct header_list *metadata)
 {
     if (!call->session->disconnected) {
-        call->face->fail(call, status, http_status, words, metadata);
+        call->protocol->fail(call, status, http_status, status_message, metadata);
     }
 }
 
@@ -162,9 +162,9 @@ const char *rpc_call_origin(const struct rpc_call *call)
     return call->session != NULL ? call->session->origin : "";
 }
 
-bool rpc_call_is_secret(const struct rpc_call *call)
+bool rpc_call_uses_tls(const struct rpc_call *call)
 {
-    return call->session != NULL && call->session->is_secret;
+    return call->session != NULL && call->session->uses_tls;
 }
 
 void rpc_call_set_account(struct rpc_call *call, void *account)
@@ -185,10 +185,10 @@ void rpc_call_set_caller(struct rpc_call *call, void *caller)
     call->caller = caller;
 }
 
-void rpc_call_set_doubt(struct rpc_call *call, const struct rpc_denial *denial)
+void rpc_call_set_fallback_denial(struct rpc_call *call, const struct rpc_denial *denial)
 {
-    assert(call->state == CALL_RECEIVING && call->doubt == NULL);
-    call->doubt = memory_copy(denial, sizeof *denial);
+    assert(call->state == CALL_RECEIVING && call->fallback_denial == NULL);
+    call->fallback_denial = memory_copy(denial, sizeof *denial);
 }
 
 void *rpc_call_caller(const struct rpc_call *call)
@@ -212,7 +212,7 @@ void rpc_call_set_trace(struct rpc_call *call, void *trace)
     call->trace = trace;
 }
 
-bool rpc_call_was_sent_before(const struct rpc_call *call)
+bool rpc_call_is_retry(const struct rpc_call *call)
 {
     const char *attempts = rpc_call_metadata(call, RPC_PREVIOUS_ATTEMPTS);
     return attempts != NULL && strcmp(attempts, "0") != 0;
@@ -252,10 +252,10 @@ void rpc_call_set_metadata(struct rpc_call *call, const char *name, const char *
 }
 
 /* Retry-After is in whole seconds, so the delay is rounded up to at least 1 second. */
-void rpc_call_set_pause(struct rpc_call *call, uint64_t pause_ms)
+void rpc_call_set_retry_delay(struct rpc_call *call, uint64_t pause_ms)
 {
     char text[24];
-    bool is_web = call->face == &web_face;
+    bool is_web = call->protocol == &web_protocol;
     if (is_web) {
         uint64_t seconds = (pause_ms + 999) / 1000;
         snprintf(text, sizeof text, "%" PRIu64, seconds > 0 ? seconds : 1);
@@ -284,7 +284,7 @@ static void reply(struct rpc_call *call)
     struct server_session *session = call->session;
     assert(call->state == CALL_HANDLED && call->stream == NULL);
     if (session == NULL || session->disconnected) {
-        call_tell_outcome(call, RPC_CANCELLED, bytes_of(NULL, 0));
+        call_report_outcome(call, RPC_CANCELLED, bytes_of(NULL, 0));
         call_end(call);
         return;
     }
@@ -295,12 +295,12 @@ static void reply(struct rpc_call *call)
         return;
     }
     struct error error;
-    call_tell_outcome(call, RPC_OK, buffer_bytes(&call->reply));
+    call_report_outcome(call, RPC_OK, buffer_bytes(&call->reply));
     call->cancelled = NULL; /* the handler is done with the call */
     if (call->intake != NULL) {
         call_intake_close(call);
     }
-    switch (call->face->wrap(call, &error)) {
+    switch (call->protocol->wrap(call, &error)) {
     case CALL_STEP_DONE:
         call_finish_reply(call);
         return;
@@ -318,7 +318,7 @@ void call_finish_reply(struct rpc_call *call)
     deadline_queue_remove(&call->registry->deadlines, &call->deadline);
     call_move_to(call, CALL_SENDING);
     struct answer_fields head;
-    call->face->begin(call, &head);
+    call->protocol->begin(call, &head);
     call_send(call, &head, buffer_bytes(&call->reply));
 }
 
@@ -341,7 +341,7 @@ void rpc_call_reply_take(struct rpc_call *call, struct buffer *message)
 
 /* Makes a status message valid UTF-8, and returns its length. Truncated text is shortened to a
  * character boundary. In invalid text, every non-ASCII byte becomes '?'. */
-static size_t make_presentable(char *text, size_t len, bool cut)
+static size_t sanitize_message(char *text, size_t len, bool cut)
 {
     while (cut && len > 0 && ((unsigned char)text[len] & 0xc0) == 0x80) {
         len--;
@@ -364,7 +364,7 @@ void rpc_call_fail(struct rpc_call *call, enum rpc_status status, const char *fo
     }
     call->registry->stats.calls_overloaded +=
         status == RPC_RESOURCE_EXHAUSTED && !call->is_not_overload;
-    call_tell_outcome(call, status, bytes_of(NULL, 0));
+    call_report_outcome(call, status, bytes_of(NULL, 0));
     char text[LIMIT_STATUS_MESSAGE_BYTES + 2];
     va_list arguments;
     va_start(arguments, format);
@@ -372,7 +372,7 @@ void rpc_call_fail(struct rpc_call *call, enum rpc_status status, const char *fo
     va_end(arguments);
     assert(len >= 0);
     bool cut = len > LIMIT_STATUS_MESSAGE_BYTES;
-    make_presentable(text, cut ? LIMIT_STATUS_MESSAGE_BYTES : (size_t)len, cut);
+    sanitize_message(text, cut ? LIMIT_STATUS_MESSAGE_BYTES : (size_t)len, cut);
     if (call->stream != NULL) {
         server_stream_end(call, status, text);
         return;

@@ -97,7 +97,7 @@ static void append_base64(struct buffer *out, struct bytes data)
 }
 
 void call_ending_append_status(const struct rpc_call *call, enum rpc_status status,
-                               const char *words, struct buffer *out)
+                               const char *status_message, struct buffer *out)
 {
     if (call->ending == NULL || call->ending->details.len == 0) {
         return;
@@ -105,7 +105,7 @@ void call_ending_append_status(const struct rpc_call *call, enum rpc_status stat
     struct buffer message = {0};
     wire_put_tag(&message, STATUS_CODE, WIRE_VARINT);
     wire_put_varint(&message, status);
-    put_text(&message, STATUS_MESSAGE, bytes_of_string(words));
+    put_text(&message, STATUS_MESSAGE, bytes_of_string(status_message));
     buffer_append_bytes(&message, buffer_bytes(&call->ending->details));
     append_base64(out, buffer_bytes(&message));
     buffer_free(&message);

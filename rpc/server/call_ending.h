@@ -31,7 +31,7 @@ void call_ending_join(const struct rpc_call *call, const struct header_list *met
 
 /* Appends the value of grpc-status-details-bin, or nothing if the call has no details. */
 void call_ending_append_status(const struct rpc_call *call, enum rpc_status status,
-                               const char *words, struct buffer *out);
+                               const char *status_message, struct buffer *out);
 /* Appends a comma and the `details` member of Connect's error object, or nothing if the call has no
  * details. */
 void call_ending_append_details(const struct rpc_call *call, struct buffer *out);

@@ -21,13 +21,13 @@
 #include "server_stream.h"
 
 /* The maximum number of buffered bytes delivered per task run, so that other streams get to run. */
-#define TURN_BYTES (64u << 10)
+#define BYTES_PER_TASK (64u << 10)
 
 /* ---- delivering messages ---- */
 
 /* Passes the complete message to on_message. Returns false if delivery must stop, in which case the
  * call may have been freed. */
-static bool give_message(struct rpc_call *call)
+static bool deliver_message(struct rpc_call *call)
 {
     struct call_intake *intake = call->intake;
     assert(intake->wanted > 0);
@@ -38,20 +38,20 @@ static bool give_message(struct rpc_call *call)
 }
 
 /* Feeds part of a message to the protocol, and delivers the message once it is complete. Returns
- * false like give_message. */
+ * false like deliver_message. */
 static bool feed(struct rpc_call *call, struct bytes part)
 {
     struct call_refusal why;
-    if (!call->face->take(call, part, &why)) {
+    if (!call->protocol->take(call, part, &why)) {
         call_refuse_request(call, &why);
         return false;
     }
     if (grpc_message_reader_missing(&call->message) != 0) {
         return true;
     }
-    switch (call->face->complete(call, &why)) {
+    switch (call->protocol->complete(call, &why)) {
     case CALL_STEP_DONE:
-        return give_message(call);
+        return deliver_message(call);
     case CALL_STEP_FAILED:
         call_refuse_request(call, &why);
         return false;
@@ -62,8 +62,8 @@ static bool feed(struct rpc_call *call, struct bytes part)
 }
 
 /* Delivers messages from `data` while the handler wants more, and stores the number of bytes
- * consumed in `used`. Returns false like give_message. */
-static bool give(struct rpc_call *call, struct bytes data, bool has_waited, size_t *used)
+ * consumed in `used`. Returns false like deliver_message. */
+static bool deliver(struct rpc_call *call, struct bytes data, bool has_waited, size_t *used)
 {
     struct call_intake *intake = call->intake;
     *used = 0;
@@ -85,7 +85,7 @@ static bool give(struct rpc_call *call, struct bytes data, bool has_waited, size
 
 /* Calls on_end once all input has been delivered, or fails the call if its last message is
  * truncated. */
-static void tell_end(struct rpc_call *call)
+static void deliver_end(struct rpc_call *call)
 {
     struct call_intake *intake = call->intake;
     void (*on_end)(void *context, struct rpc_call *of) = intake->on_end;
@@ -103,24 +103,24 @@ static void tell_end(struct rpc_call *call)
 
 /* Returns flow-control credit for `used` bytes. Then schedules more delivery, ends the stream or
  * starts the stall timeout, as needed. */
-static void settle(struct rpc_call *call, size_t used)
+static void after_delivery(struct rpc_call *call, size_t used)
 {
     const struct call_intake *intake = call->intake;
     if (used != 0) {
         call->session->type->taken(call->session, call->stream_id, used);
     }
     if (intake->waiting.len != 0 && intake->wanted > 0 && call->work == NULL) {
-        stream_turn_add(call->registry, &call->intake->turn);
+        stream_task_add(call->registry, &call->intake->task);
     } else if (intake->has_end && intake->waiting.len == 0 && call->work == NULL) {
-        tell_end(call);
-    } else if (call_intake_patience_end_ms(call) != UINT64_MAX) {
-        call_set_clock(call);
+        deliver_end(call);
+    } else if (call_intake_stall_deadline_ms(call) != UINT64_MAX) {
+        call_update_timeout(call);
     }
 }
 
 /* ---- buffered input ---- */
 
-static void forget_taken(struct call_intake *intake)
+static void discard_consumed(struct call_intake *intake)
 {
     struct buffer *waiting = &intake->waiting;
     if (intake->taken == waiting->len) {
@@ -133,10 +133,10 @@ static void forget_taken(struct call_intake *intake)
     }
 }
 
-static void run_turn(struct stream_turn *turn)
+static void run_task(struct stream_task *task)
 {
     struct call_intake *intake =
-        (struct call_intake *)(void *)((char *)turn - offsetof(struct call_intake, turn));
+        (struct call_intake *)(void *)((char *)task - offsetof(struct call_intake, task));
     struct rpc_call *call = intake->call;
     if (call->registry->stopping && call->stream == NULL && !intake->has_end) {
         struct call_refusal why;
@@ -150,11 +150,12 @@ static void run_turn(struct stream_turn *turn)
         return; /* a handler that is closing the server still uses its message */
     }
     call->received_ms = call->registry->now_ms;
-    if (give(call,
-             bytes_of(intake->waiting.data + intake->taken, left < TURN_BYTES ? left : TURN_BYTES),
-             true, &used)) {
-        forget_taken(intake);
-        settle(call, used);
+    if (deliver(call,
+                bytes_of(intake->waiting.data + intake->taken,
+                         left < BYTES_PER_TASK ? left : BYTES_PER_TASK),
+                true, &used)) {
+        discard_consumed(intake);
+        after_delivery(call, used);
     }
 }
 
@@ -165,7 +166,7 @@ void call_intake_take(struct rpc_call *call, struct bytes data)
     struct call_intake *intake = call->intake;
     size_t used = 0;
     call->received_ms = call->registry->now_ms;
-    if (intake->waiting.len == 0 && !give(call, data, false, &used)) {
+    if (intake->waiting.len == 0 && !deliver(call, data, false, &used)) {
         return;
     }
     if (!call_hold_request(call, data.len - used)) {
@@ -175,13 +176,13 @@ void call_intake_take(struct rpc_call *call, struct bytes data)
         return;
     }
     buffer_append(&intake->waiting, data.data + used, data.len - used);
-    settle(call, used);
+    after_delivery(call, used);
 }
 
 void call_intake_end(struct rpc_call *call)
 {
     call->intake->has_end = true;
-    settle(call, 0);
+    after_delivery(call, 0);
 }
 
 bool call_intake_is_full(const struct rpc_call *call)
@@ -199,16 +200,16 @@ bool call_intake_open(struct rpc_call *call, struct call_refusal *why)
     }
     struct call_intake *intake = memory_zalloc(sizeof *intake);
     intake->call = call;
-    intake->turn.run = run_turn;
+    intake->task.run = run_task;
     call->intake = intake;
     call_handle(call);
     return true;
 }
 
-void call_intake_go_on(struct rpc_call *call)
+void call_intake_resume(struct rpc_call *call)
 {
-    if (give_message(call)) {
-        settle(call, 0);
+    if (deliver_message(call)) {
+        after_delivery(call, 0);
     }
 }
 
@@ -222,11 +223,11 @@ void call_intake_close(struct rpc_call *call)
     size_t left = intake->waiting.len - intake->taken;
     call->intake = NULL;
     if (call->work != NULL) { /* a request conversion, since there is no reply yet */
-        call_work_give_up(call->work);
+        call_work_cancel(call->work);
         call->work = NULL;
     }
     call_unhold(call, left);
-    stream_turn_remove(call->registry, &intake->turn);
+    stream_task_remove(call->registry, &intake->task);
     buffer_free(&intake->waiting);
     free(intake);
     if (left != 0 && session != NULL && !session->disconnected) {
@@ -234,7 +235,7 @@ void call_intake_close(struct rpc_call *call)
     }
 }
 
-uint64_t call_intake_patience_end_ms(const struct rpc_call *call)
+uint64_t call_intake_stall_deadline_ms(const struct rpc_call *call)
 {
     const struct call_intake *intake = call->intake;
     bool is_half = intake != NULL && grpc_message_reader_begun(&call->message) &&
@@ -242,7 +243,7 @@ uint64_t call_intake_patience_end_ms(const struct rpc_call *call)
     return is_half ? call->received_ms + call->registry->limits.stall_timeout_ms : UINT64_MAX;
 }
 
-void call_intake_give_up(struct rpc_call *call)
+void call_intake_time_out(struct rpc_call *call)
 {
     struct call_refusal why;
     call_refuse(&why, RPC_ABORTED, "timed out after %.1f s waiting for the rest of a message",
@@ -253,7 +254,7 @@ void call_intake_give_up(struct rpc_call *call)
 void call_intake_stop(struct rpc_call *call)
 {
     if (call->intake != NULL) {
-        stream_turn_add(call->registry, &call->intake->turn);
+        stream_task_add(call->registry, &call->intake->task);
     }
 }
 
@@ -280,6 +281,6 @@ void rpc_call_want(struct rpc_call *call, size_t messages)
     assert(intake->on_message != NULL);
     intake->wanted = messages > SIZE_MAX - intake->wanted ? SIZE_MAX : intake->wanted + messages;
     if (intake->waiting.len != 0) {
-        stream_turn_add(call->registry, &intake->turn);
+        stream_task_add(call->registry, &intake->task);
     }
 }

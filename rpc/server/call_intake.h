@@ -14,7 +14,7 @@
 #define RPC_CALL_INTAKE_H
 
 #include "call.h"
-#include "stream_turn.h"
+#include "stream_task.h"
 
 struct call_intake {
     struct rpc_call *call;
@@ -24,7 +24,7 @@ struct call_intake {
     size_t wanted;           /* messages that the handler has requested but not received */
     struct buffer waiting;   /* buffered input; a message starts at offset `taken` */
     size_t taken;            /* bytes of `waiting` already consumed */
-    struct stream_turn turn; /* task that delivers buffered messages */
+    struct stream_task task; /* task that delivers buffered messages */
     bool has_end;            /* the client has finished sending */
 };
 
@@ -45,13 +45,13 @@ bool call_intake_is_full(const struct rpc_call *call);
 /* ---- internal to the call modules ---- */
 
 /* Delivers the message in call->message after the thread pool has converted it to protobuf. */
-void call_intake_go_on(struct rpc_call *call);
+void call_intake_resume(struct rpc_call *call);
 /* Stops receiving and discards buffered input. Does nothing if the call has no client stream. */
 void call_intake_close(struct rpc_call *call);
 /* Returns when a client that has stalled in the middle of a message times out, or UINT64_MAX if no
  * message is partly received. */
-uint64_t call_intake_patience_end_ms(const struct rpc_call *call);
-void call_intake_give_up(struct rpc_call *call);
+uint64_t call_intake_stall_deadline_ms(const struct rpc_call *call);
+void call_intake_time_out(struct rpc_call *call);
 /* Schedules the end of an unfinished client stream at shutdown. If the response is a stream too,
  * server_stream.c ends the call instead. */
 void call_intake_stop(struct rpc_call *call);

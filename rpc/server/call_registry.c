@@ -114,7 +114,7 @@ struct call_registry *call_registry_new(const struct rpc_server_config *config, 
     registry->admit = config->admit;
     registry->check_destination = config->check_destination;
     registry->on_admitted = config->on_admitted;
-    registry->on_doubted = config->on_doubted;
+    registry->on_fallback_denial = config->on_fallback_denial;
     registry->is_node = config->is_node;
     registry->let_go = config->let_go;
     registry->count_in = config->count_in;

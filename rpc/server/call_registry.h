@@ -11,7 +11,7 @@
 #include "rpc/server.h"
 
 struct metrics_text;
-struct stream_turn;
+struct stream_task;
 
 /* The method or page that a path resolves to. */
 struct call_target {
@@ -38,18 +38,21 @@ struct call_registry {
     void *notice_context;
     void (*on_notice)(void *context, const char *text);
     void (*on_outcome)(void *context, const struct rpc_call_outcome *outcome);
-    bool (*admit)(void *context, struct rpc_call *call, const struct rpc_errand *errand,
+    bool (*admit)(void *context, struct rpc_call *call,
+                  const struct rpc_request_target *request_target,
                   struct rpc_denial *denial); /* if NULL, every request is admitted */
-    void (*on_doubted)(void *context, const struct rpc_call *call, const struct rpc_denial *doubt);
+    void (*on_fallback_denial)(void *context, const struct rpc_call *call,
+                               const struct rpc_denial *fallback_denial);
     bool (*is_node)(void *context, struct tls_session *session);
     bool (*check_destination)(void *context, const struct rpc_call *call,
                               struct rpc_denial *denial);
-    void (*on_admitted)(void *context, struct rpc_call *call, const struct rpc_errand *errand);
+    void (*on_admitted)(void *context, struct rpc_call *call,
+                        const struct rpc_request_target *request_target);
     void (*let_go)(void *caller);
     bool (*count_in)(void *context, struct rpc_call *call, size_t method,
                      struct rpc_denial *denial);
     void (*count_out)(void *account, size_t method);
-    struct rpc_call_follower follower;
+    struct rpc_call_tracer follower;
     bool follows;
     char date[32]; /* cached Date header, valid until date_until_ms */
     uint64_t date_until_ms;
@@ -60,10 +63,10 @@ struct call_registry {
     struct rpc_call *free_calls;
     size_t free_count;
     size_t references;              /* one for the owner and one for each call in use */
-    struct stream_turn *first_turn; /* queue of streams that can continue or must end */
-    struct stream_turn *last_turn;
-    void (*on_turns)(void *context); /* called for each queued task, so it must be cheap */
-    void *turns_context;
+    struct stream_task *first_task; /* queue of streams that can continue or must end */
+    struct stream_task *last_task;
+    void (*on_task_queued)(void *context); /* called for each queued task, so it must be cheap */
+    void *task_context;
     /* Queues work for the thread pool. If NULL, the work is done on the loop thread. */
     void (*run_in_pool)(void *context, struct pool_work *work);
     void *pool_context;
@@ -80,8 +83,8 @@ const struct call_target *call_registry_find(const struct call_registry *registr
                                              struct bytes path);
 /* Drops a reference. The registry is freed once the owner and all calls have dropped theirs. */
 void call_registry_unref(struct call_registry *registry);
-/* Implements rpc_server_tell (server_figures.c). */
-void call_registry_tell(const struct call_registry *registry, struct metrics_text *text);
+/* Implements rpc_server_write_metrics (server_metrics.c). */
+void call_registry_write_metrics(const struct call_registry *registry, struct metrics_text *text);
 void call_registry_notice(struct call_registry *registry, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* Ends the calls whose deadline or stall timeout has passed at now_ms. */

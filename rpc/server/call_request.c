@@ -14,7 +14,7 @@
 #include <stdlib.h>
 
 #include "call_intake.h"
-#include "protocols/grpc_face.h"
+#include "protocols/grpc_protocol.h"
 #include "protocols/web_request.h"
 #include "server_stream.h"
 
@@ -28,28 +28,29 @@ bool call_refuse(struct call_refusal *why, enum rpc_status status, const char *f
     return false;
 }
 
-/* Returns the error to send. If the `admit` hook set a denial with rpc_call_set_doubt, that denial
- * replaces an INVALID_ARGUMENT error, and is stored in `instead`. Otherwise returns `why`. */
-static const struct call_refusal *without_telling(const struct rpc_call *call,
-                                                  const struct call_refusal *why,
-                                                  struct call_refusal *instead)
+/* Returns the error to send. If the `admit` hook set a denial with rpc_call_set_fallback_denial,
+ * that denial replaces an INVALID_ARGUMENT error, and is stored in `instead`. Otherwise returns
+ * `why`. */
+static const struct call_refusal *mask_refusal(const struct rpc_call *call,
+                                               const struct call_refusal *why,
+                                               struct call_refusal *instead)
 {
     const struct call_registry *registry = call->registry;
-    if (call->doubt == NULL || call->doubt->status == RPC_OK ||
+    if (call->fallback_denial == NULL || call->fallback_denial->status == RPC_OK ||
         why->status != RPC_INVALID_ARGUMENT) {
         return why;
     }
-    if (registry->on_doubted != NULL) {
-        registry->on_doubted(registry->notice_context, call, call->doubt);
+    if (registry->on_fallback_denial != NULL) {
+        registry->on_fallback_denial(registry->notice_context, call, call->fallback_denial);
     }
-    call_refuse(instead, call->doubt->status, "%s", call->doubt->why.text);
+    call_refuse(instead, call->fallback_denial->status, "%s", call->fallback_denial->why.text);
     return instead;
 }
 
 void call_refuse_request(struct rpc_call *call, const struct call_refusal *why)
 {
     struct call_refusal instead;
-    why = without_telling(call, why, &instead);
+    why = mask_refusal(call, why, &instead);
     if (why->status == RPC_RESOURCE_EXHAUSTED) {
         call->registry->stats.calls_refused++;
         call->registry->stats.calls_overloaded +=
@@ -57,7 +58,7 @@ void call_refuse_request(struct rpc_call *call, const struct call_refusal *why)
     }
     if (call->stream != NULL) { /* bidirectional stream whose response has started */
         call_intake_close(call);
-        server_stream_overrule(call, why->status, why->text);
+        server_stream_abort(call, why->status, why->text);
         return;
     }
     if (why->field != NULL) {
@@ -88,7 +89,7 @@ static void take_method(struct rpc_call *call, struct bytes method)
 }
 
 /* Handles a pseudo-header. Returns true if it must be stored. */
-static bool take_line(struct rpc_call *call, struct bytes name, struct bytes value)
+static bool take_pseudo_header(struct rpc_call *call, struct bytes name, struct bytes value)
 {
     if (IS(name, ":path")) {
         return take_path(call, value);
@@ -118,7 +119,7 @@ void call_take_header(struct rpc_call *call, struct bytes name, struct bytes val
     const struct rpc_server_limits *limits = &call->registry->limits;
     bool keep = true;
     if (name.len > 0 && name.data[0] == ':') {
-        keep = take_line(call, name, value);
+        keep = take_pseudo_header(call, name, value);
     } else {
         take_field(call, name, value);
     }
@@ -166,7 +167,7 @@ static bool check_grpc(struct rpc_call *call, struct call_refusal *why)
     if (call->headers.encoding_unknown) {
         call_refuse(why, RPC_UNIMPLEMENTED,
                     "unsupported grpc-encoding; send messages uncompressed");
-        grpc_tell_encodings(why);
+        grpc_add_accept_encoding(why);
         return false;
     }
     if (call->headers.timeout_malformed) {
@@ -194,21 +195,21 @@ static bool check_headers(struct rpc_call *call, struct call_refusal *why)
 
 /* ---- admission ---- */
 
-static struct rpc_errand errand_of(const struct rpc_call *call)
+static struct rpc_request_target request_target_of(const struct rpc_call *call)
 {
     const struct call_target *target = call->target;
     bool is_method = target != NULL && target->method.handler != NULL;
-    return (struct rpc_errand){
+    return (struct rpc_request_target){
         .method = is_method ? target->number : SIZE_MAX,
         .page = target != NULL ? target->page : NULL,
         .is_health = is_method && target->number == SIZE_MAX,
     };
 }
 
-static void turn_away(struct rpc_call *call, const struct rpc_denial *denial)
+static void deny(struct rpc_call *call, const struct rpc_denial *denial)
 {
     struct call_refusal why;
-    if (denial->page != NULL && call->headers.is_get && call->face == &web_face) {
+    if (denial->page != NULL && call->headers.is_get && call->protocol == &web_protocol) {
         struct bytes path = bytes_of_string(denial->page->path);
         web_send_page(call, call_registry_find(call->registry, path),
                       rpc_status_http(denial->status));
@@ -219,18 +220,19 @@ static void turn_away(struct rpc_call *call, const struct rpc_denial *denial)
 }
 
 /* Defers the call. The `admit` hook now owns it, as a handler would. */
-static void keep_at_door(struct rpc_call *call, const struct rpc_errand *errand)
+static void defer_admission(struct rpc_call *call, const struct rpc_request_target *request_target)
 {
-    assert((errand->method == SIZE_MAX && !errand->is_health) || errand->is_refused);
+    assert((request_target->method == SIZE_MAX && !request_target->is_health) ||
+           request_target->is_refused);
     if (call->deadline.place == 0) {
-        call_start_clock(call);
+        call_start_timeouts(call);
     }
-    call->is_told = true; /* report no outcome, because no handler runs */
+    call->outcome_reported = true; /* report no outcome, because no handler runs */
     call_move_to(call, CALL_HANDLED);
     call_keep_deadline_only(call);
 }
 
-void rpc_call_let_in(struct rpc_call *call)
+void rpc_call_admit(struct rpc_call *call)
 {
     struct call_refusal why;
     assert(call->state == CALL_HANDLED && !call->in_handler);
@@ -250,58 +252,58 @@ void rpc_call_let_in(struct rpc_call *call)
 /* Runs the admission hooks. Returns false if the call was denied or deferred. A denied client
  * learns nothing else, not even whether the path exists. The hooks are skipped if the headers are
  * too large, because the credentials may have been dropped. Such a request is refused anyway. */
-static bool is_let_in(struct rpc_call *call)
+static bool run_admission(struct rpc_call *call)
 {
     struct call_registry *registry = call->registry;
     struct rpc_denial denial = {.status = RPC_OK};
-    struct rpc_errand errand = errand_of(call);
+    struct rpc_request_target request_target = request_target_of(call);
     if (call->headers.too_large) {
         return true;
     }
     if (registry->check_destination != NULL &&
         !registry->check_destination(registry->notice_context, call, &denial)) {
-        turn_away(call, &denial);
+        deny(call, &denial);
         return false;
     }
     if (registry->admit == NULL ||
-        registry->admit(registry->notice_context, call, &errand, &denial)) {
+        registry->admit(registry->notice_context, call, &request_target, &denial)) {
         if (registry->on_admitted != NULL) {
-            registry->on_admitted(registry->notice_context, call, &errand);
+            registry->on_admitted(registry->notice_context, call, &request_target);
         }
         return true;
     }
     if (denial.status == RPC_OK) {
-        keep_at_door(call, &errand);
+        defer_admission(call, &request_target);
     } else {
-        turn_away(call, &denial);
+        deny(call, &denial);
     }
     return false;
 }
 
-void call_refuse_doubted(struct rpc_call *call, const struct call_refusal *why)
+void call_readmit_and_refuse(struct rpc_call *call, const struct call_refusal *why)
 {
     struct call_registry *registry = call->registry;
     struct rpc_denial denial = {.status = RPC_OK};
-    struct rpc_errand errand = errand_of(call);
-    if (call->doubt == NULL || call->doubt->status != RPC_OK) {
+    struct rpc_request_target request_target = request_target_of(call);
+    if (call->fallback_denial == NULL || call->fallback_denial->status != RPC_OK) {
         call_refuse_request(call, why);
         return;
     }
-    free(call->doubt);
-    call->doubt = NULL;
-    errand.is_refused = true;
-    if (registry->admit(registry->notice_context, call, &errand, &denial)) {
+    free(call->fallback_denial);
+    call->fallback_denial = NULL;
+    request_target.is_refused = true;
+    if (registry->admit(registry->notice_context, call, &request_target, &denial)) {
         call_refuse_request(call, why);
     } else if (denial.status == RPC_OK) {
         call->refusal = memory_copy(why, sizeof *why);
-        keep_at_door(call, &errand);
+        defer_admission(call, &request_target);
     } else {
-        turn_away(call, &denial);
+        deny(call, &denial);
     }
 }
 
 /* Applies the per-caller limit. Returns false if the call was refused. */
-static bool is_counted_in(struct rpc_call *call)
+static bool check_caller_limit(struct rpc_call *call)
 {
     struct call_registry *registry = call->registry;
     struct rpc_denial denial = {.status = RPC_OK};
@@ -311,7 +313,7 @@ static bool is_counted_in(struct rpc_call *call)
         return true;
     }
     rpc_call_set_not_overload(call);
-    turn_away(call, &denial);
+    deny(call, &denial);
     return false;
 }
 
@@ -320,15 +322,15 @@ void call_end_headers(struct rpc_call *call)
     struct call_refusal why;
     call->headers.complete = true;
     bool is_good = check_headers(call, &why);
-    if (!is_let_in(call)) {
+    if (!run_admission(call)) {
         return;
     }
     if (!is_good) {
-        call_refuse_doubted(call, &why);
+        call_readmit_and_refuse(call, &why);
     } else if (call->target->method.handler == NULL) {
         web_send_page(call, call->target, 200);
-    } else if (is_counted_in(call)) {
-        call_start_clock(call);
+    } else if (check_caller_limit(call)) {
+        call_start_timeouts(call);
         if (call->target->method.takes_many && !call_intake_open(call, &why)) {
             call_refuse_request(call, &why);
         }
@@ -339,7 +341,7 @@ bool call_take_body(struct rpc_call *call, struct bytes data)
 {
     struct call_refusal why;
     call->received_ms = call->registry->now_ms;
-    if (call->face->take(call, data, &why)) {
+    if (call->protocol->take(call, data, &why)) {
         return true;
     }
     call_refuse_request(call, &why);
@@ -349,12 +351,12 @@ bool call_take_body(struct rpc_call *call, struct bytes data)
 void call_end_request(struct rpc_call *call)
 {
     struct call_refusal why;
-    switch (call->face->complete(call, &why)) {
+    switch (call->protocol->complete(call, &why)) {
     case CALL_STEP_DONE:
         call_handle(call);
         return;
     case CALL_STEP_FAILED:
-        call_refuse_doubted(call, &why);
+        call_readmit_and_refuse(call, &why);
         return;
     case CALL_STEP_LATER:
         call_keep_deadline_only(call);

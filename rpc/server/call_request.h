@@ -1,6 +1,6 @@
 /*
  * call_request.h - receives a request from its session: the headers, the body and the end. This
- * module selects the protocol (call_face.h), runs the admission hooks, and answers invalid
+ * module selects the protocol (call_protocol.h), runs the admission hooks, and answers invalid
  * requests.
  */
 #ifndef RPC_CALL_REQUEST_H
@@ -25,7 +25,7 @@ bool call_refuse_unknown(const struct rpc_call *call, struct call_refusal *why);
 void call_refuse_request(struct rpc_call *call, const struct call_refusal *why);
 
 /* Like call_refuse_request, but first calls `admit` again if the hook has not yet identified the
- * caller (rpc_call_set_doubt). The hook may deny or defer the call. */
-void call_refuse_doubted(struct rpc_call *call, const struct call_refusal *why);
+ * caller (rpc_call_set_fallback_denial). The hook may deny or defer the call. */
+void call_readmit_and_refuse(struct rpc_call *call, const struct call_refusal *why);
 
 #endif

@@ -53,8 +53,9 @@ void call_times_add(struct call_times *times, const struct rpc_call_outcome *out
                   1000 * (now_ms - outcome->received_ms));
 }
 
-void call_times_tell(const struct call_times *times, const char *(*verdict_name)(size_t verdict),
-                     struct metrics_text *text)
+void call_times_write_metrics(const struct call_times *times,
+                              const char *(*verdict_name)(size_t verdict),
+                              struct metrics_text *text)
 {
     metric_begin(text, METRIC_HISTOGRAM, "holdfast_call_duration_seconds",
                  "Call latency, from receipt of the complete request to the reply.");

@@ -23,8 +23,8 @@ struct health_watcher {
     struct rpc_call *call;
     struct health_watcher *next;
     struct health_watcher *previous;
-    size_t service;      /* index in `entries`; `count` if unknown, which never changes */
-    serving_status told; /* the last status sent; UNKNOWN before the first */
+    size_t service;           /* index in `entries`; `count` if unknown, which never changes */
+    serving_status last_sent; /* the last status sent; UNKNOWN before the first */
 };
 
 /* Returns the index of a service, or health->count if it is unknown. */
@@ -86,22 +86,22 @@ static struct bytes pack(serving_status status, uint8_t space[RESPONSE_BYTES])
 
 /* ---- watchers ---- */
 
-static void tell(struct health_watcher *watcher)
+static void notify(struct health_watcher *watcher)
 {
     uint8_t space[RESPONSE_BYTES];
     serving_status status = status_of(watcher->health, watcher->service);
-    if (status != watcher->told && rpc_call_send(watcher->call, pack(status, space))) {
-        watcher->told = status;
+    if (status != watcher->last_sent && rpc_call_send(watcher->call, pack(status, space))) {
+        watcher->last_sent = status;
     }
 }
 
 static void on_ready(void *context, struct rpc_call *call)
 {
     (void)call;
-    tell(context);
+    notify(context);
 }
 
-static void on_gone(void *context, struct rpc_call *call)
+static void on_cancelled(void *context, struct rpc_call *call)
 {
     struct health_watcher *watcher = context;
     if (watcher->previous != NULL) {
@@ -123,7 +123,7 @@ static void watch(struct health *health, struct rpc_call *call, struct bytes ser
         free(watcher);
         return;
     }
-    rpc_call_set_cancelled(call, on_gone, watcher);
+    rpc_call_set_cancelled(call, on_cancelled, watcher);
     watcher->health = health;
     watcher->call = call;
     watcher->service = find(health, service);
@@ -132,13 +132,13 @@ static void watch(struct health *health, struct rpc_call *call, struct bytes ser
         watcher->next->previous = watcher;
     }
     health->watchers = watcher;
-    tell(watcher);
+    notify(watcher);
 }
 
-static void tell_all(struct health *health)
+static void notify_all(struct health *health)
 {
     for (struct health_watcher *at = health->watchers; at != NULL; at = at->next) {
-        tell(at);
+        notify(at);
     }
 }
 
@@ -149,7 +149,7 @@ void health_set(struct health *health, const char *service, bool serving)
     struct bytes name = bytes_of_string(service);
     add(health, name);
     health->entries[find(health, name)].serving = serving;
-    tell_all(health);
+    notify_all(health);
 }
 
 void health_set_all(struct health *health, bool serving)
@@ -157,7 +157,7 @@ void health_set_all(struct health *health, bool serving)
     for (size_t i = 0; i < health->count; i++) {
         health->entries[i].serving = serving;
     }
-    tell_all(health);
+    notify_all(health);
 }
 
 void health_close(struct health *health)

@@ -17,7 +17,7 @@
 #include "base/listening.h"
 #include "health.h"
 #include "server_connection.h"
-#include "stream_turn.h"
+#include "stream_task.h"
 
 #define READ_BUFFER_BYTES (64u << 10)
 #define SWEEP_MS          1000
@@ -28,8 +28,8 @@ struct rpc_server {
     size_t listener_count; /* 0 once the server has stopped accepting */
     uv_timer_t deadline_timer;
     uv_timer_t sweep_timer;
-    uint64_t deadline_armed_ms; /* UINT64_MAX if the timer is stopped */
-    struct turn_item feeding;   /* runs the queued stream tasks */
+    uint64_t deadline_armed_ms;   /* UINT64_MAX if the timer is stopped */
+    struct deferred_item feeding; /* runs the queued stream tasks */
     struct pool_queue pool;
     struct health health;
     uint16_t port;
@@ -66,8 +66,8 @@ static void finish_if_over(struct rpc_server *server)
         health_close(&server->health);
         call_registry_unref(server->host.registry);
         free(server->host.read_buffer);
-        buffer_free(&server->host.tls_room.heard);
-        buffer_free(&server->host.tls_room.said);
+        buffer_free(&server->host.tls_shared.plain_in);
+        buffer_free(&server->host.tls_shared.plain_out);
         free(server);
         if (closed != NULL) {
             closed(context);
@@ -97,7 +97,7 @@ static void on_connection_closed(struct server_connection_host *host)
 
 static void arm_deadline(struct rpc_server *server);
 
-static void look_at_deadlines(struct rpc_server *server)
+static void check_deadlines(struct rpc_server *server)
 {
     server->host.registry->now_ms = uv_now(server->host.loop);
     call_registry_expire(server->host.registry);
@@ -110,7 +110,7 @@ static void on_deadline(uv_timer_t *timer)
 {
     struct rpc_server *server = timer->data;
     server->deadline_armed_ms = UINT64_MAX;
-    look_at_deadlines(server);
+    check_deadlines(server);
 }
 
 /* Ensures that the timer fires no later than the earliest deadline. Firing early is harmless. */
@@ -139,7 +139,7 @@ static void on_sweep(uv_timer_t *timer)
     struct rpc_server *server = timer->data;
     /* A stream's stall timeout starts when output is buffered, which does not re-arm the deadline
      * timer. So check the deadlines here too. */
-    look_at_deadlines(server);
+    check_deadlines(server);
     struct server_connection *at = server->host.connections;
     while (at != NULL) {
         struct server_connection *next = server_connection_next(at);
@@ -160,25 +160,25 @@ static uint64_t sweep_interval_ms(const struct rpc_server_limits *limits)
 
 /* ---- streams ---- */
 
-static void feed_streams(struct turn_item *item)
+static void run_stream_tasks(struct deferred_item *item)
 {
     struct rpc_server *server =
         (struct rpc_server *)(void *)((char *)item - offsetof(struct rpc_server, feeding));
     uint64_t until_ns = uv_hrtime() + LOOP_ANSWER_BUDGET_MS * UINT64_C(1000000);
-    while (stream_turn_run_next(server->host.registry)) {
+    while (stream_task_run_next(server->host.registry)) {
         if (uv_hrtime() >= until_ns) {
             break;
         }
     }
-    if (server->host.registry->first_turn != NULL && !server->closing) {
-        loop_turn_add(&server->host.turn, &server->feeding);
+    if (server->host.registry->first_task != NULL && !server->closing) {
+        deferred_queue_add(&server->host.turn, &server->feeding);
     }
 }
 
-static void on_turns(void *context)
+static void on_task_queued(void *context)
 {
     struct rpc_server *server = context;
-    loop_turn_add(&server->host.turn, &server->feeding);
+    deferred_queue_add(&server->host.turn, &server->feeding);
 }
 
 static void stop_streams(struct rpc_server *server)
@@ -248,12 +248,12 @@ struct rpc_server *rpc_server_open(uv_loop_t *loop, const struct rpc_server_conf
     server->host.tls_only = config->tls_only;
     server->host.on_received = on_received;
     server->host.on_closed = on_connection_closed;
-    server->host.registry->on_turns = on_turns;
-    server->host.registry->turns_context = server;
+    server->host.registry->on_task_queued = on_task_queued;
+    server->host.registry->task_context = server;
     server->host.registry->run_in_pool = run_in_pool;
     server->host.registry->pool_context = server;
     server->pool = (struct pool_queue){.loop = loop, .after = on_part_closed, .context = server};
-    server->feeding.run = feed_streams;
+    server->feeding.run = run_stream_tasks;
     server->deadline_armed_ms = UINT64_MAX;
     health_open(&server->health);
     for (size_t i = 0; i < config->method_count; i++) {
@@ -267,7 +267,7 @@ struct rpc_server *rpc_server_open(uv_loop_t *loop, const struct rpc_server_conf
     uv_timer_init(loop, &server->sweep_timer);
     server->deadline_timer.data = server;
     server->sweep_timer.data = server;
-    loop_turn_open(&server->host.turn, loop);
+    deferred_queue_open(&server->host.turn, loop);
     server->open_parts = 3;
     if (!listen_on(server, config->address, error)) {
         rpc_server_close(server, NULL, NULL);
@@ -288,7 +288,7 @@ void rpc_server_set_serving(struct rpc_server *server, const char *service, bool
     health_set(&server->health, service, serving);
 }
 
-void rpc_server_follow(struct rpc_server *server, bool follows)
+void rpc_server_set_tracing(struct rpc_server *server, bool follows)
 {
     struct call_registry *registry = server->host.registry;
     assert(registry->follower.begin != NULL);
@@ -307,9 +307,9 @@ struct rpc_server_stats rpc_server_stats(const struct rpc_server *server)
     return server->host.registry->stats;
 }
 
-void rpc_server_tell(const struct rpc_server *server, struct metrics_text *text)
+void rpc_server_write_metrics(const struct rpc_server *server, struct metrics_text *text)
 {
-    call_registry_tell(server->host.registry, text);
+    call_registry_write_metrics(server->host.registry, text);
 }
 
 static void stop_listening(struct rpc_server *server)
@@ -331,7 +331,7 @@ void rpc_server_drain(struct rpc_server *server, void (*drained)(void *context),
     stop_listening(server);
     for (struct server_connection *at = server->host.connections; at != NULL;
          at = server_connection_next(at)) {
-        server_connection_say_goodbye(at);
+        server_connection_begin_shutdown(at);
     }
     /* If there are no connections, the listeners' close callback calls `drained`. It is never
      * called from here. */
@@ -346,13 +346,13 @@ void rpc_server_close(struct rpc_server *server, void (*closed)(void *context), 
     stop_listening(server);
     uv_close((uv_handle_t *)&server->deadline_timer, on_handle_closed);
     uv_close((uv_handle_t *)&server->sweep_timer, on_handle_closed);
-    server->host.registry->on_turns = NULL; /* the registry may outlive the server */
+    server->host.registry->on_task_queued = NULL; /* the registry may outlive the server */
     stop_streams(server);
-    while (stream_turn_run_next(server->host.registry)) {
+    while (stream_task_run_next(server->host.registry)) {
     }
     for (struct server_connection *at = server->host.connections; at != NULL;
          at = server_connection_next(at)) {
         server_connection_finish(at);
     }
-    loop_turn_close(&server->host.turn, on_part_closed, server);
+    deferred_queue_close(&server->host.turn, on_part_closed, server);
 }

@@ -8,7 +8,8 @@
  *
  * An error, a timeout or closing the server moves any state directly to CLOSING.
  *
- * NEW: the first bytes select the protocol, and the connection gets its session (server_opening.c).
+ * NEW: the first bytes select the protocol, and the connection gets its session
+ * (protocol_detection.c).
  *
  * OPEN: requests are served. An HTTP/1.1 client may half-close after its last request, and still
  * gets its responses.
@@ -21,7 +22,7 @@
  * queued behind it. Reading also stops while the session has buffered too much input. If only the
  * client's flow-control windows are closed, reading continues, because the window updates must get
  * through; new calls are refused instead (call_request.c). A connection that makes no progress for
- * the stall timeout is closed (server_patience.c).
+ * the stall timeout is closed (server_timeouts.c).
  */
 #include <assert.h>
 #include <stdio.h>
@@ -29,14 +30,14 @@
 
 #include "base/address.h"
 #include "base/limits.h"
+#include "protocol_detection.h"
 #include "server_connection_state.h"
-#include "server_opening.h"
 #include "server_stream.h"
 #include "server_tls.h"
 
 /* The maximum number of writes per flush, so that one connection cannot monopolize the loop. */
-#define WRITES_PER_TURN 4
-#define TCP_KEEPALIVE_S 60
+#define WRITES_PER_FLUSH 4
+#define TCP_KEEPALIVE_S  60
 
 static void link_to_host(struct server_connection *connection)
 {
@@ -92,7 +93,7 @@ static void format_client(const struct server_connection *connection, char *text
     snprintf(text, size, "%s", known ? address_plain(host) : "an unknown address");
 }
 
-void server_connection_cut(struct server_connection *connection, const char *reason)
+void server_connection_close(struct server_connection *connection, const char *reason)
 {
     if (connection->state == CONNECTION_CLOSING) {
         return;
@@ -106,7 +107,7 @@ void server_connection_cut(struct server_connection *connection, const char *rea
         call_registry_notice(host->registry, "connection dropped: the client at %s %s", client,
                              reason);
     }
-    loop_turn_remove(&host->turn, &connection->item);
+    deferred_queue_remove(&host->turn, &connection->item);
     if (connection->session != NULL) {
         server_session_disconnect(connection->session);
     }
@@ -117,12 +118,12 @@ static void on_shutdown(uv_shutdown_t *request, int status)
 {
     struct server_connection *connection = request->data;
     if (status != 0 && status != UV_ECANCELED) {
-        server_connection_cut(connection, NULL); /* the client has already disconnected */
+        server_connection_close(connection, NULL); /* the client has already disconnected */
     }
 }
 
-void server_connection_complain(struct server_connection *connection, const char *what,
-                                const char *detail)
+void server_connection_report_drop(struct server_connection *connection, const char *what,
+                                   const char *detail)
 {
     char client[64];
     format_client(connection, client, sizeof client);
@@ -133,7 +134,7 @@ void server_connection_complain(struct server_connection *connection, const char
 
 /* Writes the remaining output, such as an error or the TLS close alert. Does nothing while an
  * earlier write is blocked. Returns false on a socket error. */
-static bool say_last(struct server_connection *connection)
+static bool write_final_output(struct server_connection *connection)
 {
     if (connection->wire.busy) {
         return true;
@@ -148,18 +149,18 @@ void server_connection_linger(struct server_connection *connection)
 {
     struct server_session *session = connection->session;
     if (session != NULL && session->complained) {
-        server_connection_complain(connection, "violated the protocol: ", session->complaint);
+        server_connection_report_drop(connection, "violated the protocol: ", session->complaint);
     }
     connection->state = CONNECTION_LINGERING;
     connection->linger_ms = server_connection_now_ms(connection);
-    loop_turn_remove(&connection->host->turn, &connection->item);
+    deferred_queue_remove(&connection->host->turn, &connection->item);
     if (session != NULL) {
         server_session_disconnect(session);
     }
     connection->shutdown.data = connection;
-    if (!say_last(connection) ||
+    if (!write_final_output(connection) ||
         uv_shutdown(&connection->shutdown, (uv_stream_t *)&connection->tcp, on_shutdown) != 0) {
-        server_connection_cut(connection, NULL);
+        server_connection_close(connection, NULL);
         return;
     }
     server_connection_read(connection);
@@ -170,7 +171,7 @@ void server_connection_linger(struct server_connection *connection)
 /* Returns whether this loop iteration has used up its time for reading. uv_now identifies the
  * iteration, because it does not advance while events are handled. The first read of an iteration
  * is always allowed, so that clients make progress even if other work keeps the loop busy. */
-static bool turn_is_over(struct server_connection_host *host, uv_loop_t *loop)
+static bool read_budget_spent(struct server_connection_host *host, uv_loop_t *loop)
 {
     uint64_t turn_ms = uv_now(loop);
     if (turn_ms != host->turn_ms) {
@@ -181,7 +182,7 @@ static bool turn_is_over(struct server_connection_host *host, uv_loop_t *loop)
 }
 
 /* Returns whether the connection has buffer space for more requests and their responses. */
-static bool has_room(const struct server_connection *connection)
+static bool has_buffer_space(const struct server_connection *connection)
 {
     const struct server_session *session = connection->session;
     size_t waiting = server_session_waiting_bytes(session) +
@@ -204,9 +205,9 @@ static bool gather(struct server_connection *connection, struct error *error)
 static void flush(struct server_connection *connection)
 {
     struct error error;
-    for (int i = 0; i < WRITES_PER_TURN && !connection->wire.busy; i++) {
+    for (int i = 0; i < WRITES_PER_FLUSH && !connection->wire.busy; i++) {
         if (!gather(connection, &error)) {
-            server_connection_cut(connection, error.text);
+            server_connection_close(connection, error.text);
             return;
         }
         if (connection->wire.gathered.len == 0) {
@@ -214,54 +215,54 @@ static void flush(struct server_connection *connection)
         }
         bool more = connection->wire.gathered.len >= LIMIT_WRITE_BYTES;
         if (wire_write(&connection->wire) != 0) {
-            server_connection_cut(connection, NULL); /* the client has disconnected */
+            server_connection_close(connection, NULL); /* the client has disconnected */
             return;
         }
         if (!more) {
             break;
         }
-        if (i == WRITES_PER_TURN - 1) {
-            loop_turn_add(&connection->host->turn, &connection->item);
+        if (i == WRITES_PER_FLUSH - 1) {
+            deferred_queue_add(&connection->host->turn, &connection->item);
         }
     }
-    server_session_turn_over(connection->session);
+    server_session_end_flush(connection->session);
     if (connection->wire.busy) {
         return;
     }
     if (server_session_is_finished(connection->session)) {
         server_connection_linger(connection);
-    } else if (connection->session->is_sparing) {
-        wire_rest(&connection->wire);
+    } else if (connection->session->frees_buffers) {
+        wire_release_buffers(&connection->wire);
     }
 }
 
 /* Processes input that the session buffered earlier. This uses the iteration's time for reading. */
-static void take_up(struct server_connection *connection)
+static void process_buffered_input(struct server_connection *connection)
 {
     struct server_connection_host *host = connection->host;
-    if (turn_is_over(host, host->loop)) {
-        loop_turn_add(&host->turn, &connection->item);
+    if (read_budget_spent(host, host->loop)) {
+        deferred_queue_add(&host->turn, &connection->item);
         return;
     }
     host->registry->now_ms = server_connection_now_ms(connection);
     server_connection_take(connection, (struct bytes){NULL, 0});
-    if (connection->state == CONNECTION_OPEN && has_room(connection)) {
+    if (connection->state == CONNECTION_OPEN && has_buffer_space(connection)) {
         server_connection_read(connection);
     }
 }
 
-static void on_turn(struct turn_item *item)
+static void on_deferred(struct deferred_item *item)
 {
     struct server_connection *connection =
         (struct server_connection *)(void *)((char *)item -
                                              offsetof(struct server_connection, item));
     if (connection->state == CONNECTION_NEW) {
-        server_opening_go_on(connection);
+        protocol_detection_resume(connection);
         return;
     }
     assert(connection->state == CONNECTION_OPEN);
     if (connection->session->has_input) {
-        take_up(connection);
+        process_buffered_input(connection);
     }
     if (connection->state == CONNECTION_OPEN && !connection->wire.busy) {
         flush(connection);
@@ -272,7 +273,7 @@ void server_connection_wake(void *owner)
 {
     struct server_connection *connection = owner;
     if (connection->state == CONNECTION_OPEN) {
-        loop_turn_add(&connection->host->turn, &connection->item);
+        deferred_queue_add(&connection->host->turn, &connection->item);
     }
 }
 
@@ -285,14 +286,14 @@ static void on_wire_done(struct wire *wire, int status)
         return;
     }
     if (status != 0) {
-        server_connection_cut(connection, NULL); /* the client has disconnected */
+        server_connection_close(connection, NULL); /* the client has disconnected */
         return;
     }
     if (connection->state == CONNECTION_NEW) {
         server_tls_write(connection);
         return;
     }
-    if (has_room(connection)) {
+    if (has_buffer_space(connection)) {
         server_connection_read(connection);
     }
     server_connection_wake(connection);
@@ -305,7 +306,7 @@ static void on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *out)
     (void)suggested;
     struct server_connection *connection = handle->data;
     struct server_connection_host *host = connection->host;
-    if (turn_is_over(host, handle->loop)) {
+    if (read_budget_spent(host, handle->loop)) {
         *out = uv_buf_init(NULL, 0); /* leave the input in the socket until the next iteration */
         return;
     }
@@ -317,10 +318,10 @@ void server_connection_take(struct server_connection *connection, struct bytes i
     struct error error;
     struct server_connection_host *host = connection->host;
     if (!server_session_receive(connection->session, input, &error)) {
-        server_connection_cut(connection, error.text);
+        server_connection_close(connection, error.text);
         return;
     }
-    if (!has_room(connection)) {
+    if (!has_buffer_space(connection)) {
         uv_read_stop((uv_stream_t *)&connection->tcp);
         connection->reading = false;
     }
@@ -329,16 +330,16 @@ void server_connection_take(struct server_connection *connection, struct bytes i
 }
 
 /* Handles the end of input. A half-close and a full close look the same here. */
-static void take_end(struct server_connection *connection)
+static void on_eof(struct server_connection *connection)
 {
     struct server_session *session = connection->session;
-    if (connection->state != CONNECTION_OPEN || session->type->hear_out == NULL) {
-        server_connection_cut(connection, NULL);
+    if (connection->state != CONNECTION_OPEN || session->type->half_close == NULL) {
+        server_connection_close(connection, NULL);
         return;
     }
     connection->reading = false; /* libuv stops reading at EOF */
-    connection->is_heard_out = true;
-    server_session_hear_out(session);
+    connection->is_half_closed = true;
+    server_session_half_close(session);
 }
 
 static void on_read(uv_stream_t *stream, ssize_t len, const uv_buf_t *buffer)
@@ -348,23 +349,23 @@ static void on_read(uv_stream_t *stream, ssize_t len, const uv_buf_t *buffer)
         return; /* on_alloc deferred the read */
     }
     if (len == UV_EOF) {
-        take_end(connection);
+        on_eof(connection);
         return;
     }
     if (len < 0) {
-        server_connection_cut(connection, NULL); /* the client disconnected or is unreachable */
+        server_connection_close(connection, NULL); /* the client disconnected or is unreachable */
         return;
     }
     if (len == 0) {
         return;
     }
     connection->host->registry->now_ms = server_connection_now_ms(connection);
-    connection->heard_ms = server_connection_now_ms(connection);
-    connection->asked_ms = 0;
+    connection->last_input_ms = server_connection_now_ms(connection);
+    connection->ping_sent_ms = 0;
     struct bytes input = bytes_of(buffer->base, (size_t)len);
     switch (connection->state) {
     case CONNECTION_NEW:
-        server_opening_take(connection, input);
+        protocol_detection_receive(connection, input);
         return;
     case CONNECTION_OPEN:
         if (connection->tls == NULL || server_tls_read(connection, &input)) {
@@ -379,7 +380,7 @@ static void on_read(uv_stream_t *stream, ssize_t len, const uv_buf_t *buffer)
 
 void server_connection_read(struct server_connection *connection)
 {
-    bool is_over = connection->is_heard_out && connection->state == CONNECTION_OPEN;
+    bool is_over = connection->is_half_closed && connection->state == CONNECTION_OPEN;
     if (connection->reading || is_over) {
         return;
     }
@@ -396,17 +397,17 @@ void server_connection_finish(struct server_connection *connection)
         !connection->session->entered) {
         flush(connection);
     }
-    server_connection_cut(connection, NULL);
+    server_connection_close(connection, NULL);
 }
 
-void server_connection_say_goodbye(struct server_connection *connection)
+void server_connection_begin_shutdown(struct server_connection *connection)
 {
     if (connection->state == CONNECTION_NEW) {
-        server_connection_cut(connection, NULL); /* it has sent no request yet */
-    } else if (connection->state == CONNECTION_OPEN && !connection->saying_goodbye) {
-        connection->saying_goodbye = true;
-        connection->goodbye_ms = server_connection_now_ms(connection);
-        server_session_say_goodbye(connection->session);
+        server_connection_close(connection, NULL); /* it has sent no request yet */
+    } else if (connection->state == CONNECTION_OPEN && !connection->is_shutting_down) {
+        connection->is_shutting_down = true;
+        connection->shutdown_ms = server_connection_now_ms(connection);
+        server_session_begin_shutdown(connection->session);
     }
 }
 
@@ -428,8 +429,8 @@ void server_connection_accept(struct server_connection_host *host, uv_stream_t *
     connection->host = host;
     connection->opened_ms = uv_now(host->loop);
     connection->progress_ms = connection->opened_ms;
-    connection->heard_ms = connection->opened_ms;
-    connection->item.run = on_turn;
+    connection->last_input_ms = connection->opened_ms;
+    connection->item.run = on_deferred;
     int result = uv_tcp_init(host->loop, &connection->tcp);
     assert(result == 0); /* cannot fail, because no socket is created yet */
     connection->tcp.data = connection;
@@ -439,7 +440,7 @@ void server_connection_accept(struct server_connection_host *host, uv_stream_t *
     result = uv_accept(listener, (uv_stream_t *)&connection->tcp);
     if (result != 0) {
         call_registry_notice(registry, "cannot accept a connection: %s", uv_strerror(result));
-        server_connection_cut(connection, NULL);
+        server_connection_close(connection, NULL);
         return;
     }
     if (registry->stats.connections > registry->limits.connections) {
@@ -447,7 +448,7 @@ void server_connection_accept(struct server_connection_host *host, uv_stream_t *
         call_registry_notice(registry,
                              "connection refused: the limit of %zu connections is reached",
                              registry->limits.connections);
-        server_connection_cut(connection, NULL);
+        server_connection_close(connection, NULL);
         return;
     }
     /* Errors are ignored: these are only tuning, and a socket that rejects them will soon fail

@@ -6,15 +6,15 @@
 #include <uv.h>
 
 #include "call.h"
-#include "loop_turn.h"
+#include "deferred_queue.h"
 
 struct server_connection;
 
 /* State shared by all TLS connections of a server. */
-struct tls_room {
-    struct buffer heard; /* decrypted input; used by one connection at a time */
-    struct buffer said;  /* output before encryption; likewise shared */
-    uint64_t pass;       /* the loop pass to which spent_ns (handshake time) applies */
+struct tls_shared {
+    struct buffer plain_in;  /* decrypted input; used by one connection at a time */
+    struct buffer plain_out; /* output before encryption; likewise shared */
+    uint64_t pass;           /* the loop pass to which spent_ns (handshake time) applies */
     uint64_t spent_ns;
     size_t returned; /* number of half-finished handshakes with input pending */
 };
@@ -23,13 +23,13 @@ struct tls_room {
 struct server_connection_host {
     uv_loop_t *loop;
     struct call_registry *registry;
-    struct loop_turn turn;
+    struct deferred_queue turn;
     char *read_buffer; /* shared, because libuv reads one connection at a time */
     size_t read_buffer_bytes;
     uint64_t turn_ms;        /* uv_now of the last loop iteration that read input */
     struct tls_context *tls; /* NULL if TLS is disabled */
     bool tls_only;
-    struct tls_room tls_room;
+    struct tls_shared tls_shared;
     struct server_connection *connections;
     /* Called after input was processed, which may have added deadlines. */
     void (*on_received)(struct server_connection_host *host);
@@ -42,7 +42,7 @@ void server_connection_accept(struct server_connection_host *host, uv_stream_t *
 /* Writes as much pending output as the socket accepts without blocking, then closes the
  * connection. */
 void server_connection_finish(struct server_connection *connection);
-void server_connection_say_goodbye(struct server_connection *connection);
+void server_connection_begin_shutdown(struct server_connection *connection);
 /* Schedules the end of the connection's streams. See server_streams_stop. */
 void server_connection_stop_streams(struct server_connection *connection);
 /* Enforces the connection's timeouts. The server calls this periodically. */

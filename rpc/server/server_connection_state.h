@@ -1,9 +1,9 @@
 /*
  * server_connection_state.h - the private state of a server connection, shared by these files:
- * - server_opening.c detects the protocol.
+ * - protocol_detection.c detects the protocol.
  * - server_connection.c does the socket I/O.
  * - server_tls.c encrypts and decrypts.
- * - server_patience.c enforces the timeouts.
+ * - server_timeouts.c enforces the timeouts.
  */
 #ifndef RPC_SERVER_CONNECTION_STATE_H
 #define RPC_SERVER_CONNECTION_STATE_H
@@ -26,21 +26,21 @@ struct server_connection {
     struct server_connection *previous;
     struct server_session *session; /* NULL until the protocol is detected */
     struct wire wire;
-    struct turn_item item;
+    struct deferred_item item;
     uv_shutdown_t shutdown;
     enum connection_state state;
     struct buffer first;    /* in NEW, the plaintext received so far */
     struct server_tls *tls; /* NULL without TLS */
     bool reading;
-    bool is_heard_out; /* the client has half-closed, and waits for responses */
-    bool saying_goodbye;
+    bool is_half_closed; /* the client has half-closed, and waits for responses */
+    bool is_shutting_down;
     uint64_t opened_ms;
-    uint64_t goodbye_ms;
+    uint64_t shutdown_ms;
     uint64_t linger_ms;
     uint64_t progress; /* output byte count, last seen to change at progress_ms */
     uint64_t progress_ms;
-    uint64_t heard_ms; /* when input last arrived, or none was expected */
-    uint64_t asked_ms; /* when the unanswered PING was sent; 0 if there is none */
+    uint64_t last_input_ms; /* when input last arrived, or none was expected */
+    uint64_t ping_sent_ms;  /* when the unanswered PING was sent; 0 if there is none */
 };
 
 static inline uint64_t server_connection_now_ms(const struct server_connection *connection)
@@ -49,11 +49,11 @@ static inline uint64_t server_connection_now_ms(const struct server_connection *
 }
 
 /* Closes the connection at once. If `reason` is not NULL, reports it as a notice. */
-void server_connection_cut(struct server_connection *connection, const char *reason);
+void server_connection_close(struct server_connection *connection, const char *reason);
 
 /* Counts a dropped connection, and reports the notice "the client at ADDRESS <what><detail>". */
-void server_connection_complain(struct server_connection *connection, const char *what,
-                                const char *detail);
+void server_connection_report_drop(struct server_connection *connection, const char *what,
+                                   const char *detail);
 /* Shuts down the sending side and enters LINGERING, which discards further input. */
 void server_connection_linger(struct server_connection *connection);
 /* Starts reading, unless the connection is already reading or the client has half-closed. */

@@ -1,8 +1,8 @@
 /*
  * server_session.h - the HTTP layer of one server connection, without the socket. A session turns
  * input bytes into calls, and responses into output bytes. Its type implements the HTTP version
- * (http1_server_session.h, http2_server_session.h). Each call's protocol (call_face.h) determines
- * the content.
+ * (http1_server_session.h, http2_server_session.h). Each call's protocol (call_protocol.h)
+ * determines the content.
  *
  * A session is never freed inside its own callbacks. A fatal error there only marks it
  * (server_session_fault) and wakes the owner, which disconnects and frees it later.
@@ -28,7 +28,7 @@ struct server_session;
 struct answer_field {
     struct bytes name; /* a lower-case string literal */
     struct bytes value;
-    bool lasts; /* the value is a literal too, so it need not be copied */
+    bool is_literal; /* the value is a literal too, so it need not be copied */
 };
 
 #define ANSWER_OWN_FIELDS 14
@@ -53,10 +53,10 @@ static inline void answer_begin(struct answer_fields *fields, int http_status,
 }
 
 static inline void answer_add_field(struct answer_fields *fields, struct bytes name,
-                                    struct bytes value, bool lasts)
+                                    struct bytes value, bool is_literal)
 {
     assert(fields->count < ANSWER_OWN_FIELDS);
-    fields->own[fields->count++] = (struct answer_field){name, value, lasts};
+    fields->own[fields->count++] = (struct answer_field){name, value, is_literal};
 }
 
 /* The value must stay valid until the fields have been passed to the session. */
@@ -69,14 +69,14 @@ static inline void answer_add_field(struct answer_fields *fields, struct bytes n
 struct server_session_type {
     /* Operations for the owner. See the server_session_* wrappers below. */
     bool (*receive)(struct server_session *session, struct bytes data, struct error *error);
-    void (*hear_out)(struct server_session *session); /* if NULL, EOF closes the connection */
+    void (*half_close)(struct server_session *session); /* if NULL, EOF closes the connection */
     bool (*gather)(struct server_session *session, struct buffer *out, size_t enough_bytes,
                    struct error *error);
     bool (*is_finished)(const struct server_session *session);
     size_t (*queued_bytes)(const struct server_session *session); /* estimate, excluding replies */
-    void (*ask)(struct server_session *session); /* NULL if the HTTP version has no ping */
-    void (*say_goodbye)(struct server_session *session);
-    void (*say_last)(struct server_session *session);
+    void (*send_ping)(struct server_session *session); /* NULL if the HTTP version has no ping */
+    void (*begin_shutdown)(struct server_session *session);
+    void (*finish_shutdown)(struct server_session *session);
     void (*free)(struct server_session *session);
 
     /* Operations for calls. Only `assign` may be used after server_session_disconnect. */
@@ -96,7 +96,7 @@ struct server_session_type {
     void (*trail)(struct server_session *session, int32_t stream_id,
                   const struct answer_fields *trailers);
     /* Aborts a response that cannot be completed, so that the client sees it as truncated. */
-    void (*break_off)(struct server_session *session, int32_t stream_id);
+    void (*abort_response)(struct server_session *session, int32_t stream_id);
 };
 
 /* The state common to all session types. It is the first member of each type's struct. */
@@ -108,17 +108,17 @@ struct server_session {
     void (*wake)(void *owner);
     void *owner;
     char origin[48];         /* the client's IP address, without the port */
-    bool is_secret;          /* the connection uses TLS */
+    bool uses_tls;           /* the connection uses TLS */
     const char *subject;     /* subject of the client's certificate, or NULL */
     struct tls_session *tls; /* owned by the connection; NULL without TLS */
     struct rpc_call *calls;
     size_t reply_bytes;    /* reply bytes that are not framed yet */
     uint64_t framed_bytes; /* total response bytes framed, for detecting stalls */
     bool greeted;          /* the client has sent a valid connection preface */
-    bool is_near;          /* the client is on this machine */
+    bool is_local;         /* the client is on this machine */
     bool has_input;        /* buffered input is ready: call `receive`, even without new data */
     bool is_full;          /* too much input is buffered: stop reading the socket */
-    bool is_sparing;       /* usually idle, so output buffers are freed between responses */
+    bool frees_buffers;    /* usually idle, so output buffers are freed between responses */
     bool behind;           /* replies were left unsent after the last flush */
     bool disconnected;
     bool entered;    /* `receive` or `gather` is running; neither may be re-entered */
@@ -140,9 +140,9 @@ static inline bool server_session_receive(struct server_session *session, struct
 
 /* Handles a half-close by the client. The session answers the pending requests, and then finishes.
  * Call this again about once a second, to detect a client that has disconnected completely. */
-static inline void server_session_hear_out(struct server_session *session)
+static inline void server_session_half_close(struct server_session *session)
 {
-    session->type->hear_out(session);
+    session->type->half_close(session);
 }
 
 /* Appends pending output until `out` holds `enough_bytes` or nothing is left. Returns false and
@@ -154,7 +154,7 @@ static inline bool server_session_gather(struct server_session *session, struct 
 }
 
 /* Records whether replies remain unsent. Call it after the last gather of a loop iteration. */
-static inline void server_session_turn_over(struct server_session *session)
+static inline void server_session_end_flush(struct server_session *session)
 {
     session->behind = session->reply_bytes > 0;
 }
@@ -173,22 +173,22 @@ static inline size_t server_session_waiting_bytes(const struct server_session *s
 }
 
 /* Pings the client. */
-static inline void server_session_ask(struct server_session *session)
+static inline void server_session_ping(struct server_session *session)
 {
-    session->type->ask(session);
+    session->type->send_ping(session);
 }
 
 /* Starts a graceful shutdown, by telling the client to send new requests elsewhere. */
-static inline void server_session_say_goodbye(struct server_session *session)
+static inline void server_session_begin_shutdown(struct server_session *session)
 {
-    session->type->say_goodbye(session);
+    session->type->begin_shutdown(session);
 }
 
 /* Completes a graceful shutdown, even if the client has not acknowledged the first step. New
  * requests are no longer accepted. */
-static inline void server_session_say_last(struct server_session *session)
+static inline void server_session_finish_shutdown(struct server_session *session)
 {
-    session->type->say_last(session);
+    session->type->finish_shutdown(session);
 }
 
 /* Abandons all of the session's calls, and stops all input and output. It is safe to call from

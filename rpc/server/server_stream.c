@@ -39,35 +39,36 @@ static void resume(struct rpc_call *call)
 
 /* ---- timeouts ---- */
 
-uint64_t server_stream_patience_end_ms(const struct rpc_call *call)
+uint64_t server_stream_stall_deadline_ms(const struct rpc_call *call)
 {
     const struct server_stream *stream = call->stream;
-    uint64_t patience_ms = call->registry->limits.stall_timeout_ms;
+    uint64_t timeout_ms = call->registry->limits.stall_timeout_ms;
     if (stream == NULL || server_stream_held_bytes(stream) == 0) {
         return UINT64_MAX;
     }
-    if (stream->overruled && patience_ms > STREAM_SHUTDOWN_GRACE_MS) {
-        patience_ms = STREAM_SHUTDOWN_GRACE_MS;
+    if (stream->aborted && timeout_ms > STREAM_SHUTDOWN_GRACE_MS) {
+        timeout_ms = STREAM_SHUTDOWN_GRACE_MS;
     }
-    return stream->progress_ms + patience_ms;
+    return stream->progress_ms + timeout_ms;
 }
 
 /* ---- ending a stream ---- */
 
 /* Accounts for newly buffered data. `held` is the number of bytes buffered before. If it is 0, the
  * stall timeout starts. */
-static void note_more(struct rpc_call *call, size_t held)
+static void account_buffered(struct rpc_call *call, size_t held)
 {
     struct server_stream *stream = call->stream;
     call->registry->stats.stream_bytes += server_stream_held_bytes(stream) - held;
     if (held == 0) {
         stream->progress_ms = call->registry->now_ms;
-        call_set_clock(call);
+        call_update_timeout(call);
     }
 }
 
 /* Sets the final status, unless one is already set. */
-static void decide_end(struct rpc_call *call, enum rpc_status status, const char *words)
+static void set_final_status(struct rpc_call *call, enum rpc_status status,
+                             const char *status_message)
 {
     struct server_stream *stream = call->stream;
     if (stream->ending) {
@@ -75,57 +76,58 @@ static void decide_end(struct rpc_call *call, enum rpc_status status, const char
     }
     stream->ending = true;
     stream->status = status;
-    stream->words = memory_strdup(words);
-    if (call->face->conclude != NULL) {
+    stream->status_message = memory_strdup(status_message);
+    if (call->protocol->conclude != NULL) {
         size_t held = server_stream_held_bytes(stream);
-        call->face->conclude(call, &stream->waiting);
-        note_more(call, held);
+        call->protocol->conclude(call, &stream->waiting);
+        account_buffered(call, held);
     }
 }
 
-void server_stream_end(struct rpc_call *call, enum rpc_status status, const char *words)
+void server_stream_end(struct rpc_call *call, enum rpc_status status, const char *status_message)
 {
     if (!has_reader(call)) {
         call_end(call);
         return;
     }
-    decide_end(call, status, words);
+    set_final_status(call, status, status_message);
     call->cancelled = NULL; /* the handler is done with the call */
     call_intake_close(call);
     call_move_to(call, CALL_SENDING);
     resume(call);
 }
 
-static void overrule(struct rpc_call *call, enum rpc_status status, const char *words)
+static void abort_after_flush(struct rpc_call *call, enum rpc_status status,
+                              const char *status_message)
 {
-    decide_end(call, status, words);
-    call->stream->overruled = true;
-    call_set_clock(call);
+    set_final_status(call, status, status_message);
+    call->stream->aborted = true;
+    call_update_timeout(call);
     resume(call);
 }
 
-void server_stream_overrule(struct rpc_call *call, enum rpc_status status, const char *words)
+void server_stream_abort(struct rpc_call *call, enum rpc_status status, const char *status_message)
 {
-    overrule(call, status, words);
-    stream_turn_add(call->registry, &call->stream->turn);
+    abort_after_flush(call, status, status_message);
+    stream_task_add(call->registry, &call->stream->task);
 }
 
 /* Ends the stream at once and discards its buffered data. Because data is lost, `status` replaces a
  * pending OK. */
-static void cut(struct rpc_call *call, enum rpc_status status, const char *words)
+static void abort_now(struct rpc_call *call, enum rpc_status status, const char *status_message)
 {
     struct server_stream *stream = call->stream;
     if (!stream->ended) {
         stream->ended = true;
-        if (call->face->trail == NULL) {
-            call->session->type->break_off(call->session, call->stream_id);
+        if (call->protocol->trail == NULL) {
+            call->session->type->abort_response(call->session, call->stream_id);
         } else {
             if (stream->status == RPC_OK) {
-                free(stream->words);
+                free(stream->status_message);
                 stream->ending = false;
             }
-            decide_end(call, status, words);
-            call->face->trail(call);
+            set_final_status(call, status, status_message);
+            call->protocol->trail(call);
             call->session->wake(call->session->owner);
         }
     }
@@ -134,14 +136,14 @@ static void cut(struct rpc_call *call, enum rpc_status status, const char *words
 
 static void expire_deadline(struct rpc_call *call)
 {
-    const char *words = rpc_status_text(RPC_DEADLINE_EXCEEDED);
-    if (call->face->trail != NULL || call->stream->ending) {
-        cut(call, RPC_DEADLINE_EXCEEDED, words);
+    const char *status_message = rpc_status_text(RPC_DEADLINE_EXCEEDED);
+    if (call->protocol->trail != NULL || call->stream->ending) {
+        abort_now(call, RPC_DEADLINE_EXCEEDED, status_message);
         return;
     }
     call->deadline_ms = UINT64_MAX;
     deadline_queue_remove(&call->registry->deadlines, &call->deadline);
-    server_stream_overrule(call, RPC_DEADLINE_EXCEEDED, words);
+    server_stream_abort(call, RPC_DEADLINE_EXCEEDED, status_message);
 }
 
 void server_stream_expire(struct rpc_call *call)
@@ -149,15 +151,16 @@ void server_stream_expire(struct rpc_call *call)
     struct call_registry *registry = call->registry;
     if (call->deadline_ms <= registry->now_ms) {
         expire_deadline(call);
-    } else if (server_stream_patience_end_ms(call) <= registry->now_ms) {
-        char words[128];
-        snprintf(words, sizeof words,
+    } else if (server_stream_stall_deadline_ms(call) <= registry->now_ms) {
+        char status_message[128];
+        snprintf(status_message, sizeof status_message,
                  "the client did not read from the stream for %.1f s; call again and read faster",
                  (double)registry->limits.stall_timeout_ms / 1000);
-        cut(call, RPC_RESOURCE_EXHAUSTED, registry->stopping ? STREAM_STOPPING : words);
+        abort_now(call, RPC_RESOURCE_EXHAUSTED,
+                  registry->stopping ? STREAM_STOPPING : status_message);
     } else {
         deadline_queue_remove(&registry->deadlines, &call->deadline);
-        call_set_clock(call);
+        call_update_timeout(call);
     }
 }
 
@@ -167,10 +170,10 @@ void server_stream_free(struct server_stream *stream)
         return;
     }
     struct call_registry *registry = stream->call->registry;
-    stream_turn_remove(registry, &stream->turn);
+    stream_task_remove(registry, &stream->task);
     registry->stats.stream_bytes -= server_stream_held_bytes(stream);
     buffer_free(&stream->waiting);
-    free(stream->words);
+    free(stream->status_message);
     free(stream);
 }
 
@@ -179,26 +182,26 @@ void server_streams_stop(struct call_registry *registry, struct rpc_call *calls)
     registry->stopping = true;
     for (struct rpc_call *at = calls; at != NULL; at = at->next) {
         if (at->stream != NULL) {
-            stream_turn_add(registry, &at->stream->turn);
+            stream_task_add(registry, &at->stream->task);
         } else {
             call_intake_stop(at);
         }
     }
 }
 
-static void run_turn(struct stream_turn *turn)
+static void run_task(struct stream_task *task)
 {
     struct server_stream *stream =
-        (struct server_stream *)(void *)((char *)turn - offsetof(struct server_stream, turn));
+        (struct server_stream *)(void *)((char *)task - offsetof(struct server_stream, task));
     struct rpc_call *call = stream->call;
     if (!has_reader(call)) {
         return;
     }
     if (call->registry->stopping) {
-        overrule(call, RPC_UNAVAILABLE, STREAM_STOPPING);
+        abort_after_flush(call, RPC_UNAVAILABLE, STREAM_STOPPING);
     }
-    if (stream->overruled) {
-        call_tell_cancelled(call);
+    if (stream->aborted) {
+        call_notify_cancelled(call);
     } else if (!stream->ending) {
         stream->ready(stream->context, call);
     }
@@ -229,7 +232,7 @@ size_t server_stream_read(struct rpc_call *call, uint8_t *out, size_t length)
     size_t limit = call->registry->limits.stream_bytes;
     if (stream->wanted_bytes != 0 && held <= limit / 2 && held + stream->wanted_bytes <= limit) {
         stream->wanted_bytes = 0;
-        stream_turn_add(call->registry, &stream->turn);
+        stream_task_add(call->registry, &stream->task);
     }
     return part;
 }
@@ -264,10 +267,10 @@ bool rpc_call_stream(struct rpc_call *call, void (*ready)(void *context, struct 
     stream->call = call;
     stream->ready = ready;
     stream->context = context;
-    stream->turn.run = run_turn;
+    stream->task.run = run_task;
     call->stream = stream;
     struct answer_fields head;
-    call->face->begin(call, &head);
+    call->protocol->begin(call, &head);
     call->session->type->answer(call->session, call->stream_id, &head, true);
     /* The headers are sent. From now on, reply_headers collects the trailers. */
     header_list_clear(&call->reply_headers);
@@ -276,7 +279,7 @@ bool rpc_call_stream(struct rpc_call *call, void (*ready)(void *context, struct 
 }
 
 /* Compacts the buffer if appending `len` bytes would otherwise grow it. */
-static void make_room(struct server_stream *stream, size_t len)
+static void compact_buffer(struct server_stream *stream, size_t len)
 {
     struct buffer *waiting = &stream->waiting;
     if (stream->sent != 0 && waiting->capacity - waiting->len < len) {
@@ -313,10 +316,10 @@ bool rpc_call_send(struct rpc_call *call, struct bytes message)
         stream->wanted_bytes = len < limit ? len : limit;
         return false;
     }
-    make_room(stream, len);
+    compact_buffer(stream, len);
     size_t before = stream->waiting.len;
-    if (!call->face->append(call, &stream->waiting, message, &error)) {
-        server_stream_overrule(call, RPC_INTERNAL, error.text);
+    if (!call->protocol->append(call, &stream->waiting, message, &error)) {
+        server_stream_abort(call, RPC_INTERNAL, error.text);
         return true;
     }
     /* The encoded message may be larger than estimated, so check the space again. */
@@ -328,10 +331,10 @@ bool rpc_call_send(struct rpc_call *call, struct bytes message)
     }
     if (len > limit && !hold_excess(call, len - limit)) {
         stream->waiting.len = before;
-        server_stream_overrule(call, RPC_RESOURCE_EXHAUSTED, CALL_BYTES_EXHAUSTED);
+        server_stream_abort(call, RPC_RESOURCE_EXHAUSTED, CALL_BYTES_EXHAUSTED);
         return true;
     }
-    note_more(call, held);
+    account_buffered(call, held);
     resume(call);
     return true;
 }

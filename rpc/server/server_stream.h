@@ -16,7 +16,7 @@
 #define RPC_SERVER_STREAM_H
 
 #include "call.h"
-#include "stream_turn.h"
+#include "stream_task.h"
 
 #define STREAM_STOPPING "the server is shutting down; continue on another node"
 
@@ -30,12 +30,12 @@ struct server_stream {
     bool deferred;         /* nghttp2 has paused the stream until it is resumed */
     bool ending;           /* the final status is set; no more messages are accepted */
     bool ended;            /* the final status has been sent */
-    bool overruled;        /* ended by the server; the client has a short time to read the rest */
+    bool aborted;          /* ended by the server; the client has a short time to read the rest */
     enum rpc_status status;
-    char *words;
+    char *status_message;
     void (*ready)(void *context, struct rpc_call *call);
     void *context;
-    struct stream_turn turn; /* task that calls `ready` or `cancelled` */
+    struct stream_task task; /* task that calls `ready` or `cancelled` */
 };
 
 static inline size_t server_stream_held_bytes(const struct server_stream *stream)
@@ -50,13 +50,13 @@ size_t server_stream_read(struct rpc_call *call, uint8_t *out, size_t length);
 bool server_stream_is_over(struct rpc_call *call);
 
 /* Ends the stream on behalf of the handler. The status follows the buffered messages. */
-void server_stream_end(struct rpc_call *call, enum rpc_status status, const char *words);
+void server_stream_end(struct rpc_call *call, enum rpc_status status, const char *status_message);
 /* Ends the stream on behalf of the server. The status follows the buffered messages, and the
  * handler's `cancelled` callback is scheduled. */
-void server_stream_overrule(struct rpc_call *call, enum rpc_status status, const char *words);
+void server_stream_abort(struct rpc_call *call, enum rpc_status status, const char *status_message);
 /* Returns when a client that has stopped reading times out, or UINT64_MAX if nothing is
  * buffered. */
-uint64_t server_stream_patience_end_ms(const struct rpc_call *call);
+uint64_t server_stream_stall_deadline_ms(const struct rpc_call *call);
 /* Handles the stream's due entry in the deadline queue, by ending the stream or rescheduling it. */
 void server_stream_expire(struct rpc_call *call);
 void server_stream_free(struct server_stream *stream); /* may be NULL */

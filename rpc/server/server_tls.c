@@ -17,7 +17,7 @@ struct server_tls {
     struct tls_session *session;
     struct buffer waiting; /* handshake input that waits for loop time */
     bool is_answered;      /* the server has processed the first handshake step */
-    bool has_returned;     /* input for a later handshake step is waiting */
+    bool has_next_step;    /* input for a later handshake step is waiting */
 };
 
 void server_tls_open(struct server_connection *connection)
@@ -30,7 +30,7 @@ void server_tls_open(struct server_connection *connection)
 void server_tls_free(struct server_connection *connection)
 {
     if (connection->tls != NULL) {
-        connection->host->tls_room.returned -= connection->tls->has_returned;
+        connection->host->tls_shared.returned -= connection->tls->has_next_step;
         tls_session_free(connection->tls->session);
         buffer_free(&connection->tls->waiting);
         free(connection->tls);
@@ -42,41 +42,41 @@ void server_tls_free(struct server_connection *connection)
 static bool receive(struct server_connection *connection, struct bytes input, struct bytes *plain)
 {
     struct error error;
-    struct buffer *heard = &connection->host->tls_room.heard;
-    buffer_clear(heard);
-    if (!tls_session_receive(connection->tls->session, input, heard, &connection->wire.gathered,
+    struct buffer *plain_in = &connection->host->tls_shared.plain_in;
+    buffer_clear(plain_in);
+    if (!tls_session_receive(connection->tls->session, input, plain_in, &connection->wire.gathered,
                              &error)) {
-        server_connection_complain(connection, "had a TLS error: ", error.text);
+        server_connection_report_drop(connection, "had a TLS error: ", error.text);
         server_connection_linger(connection);
         return false;
     }
-    *plain = buffer_bytes(heard);
+    *plain = buffer_bytes(plain_in);
     return true;
 }
 
 /* ---- the handshake ---- */
 
-void server_tls_put_off(struct server_connection *connection, struct bytes input)
+void server_tls_defer(struct server_connection *connection, struct bytes input)
 {
     struct server_tls *tls = connection->tls;
     buffer_append_bytes(&tls->waiting, input);
-    if (tls->is_answered && !tls->has_returned) {
-        tls->has_returned = true;
-        connection->host->tls_room.returned++;
+    if (tls->is_answered && !tls->has_next_step) {
+        tls->has_next_step = true;
+        connection->host->tls_shared.returned++;
     }
     uv_read_stop((uv_stream_t *)&connection->tcp);
     connection->reading = false;
-    loop_turn_add(&connection->host->turn, &connection->item);
+    deferred_queue_add(&connection->host->turn, &connection->item);
 }
 
 static bool has_time(struct server_connection_host *host)
 {
-    struct tls_room *room = &host->tls_room;
-    if (room->pass != host->turn.pass) {
-        room->pass = host->turn.pass;
-        room->spent_ns = 0;
+    struct tls_shared *shared = &host->tls_shared;
+    if (shared->pass != host->turn.pass) {
+        shared->pass = host->turn.pass;
+        shared->spent_ns = 0;
     }
-    return room->spent_ns < LOOP_HANDSHAKE_BUDGET_MS * UINT64_C(1000000);
+    return shared->spent_ns < LOOP_HANDSHAKE_BUDGET_MS * UINT64_C(1000000);
 }
 
 /* Returns whether the client disconnected while it waited for its handshake. It may already have
@@ -94,24 +94,24 @@ static bool is_gone(const struct server_connection *connection)
  * or closed if its client is gone. Handshakes in progress have priority over new ones. Otherwise,
  * under load, clients would time out between two steps, and the first step's work would be
  * wasted. */
-static bool takes_turn(struct server_connection *connection)
+static bool may_run_step(struct server_connection *connection)
 {
     struct server_connection_host *host = connection->host;
     struct server_tls *tls = connection->tls;
-    if (!has_time(host) || (!tls->is_answered && host->tls_room.returned > 0)) {
-        loop_turn_add(&host->turn, &connection->item);
+    if (!has_time(host) || (!tls->is_answered && host->tls_shared.returned > 0)) {
+        deferred_queue_add(&host->turn, &connection->item);
         return false;
     }
     if (!tls->is_answered && is_gone(connection)) {
-        server_connection_cut(connection, NULL);
+        server_connection_close(connection, NULL);
         return false;
     }
     if (!tls->is_answered) {
         /* Restart the preface timeout, because the delay so far was the server's. */
         connection->opened_ms = server_connection_now_ms(connection);
     }
-    host->tls_room.returned -= tls->has_returned;
-    tls->has_returned = false;
+    host->tls_shared.returned -= tls->has_next_step;
+    tls->has_next_step = false;
     tls->is_answered = true;
     return true;
 }
@@ -124,19 +124,19 @@ bool server_tls_is_waiting(const struct server_connection *connection)
 void server_tls_write(struct server_connection *connection)
 {
     if (!connection->wire.busy && wire_write(&connection->wire) != 0) {
-        server_connection_cut(connection, NULL); /* the client has disconnected */
+        server_connection_close(connection, NULL); /* the client has disconnected */
     }
 }
 
-bool server_tls_go_on(struct server_connection *connection, struct bytes *plain)
+bool server_tls_resume(struct server_connection *connection, struct bytes *plain)
 {
     struct server_connection_host *host = connection->host;
-    if (!takes_turn(connection)) {
+    if (!may_run_step(connection)) {
         return false;
     }
     uint64_t since_ns = uv_hrtime();
     bool is_good = receive(connection, buffer_bytes(&connection->tls->waiting), plain);
-    host->tls_room.spent_ns += uv_hrtime() - since_ns;
+    host->tls_shared.spent_ns += uv_hrtime() - since_ns;
     buffer_free(&connection->tls->waiting);
     if (is_good) {
         server_tls_write(connection);
@@ -161,10 +161,10 @@ bool server_tls_read(struct server_connection *connection, struct bytes *input)
 
 bool server_tls_gather(struct server_connection *connection, struct error *error)
 {
-    struct buffer *said = &connection->host->tls_room.said;
-    buffer_clear(said);
-    return server_session_gather(connection->session, said, LIMIT_WRITE_BYTES, error) &&
-           tls_session_send(connection->tls->session, buffer_bytes(said),
+    struct buffer *plain_out = &connection->host->tls_shared.plain_out;
+    buffer_clear(plain_out);
+    return server_session_gather(connection->session, plain_out, LIMIT_WRITE_BYTES, error) &&
+           tls_session_send(connection->tls->session, buffer_bytes(plain_out),
                             &connection->wire.gathered, error);
 }
 

@@ -16,12 +16,12 @@ void server_tls_free(struct server_connection *connection); /* no-op without TLS
 
 /* ---- in state NEW ---- */
 
-/* Queues handshake input, and stops reading until server_tls_go_on has processed it. */
-void server_tls_put_off(struct server_connection *connection, struct bytes input);
+/* Queues handshake input, and stops reading until server_tls_resume has processed it. */
+void server_tls_defer(struct server_connection *connection, struct bytes input);
 /* Processes the queued input, or requeues the connection if the time budget is used up. Returns
  * true with the decrypted input, which may be empty, in `plain`. Returns false if the connection
  * was requeued or has ended. */
-bool server_tls_go_on(struct server_connection *connection, struct bytes *plain);
+bool server_tls_resume(struct server_connection *connection, struct bytes *plain);
 /* Returns whether the handshake still waits for the server's first step. The client must not be
  * timed out for that delay. */
 bool server_tls_is_waiting(const struct server_connection *connection);

@@ -32,7 +32,7 @@ if has_fuzzer and not sanitized
     'http2': server,
     'reply': {
       'sources': files('../../rpc/deadline_queue.c', '../../rpc/protocols/grpc_framing.c', '../../rpc/http/header_list.c', '../../rpc/http/http2_client_session.c',
-        '../../rpc/http/http2_common.c', '../../rpc/loop_turn.c', '../../rpc/client/request_outcome.c', '../../rpc/client/request_stream.c', '../../rpc/status.c') + base_parsers,
+        '../../rpc/http/http2_common.c', '../../rpc/deferred_queue.c', '../../rpc/client/request_outcome.c', '../../rpc/client/request_stream.c', '../../rpc/status.c') + base_parsers,
       'generated': [],
       'libraries': ['-lnghttp2', '-luv', '-lisal'],
       'seeds': base_dep,

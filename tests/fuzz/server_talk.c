@@ -170,7 +170,7 @@ static bool take(struct server_session *session, struct outcome *outcome, struct
     struct error error;
     do {
         bool good = server_session_receive(session, data, &error);
-        while (good && stream_turn_run_next(session->registry)) {
+        while (good && stream_task_run_next(session->registry)) {
         }
         if (!good || !server_session_gather(session, heard, SIZE_MAX, &error)) {
             outcome->is_miscounted = strstr(error.text, "CONTINUATION") != NULL;
@@ -194,9 +194,9 @@ static bool talk_all(struct server_session *session, struct outcome *outcome, st
         answer_later(outcome);
         said = bytes_of(said.data + len, said.len - len);
     }
-    bool may_end = session->type->hear_out != NULL;
+    bool may_end = session->type->half_close != NULL;
     if (may_end) {
-        server_session_hear_out(session);
+        server_session_half_close(session);
     }
     do {
         answer_later(outcome);

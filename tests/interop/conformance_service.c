@@ -11,7 +11,7 @@
 
 #include "answer.h"
 #include "conformance_types.h"
-#include "protocols/web_face.h"
+#include "protocols/web_protocol.h"
 #include "server/call.h"
 #include "services.h"
 #include "wire.h"

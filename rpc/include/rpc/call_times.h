@@ -29,7 +29,8 @@ void call_times_free(struct call_times *times);
 void call_times_add(struct call_times *times, const struct rpc_call_outcome *outcome,
                     size_t verdict, uint64_t now_ms);
 /* Writes the non-empty histograms to `text`. verdict_name may be NULL if there are no verdicts. */
-void call_times_tell(const struct call_times *times, const char *(*verdict_name)(size_t verdict),
-                     struct metrics_text *text);
+void call_times_write_metrics(const struct call_times *times,
+                              const char *(*verdict_name)(size_t verdict),
+                              struct metrics_text *text);
 
 #endif

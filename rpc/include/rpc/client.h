@@ -92,7 +92,7 @@ typedef void (*rpc_callback)(void *context, const struct rpc_outcome *outcome);
 /* Returns the first value of the response header or trailer with this lower-case name, or NULL. */
 const char *rpc_outcome_metadata(const struct rpc_outcome *outcome, const char *name);
 /* Returns the retry delay that the server requested (RPC_RETRY_PUSHBACK), or 0 if it sent none. */
-uint32_t rpc_outcome_pause_ms(const struct rpc_outcome *outcome);
+uint32_t rpc_outcome_retry_delay_ms(const struct rpc_outcome *outcome);
 
 /* Creates a client without connecting. Returns NULL and sets `error` if the address is not of the
  * form host:port. */

@@ -1,8 +1,8 @@
 /*
  * server.h - an RPC server on a libuv loop. One port serves gRPC over HTTP/2, and JSON and the
- * Connect protocol over HTTP/1.1 and HTTP/2 (web_face.h). The owner supplies a table of methods;
- * only grpc.health.v1.Health is built in. Handlers always see protobuf, whichever protocol the
- * client uses.
+ * Connect protocol over HTTP/1.1 and HTTP/2 (web_protocol.h). The owner supplies a table of
+ * methods; only grpc.health.v1.Health is built in. Handlers always see protobuf, whichever protocol
+ * the client uses.
  *
  * When a request message is complete, the server calls the method's handler. The handler answers,
  * at once or later, with exactly one of rpc_call_reply, rpc_call_reply_take and rpc_call_fail. For
@@ -78,12 +78,12 @@ struct rpc_page {
 
 /* The target of a request, as passed to the `admit` hook: a method, a page or the health service.
  * If none of these is set, the path is unknown. */
-struct rpc_errand {
+struct rpc_request_target {
     size_t method;               /* index in the method table, or SIZE_MAX */
     const struct rpc_page *page; /* NULL if the target is not a page */
     bool is_health;              /* the target is grpc.health.v1 */
     /* The request is invalid. If it is admitted, the client gets the validation error (see
-     * rpc_call_set_doubt). */
+     * rpc_call_set_fallback_denial). */
     bool is_refused;
 };
 
@@ -108,7 +108,7 @@ struct rpc_call_outcome {
 
 /* Tracing hooks. They observe a call from just before its handler until the last byte of its
  * response. Streaming calls are not traced. `context` is the server's context. */
-struct rpc_call_follower {
+struct rpc_call_tracer {
     /* Called just before the handler. Returns the call's trace (see rpc_call_trace), or NULL to
      * leave the call untraced at no further cost. */
     void *(*begin)(void *context, struct rpc_call *call);
@@ -188,19 +188,21 @@ struct rpc_server_config {
      * only from the server's own machine (web_guard.c).
      *
      * Returning false with the status RPC_OK defers the decision. The hook then owns the call, and
-     * must later call rpc_call_let_in or rpc_call_fail. It must not defer a request that would
+     * must later call rpc_call_admit or rpc_call_fail. It must not defer a request that would
      * reach a method's handler, because the handler can do the waiting.
      */
-    bool (*admit)(void *context, struct rpc_call *call, const struct rpc_errand *errand,
-                  struct rpc_denial *denial);
+    bool (*admit)(void *context, struct rpc_call *call,
+                  const struct rpc_request_target *request_target, struct rpc_denial *denial);
     /* Optional. Runs before `admit`; false refuses a request that was meant for another server. */
     bool (*check_destination)(void *context, const struct rpc_call *call,
                               struct rpc_denial *denial);
     /* Optional. Runs when a request has been admitted, and may add headers to its response. */
-    void (*on_admitted)(void *context, struct rpc_call *call, const struct rpc_errand *errand);
-    /* Optional. Runs when a call fails with the denial from rpc_call_set_doubt, without reaching
-     * its handler. */
-    void (*on_doubted)(void *context, const struct rpc_call *call, const struct rpc_denial *doubt);
+    void (*on_admitted)(void *context, struct rpc_call *call,
+                        const struct rpc_request_target *request_target);
+    /* Optional. Runs when a call fails with the denial from rpc_call_set_fallback_denial, without
+     * reaching its handler. */
+    void (*on_fallback_denial)(void *context, const struct rpc_call *call,
+                               const struct rpc_denial *fallback_denial);
     /* Returns whether a client's certificate belongs to a node. If NULL, none does. */
     bool (*is_node)(void *context, struct tls_session *session);
     /* Releases a caller that was set with rpc_call_set_caller, when its call is freed. It can run
@@ -220,8 +222,8 @@ struct rpc_server_config {
     void (*on_notice)(void *context, const char *text);
     /* Optional. Runs once for each call that does not become a stream, so it must be cheap. */
     void (*on_outcome)(void *context, const struct rpc_call_outcome *outcome);
-    /* Optional; copied. Tracing is off until rpc_server_follow enables it. */
-    const struct rpc_call_follower *follower;
+    /* Optional; copied. Tracing is off until rpc_server_set_tracing enables it. */
+    const struct rpc_call_tracer *follower;
 };
 
 /* Binds and listens. Returns NULL and sets `error` if the address cannot be used. A host name is
@@ -242,7 +244,7 @@ void rpc_server_set_serving(struct rpc_server *server, const char *service, bool
 void rpc_server_set_host_names(struct rpc_server *server, const char *host_names);
 
 /* Enables or disables tracing for new calls. */
-void rpc_server_follow(struct rpc_server *server, bool follows);
+void rpc_server_set_tracing(struct rpc_server *server, bool follows);
 
 struct rpc_server_stats {
     size_t connections;           /* currently open */
@@ -260,7 +262,7 @@ struct rpc_server_stats {
 
 struct rpc_server_stats rpc_server_stats(const struct rpc_server *server);
 /* Writes the statistics and the limits in Prometheus format. */
-void rpc_server_tell(const struct rpc_server *server, struct metrics_text *text);
+void rpc_server_write_metrics(const struct rpc_server *server, struct metrics_text *text);
 
 /*
  * Begins a graceful shutdown. The server stops accepting connections, and sends each HTTP/2 client
@@ -304,7 +306,7 @@ bool rpc_call_is_from_node(const struct rpc_call *call);
 /* Returns the client's IP address, or "" if the connection is gone. */
 const char *rpc_call_origin(const struct rpc_call *call);
 /* Returns whether the call arrived over TLS. */
-bool rpc_call_is_secret(const struct rpc_call *call);
+bool rpc_call_uses_tls(const struct rpc_call *call);
 /* Sets or returns the caller's identity, as determined by the `admit` hook. It is NULL until set.
  * Setting it again releases the previous caller. */
 void rpc_call_set_caller(struct rpc_call *call, void *caller);
@@ -320,9 +322,9 @@ void *rpc_call_account(const struct rpc_call *call); /* NULL if no account is se
  * If the denial's status is RPC_OK, an invalid request makes the server call `admit` again instead.
  * The hook can then decide, or defer the call until it can.
  */
-void rpc_call_set_doubt(struct rpc_call *call, const struct rpc_denial *denial);
+void rpc_call_set_fallback_denial(struct rpc_call *call, const struct rpc_denial *denial);
 /* Admits a call that the `admit` hook deferred, and sends its response. */
-void rpc_call_let_in(struct rpc_call *call);
+void rpc_call_admit(struct rpc_call *call);
 /* Returns the trace set by the tracing hooks or by the handler, or NULL if the call is not
  * traced. */
 void *rpc_call_trace(const struct rpc_call *call);
@@ -330,7 +332,7 @@ void *rpc_call_trace(const struct rpc_call *call);
 void rpc_call_set_trace(struct rpc_call *call, void *trace);
 /* Returns whether the call is an automatic retry by an intermediary, such as a proxy or a gRPC
  * library's retry policy. */
-bool rpc_call_was_sent_before(const struct rpc_call *call);
+bool rpc_call_is_retry(const struct rpc_call *call);
 /* Returns the call's deadline on the uv_now clock, or UINT64_MAX if the client sent neither
  * grpc-timeout nor Connect-Timeout-Ms. A call without a deadline lasts until it is answered or the
  * client disconnects, so anything that a handler waits for must finish or time out by itself. */
@@ -357,7 +359,7 @@ void rpc_call_set_metadata(struct rpc_call *call, const char *name, const char *
 /* Tells the client how long to wait before retrying. Call it before failing with
  * RESOURCE_EXHAUSTED. The delay is sent as RPC_RETRY_PUSHBACK or Retry-After, depending on the
  * protocol. 0 means a short delay of unknown length. */
-void rpc_call_set_pause(struct rpc_call *call, uint64_t pause_ms);
+void rpc_call_set_retry_delay(struct rpc_call *call, uint64_t pause_ms);
 /* Declares that a RESOURCE_EXHAUSTED for this call does not mean that this server is overloaded:
  * the caller exceeded a limit of its own, or another server refused. */
 void rpc_call_set_not_overload(struct rpc_call *call);

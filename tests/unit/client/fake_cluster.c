@@ -339,7 +339,7 @@ static void on_request(void *context, struct rpc_call *call, struct bytes messag
         rpc_call_set_metadata(call, RPC_LIMITED_MARK, "1");
     }
     if (step.pause_ms != 0) {
-        rpc_call_set_pause(call, step.pause_ms);
+        rpc_call_set_retry_delay(call, step.pause_ms);
     }
     switch (step.what) {
     case FAKE_ANSWER:
@@ -395,7 +395,8 @@ static void write_address(struct fake_node *node, unsigned port)
              pid >> 8 & 255, pid & 255, port);
 }
 
-static void name_cluster(void *context, struct rpc_call *call, const struct rpc_errand *errand)
+static void name_cluster(void *context, struct rpc_call *call,
+                         const struct rpc_request_target *errand)
 {
     (void)context;
     (void)errand;

@@ -120,7 +120,7 @@ static void on_heard(void *context, struct rpc_call *call, struct bytes message)
     if (fixture->stops) { /* as rpc_server_close does */
         fixture->stops = false;
         server_streams_stop(fixture->registry, fixture->session->calls);
-        while (stream_turn_run_next(fixture->registry)) {
+        while (stream_task_run_next(fixture->registry)) {
         }
     }
     if (fixture->answer == call) {
@@ -202,7 +202,7 @@ bool pump_in_parts(struct fixture *fixture, size_t part)
             at += len;
             moved = true;
         }
-        while (fine && stream_turn_run_next(fixture->registry)) {
+        while (fine && stream_task_run_next(fixture->registry)) {
         }
         buffer_clear(&wire);
         fine = fine && server_session_gather(fixture->session, &wire, 256u << 10, &error);
@@ -213,7 +213,7 @@ bool pump_in_parts(struct fixture *fixture, size_t part)
     }
     buffer_free(&wire);
     if (fine) {
-        server_session_turn_over(fixture->session);
+        server_session_end_flush(fixture->session);
     }
     return fine;
 }

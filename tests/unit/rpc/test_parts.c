@@ -7,8 +7,8 @@
 #include <stdlib.h>
 
 #include "deadline_queue.h"
+#include "deferred_queue.h"
 #include "http/header_list.h"
-#include "loop_turn.h"
 
 /* ---- deadline_queue ---- */
 
@@ -74,22 +74,22 @@ static void headers_are_found_by_name(void **state)
     header_list_free(&list);
 }
 
-/* ---- loop_turn ---- */
+/* ---- deferred_queue ---- */
 
 struct counted {
-    struct turn_item item;
-    struct loop_turn *turn;
+    struct deferred_item item;
+    struct deferred_queue *turn;
     int runs;
     int runs_wanted;
     struct counted *other; /* added when this one runs */
 };
 
-static void count_run(struct turn_item *item)
+static void count_run(struct deferred_item *item)
 {
     struct counted *counted = (struct counted *)item;
     counted->runs++;
     if (counted->runs < counted->runs_wanted) {
-        loop_turn_add(counted->turn, &counted->other->item);
+        deferred_queue_add(counted->turn, &counted->other->item);
     }
 }
 
@@ -101,9 +101,9 @@ static void set_flag(void *context)
 static void add_two(uv_timer_t *timer)
 {
     struct counted *items = timer->data;
-    loop_turn_add(items[0].turn, &items[0].item);
-    loop_turn_add(items[0].turn, &items[1].item);
-    loop_turn_add(items[0].turn, &items[0].item); /* once is enough */
+    deferred_queue_add(items[0].turn, &items[0].item);
+    deferred_queue_add(items[0].turn, &items[1].item);
+    deferred_queue_add(items[0].turn, &items[0].item); /* once is enough */
 }
 
 static void turn_runs_what_was_added_before_the_loop_waits(void **state)
@@ -111,8 +111,8 @@ static void turn_runs_what_was_added_before_the_loop_waits(void **state)
     (void)state;
     uv_loop_t loop;
     uv_loop_init(&loop);
-    struct loop_turn turn;
-    loop_turn_open(&turn, &loop);
+    struct deferred_queue turn;
+    deferred_queue_open(&turn, &loop);
     struct counted items[2] = {
         {.item.run = count_run, .turn = &turn, .runs_wanted = 1},
         {.item.run = count_run, .turn = &turn, .runs_wanted = 1},
@@ -125,14 +125,14 @@ static void turn_runs_what_was_added_before_the_loop_waits(void **state)
     assert_int_equal(items[0].runs, 1);
     assert_int_equal(items[1].runs, 1);
     /* Added from outside of the loop. */
-    loop_turn_add(&turn, &items[0].item);
-    loop_turn_add(&turn, &items[1].item);
-    loop_turn_remove(&turn, &items[1].item);
+    deferred_queue_add(&turn, &items[0].item);
+    deferred_queue_add(&turn, &items[1].item);
+    deferred_queue_remove(&turn, &items[1].item);
     uv_run(&loop, UV_RUN_DEFAULT);
     assert_int_equal(items[0].runs, 2);
     assert_int_equal(items[1].runs, 1);
     bool closed = false;
-    loop_turn_close(&turn, set_flag, &closed);
+    deferred_queue_close(&turn, set_flag, &closed);
     uv_close((uv_handle_t *)&timer, NULL);
     uv_run(&loop, UV_RUN_DEFAULT);
     assert_true(closed);
@@ -143,7 +143,7 @@ static void add_in_prepare(uv_prepare_t *prepare)
 {
     struct counted *counted = prepare->data;
     if (counted->runs == 0) {
-        loop_turn_add(counted->turn, &counted->item);
+        deferred_queue_add(counted->turn, &counted->item);
     }
 }
 
@@ -158,8 +158,8 @@ static void turn_item_added_in_the_last_moment_is_not_waited_over(void **state)
     (void)state;
     uv_loop_t loop;
     uv_loop_init(&loop);
-    struct loop_turn turn;
-    loop_turn_open(&turn, &loop);
+    struct deferred_queue turn;
+    deferred_queue_open(&turn, &loop);
     struct counted item = {.item.run = count_run, .turn = &turn, .runs_wanted = 1};
     bool rang = false;
     uv_timer_t timer;
@@ -175,7 +175,7 @@ static void turn_item_added_in_the_last_moment_is_not_waited_over(void **state)
     }
     assert_false(rang);
     bool closed = false;
-    loop_turn_close(&turn, set_flag, &closed);
+    deferred_queue_close(&turn, set_flag, &closed);
     uv_close((uv_handle_t *)&timer, NULL);
     uv_close((uv_handle_t *)&prepare, NULL);
     uv_run(&loop, UV_RUN_DEFAULT);
@@ -188,17 +188,17 @@ static void turn_items_that_add_each_other_do_not_keep_the_loop(void **state)
     (void)state;
     uv_loop_t loop;
     uv_loop_init(&loop);
-    struct loop_turn turn;
-    loop_turn_open(&turn, &loop);
+    struct deferred_queue turn;
+    deferred_queue_open(&turn, &loop);
     struct counted items[2] = {
         {.item.run = count_run, .turn = &turn, .runs_wanted = 1000, .other = &items[1]},
         {.item.run = count_run, .turn = &turn, .runs_wanted = 1000, .other = &items[0]},
     };
-    loop_turn_add(&turn, &items[0].item);
+    deferred_queue_add(&turn, &items[0].item);
     uv_run(&loop, UV_RUN_NOWAIT);
     assert_true(items[0].runs >= 1 && items[0].runs <= 3);
     bool closed = false;
-    loop_turn_close(&turn, set_flag, &closed); /* what waits is forgotten */
+    deferred_queue_close(&turn, set_flag, &closed); /* what waits is forgotten */
     uv_run(&loop, UV_RUN_DEFAULT);
     assert_true(closed);
     assert_true(items[0].runs <= 3);

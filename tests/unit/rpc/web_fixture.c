@@ -246,7 +246,7 @@ struct web_fixture *web_open(const struct rpc_server_limits *limits)
     fixture->registry = call_registry_new(&config, 0);
     fixture->registry->now_ms = 1000000;
     fixture->session = http1_server_session_new(fixture->registry, wake, NULL);
-    fixture->session->is_near = true;
+    fixture->session->is_local = true;
     return fixture;
 }
 
@@ -275,14 +275,14 @@ const char *web_talk_bytes(struct web_fixture *fixture, const char *said, size_t
         if (!server_session_receive(fixture->session, input, &error)) {
             return NULL;
         }
-        while (stream_turn_run_next(fixture->registry)) {
+        while (stream_task_run_next(fixture->registry)) {
         }
         if (!server_session_gather(fixture->session, &fixture->heard, SIZE_MAX, &error)) {
             return NULL;
         }
         input = (struct bytes){NULL, 0};
-    } while (fixture->session->has_input || fixture->registry->first_turn != NULL);
-    server_session_turn_over(fixture->session);
+    } while (fixture->session->has_input || fixture->registry->first_task != NULL);
+    server_session_end_flush(fixture->session);
     buffer_append(&fixture->heard, "", 1);
     return (const char *)fixture->heard.data;
 }

@@ -106,7 +106,7 @@ static void calls_stand_under_how_they_ended(void **state)
     }
     struct buffer out = {0};
     struct metrics_text text = metrics_text_begin(&out);
-    call_times_tell(times, name_verdict, &text);
+    call_times_write_metrics(times, name_verdict, &text);
     metrics_text_end(&text);
     buffer_append(&out, "", 1);
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {

@@ -318,7 +318,7 @@ static void pump(struct world *world, size_t i, struct bytes input, size_t room)
         good = server_session_receive(session, input, &error);
     }
     good = good && server_session_gather(session, &out, room, &error);
-    server_session_turn_over(session);
+    server_session_end_flush(session);
     buffer_free(&out);
     if (!good || server_session_is_finished(session)) {
         renew(world, i);
@@ -327,7 +327,7 @@ static void pump(struct world *world, size_t i, struct bytes input, size_t room)
 
 static void run_turns(struct world *world)
 {
-    while (stream_turn_run_next(world->registry)) {
+    while (stream_task_run_next(world->registry)) {
     }
 }
 
@@ -367,7 +367,7 @@ static void act(struct world *world)
         ask(world, i);
     } else if (what < 32 && !world->is_shut[i]) {
         world->is_shut[i] = true;
-        server_session_hear_out(world->sessions[i]);
+        server_session_half_close(world->sessions[i]);
     } else if (what == 32) {
         renew(world, i);
     } else if (what < 36) {
@@ -378,7 +378,7 @@ static void act(struct world *world)
     } else if (what < 75) {
         do_work(world, (size_t)below(world, 4));
     } else if (what < 85) {
-        stream_turn_run_next(world->registry);
+        stream_task_run_next(world->registry);
     } else {
         pump(world, i, (struct bytes){NULL, 0}, (size_t)below(world, 1000000));
     }

@@ -448,7 +448,7 @@ static void goodbye_lets_the_present_request_end(void **state)
     (void)state;
     struct web_fixture *fixture = web_open(NULL);
     web_talk(fixture, "GET /test.Web/Hold?service=a HTTP/1.1\r\n" HOST "\r\n" GET_X);
-    server_session_say_goodbye(fixture->session);
+    server_session_begin_shutdown(fixture->session);
     assert_false(server_session_is_finished(fixture->session));
     rpc_call_reply(fixture->held, BYTES_LITERAL(""));
     fixture->held = NULL;
@@ -461,13 +461,13 @@ static void goodbye_lets_the_present_request_end(void **state)
 
     fixture = web_open(NULL);
     assert_answer(web_talk(fixture, GET_X), "200 OK", BODY_X);
-    server_session_say_goodbye(fixture->session); /* idle: there is nothing to wait for */
+    server_session_begin_shutdown(fixture->session); /* idle: there is nothing to wait for */
     assert_true(server_session_is_finished(fixture->session));
     web_close(fixture);
 
     fixture = web_open(NULL);
     web_talk(fixture, "POST /test.Web/Get HTTP/1.1\r\n" HOST JSON "Content-Length: 2\r\n\r\n{");
-    server_session_say_goodbye(fixture->session); /* it has begun */
+    server_session_begin_shutdown(fixture->session); /* it has begun */
     assert_answer(web_talk(fixture, "}"), "200 OK", "{\"service\":\"\"}\n");
     assert_true(server_session_is_finished(fixture->session));
     web_close(fixture);
@@ -480,11 +480,11 @@ static void client_that_has_said_all_is_answered(void **state)
     struct web_fixture *fixture = web_open(NULL);
     web_talk(fixture, "GET /test.Web/Hold?service=a HTTP/1.1\r\n" HOST "\r\n" GET_X GET_X
                       "GET /test.Web/Get?serv");
-    server_session_hear_out(fixture->session);
+    server_session_half_close(fixture->session);
     assert_false(server_session_is_finished(fixture->session));
     assert_string_equal(web_talk(fixture, ""), "");
     /* It may have gone: so something is sent that has to arrive. */
-    server_session_hear_out(fixture->session);
+    server_session_half_close(fixture->session);
     assert_string_equal(web_talk(fixture, ""), "HTTP/1.1 100 Continue\r\n\r\n");
     rpc_call_reply(fixture->held, BYTES_LITERAL(""));
     fixture->held = NULL;
@@ -499,7 +499,7 @@ static void client_that_has_said_all_is_answered(void **state)
     for (size_t i = 0; i < sizeof unasked / sizeof unasked[0]; i++) {
         fixture = web_open(NULL);
         web_talk(fixture, unasked[i]);
-        server_session_hear_out(fixture->session);
+        server_session_half_close(fixture->session);
         assert_true(server_session_is_finished(fixture->session));
         web_close(fixture);
     }
@@ -512,7 +512,7 @@ static void stream_ends_with_its_client(void **state)
     struct web_fixture *fixture = web_open(NULL);
     web_ask(fixture, "GET /test.Web/Watch?service=x", "", "");
     assert_true(web_send(fixture, "a"));
-    server_session_hear_out(fixture->session);
+    server_session_half_close(fixture->session);
     /* What there is, and no end that would look like the stream's own. */
     assert_string_equal(web_talk(fixture, ""), "0010\r\n{\"service\":\"a\"}\n\r\n");
     assert_true(server_session_is_finished(fixture->session));
@@ -528,7 +528,7 @@ static void stream_that_waits_for_room_goes_on(void **state)
     web_ask(fixture, "GET /test.Web/Watch?service=x", "", "");
     while (web_send(fixture, "a")) {
     }
-    server_session_hear_out(fixture->session);
+    server_session_half_close(fixture->session);
     web_talk(fixture, "");
     assert_int_equal(fixture->ready, 1);
     web_close(fixture);

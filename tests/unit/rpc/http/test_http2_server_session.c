@@ -527,7 +527,7 @@ static void goodbye_is_said_twice_and_nothing_is_lost_between(void **state)
     struct peer_stream *held =
         send_message(fixture, "/test.Test/Hold", BYTES_LITERAL("x"), NULL, NULL);
     pump(fixture);
-    server_session_say_goodbye(fixture->session);
+    server_session_begin_shutdown(fixture->session);
     /* The notice is on its way; a call crosses it, as it may. */
     struct error error;
     struct buffer wire = {0};

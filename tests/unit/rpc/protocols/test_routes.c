@@ -96,7 +96,7 @@ static void failures_have_the_status_of_shops(void **state)
 static int status_of(const char *headers)
 {
     struct web_fixture *fixture = web_open(NULL);
-    fixture->session->is_near = true;
+    fixture->session->is_local = true;
     const char *answer = web_ask(fixture, "POST /things", headers, "{}");
     assert_non_null(answer);
     int status = 0;
@@ -129,7 +129,7 @@ static void browsers_elsewhere_change_nothing(void **state)
 {
     (void)state;
     struct web_fixture *fixture = web_open(NULL);
-    fixture->session->is_near = false;
+    fixture->session->is_local = false;
     const char *answer =
         web_ask(fixture, "PUT /things/pot", "Origin: http://127.0.0.1:7070\r\n" JSON, "{}");
     assert_non_null(strstr(answer, "HTTP/1.1 403"));

@@ -530,7 +530,7 @@ static void stopping_server_ends_its_streams(void **state)
     (void)state;
     struct web_fixture *fixture = web_open(NULL);
     web_ask(fixture, "POST /test.Web/Watch", JSON, "{}");
-    server_session_say_goodbye(fixture->session);
+    server_session_begin_shutdown(fixture->session);
     server_streams_stop(fixture->registry, fixture->session->calls);
     const char *answer = web_talk(fixture, "");
     assert_non_null(

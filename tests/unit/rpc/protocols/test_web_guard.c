@@ -12,10 +12,10 @@
 
 /* The status of a request with these headers; "Host" is the fixture's own if it is not among them.
  */
-static int status_from(bool is_near, const char *line, const char *headers)
+static int status_from(bool is_local, const char *line, const char *headers)
 {
     struct web_fixture *fixture = web_open(NULL);
-    fixture->session->is_near = is_near;
+    fixture->session->is_local = is_local;
     bool is_post = strncmp(line, "POST", 4) == 0;
     const char *answer = web_ask(fixture, line, headers, is_post ? "{}" : "");
     assert_non_null(answer);

@@ -9,7 +9,7 @@
 #include "base/limits.h"
 #include "http/http2_server_session.h"
 #include "http2_peer.h"
-#include "server/stream_turn.h"
+#include "server/stream_task.h"
 #include "web_fixture.h"
 
 static void wake(void *owner)
@@ -45,7 +45,7 @@ static void pump(struct pair *pair)
         peer_output(pair->peer, &wire);
         moved = wire.len != 0;
         assert_true(server_session_receive(pair->fixture->session, buffer_bytes(&wire), &error));
-        while (stream_turn_run_next(pair->fixture->registry)) {
+        while (stream_task_run_next(pair->fixture->registry)) {
         }
         buffer_clear(&wire);
         assert_true(server_session_gather(pair->fixture->session, &wire, SIZE_MAX, &error));

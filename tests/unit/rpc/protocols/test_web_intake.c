@@ -97,7 +97,7 @@ static void client_that_has_said_all_is_answered(void **state)
     web_talk(fixture, HEAD("Talk", ""));
     say(fixture, 0, "{\"service\":\"a\"}");
     say_end(fixture);
-    server_session_hear_out(fixture->session);
+    server_session_half_close(fixture->session);
     web_talk(fixture, "");
     assert_int_equal(fixture->cancelled, 0);
     rpc_call_want(fixture->listener, 1);
@@ -110,7 +110,7 @@ static void client_that_has_said_all_is_answered(void **state)
     fixture = web_open(NULL);
     fixture->is_busy = true;
     web_talk(fixture, HEAD("Talk", ""));
-    server_session_hear_out(fixture->session);
+    server_session_half_close(fixture->session);
     web_talk(fixture, "");
     assert_int_equal(fixture->cancelled, 1);
     web_close(fixture);

@@ -54,7 +54,7 @@ static void end(void *context, void *trace)
 
 static struct fixture *open_followed(bool is_traced)
 {
-    static const struct rpc_call_follower follower = {begin, returned, answered, end};
+    static const struct rpc_call_tracer follower = {begin, returned, answered, end};
     struct fixture *fixture = fixture_open(NULL);
     fixture->registry->follower = follower;
     fixture->registry->follows = true;

@@ -21,7 +21,7 @@ static char errand_seen[40];
 static struct rpc_call *waiting; /* at the door */
 
 /* Whoever says who it is comes in. */
-static bool admit(void *context, struct rpc_call *call, const struct rpc_errand *errand,
+static bool admit(void *context, struct rpc_call *call, const struct rpc_request_target *errand,
                   struct rpc_denial *denial)
 {
     (void)context;
@@ -39,7 +39,7 @@ static bool admit(void *context, struct rpc_call *call, const struct rpc_errand 
     if (rpc_call_metadata(call, "x-wait") != NULL) {
         denial->status = RPC_OK;
         if (errand->method != SIZE_MAX && !errand->is_refused) { /* its handler may wait */
-            rpc_call_set_doubt(call, denial);
+            rpc_call_set_fallback_denial(call, denial);
             return true;
         }
         waiting = call;
@@ -48,7 +48,7 @@ static bool admit(void *context, struct rpc_call *call, const struct rpc_errand 
     if (rpc_call_metadata(call, "x-doubt") != NULL) {
         denial->status = RPC_PERMISSION_DENIED;
         error_set(&denial->why, "who knows");
-        rpc_call_set_doubt(call, denial);
+        rpc_call_set_fallback_denial(call, denial);
     }
     rpc_call_set_metadata(call, "x-door", "open");
     return true;
@@ -136,7 +136,7 @@ static void a_browser_elsewhere_may_change_something(void **state)
 {
     (void)state;
     struct web_fixture *fixture = open_guarded();
-    fixture->session->is_near = false;
+    fixture->session->is_local = false;
     static const char own[] = "Origin: http://127.0.0.1:7070\r\n" BOB JSON;
     static const char foreign[] = "Origin: http://evil.example\r\n" BOB JSON;
     const char *answer = web_ask(fixture, "POST /test.Web/Set", own, "{\"service\":\"x\"}");
@@ -176,7 +176,7 @@ static void who_waits_at_the_door_is_answered_later(void **state)
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         assert_string_equal(web_ask(fixture, cases[i].line, BOB WAIT, ""), "");
-        rpc_call_let_in(waiting);
+        rpc_call_admit(waiting);
         assert_answer(web_talk(fixture, ""), cases[i].status, cases[i].body);
         assert_string_equal(web_ask(fixture, cases[i].line, BOB WAIT, ""), "");
         rpc_call_fail(waiting, RPC_UNAUTHENTICATED, "nobody knows you");
@@ -207,7 +207,7 @@ static void a_request_that_is_no_good_waits_at_the_door(void **state)
         rpc_call_fail(waiting, RPC_UNAUTHENTICATED, "nobody knows you");
         assert_non_null(strstr(web_talk(fixture, ""), "401 Unauthorized"));
         assert_string_equal(web_ask(fixture, cases[i][0], headers, cases[i][2]), "");
-        rpc_call_let_in(waiting);
+        rpc_call_admit(waiting);
         assert_non_null(strstr(web_talk(fixture, ""), cases[i][3]));
     }
     assert_answer(web_ask(fixture, "POST /test.Web/Set", BOB WAIT JSON, "{\"service\":\"x\"}"),
@@ -238,7 +238,7 @@ static void who_has_gone_from_the_door_is_not_answered(void **state)
         struct web_fixture *fixture = open_guarded();
         assert_string_equal(web_ask(fixture, lines[i], BOB WAIT, ""), "");
         server_session_disconnect(fixture->session);
-        rpc_call_let_in(waiting);
+        rpc_call_admit(waiting);
         assert_int_equal(callers, 0);
         web_close(fixture);
     }

@@ -1,22 +1,22 @@
 /*
- * loop_turn.c - a list of deferred items, and the three libuv handles that run them. The handles
- * are active only while the list is not empty.
+ * deferred_queue.c - a list of deferred items, and the three libuv handles that run them. The
+ * handles are active only while the list is not empty.
  *
  * Nothing here can fail: these handles always start and stop, and items are embedded in their
  * owners.
  */
-#include "loop_turn.h"
+#include "deferred_queue.h"
 
 #include <assert.h>
 
-static void run_items(struct loop_turn *turn)
+static void run_items(struct deferred_queue *turn)
 {
     /* Run only the items that are already queued. Otherwise two items that add each other would
      * block the loop forever. */
     turn->pass++;
     while (turn->first != NULL && turn->first->pass < turn->pass) {
-        struct turn_item *item = turn->first;
-        loop_turn_remove(turn, item);
+        struct deferred_item *item = turn->first;
+        deferred_queue_remove(turn, item);
         item->run(item);
     }
 }
@@ -37,9 +37,9 @@ static void on_idle(uv_idle_t *handle)
     (void)handle;
 }
 
-void loop_turn_open(struct loop_turn *turn, uv_loop_t *loop)
+void deferred_queue_open(struct deferred_queue *turn, uv_loop_t *loop)
 {
-    *turn = (struct loop_turn){.handles = 3};
+    *turn = (struct deferred_queue){.handles = 3};
     uv_prepare_init(loop, &turn->prepare);
     uv_check_init(loop, &turn->check);
     uv_idle_init(loop, &turn->idle);
@@ -48,7 +48,7 @@ void loop_turn_open(struct loop_turn *turn, uv_loop_t *loop)
     turn->idle.data = turn;
 }
 
-void loop_turn_add(struct loop_turn *turn, struct turn_item *item)
+void deferred_queue_add(struct deferred_queue *turn, struct deferred_item *item)
 {
     if (item->queued || turn->closing) {
         return;
@@ -70,7 +70,7 @@ void loop_turn_add(struct loop_turn *turn, struct turn_item *item)
     turn->last = item;
 }
 
-void loop_turn_remove(struct loop_turn *turn, struct turn_item *item)
+void deferred_queue_remove(struct deferred_queue *turn, struct deferred_item *item)
 {
     if (!item->queued) {
         return;
@@ -95,7 +95,7 @@ void loop_turn_remove(struct loop_turn *turn, struct turn_item *item)
 
 static void on_closed(uv_handle_t *handle)
 {
-    struct loop_turn *turn = handle->data;
+    struct deferred_queue *turn = handle->data;
     assert(turn->handles > 0);
     turn->handles--;
     if (turn->handles == 0) {
@@ -103,14 +103,14 @@ static void on_closed(uv_handle_t *handle)
     }
 }
 
-void loop_turn_close(struct loop_turn *turn, void (*closed)(void *context), void *context)
+void deferred_queue_close(struct deferred_queue *turn, void (*closed)(void *context), void *context)
 {
     assert(!turn->closing);
     turn->closing = true;
     turn->closed = closed;
     turn->context = context;
     while (turn->first != NULL) {
-        loop_turn_remove(turn, turn->first);
+        deferred_queue_remove(turn, turn->first);
     }
     uv_close((uv_handle_t *)&turn->prepare, on_closed);
     uv_close((uv_handle_t *)&turn->check, on_closed);

@@ -1,12 +1,12 @@
 /*
- * server_opening.c - detects a client's protocol from its first bytes (base/first_bytes.h), and
+ * protocol_detection.c - detects a client's protocol from its first bytes (base/first_bytes.h), and
  * creates the session. The server sends nothing until then. With TLS, detection is repeated on the
  * plaintext after the handshake, which may have to wait for loop time (server_tls.c).
  *
  * A client that uses an unsupported protocol, or plaintext when TLS is required, is disconnected.
  * If possible, it first gets an error in its own protocol.
  */
-#include "server_opening.h"
+#include "protocol_detection.h"
 
 #include <assert.h>
 #include <netinet/tcp.h>
@@ -18,11 +18,11 @@
 #include "server_tls.h"
 
 /* The number of TCP keepalive probes for an HTTP/1.1 client, which cannot be pinged. */
-#define TCP_QUESTIONS 4
+#define KEEPALIVE_PROBES 4
 
 /* Error messages for clients that use the wrong protocol. */
-#define SPOKEN_HERE "this port serves gRPC and HTTP"
-#define ONLY_TLS    "this port requires TLS; use https or enable TLS in your client"
+#define SUPPORTED_PROTOCOLS "this port serves gRPC and HTTP"
+#define ONLY_TLS            "this port requires TLS; use https or enable TLS in your client"
 
 static bool is_loopback(const struct sockaddr_storage *address)
 {
@@ -41,28 +41,28 @@ static void find_origin(const uv_tcp_t *tcp, struct server_session *session)
     struct sockaddr_storage address;
     int len = sizeof address;
     if (uv_tcp_getpeername(tcp, (struct sockaddr *)&address, &len) == 0) {
-        session->is_near = is_loopback(&address);
+        session->is_local = is_loopback(&address);
         (void)uv_ip_name((const struct sockaddr *)&address, session->origin,
                          sizeof session->origin);
     }
 }
 
 /* Configures TCP keepalive to detect a dead client about as fast as HTTP/2 pings would. */
-static void ask_by_tcp(struct server_connection *connection)
+static void set_keepalive(struct server_connection *connection)
 {
     uint64_t silence_ms = connection->host->registry->limits.silence_ms;
     int idle_s = (int)(silence_ms / 1000) + 1;
-    int pause_s = idle_s / TCP_QUESTIONS + 1;
-    int questions = TCP_QUESTIONS;
-    unsigned patience_ms = (unsigned)(2 * silence_ms);
+    int pause_s = idle_s / KEEPALIVE_PROBES + 1;
+    int probes = KEEPALIVE_PROBES;
+    unsigned user_timeout_ms = (unsigned)(2 * silence_ms);
     uv_os_fd_t fd;
     int result = uv_fileno((uv_handle_t *)&connection->tcp, &fd);
     assert(result == 0); /* the socket is open */
     /* These options are only tuning, so errors are ignored. */
     (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle_s, sizeof idle_s);
     (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &pause_s, sizeof pause_s);
-    (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &questions, sizeof questions);
-    (void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &patience_ms, sizeof patience_ms);
+    (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &probes, sizeof probes);
+    (void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &user_timeout_ms, sizeof user_timeout_ms);
 }
 
 static void open_session(struct server_connection *connection, bool is_http2)
@@ -72,12 +72,12 @@ static void open_session(struct server_connection *connection, bool is_http2)
         is_http2 ? http2_server_session_new(registry, server_connection_wake, connection)
                  : http1_server_session_new(registry, server_connection_wake, connection);
     find_origin(&connection->tcp, connection->session);
-    connection->session->is_secret = connection->tls != NULL;
+    connection->session->uses_tls = connection->tls != NULL;
     connection->session->subject = server_tls_subject(connection);
     connection->session->tls = server_tls_session(connection);
     connection->state = CONNECTION_OPEN;
     if (!is_http2) {
-        ask_by_tcp(connection);
+        set_keepalive(connection);
     }
 }
 
@@ -85,28 +85,28 @@ static void open_session(struct server_connection *connection, bool is_http2)
 static void refuse_plain(struct server_connection *connection, struct bytes input)
 {
     first_bytes_refuse(&connection->wire.gathered, input, ONLY_TLS);
-    server_connection_complain(connection, "connected without TLS, which is required", "");
+    server_connection_report_drop(connection, "connected without TLS, which is required", "");
     server_connection_linger(connection);
 }
 
 static void begin_tls(struct server_connection *connection, struct bytes input)
 {
     if (connection->host->tls == NULL) {
-        server_connection_complain(connection,
-                                   "started a TLS handshake: ", SPOKEN_HERE ", without TLS");
+        server_connection_report_drop(
+            connection, "started a TLS handshake: ", SUPPORTED_PROTOCOLS ", without TLS");
         server_connection_linger(connection); /* no error can be sent without TLS */
         return;
     }
     server_tls_open(connection);
-    server_tls_put_off(connection, input);
+    server_tls_defer(connection, input);
     buffer_free(&connection->first); /* from now on it collects decrypted input */
 }
 
 /* Detects the protocol and acts on it. Returns true if the connection is now OPEN. */
-static bool opens(struct server_connection *connection, struct bytes input)
+static bool detect_protocol(struct server_connection *connection, struct bytes input)
 {
-    enum first_bytes spoken = first_bytes_classify(input);
-    switch (spoken) {
+    enum first_bytes detected = first_bytes_classify(input);
+    switch (detected) {
     case FIRST_BYTES_TOO_FEW:
         return false;
     case FIRST_BYTES_HTTP2:
@@ -115,7 +115,7 @@ static bool opens(struct server_connection *connection, struct bytes input)
             refuse_plain(connection, input);
             return false;
         }
-        open_session(connection, spoken == FIRST_BYTES_HTTP2);
+        open_session(connection, detected == FIRST_BYTES_HTTP2);
         return true;
     case FIRST_BYTES_TLS:
         if (connection->tls == NULL) {
@@ -126,32 +126,32 @@ static bool opens(struct server_connection *connection, struct bytes input)
     case FIRST_BYTES_OTHER:
         break;
     }
-    server_connection_cut(connection, "is not using HTTP: " SPOKEN_HERE);
+    server_connection_close(connection, "is not using HTTP: " SUPPORTED_PROTOCOLS);
     return false;
 }
 
 static void take_plain(struct server_connection *connection, struct bytes input)
 {
     buffer_append_bytes(&connection->first, input);
-    if (opens(connection, buffer_bytes(&connection->first))) {
+    if (detect_protocol(connection, buffer_bytes(&connection->first))) {
         server_connection_take(connection, buffer_bytes(&connection->first));
         buffer_free(&connection->first);
     }
 }
 
-void server_opening_take(struct server_connection *connection, struct bytes input)
+void protocol_detection_receive(struct server_connection *connection, struct bytes input)
 {
     if (connection->tls != NULL) {
-        server_tls_put_off(connection, input);
+        server_tls_defer(connection, input);
     } else {
         take_plain(connection, input);
     }
 }
 
-void server_opening_go_on(struct server_connection *connection)
+void protocol_detection_resume(struct server_connection *connection)
 {
     struct bytes plain;
-    if (server_tls_go_on(connection, &plain) && plain.len > 0) {
+    if (server_tls_resume(connection, &plain) && plain.len > 0) {
         take_plain(connection, plain);
     }
 }

@@ -1,11 +1,12 @@
 /*
- * grpc_face.c - the server side of gRPC: reads length-prefixed request messages, and writes replies
- * and the status. The status goes in trailers, or in the headers if the response has no body.
+ * grpc_protocol.c - the server side of gRPC: reads length-prefixed request messages, and writes
+ * replies and the status. The status goes in trailers, or in the headers if the response has no
+ * body.
  *
  * The error statuses follow the gRPC project's PROTOCOL-HTTP2.md, statuscodes.md and
  * compression.md.
  */
-#include "grpc_face.h"
+#include "grpc_protocol.h"
 
 #include <stdio.h>
 
@@ -29,7 +30,7 @@ bool grpc_take_message(struct rpc_call *call, struct bytes data, struct call_ref
     case GRPC_MESSAGE_COMPRESSED:
         call_refuse(why, RPC_INTERNAL,
                     "the message is marked as compressed, but grpc-encoding is not set");
-        grpc_tell_encodings(why);
+        grpc_add_accept_encoding(why);
         return false;
     case GRPC_MESSAGE_BAD_FLAG:
         return call_refuse(why, RPC_INTERNAL, "the message has an invalid compression flag");
@@ -101,15 +102,15 @@ static bool append(const struct rpc_call *call, struct buffer *out, struct bytes
 /* Adds grpc-status. For an error, also adds grpc-message and RPC_SERVER_MARK. `space` stores the
  * values. */
 static void add_status(struct answer_fields *fields, const struct call_registry *registry,
-                       enum rpc_status status, const char *words, struct buffer *space)
+                       enum rpc_status status, const char *status_message, struct buffer *space)
 {
-    uint8_t *text = buffer_reserve(space, 4 + 3 * strlen(words));
+    uint8_t *text = buffer_reserve(space, 4 + 3 * strlen(status_message));
     int len = snprintf((char *)text, 4, "%u", (unsigned)status % 100);
     space->len = (size_t)len;
     ANSWER_ADD(fields, "grpc-status", bytes_of(text, (size_t)len));
     if (status != RPC_OK) {
-        grpc_percent_encode(space,
-                            bytes_of_string(words)); /* reserved above, so `text` stays valid */
+        grpc_percent_encode(
+            space, bytes_of_string(status_message)); /* reserved above, so `text` stays valid */
         ANSWER_ADD(fields, "grpc-message", bytes_of(text + len, space->len - (size_t)len));
         if (registry->name != NULL) {
             ANSWER_ADD(fields, RPC_SERVER_MARK, bytes_of_string(registry->name));
@@ -118,18 +119,18 @@ static void add_status(struct answer_fields *fields, const struct call_registry 
 }
 
 void grpc_fill_failure(struct answer_fields *head, const struct call_registry *registry,
-                       enum rpc_status status, const char *words,
+                       enum rpc_status status, const char *status_message,
                        const struct header_list *metadata, struct buffer *space)
 {
     begin_head(head, metadata);
-    add_status(head, registry, status, words, space);
+    add_status(head, registry, status, status_message, space);
 }
 
 /* Adds grpc-status-details-bin if the call has error details. `space` stores the value. */
 static void add_details(struct answer_fields *fields, const struct rpc_call *call,
-                        enum rpc_status status, const char *words, struct buffer *space)
+                        enum rpc_status status, const char *status_message, struct buffer *space)
 {
-    call_ending_append_status(call, status, words, space);
+    call_ending_append_status(call, status, status_message, space);
     if (space->len != 0) {
         ANSWER_ADD(fields, "grpc-status-details-bin", buffer_bytes(space));
     }
@@ -149,17 +150,17 @@ static void trail(const struct rpc_call *call)
     struct buffer space = {0};
     struct buffer details = {0};
     answer_begin(&trailers, 0, &call->reply_headers);
-    add_status(&trailers, call->registry, stream->status, stream->words, &space);
+    add_status(&trailers, call->registry, stream->status, stream->status_message, &space);
     if (stream->status != RPC_OK) {
-        add_details(&trailers, call, stream->status, stream->words, &details);
+        add_details(&trailers, call, stream->status, stream->status_message, &details);
     }
     session->type->trail(session, call->stream_id, &trailers);
     buffer_free(&space);
     buffer_free(&details);
 }
 
-static void fail(struct rpc_call *call, enum rpc_status status, int http_status, const char *words,
-                 const struct header_list *metadata)
+static void fail(struct rpc_call *call, enum rpc_status status, int http_status,
+                 const char *status_message, const struct header_list *metadata)
 {
     (void)http_status;
     struct server_session *session = call->session;
@@ -171,15 +172,15 @@ static void fail(struct rpc_call *call, enum rpc_status status, int http_status,
         call_ending_join(call, metadata, "", &all);
         metadata = &all;
     }
-    grpc_fill_failure(&head, call->registry, status, words, metadata, &space);
-    add_details(&head, call, status, words, &details);
+    grpc_fill_failure(&head, call->registry, status, status_message, metadata, &space);
+    add_details(&head, call, status, status_message, &details);
     session->type->answer(session, call->stream_id, &head, false);
     buffer_free(&space);
     buffer_free(&details);
     header_list_free(&all);
 }
 
-const struct call_face grpc_face = {
+const struct call_protocol grpc_protocol = {
     .take = grpc_take_message,
     .complete = complete,
     .begin = begin,

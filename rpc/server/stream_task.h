@@ -1,10 +1,10 @@
 /*
- * stream_turn.h - the run queue of streams. A stream that can continue waits in the registry's
+ * stream_task.h - the run queue of streams. A stream that can continue waits in the registry's
  * queue until the server has time for it. This keeps one handler and its client from monopolizing
  * the event loop.
  */
-#ifndef RPC_STREAM_TURN_H
-#define RPC_STREAM_TURN_H
+#ifndef RPC_STREAM_TASK_H
+#define RPC_STREAM_TASK_H
 
 #include <stdbool.h>
 
@@ -12,19 +12,19 @@ struct call_registry;
 
 /* A queue entry. It is embedded in its stream, which must remove it from the queue before being
  * freed. */
-struct stream_turn {
-    void (*run)(struct stream_turn *turn);
-    struct stream_turn *next;
-    struct stream_turn *previous;
+struct stream_task {
+    void (*run)(struct stream_task *task);
+    struct stream_task *next;
+    struct stream_task *previous;
     bool is_queued;
 };
 
 /* Adding an entry that is already queued, or removing one that is not, does nothing. */
-void stream_turn_add(struct call_registry *registry, struct stream_turn *turn);
-void stream_turn_remove(struct call_registry *registry, struct stream_turn *turn);
+void stream_task_add(struct call_registry *registry, struct stream_task *task);
+void stream_task_remove(struct call_registry *registry, struct stream_task *task);
 
 /* Runs the first queued task. Returns false if the queue is empty. The server calls this after
  * registry->on_turns has signalled work. */
-bool stream_turn_run_next(struct call_registry *registry);
+bool stream_task_run_next(struct call_registry *registry);
 
 #endif

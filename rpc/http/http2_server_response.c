@@ -1,5 +1,5 @@
 /*
- * http2_server_answers.c - sends HTTP/2 responses: headers, body and trailers.
+ * http2_server_response.c - sends HTTP/2 responses: headers, body and trailers.
  *
  * nghttp2 pulls the body when the socket and the client's flow-control windows have space. The call
  * may have ended by then, so it is always looked up through its stream.
@@ -9,8 +9,8 @@
 
 #include "base/limits.h"
 #include "http2_server_state.h"
-#include "protocols/grpc_face.h"
-#include "protocols/web_face.h"
+#include "protocols/grpc_protocol.h"
+#include "protocols/web_protocol.h"
 #include "server/server_stream.h"
 
 /* ---- fields ---- */
@@ -46,8 +46,9 @@ static void fill(struct field_list *out, const struct answer_fields *from)
             .value = (uint8_t *)field->value.data,
             .namelen = field->name.len,
             .valuelen = field->value.len,
-            .flags = field->lasts ? NGHTTP2_NV_FLAG_NO_COPY_NAME | NGHTTP2_NV_FLAG_NO_COPY_VALUE
-                                  : NGHTTP2_NV_FLAG_NO_COPY_NAME,
+            .flags = field->is_literal
+                         ? NGHTTP2_NV_FLAG_NO_COPY_NAME | NGHTTP2_NV_FLAG_NO_COPY_VALUE
+                         : NGHTTP2_NV_FLAG_NO_COPY_NAME,
         };
     }
     if (from->metadata != NULL) {
@@ -72,9 +73,9 @@ static ssize_t read_answer(nghttp2_session *h2, int32_t stream_id, uint8_t *out,
     size_t used = call_answer_read(call, out, length);
     if (call_answer_is_over(call)) {
         *flags |= NGHTTP2_DATA_FLAG_EOF;
-        if (call->face->trail != NULL) {
+        if (call->protocol->trail != NULL) {
             *flags |= NGHTTP2_DATA_FLAG_NO_END_STREAM;
-            call->face->trail(call);
+            call->protocol->trail(call);
         }
     } else if (used == 0) {
         call->stream->deferred = true;
@@ -123,7 +124,7 @@ void http2_server_trail(struct server_session *session, int32_t stream_id,
     assert(result == 0);
 }
 
-void http2_server_break_off(struct server_session *session, int32_t stream_id)
+void http2_server_abort_response(struct server_session *session, int32_t stream_id)
 {
     int result = nghttp2_submit_rst_stream(http2_server_of(session)->h2, NGHTTP2_FLAG_NONE,
                                            stream_id, NGHTTP2_CANCEL);
@@ -163,8 +164,8 @@ void http2_server_refuse_call(struct http2_server_session *session, int32_t stre
         buffer_free(&space);
         return;
     }
-    const char *words = web_fill_exhausted(&head, registry);
-    const nghttp2_data_provider body = {.source.ptr = (char *)(uintptr_t)words,
+    const char *status_message = web_fill_exhausted(&head, registry);
+    const nghttp2_data_provider body = {.source.ptr = (char *)(uintptr_t)status_message,
                                         .read_callback = read_literal};
     submit(session, stream_id, &head, session->refused_is_head ? NULL : &body);
 }

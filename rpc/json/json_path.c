@@ -1,8 +1,8 @@
 /*
- * json_place.c - formats JSON paths for error messages. A path is written backwards, so that
+ * json_path.c - formats JSON paths for error messages. A path is written backwards, so that
  * truncation keeps its end, which is the most useful part.
  */
-#include "json_place.h"
+#include "json_path.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -14,7 +14,7 @@
 #define LIST_BYTES 240 /* a list and a path together fit in a struct error */
 
 /* Writes one step, such as ".key" or "[2]", and returns its length. */
-static size_t write_step(const struct json_place *place, char out[KEY_BYTES])
+static size_t write_step(const struct json_path *place, char out[KEY_BYTES])
 {
     if (place->key.data == NULL) {
         return (size_t)snprintf(out, KEY_BYTES, "[%zu]", place->index);
@@ -26,7 +26,7 @@ static size_t write_step(const struct json_place *place, char out[KEY_BYTES])
 }
 
 /* Writes the path at the end of `path`, and returns a pointer to its start. */
-static const char *write_path(const struct json_place *place, char path[PATH_BYTES])
+static const char *write_path(const struct json_path *place, char path[PATH_BYTES])
 {
     if (place->up == NULL) {
         return "the message";
@@ -47,7 +47,7 @@ static const char *write_path(const struct json_place *place, char path[PATH_BYT
     return path + at + (path[at] == '.');
 }
 
-bool json_place_refuse(const struct json_place *place, struct error *error, const char *format, ...)
+bool json_path_error(const struct json_path *place, struct error *error, const char *format, ...)
 {
     char path[PATH_BYTES];
     va_list arguments;
@@ -58,7 +58,7 @@ bool json_place_refuse(const struct json_place *place, struct error *error, cons
     return error_wrap(error, "%s", write_path(place, path));
 }
 
-bool json_place_list(struct buffer *list, size_t len)
+bool json_error_list_add(struct buffer *list, size_t len)
 {
     buffer_append(list, ", ", list->len > 0 ? 2 : 0);
     if (list->len + len > LIST_BYTES) {

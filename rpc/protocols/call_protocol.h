@@ -1,10 +1,10 @@
 /*
- * call_face.h - the interface of an RPC protocol, such as gRPC or Connect. A protocol decodes a
+ * call_protocol.h - the interface of an RPC protocol, such as gRPC or Connect. A protocol decodes a
  * request body into protobuf messages, and encodes the handler's replies and the final status. HTTP
  * streams and flow control are left to the session.
  */
-#ifndef RPC_CALL_FACE_H
-#define RPC_CALL_FACE_H
+#ifndef RPC_CALL_PROTOCOL_H
+#define RPC_CALL_PROTOCOL_H
 
 #include "base/bytes.h"
 #include "rpc/status.h"
@@ -33,12 +33,12 @@ enum call_step {
     CALL_STEP_LATER, /* running in the thread pool; the call resumes on completion */
 };
 
-struct call_face {
+struct call_protocol {
     /* Consumes request body bytes and charges them to the memory limit. Returns false if the call
      * must be refused. */
     bool (*take)(struct rpc_call *call, struct bytes data, struct call_refusal *why);
     /* Decodes a complete message to protobuf in call->message.body. On CALL_STEP_FAILED, the call
-     * must be refused. On CALL_STEP_LATER, the protocol later calls call_handle, call_intake_go_on
+     * must be refused. On CALL_STEP_LATER, the protocol later calls call_handle, call_intake_resume
      * or call_refuse_request. */
     enum call_step (*complete)(struct rpc_call *call, struct call_refusal *why);
 
@@ -57,8 +57,8 @@ struct call_face {
      * protocol does not use trailers. */
     void (*trail)(const struct rpc_call *call);
     /* Sends an error as the entire response. */
-    void (*fail)(struct rpc_call *call, enum rpc_status status, int http_status, const char *words,
-                 const struct header_list *metadata);
+    void (*fail)(struct rpc_call *call, enum rpc_status status, int http_status,
+                 const char *status_message, const struct header_list *metadata);
 };
 
 #endif

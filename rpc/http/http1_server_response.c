@@ -1,5 +1,5 @@
 /*
- * http1_server_answers.c - writes HTTP/1.1 responses. A unary response has a Content-Length. A
+ * http1_server_response.c - writes HTTP/1.1 responses. A unary response has a Content-Length. A
  * stream uses chunked encoding, or in HTTP/1.0 ends when the connection closes (RFC 9112, sections
  * 6 and 7). A stream is always the last response on its connection, because unread pipelined
  * requests would keep the server from noticing a disconnect.
@@ -11,7 +11,7 @@
 
 #include "base/limits.h"
 #include "http1_server_state.h"
-#include "protocols/web_face.h"
+#include "protocols/web_protocol.h"
 #include "server/server_stream.h"
 
 /* A chunk is framed by four hexadecimal length digits and two CRLFs. */
@@ -108,20 +108,21 @@ void http1_server_answer(struct server_session *base, int32_t stream_id,
     bool takes_on = session->call != NULL && session->call->intake != NULL;
     (void)stream_id;
     assert(!base->disconnected && session->answer == HTTP1_NO_ANSWER);
-    session->answer = !has_body                       ? HTTP1_HEAD_ONLY
-                      : is_stream && !session->is_old ? HTTP1_CHUNKS
-                                                      : HTTP1_PLAIN;
-    session->is_deaf = !session->is_whole && !takes_on;
-    session->ends = session->ends || session->is_deaf || !session->keeps_alive || is_stream;
-    append_head(&session->said, head);
+    session->answer = !has_body                          ? HTTP1_HEAD_ONLY
+                      : is_stream && !session->is_http10 ? HTTP1_CHUNKS
+                                                         : HTTP1_PLAIN;
+    session->discards_input = !session->is_whole && !takes_on;
+    session->ends = session->ends || session->discards_input || !session->keeps_alive || is_stream;
+    append_head(&session->header_out, head);
     if (session->answer == HTTP1_CHUNKS) {
-        append_field(&session->said, BYTES_LITERAL("transfer-encoding"), BYTES_LITERAL("chunked"));
+        append_field(&session->header_out, BYTES_LITERAL("transfer-encoding"),
+                     BYTES_LITERAL("chunked"));
     }
-    if (session->ends || session->is_old) {
-        append_field(&session->said, BYTES_LITERAL("connection"),
+    if (session->ends || session->is_http10) {
+        append_field(&session->header_out, BYTES_LITERAL("connection"),
                      session->ends ? BYTES_LITERAL("close") : BYTES_LITERAL("keep-alive"));
     }
-    buffer_append(&session->said, "\r\n", 2);
+    buffer_append(&session->header_out, "\r\n", 2);
     if (session->ends && session->pending.len != 0) {
         base->has_input = true; /* so that the pipelined input is discarded */
     }
@@ -137,13 +138,13 @@ void http1_server_refuse_call(struct http1_server_session *session)
     registry->stats.calls_overloaded++;
     http1_server_answer(&session->base, 0, &head, false);
     if (session->parser.method != HTTP_HEAD) {
-        buffer_append_bytes(&session->said, bytes_of_string(body));
+        buffer_append_bytes(&session->header_out, bytes_of_string(body));
     }
 }
 
-void http1_server_say_continue(struct http1_server_session *session)
+void http1_server_send_continue(struct http1_server_session *session)
 {
-    buffer_append_bytes(&session->said, BYTES_LITERAL("HTTP/1.1 100 Continue\r\n\r\n"));
+    buffer_append_bytes(&session->header_out, BYTES_LITERAL("HTTP/1.1 100 Continue\r\n\r\n"));
     session->base.wake(session->base.owner);
 }
 
@@ -153,7 +154,7 @@ void http1_server_resume(struct server_session *session, struct rpc_call *call)
     session->wake(session->owner);
 }
 
-void http1_server_break_off(struct server_session *session, int32_t stream_id)
+void http1_server_abort_response(struct server_session *session, int32_t stream_id)
 {
     (void)stream_id;
     server_session_fault(session, "is not reading the stream that it requested");
@@ -161,17 +162,17 @@ void http1_server_break_off(struct server_session *session, int32_t stream_id)
 
 /* ---- bodies ---- */
 
-/* Appends up to `room` bytes of the response body, framed as a chunk if needed. Returns the number
+/* Appends up to `space` bytes of the response body, framed as a chunk if needed. Returns the number
  * of body bytes. */
-static size_t read_part(struct http1_server_session *session, struct buffer *out, size_t room)
+static size_t read_part(struct http1_server_session *session, struct buffer *out, size_t space)
 {
     size_t ready = call_answer_ready(session->call);
     bool is_chunk = session->answer == HTTP1_CHUNKS;
-    size_t most = is_chunk && room > LARGEST_CHUNK ? LARGEST_CHUNK : room;
+    size_t limit = is_chunk && space > LARGEST_CHUNK ? LARGEST_CHUNK : space;
     size_t before = is_chunk ? CHUNK_HEAD_BYTES : 0;
-    most = ready < most ? ready : most;
-    uint8_t *at = buffer_reserve(out, most + CHUNK_FRAME_BYTES);
-    size_t len = call_answer_read(session->call, at + before, most);
+    limit = ready < limit ? ready : limit;
+    uint8_t *at = buffer_reserve(out, limit + CHUNK_FRAME_BYTES);
+    size_t len = call_answer_read(session->call, at + before, limit);
     if (is_chunk && len != 0) {
         static const char digits[] = "0123456789abcdef";
         const uint8_t head[CHUNK_HEAD_BYTES] = {(uint8_t)digits[len >> 12],
@@ -192,16 +193,17 @@ static size_t read_part(struct http1_server_session *session, struct buffer *out
  * cannot tell whether the client still reads, so an idle stream ends. It stays open only if more
  * output is imminent: its handler is about to resume, or is still working through a fully received
  * client stream. */
-static bool is_listened_to(const struct http1_server_session *session)
+static bool should_keep_open(const struct http1_server_session *session)
 {
     const struct rpc_call *call = session->call;
-    return call->stream == NULL || !session->is_heard_out || call->stream->turn.is_queued ||
+    return call->stream == NULL || !session->is_half_closed || call->stream->task.is_queued ||
            (call->intake != NULL && session->is_paused);
 }
 
 /* Appends the next part of the response, and finishes the request after the last part. Returns
  * false if there is nothing more to send for now. */
-static bool go_on(struct http1_server_session *session, struct buffer *out, size_t enough_bytes)
+static bool write_next_part(struct http1_server_session *session, struct buffer *out,
+                            size_t enough_bytes)
 {
     if (session->answer == HTTP1_NO_ANSWER) {
         return false;
@@ -209,7 +211,7 @@ static bool go_on(struct http1_server_session *session, struct buffer *out, size
     if (session->answer != HTTP1_HEAD_ONLY) {
         size_t len = read_part(session, out, enough_bytes - out->len);
         bool is_over = call_answer_is_over(session->call);
-        if (!is_over && (len != 0 || is_listened_to(session))) {
+        if (!is_over && (len != 0 || should_keep_open(session))) {
             return len != 0;
         }
         if (is_over && session->answer == HTTP1_CHUNKS) {
@@ -226,9 +228,10 @@ bool http1_server_gather(struct server_session *base, struct buffer *out, size_t
 {
     struct http1_server_session *session = http1_server_of(base);
     assert(!base->disconnected);
-    buffer_append_bytes(out, buffer_bytes(&session->said));
-    buffer_free(&session->said);
-    while (!base->failed && out->len < enough_bytes && go_on(session, out, enough_bytes)) {
+    buffer_append_bytes(out, buffer_bytes(&session->header_out));
+    buffer_free(&session->header_out);
+    while (!base->failed && out->len < enough_bytes &&
+           write_next_part(session, out, enough_bytes)) {
     }
     return base->failed ? error_set(error, "%s", base->fault) : true;
 }

@@ -1,16 +1,16 @@
 /*
- * web_face.c - reads and writes the bodies of Connect and JSON calls. A body is JSON or protobuf,
- * and holds a single message, lines or envelopes. Errors are written as Connect error objects.
- * web_convert.c converts the messages.
+ * web_protocol.c - reads and writes the bodies of Connect and JSON calls. A body is JSON or
+ * protobuf, and holds a single message, lines or envelopes. Errors are written as Connect error
+ * objects. web_convert.c converts the messages.
  */
-#include "web_face.h"
+#include "web_protocol.h"
 
 #include <ctype.h>
 #include <stdio.h>
 #include <time.h>
 
 #include "base/json_text.h"
-#include "grpc_face.h"
+#include "grpc_protocol.h"
 #include "message_json.h"
 #include "server/call_ending.h"
 #include "server/server_stream.h"
@@ -44,7 +44,7 @@ static bool take(struct rpc_call *call, struct bytes data, struct call_refusal *
     if (data.len > limit || call->message.body.len > limit - data.len) {
         call_refuse(why, RPC_RESOURCE_EXHAUSTED, "the request exceeds the limit of %zu bytes",
                     limit);
-        why->http_status = web_status_of_large(call);
+        why->http_status = web_too_large_status(call);
         rpc_call_set_not_overload(call);
         return false;
     }
@@ -183,7 +183,7 @@ static bool append(const struct rpc_call *call, struct buffer *out, struct bytes
 /* ---- errors ---- */
 
 static void append_error(const struct rpc_call *call, struct buffer *out, enum rpc_status status,
-                         const char *words)
+                         const char *status_message)
 {
     const char *name = status == RPC_CANCELLED ? "CANCELED" : rpc_status_name(status);
     buffer_printf(out, "{\"code\":\"");
@@ -191,7 +191,7 @@ static void append_error(const struct rpc_call *call, struct buffer *out, enum r
         buffer_append(out, &(char){(char)tolower((unsigned char)*at)}, 1);
     }
     buffer_printf(out, "\",\"message\":");
-    json_append_text(out, bytes_of_string(words));
+    json_append_text(out, bytes_of_string(status_message));
     call_ending_append_details(call, out);
     buffer_append(out, "}", 1);
 }
@@ -228,14 +228,14 @@ static void append_metadata(struct buffer *out, const struct header_list *metada
 
 /* Appends Connect's EndStreamResponse, in an envelope. */
 static void append_end(const struct rpc_call *call, struct buffer *out, enum rpc_status status,
-                       const char *words, const struct header_list *metadata)
+                       const char *status_message, const struct header_list *metadata)
 {
     size_t at = out->len;
     const char *comma = "";
     buffer_printf(out, "%*s{", GRPC_PREFIX_BYTES, "");
     if (status != RPC_OK) {
         buffer_printf(out, "\"error\":");
-        append_error(call, out, status, words);
+        append_error(call, out, status, status_message);
         comma = ",";
     }
     if (metadata != NULL && metadata->count != 0) {
@@ -262,16 +262,16 @@ static void conclude(const struct rpc_call *call, struct buffer *out)
 {
     const struct server_stream *stream = call->stream;
     if (call->form->framing == WEB_ENVELOPES) {
-        append_end(call, out, stream->status, stream->words, &call->reply_headers);
+        append_end(call, out, stream->status, stream->status_message, &call->reply_headers);
     } else if (stream->status != RPC_OK) {
-        append_error(call, out, stream->status, stream->words);
+        append_error(call, out, stream->status, stream->status_message);
         buffer_append(out, "\n", 1);
     }
 }
 
 /* Sends the error through a second call, because the handler may still own this one. */
-static void fail(struct rpc_call *call, enum rpc_status status, int http_status, const char *words,
-                 const struct header_list *metadata)
+static void fail(struct rpc_call *call, enum rpc_status status, int http_status,
+                 const char *status_message, const struct header_list *metadata)
 {
     struct call_registry *registry = call->registry;
     struct rpc_call *answer = call_take_over(call);
@@ -279,10 +279,10 @@ static void fail(struct rpc_call *call, enum rpc_status status, int http_status,
     struct answer_fields head;
     struct header_list all = {0};
     if (answer->form->framing == WEB_ENVELOPES) {
-        append_end(call, body, status, words, call_trailers(call));
+        append_end(call, body, status, status_message, call_trailers(call));
         fill_head(&head, registry, 200, answer->form->type, metadata);
     } else {
-        append_error(call, body, status, words);
+        append_error(call, body, status, status_message);
         buffer_append(body, "\n", 1);
         if (call->ending != NULL) {
             call_ending_join(call, metadata, TRAILER, &all);
@@ -313,7 +313,7 @@ const char *web_fill_exhausted(struct answer_fields *head, struct call_registry 
     return body;
 }
 
-const struct call_face web_face = {
+const struct call_protocol web_protocol = {
     .take = take,
     .complete = complete,
     .begin = begin,

@@ -1,14 +1,14 @@
 /*
- * web_face.h - the protocols for browsers, curl and scripts, over HTTP/1.1 or HTTP/2. All three use
- * the same error object.
+ * web_protocol.h - the protocols for browsers, curl and scripts, over HTTP/1.1 or HTTP/2. All three
+ * use the same error object.
  * - Connect (connectrpc.com, "Connect Protocol Reference") is for generated clients. Every reply
  *   has HTTP status 200, and a request may omit fields that are 0.
  * - Plain JSON is for hand-written requests. A reply can have its own HTTP status, a stream sends
  *   one message per line, and required numbers must be present.
  * - Common JSON is used on REST routes (route.h).
  */
-#ifndef RPC_WEB_FACE_H
-#define RPC_WEB_FACE_H
+#ifndef RPC_WEB_PROTOCOL_H
+#define RPC_WEB_PROTOCOL_H
 
 #include "server/call.h"
 
@@ -36,7 +36,7 @@ extern const struct web_form web_connect_proto;
 extern const struct web_form web_connect_json_stream;
 extern const struct web_form web_connect_proto_stream;
 
-extern const struct call_face web_face;
+extern const struct call_protocol web_protocol;
 
 /* Adds the headers that every non-gRPC response has: the date, and the headers that forbid content
  * sniffing and cross-origin embedding. */
@@ -47,7 +47,7 @@ void web_add_length(struct answer_fields *head, size_t bytes);
 
 /* Returns the HTTP status for an oversized request: 413, because 429 would invite a retry. For
  * Connect it returns 0, because that protocol derives the HTTP status from the error code. */
-static inline int web_status_of_large(const struct rpc_call *call)
+static inline int web_too_large_status(const struct rpc_call *call)
 {
     return call->form->is_connect ? 0 : 413;
 }

@@ -1,8 +1,8 @@
-/* server_figures.c - the server's Prometheus metrics for connections and calls. */
+/* server_metrics.c - the server's Prometheus metrics for connections and calls. */
 #include "base/metrics_text.h"
 #include "call_registry.h"
 
-void call_registry_tell(const struct call_registry *registry, struct metrics_text *text)
+void call_registry_write_metrics(const struct call_registry *registry, struct metrics_text *text)
 {
     const struct rpc_server_stats *stats = &registry->stats;
     const struct rpc_server_limits *limits = &registry->limits;
