@@ -151,7 +151,7 @@ int main(int argc, char **argv)
     }
     enum identity_outcome identity = identity_find(&options, &error);
     switch (identity) {
-    case IDENTITY_NOT_TOLD:
+    case IDENTITY_INCOMPLETE:
         return refuse_options(&options, &error);
     case IDENTITY_UNREADABLE:
         log_fatal("start", error.text);

@@ -269,7 +269,7 @@ static uint64_t thread_cpu_ns(void)
  * operator can tell the cases apart. */
 static void note_turn(struct node *node, uint64_t since, uint64_t now)
 {
-    durations_add(&node->metrics.turns, 1000 * (now - since));
+    durations_add(&node->metrics.iterations, 1000 * (now - since));
     uint64_t cpu_ns = thread_cpu_ns();
     uint64_t cpu_ms = (cpu_ns - node->metrics.loop_cpu_ns) / 1000000;
     node->metrics.loop_cpu_ns = cpu_ns;
@@ -295,7 +295,7 @@ static void on_turn(uv_check_t *turn)
     }
     node_must("replication", core_end_turn(&node->core, &error), &error);
     cluster_changes_look(&node->cluster.changes);
-    watch_service_turn(&node->watches);
+    watch_service_run(&node->watches);
     arm_replica_timer(node);
     if (node->stopping.state == STOPPING_HANDING_OVER &&
         stopping_look(&node->stopping, &node->core)) {
@@ -344,7 +344,7 @@ static bool on_admit(void *context, struct rpc_call *call, const struct rpc_requ
 static void on_fallback_denial(void *context, const struct rpc_call *call,
                                const struct rpc_denial *doubt)
 {
-    access_note_doubted(&((struct node *)context)->access, call, doubt);
+    access_audit_fallback_denial(&((struct node *)context)->access, call, doubt);
 }
 
 /* Returns true if a TLS client is a node of this cluster. The client port applies the same rule as
@@ -387,7 +387,7 @@ static void on_outcome(void *context, const struct rpc_call_outcome *outcome)
     enum ledger_verdict verdict =
         service_verdict(&node->service.methods[outcome->method], outcome->reply);
     call_times_add(node->metrics.call_times, outcome, verdict, uv_now(node->loop));
-    access_note_outcome(&node->access, outcome, verdict);
+    access_audit_outcome(&node->access, outcome, verdict);
 }
 
 /* ---- periodic upkeep ---- */
@@ -468,7 +468,7 @@ static void on_upkeep(uv_timer_t *timer)
     }
     watch_service_upkeep(&node->watches);
     hot_skus_upkeep(admission_hot_skus(node->ledger.admission), monotonic_ms());
-    certificates_look(&node->certificates, monotonic_ms());
+    certificates_poll(&node->certificates, monotonic_ms());
     access_upkeep(&node->access, monotonic_ms());
 }
 
@@ -574,7 +574,7 @@ static bool open_network(struct node *node, struct error *error)
         .check_destination = check_destination,
         .on_admitted = on_admitted,
         .on_fallback_denial = on_fallback_denial,
-        .let_go = caller_let_go,
+        .let_go = caller_release,
         .count_in = node->ledger.limits != NULL ? count_in : NULL,
         .count_out = call_limits_count_out,
         .follower = &follower,

@@ -191,7 +191,7 @@ bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
     const char *peer_address = peers->options->advertise_peer != NULL
                                    ? peers->options->advertise_peer
                                    : peers->core->address;
-    certificates_note_peer_address(peers->certificates, peer_address);
+    certificates_set_peer_address(peers->certificates, peer_address);
     const struct transport_config transport = {
         .cluster_id = peers->core->cluster_id,
         .predecessor_id = data_directory_predecessor(peers->core->directory),

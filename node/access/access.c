@@ -48,15 +48,16 @@ static const struct rpc_page *find_page(const struct pages *pages, const char *p
 /* Warns about missing access control or TLS if the node is reachable from other machines. */
 static void warn_if_open(const struct node_options *options)
 {
-    const char *words = NULL;
+    const char *message = NULL;
     if (!options->access) {
-        words = "access control is off: any client that can reach this node has full access. Set "
-                "--access on (docs/operating/security.md, \"Access control\")";
+        message = "access control is off: any client that can reach this node has full access. Set "
+                  "--access on (docs/operating/security.md, \"Access control\")";
     } else if (options->tls != TLS_STEP_REQUIRE) {
-        words = "TLS is not required: tokens can be intercepted, and anyone who can reach the peer "
-                "port has full access. Set --tls require";
+        message =
+            "TLS is not required: tokens can be intercepted, and anyone who can reach the peer "
+            "port has full access. Set --tls require";
     }
-    exposure_warn(options->client_address, words);
+    exposure_warn(options->client_address, message);
 }
 
 static void warn_of_audience(const struct node_options *options)
@@ -64,13 +65,13 @@ static void warn_of_audience(const struct node_options *options)
     if (!options->access || options->jwt_keys == NULL || options->jwt_audience != NULL) {
         return;
     }
-    const char *words =
+    const char *message =
         options->jwt_any_audience
             ? "--jwt-any-audience is on: tokens that were issued for other applications are "
               "accepted. Set --jwt-audience instead"
             : "--jwt-audience is not set: tokens that name an audience (aud) are refused. Set it "
               "to the audience for which your identity provider issues Holdfast's tokens";
-    log_warning("access", LOG_TEXT("message", words));
+    log_warning("access", LOG_TEXT("message", message));
 }
 
 static struct callers_config config_of(const struct node_options *options, struct users users)
@@ -118,7 +119,7 @@ bool access_open(struct access *access, const struct node_options *options,
 void access_close(struct access *access)
 {
     callers_close(access->callers);
-    caller_let_go(access->undecided);
+    caller_release(access->undecided);
     audit_log_close(&access->audit);
     *access = (struct access){.audit.fd = -1};
 }
@@ -126,7 +127,7 @@ void access_close(struct access *access)
 void access_upkeep(struct access *access, uint64_t now_ms)
 {
     if (access_is_on(access)) {
-        callers_look(access->callers, now_ms);
+        callers_poll_files(access->callers, now_ms);
         audit_log_tick(&access->audit);
     }
 }
@@ -140,7 +141,7 @@ static bool refuse(struct rpc_denial *denial, enum rpc_status status)
 }
 
 /* The permission that a request requires. */
-struct demand {
+struct requirement {
     enum access_need need;
     /* Whether the permission must cover all stock levels. If not, any scope is admitted, and the
      * stock levels that the request touches are checked later. */
@@ -148,15 +149,16 @@ struct demand {
 };
 
 static bool refuse_need(struct rpc_denial *denial, const struct caller *caller,
-                        struct demand demand)
+                        struct requirement requirement)
 {
     struct buffer may = {0};
     caller_describe(caller, &may);
     error_set(&denial->why,
               "this call requires the role %s%s, but '%.100s' has %.*s. An admin can grant it with "
               "`holdfast user set`",
-              access_need_name(demand.need), demand.is_whole ? " for all SKUs and warehouses" : "",
-              caller->name, bytes_shown_len(buffer_bytes(&may), 200), (const char *)may.data);
+              access_need_name(requirement.need),
+              requirement.is_whole ? " for all SKUs and warehouses" : "", caller->name,
+              bytes_shown_len(buffer_bytes(&may), 200), (const char *)may.data);
     buffer_free(&may);
     return refuse(denial, RPC_PERMISSION_DENIED);
 }
@@ -165,8 +167,8 @@ static bool refuse_need(struct rpc_denial *denial, const struct caller *caller,
  * NULL if the client called this node directly. */
 static const char *behalf_of(const struct rpc_call *call)
 {
-    const char *guest = rpc_call_metadata(call, METADATA_FOR);
-    return guest != NULL ? guest : rpc_call_metadata(call, METADATA_FORWARDED);
+    const char *on_behalf_of = rpc_call_metadata(call, METADATA_FOR);
+    return on_behalf_of != NULL ? on_behalf_of : rpc_call_metadata(call, METADATA_FORWARDED);
 }
 
 /* If a follower forwarded a call that has METADATA_FOR, returns the address from which the follower
@@ -179,8 +181,8 @@ static const char *via_of(const struct rpc_call *call)
                : NULL;
 }
 
-static void note_refusal(struct access *access, const struct rpc_call *call, const char *who,
-                         const char *what, enum rpc_status status, const char *why)
+static void audit_refusal(struct access *access, const struct rpc_call *call, const char *who,
+                          const char *what, enum rpc_status status, const char *why)
 {
     char outcome[sizeof((struct error *)0)->text + 40];
     snprintf(outcome, sizeof outcome, "%s: %s", rpc_status_name(status), why);
@@ -210,39 +212,41 @@ static bool knows_latest(const struct access *access)
            core_state_age(core, &age_ms) && age_ms < core->config.election_timeout_ms;
 }
 
-/* Authenticates a credential and checks it against `demand`. On a refusal, returns false and stores
- * the full reason in `denial` for the audit log. *is_strange is set if the reason must be hidden
- * from the client. */
-static bool judge(struct access *access, const struct credential *credential, struct demand demand,
-                  struct caller **caller, struct rpc_denial *denial, bool *is_strange)
+/* Authenticates a credential and checks it against `requirement`. On a refusal, returns false and
+ * stores the full reason in `denial` for the audit log. *hides_reason is set if the reason must be
+ * hidden from the client. */
+static bool authenticate(struct access *access, const struct credential *credential,
+                         struct requirement requirement, struct caller **caller,
+                         struct rpc_denial *denial, bool *hides_reason)
 {
-    *is_strange = false;
+    *hides_reason = false;
     switch (callers_find(access->callers, credential, time(NULL), caller, &denial->why)) {
     case CALLER_FOUND:
         break;
-    case CALLER_STRANGE:
-        *is_strange = true;
+    case CALLER_UNKNOWN:
+        *hides_reason = true;
         return refuse(denial, RPC_UNAUTHENTICATED);
-    case CALLER_ENDED:
+    case CALLER_REJECTED:
         return refuse(denial, RPC_UNAUTHENTICATED);
-    case CALLER_LATER:
+    case CALLER_UNAVAILABLE:
         return refuse(denial, RPC_UNAVAILABLE);
     }
-    if (demand.is_whole ? caller_may_all(*caller, demand.need) : caller_may(*caller, demand.need)) {
+    if (requirement.is_whole ? caller_may_all(*caller, requirement.need)
+                             : caller_may(*caller, requirement.need)) {
         return true;
     }
     if (credential->kind == CREDENTIAL_NONE) {
-        *is_strange = true;
+        *hides_reason = true;
         error_set(&denial->why, "no credentials were provided");
         return refuse(denial, RPC_UNAUTHENTICATED);
     }
-    return refuse_need(denial, *caller, demand);
+    return refuse_need(denial, *caller, requirement);
 }
 
 /* Replaces the reason with a generic message if the client is not authenticated. */
-static void choose_words(bool is_strange, struct rpc_denial *denial)
+static void mask_reason(bool hides_reason, struct rpc_denial *denial)
 {
-    if (is_strange) {
+    if (hides_reason) {
         error_set(&denial->why, "authentication is required: send the header `authorization: "
                                 "Bearer TOKEN` or a client certificate of a known user");
     }
@@ -250,8 +254,8 @@ static void choose_words(bool is_strange, struct rpc_denial *denial)
 
 /* Writes a refusal to the audit log, and leaves the message for the client in `denial`. If this
  * node's users may be out of date, the refusal becomes UNAVAILABLE and is not logged. */
-static void settle_denial(struct access *access, const struct rpc_call *call, const char *what,
-                          const struct caller *caller, bool is_strange, struct rpc_denial *denial)
+static void finish_denial(struct access *access, const struct rpc_call *call, const char *what,
+                          const struct caller *caller, bool hides_reason, struct rpc_denial *denial)
 {
     if (!knows_latest(access)) {
         error_set(&denial->why, "this node is starting or catching up, and cannot authenticate "
@@ -259,9 +263,9 @@ static void settle_denial(struct access *access, const struct rpc_call *call, co
         denial->status = RPC_UNAVAILABLE;
         return;
     }
-    note_refusal(access, call, caller != NULL ? caller->name : "", what, denial->status,
-                 denial->why.text);
-    choose_words(is_strange, denial);
+    audit_refusal(access, call, caller != NULL ? caller->name : "", what, denial->status,
+                  denial->why.text);
+    mask_reason(hides_reason, denial);
 }
 
 /* ---- admission ---- */
@@ -275,10 +279,10 @@ static const struct service_method *method_of(const struct access *access,
 /* Returns the permission that a request requires. Pages and unknown paths require `read`. A
  * generated page (/metrics) requires `read` for all stock levels, because it reports totals and
  * names the best-selling SKUs. */
-static struct demand demand_of(const struct service_method *method,
-                               const struct rpc_request_target *errand)
+static struct requirement requirement_of(const struct service_method *method,
+                                         const struct rpc_request_target *errand)
 {
-    return (struct demand){
+    return (struct requirement){
         .need = method != NULL ? method->need : NEED_READ,
         .is_whole = errand->page != NULL && errand->page->make != NULL,
     };
@@ -287,12 +291,12 @@ static struct demand demand_of(const struct service_method *method,
 /* Returns true if a follower should postpone the decision on a credential that it would refuse. The
  * call is checked again against the latest users, either by the leader or, for a Watch, by this
  * node after a linearizable read. */
-static bool is_leaders_to_judge(struct access *access, const struct service_method *method,
-                                const struct credential *credential)
+static bool should_defer_decision(struct access *access, const struct service_method *method,
+                                  const struct credential *credential)
 {
-    bool can_be_told =
+    bool has_credential =
         credential->kind == CREDENTIAL_TOKEN || credential->kind == CREDENTIAL_CERTIFICATE;
-    return method != NULL && method->is_judged_late && can_be_told && !core_leads(access->core);
+    return method != NULL && method->is_judged_late && has_credential && !core_leads(access->core);
 }
 
 /* Limits the rate of undecided calls. Legitimate ones are rare, because a new token reaches this
@@ -306,8 +310,8 @@ static bool may_go_undecided(struct access *access)
     return access->undecided_count <= UNDECIDED_PER_S;
 }
 
-static const char *what_of(const struct service_method *method,
-                           const struct rpc_request_target *errand)
+static const char *requested_path(const struct service_method *method,
+                                  const struct rpc_request_target *errand)
 {
     return method != NULL         ? method->path
            : errand->page != NULL ? errand->page->path
@@ -320,26 +324,27 @@ bool access_admit(struct access *access, struct rpc_call *call,
     const struct service_method *method = method_of(access, errand);
     struct credential credential;
     struct caller *caller = NULL;
-    bool is_strange;
+    bool hides_reason;
     if (errand->is_health) {
         return true;
     }
-    if (login_is_open(call, errand->page)) {
+    if (login_is_public(call, errand->page)) {
         login_end(call, errand->page);
         return true;
     }
     credential_read(call, &credential);
-    if (judge(access, &credential, demand_of(method, errand), &caller, denial, &is_strange)) {
-        rpc_call_set_caller(call, caller_keep(caller));
+    if (authenticate(access, &credential, requirement_of(method, errand), &caller, denial,
+                     &hides_reason)) {
+        rpc_call_set_caller(call, caller_retain(caller));
         if (errand->page == access->login) {
             login_begin(call, &credential, caller->name);
         }
         return true;
     }
-    if (is_leaders_to_judge(access, method, &credential)) {
+    if (should_defer_decision(access, method, &credential)) {
         if (!may_go_undecided(access)) {
-            note_refusal(access, call, caller != NULL ? caller->name : "", method->path,
-                         RPC_RESOURCE_EXHAUSTED, denial->why.text);
+            audit_refusal(access, call, caller != NULL ? caller->name : "", method->path,
+                          RPC_RESOURCE_EXHAUSTED, denial->why.text);
             error_set(
                 &denial->why,
                 "this node does not know the caller yet, and forwards at most %d such calls per "
@@ -347,32 +352,33 @@ bool access_admit(struct access *access, struct rpc_call *call,
                 UNDECIDED_PER_S);
             return refuse(denial, RPC_RESOURCE_EXHAUSTED);
         }
-        choose_words(is_strange, denial);
+        mask_reason(hides_reason, denial);
         rpc_call_set_fallback_denial(call, denial);
-        rpc_call_set_caller(call, caller_keep(access->undecided));
+        rpc_call_set_caller(call, caller_retain(access->undecided));
         return true;
     }
-    settle_denial(access, call, what_of(method, errand), caller, is_strange, denial);
-    if (denial->status != RPC_UNAVAILABLE && errand->page != NULL && login_is_for(errand->page)) {
+    finish_denial(access, call, requested_path(method, errand), caller, hides_reason, denial);
+    if (denial->status != RPC_UNAVAILABLE && errand->page != NULL &&
+        login_replaces_error(errand->page)) {
         denial->page = access->login;
-        login_forget(call);
+        login_clear_cookies(call);
     }
     return false;
 }
 
-void access_note_doubted(struct access *access, const struct rpc_call *call,
-                         const struct rpc_denial *doubt)
+void access_audit_fallback_denial(struct access *access, const struct rpc_call *call,
+                                  const struct rpc_denial *doubt)
 {
     const struct service_method *method = service_method_of(access->service, call);
     struct credential credential;
     struct caller *caller = NULL;
     struct rpc_denial whole; /* the full reason, which `doubt` may hide */
-    bool is_strange;
+    bool hides_reason;
     credential_read(call, &credential);
-    bool may = judge(access, &credential, (struct demand){method->need, false}, &caller, &whole,
-                     &is_strange);
-    note_refusal(access, call, caller != NULL ? caller->name : "", method->path, doubt->status,
-                 may ? doubt->why.text : whole.why.text);
+    bool may = authenticate(access, &credential, (struct requirement){method->need, false}, &caller,
+                            &whole, &hides_reason);
+    audit_refusal(access, call, caller != NULL ? caller->name : "", method->path, doubt->status,
+                  may ? doubt->why.text : whole.why.text);
 }
 
 /* ---- functions for handlers ---- */
@@ -394,20 +400,20 @@ bool access_caller(struct access *access, struct rpc_call *call, const struct ca
     const struct service_method *method = service_method_of(access->service, call);
     struct credential credential;
     struct rpc_denial denial;
-    bool is_strange;
+    bool hides_reason;
     *caller = found;
     if (access_is_current(access, call)) {
         return true;
     }
     found = NULL;
     credential_read(call, &credential);
-    if (judge(access, &credential, (struct demand){method->need, false}, &found, &denial,
-              &is_strange)) {
-        rpc_call_set_caller(call, caller_keep(found));
+    if (authenticate(access, &credential, (struct requirement){method->need, false}, &found,
+                     &denial, &hides_reason)) {
+        rpc_call_set_caller(call, caller_retain(found));
         *caller = found;
         return true;
     }
-    settle_denial(access, call, method->path, found, is_strange, &denial);
+    finish_denial(access, call, method->path, found, hides_reason, &denial);
     rpc_call_fail(call, denial.status, "%s", denial.why.text);
     return false;
 }
@@ -426,32 +432,34 @@ static struct ledger *ledger_of(const struct access *access)
     return applier_is_busy(&access->core->applier) ? NULL : access->core->applier.ledger;
 }
 
-bool access_judge(void *context, const struct ledger_command *command, struct error *error)
+bool access_authorize_command(void *context, const struct ledger_command *command,
+                              struct error *error)
 {
-    struct access_judgement *judgement = context;
-    const struct caller *caller = judgement->caller;
+    struct access_authorization *authorization = context;
+    const struct caller *caller = authorization->caller;
     if (command->kind == LEDGER_BATCH) {
         return true; /* its commands were authorized one by one */
     }
-    enum access_need need = judgement->access->command_needs[command->kind];
-    judgement->is_admins |= need == NEED_ADMIN;
+    enum access_need need = authorization->access->command_needs[command->kind];
+    authorization->has_admin_command |= need == NEED_ADMIN;
     if (caller_may_all(caller, need)) {
         return true;
     }
     struct rpc_denial denial;
     if (!caller_may(caller, need)) {
-        refuse_need(&denial, caller, (struct demand){need, false});
+        refuse_need(&denial, caller, (struct requirement){need, false});
         *error = denial.why;
-        judgement->status = denial.status;
+        authorization->status = denial.status;
         return false;
     }
-    judgement->status =
-        status_of(scope_command(caller, need, ledger_of(judgement->access), command, error));
-    return judgement->status == RPC_OK;
+    authorization->status =
+        status_of(scope_command(caller, need, ledger_of(authorization->access), command, error));
+    return authorization->status == RPC_OK;
 }
 
-bool access_may_read(struct access *access, struct rpc_call *call, const struct caller *caller,
-                     const ProtobufCMessageDescriptor *type, const void *request)
+bool access_authorize_read(struct access *access, struct rpc_call *call,
+                           const struct caller *caller, const ProtobufCMessageDescriptor *type,
+                           const void *request)
 {
     struct error why;
     if (caller == NULL || caller_may_all(caller, NEED_READ)) {
@@ -468,14 +476,14 @@ void access_refuse(struct access *access, struct rpc_call *call, enum rpc_status
                    const struct error *why)
 {
     const struct caller *caller = rpc_call_caller(call);
-    note_refusal(access, call, caller->name, rpc_call_path(call), status, why->text);
+    audit_refusal(access, call, caller->name, rpc_call_path(call), status, why->text);
     rpc_call_fail(call, status, "%s", why->text);
 }
 
 /* ---- auditing admin actions ---- */
 
-static void note_act(struct access *access, const struct rpc_call *call, const char *what,
-                     const char *outcome)
+static void audit_action(struct access *access, const struct rpc_call *call, const char *what,
+                         const char *outcome)
 {
     const struct caller *caller = rpc_call_caller(call);
     audit_log_admin_action(&access->audit, &(struct audit_event){.who = caller->name,
@@ -486,29 +494,29 @@ static void note_act(struct access *access, const struct rpc_call *call, const c
                                                                  .outcome = outcome});
 }
 
-void access_note_batch(struct access *access, const struct rpc_call *call)
+void access_audit_batch(struct access *access, const struct rpc_call *call)
 {
-    note_act(access, call, rpc_call_path(call),
-             "batch that changes settings or users; see the log for details");
+    audit_action(access, call, rpc_call_path(call),
+                 "batch that changes settings or users; see the log for details");
 }
 
-void access_note_outcome(struct access *access, const struct rpc_call_outcome *outcome,
-                         enum ledger_verdict verdict)
+void access_audit_outcome(struct access *access, const struct rpc_call_outcome *outcome,
+                          enum ledger_verdict verdict)
 {
     const struct service_method *method = &access->service->about[outcome->method];
     if (!access_is_on(access) || (method->need != NEED_ADMIN && method->need != NEED_BACKUP) ||
-        !access_is_act(method->path) || access_is_undecided(access, outcome->call) ||
+        !access_is_audited(method->path) || access_is_undecided(access, outcome->call) ||
         outcome->status == RPC_PERMISSION_DENIED || outcome->status == RPC_UNAUTHENTICATED) {
         return;
     }
-    note_act(access, outcome->call, method->path,
-             verdict != LEDGER_VERDICT_UNSPECIFIED ? ledger_verdict_name(verdict)
-                                                   : rpc_status_name(outcome->status));
+    audit_action(access, outcome->call, method->path,
+                 verdict != LEDGER_VERDICT_UNSPECIFIED ? ledger_verdict_name(verdict)
+                                                       : rpc_status_name(outcome->status));
 }
 
 /* ---- forwarding ---- */
 
-bool access_can_hand_on(const struct access *access, const struct rpc_call *call)
+bool access_can_forward(const struct access *access, const struct rpc_call *call)
 {
     struct credential credential;
     if (access->forwards_over_tls) {
@@ -518,14 +526,14 @@ bool access_can_hand_on(const struct access *access, const struct rpc_call *call
     return !access_is_on(access) || credential.kind != CREDENTIAL_CERTIFICATE;
 }
 
-size_t access_hand_on(const struct rpc_call *call, struct rpc_metadata *metadata,
-                      struct buffer *scratch)
+size_t access_forwarding_metadata(const struct rpc_call *call, struct rpc_metadata *metadata,
+                                  struct buffer *scratch)
 {
     struct credential credential;
-    const char *guest = rpc_call_metadata(call, METADATA_FOR);
+    const char *on_behalf_of = rpc_call_metadata(call, METADATA_FOR);
     size_t count = 0;
-    if (guest != NULL) {
-        metadata[count++] = (struct rpc_metadata){METADATA_FOR, guest};
+    if (on_behalf_of != NULL) {
+        metadata[count++] = (struct rpc_metadata){METADATA_FOR, on_behalf_of};
     }
     credential_read(call, &credential);
     if (credential.kind != CREDENTIAL_TOKEN && credential.kind != CREDENTIAL_CERTIFICATE) {

@@ -5,8 +5,8 @@
  * - access_admit runs when the request headers arrive. It identifies the caller, and checks that
  *   the caller has the role that the method requires.
  * - access_caller runs in the handler. It repeats that check if the result may be out of date.
- * - access_judge and access_may_read check a command or a read against the SKUs and warehouses that
- *   the caller may access.
+ * - access_authorize_command and access_authorize_read check a command or a read against the SKUs
+ * and warehouses that the caller may access.
  *
  * The node that executes a call authorizes it. If a follower does not know a caller, it forwards
  * the call to the leader, which has the latest users.
@@ -62,8 +62,8 @@ bool access_admit(struct access *access, struct rpc_call *call,
                   const struct rpc_request_target *errand, struct rpc_denial *denial);
 /* Implements rpc_server_config.on_fallback_denial. An undecided call was refused before it could be
  * forwarded, so this node writes the refusal to the audit log. */
-void access_note_doubted(struct access *access, const struct rpc_call *call,
-                         const struct rpc_denial *doubt);
+void access_audit_fallback_denial(struct access *access, const struct rpc_call *call,
+                                  const struct rpc_denial *doubt);
 
 /* Returns true if this node admitted the call without being able to authorize it. A follower must
  * forward such a call to the leader. */
@@ -79,21 +79,23 @@ bool access_is_current(const struct access *access, const struct rpc_call *call)
 
 /* ---- authorizing commands and reads ---- */
 
-struct access_judgement {
+struct access_authorization {
     struct access *access;
     const struct caller *caller;
     enum rpc_status status; /* status of the refusal, or RPC_OK if nothing was refused */
-    bool is_admins;         /* at least one command requires the admin role */
+    bool has_admin_command; /* at least one command requires the admin role */
 };
 
 /* Returns true if the caller may send this command. Otherwise sets `error` and the `status` of the
- * first argument, which is a struct access_judgement. */
-bool access_judge(void *judgement, const struct ledger_command *command, struct error *error);
+ * first argument, which is a struct access_authorization. */
+bool access_authorize_command(void *authorization, const struct ledger_command *command,
+                              struct error *error);
 
 /* Authorizes a read or a Watch that is about to begin. Returns false if the call has been
  * refused. */
-bool access_may_read(struct access *access, struct rpc_call *call, const struct caller *caller,
-                     const ProtobufCMessageDescriptor *type, const void *request);
+bool access_authorize_read(struct access *access, struct rpc_call *call,
+                           const struct caller *caller, const ProtobufCMessageDescriptor *type,
+                           const void *request);
 
 /* Fails a call that was not authorized, and writes the refusal to the audit log. */
 void access_refuse(struct access *access, struct rpc_call *call, enum rpc_status status,
@@ -105,20 +107,20 @@ void access_refuse(struct access *access, struct rpc_call *call, enum rpc_status
  * ACCESS_METADATA elements. Returns the number of headers. Their values point into the call and
  * into `scratch`, which must be freed afterwards. */
 #define ACCESS_METADATA 2
-size_t access_hand_on(const struct rpc_call *call, struct rpc_metadata *metadata,
-                      struct buffer *scratch);
+size_t access_forwarding_metadata(const struct rpc_call *call, struct rpc_metadata *metadata,
+                                  struct buffer *scratch);
 /* Returns true if the caller's identity can be forwarded. An identity from a client certificate can
  * be forwarded only if nodes connect to each other with TLS. */
-bool access_can_hand_on(const struct access *access, const struct rpc_call *call);
+bool access_can_forward(const struct access *access, const struct rpc_call *call);
 
 /* ---- auditing ---- */
 
 /* Writes the outcome of a finished call to the audit log, if the call was an admin action or a
  * backup. */
-void access_note_outcome(struct access *access, const struct rpc_call_outcome *outcome,
-                         enum ledger_verdict verdict);
+void access_audit_outcome(struct access *access, const struct rpc_call_outcome *outcome,
+                          enum ledger_verdict verdict);
 /* Records in the audit log that an Execute batch contains admin commands. */
-void access_note_batch(struct access *access, const struct rpc_call *call);
+void access_audit_batch(struct access *access, const struct rpc_call *call);
 
 /* ---- users.c ---- */
 

@@ -51,7 +51,7 @@ void caller_grant(struct caller *caller, enum access_need role, struct bytes sku
     caller->whole_needs |= is_whole ? grant.needs : 0;
 }
 
-void caller_let_go(void *context)
+void caller_release(void *context)
 {
     struct caller *caller = context;
     if (caller == NULL) {

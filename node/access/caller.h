@@ -38,13 +38,13 @@ struct caller *caller_new(struct bytes name);
 void caller_grant(struct caller *caller, enum access_need role, struct bytes sku_prefix,
                   uint32_t warehouse);
 
-static inline struct caller *caller_keep(struct caller *caller)
+static inline struct caller *caller_retain(struct caller *caller)
 {
     caller->references++;
     return caller;
 }
 
-void caller_let_go(void *caller); /* drops a reference; accepts NULL */
+void caller_release(void *caller); /* drops a reference; accepts NULL */
 
 /* Returns true if the caller has the permission for at least some stock levels. */
 static inline bool caller_may(const struct caller *caller, enum access_need need)

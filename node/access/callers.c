@@ -21,14 +21,14 @@
  * the credential. */
 #define LIMIT_KNOWN_CALLERS 4096
 /* Maximum lifetime of a cache entry, even if the credential is valid for longer. */
-#define KNOWN_FOR_S 300
+#define CACHE_TTL_S 300
 /* Minimum length of the admin token, which attackers may try to guess. */
-#define LEAST_TOKEN_BYTES 16
+#define MIN_TOKEN_BYTES 16
 
 struct known {
     struct caller *caller; /* NULL if the slot is free */
     enum credential_kind kind;
-    struct buffer shown;
+    struct buffer credential_text;
 };
 
 struct callers {
@@ -37,36 +37,36 @@ struct callers {
     struct watched_file keys_file;
     struct buffer admin_token;
     struct jwk_set *keys;
-    uint64_t renewals; /* number of times that a file was reloaded */
+    uint64_t reloads; /* number of times that a file was reloaded */
     struct known known[LIMIT_KNOWN_CALLERS];
 };
 
 /* ---- credential files ---- */
 
-static void doubt_file(const char *path, const struct stat *status)
+static void warn_if_world_readable(const char *path, const struct stat *status)
 {
-    char words[600];
+    char message[600];
     if ((status->st_mode & S_IROTH) != 0) {
-        snprintf(words, sizeof words,
+        snprintf(message, sizeof message,
                  "%.400s is world-readable, so any local user can use the credentials in it. Run "
                  "chmod o-r on it",
                  path);
-        log_warning("access", LOG_TEXT("message", words));
+        log_warning("access", LOG_TEXT("message", message));
     }
 }
 
 static bool take_admin_token(struct callers *callers, struct buffer *text, struct error *error)
 {
     struct bytes token = bytes_trim(buffer_bytes(text));
-    if (token.len < LEAST_TOKEN_BYTES) {
+    if (token.len < MIN_TOKEN_BYTES) {
         return error_set(error,
                          "%s does not contain a token of at least %d characters. Generate one "
                          "with: openssl rand -base64 32",
-                         callers->admin_file.path, LEAST_TOKEN_BYTES);
+                         callers->admin_file.path, MIN_TOKEN_BYTES);
     }
     buffer_clear(&callers->admin_token);
     buffer_append_bytes(&callers->admin_token, token);
-    doubt_file(callers->admin_file.path, &callers->admin_file.used);
+    warn_if_world_readable(callers->admin_file.path, &callers->admin_file.used);
     return true;
 }
 
@@ -79,10 +79,10 @@ static bool take_keys(struct callers *callers, struct buffer *text, struct error
     const char *reason;
     size_t skipped = jwk_set_skipped(keys, &reason);
     if (skipped > 0) {
-        struct error words;
-        error_set(&words, "%s: skipped %zu of the signing keys, starting with %s",
+        struct error message;
+        error_set(&message, "%s: skipped %zu of the signing keys, starting with %s",
                   callers->keys_file.path, skipped, reason);
-        log_warning("access", LOG_TEXT("message", words.text));
+        log_warning("access", LOG_TEXT("message", message.text));
     }
     jwk_set_free(callers->keys);
     callers->keys = keys;
@@ -102,27 +102,27 @@ static bool open_file(struct callers *callers, struct watched_file *file, const 
     return good;
 }
 
-static void look_at(struct callers *callers, struct watched_file *file, take_function take,
-                    uint64_t now_ms)
+static void poll_file(struct callers *callers, struct watched_file *file, take_function take,
+                      uint64_t now_ms)
 {
     struct buffer text = {0};
     struct error why;
-    enum watched_file_status news =
+    enum watched_file_status file_status =
         watched_file_poll(file, now_ms, LIMIT_JWK_SET_BYTES, &text, &why);
-    if (news == WATCHED_FILE_CHANGED && take(callers, &text, &why)) {
-        callers->renewals++;
+    if (file_status == WATCHED_FILE_CHANGED && take(callers, &text, &why)) {
+        callers->reloads++;
         log_info("access", LOG_TEXT("message", "reloaded the file"), LOG_TEXT("file", file->path));
-    } else if (news != WATCHED_FILE_UNCHANGED) {
+    } else if (file_status != WATCHED_FILE_UNCHANGED) {
         error_wrap(&why, "the changed file is invalid; keeping the previous version");
         log_warning("access", LOG_TEXT("message", why.text));
     }
     secret_free(&text);
 }
 
-void callers_look(struct callers *callers, uint64_t now_ms)
+void callers_poll_files(struct callers *callers, uint64_t now_ms)
 {
-    look_at(callers, &callers->admin_file, take_admin_token, now_ms);
-    look_at(callers, &callers->keys_file, take_keys, now_ms);
+    poll_file(callers, &callers->admin_file, take_admin_token, now_ms);
+    poll_file(callers, &callers->keys_file, take_keys, now_ms);
 }
 
 struct callers *callers_open(const struct callers_config *config, struct error *error)
@@ -137,10 +137,10 @@ struct callers *callers_open(const struct callers_config *config, struct error *
     return callers;
 }
 
-static void forget(struct known *known)
+static void clear_entry(struct known *known)
 {
-    caller_let_go(known->caller);
-    secret_free(&known->shown);
+    caller_release(known->caller);
+    secret_free(&known->credential_text);
     known->caller = NULL;
 }
 
@@ -150,7 +150,7 @@ void callers_close(struct callers *callers)
         return;
     }
     for (size_t i = 0; i < LIMIT_KNOWN_CALLERS; i++) {
-        forget(&callers->known[i]);
+        clear_entry(&callers->known[i]);
     }
     secret_free(&callers->admin_token);
     jwk_set_free(callers->keys);
@@ -160,7 +160,7 @@ void callers_close(struct callers *callers)
 /* ---- lookup ---- */
 
 /* Creates a caller that has the grants of the user `name` and those of the user `anonymous`. */
-static struct caller *make(const struct callers *callers, struct bytes name)
+static struct caller *new_user_caller(const struct callers *callers, struct bytes name)
 {
     const struct users *users = &callers->config.users;
     struct caller *caller = caller_new(name);
@@ -176,30 +176,30 @@ static int64_t earlier(int64_t a, int64_t b)
     return a < b ? a : b;
 }
 
-static enum callers_answer find_jwt(const struct callers *callers, struct bytes token,
+static enum callers_result find_jwt(const struct callers *callers, struct bytes token,
                                     int64_t now_s, struct caller **out, struct error *why)
 {
     const struct users *users = &callers->config.users;
     struct jwt_claims claims;
     switch (jwt_read(callers->keys, &callers->config.jwt_rules, token, now_s, &claims, why)) {
-    case JWT_GOOD:
+    case JWT_VALID:
         break;
-    case JWT_STRANGE:
-        return CALLER_STRANGE;
+    case JWT_UNVERIFIED:
+        return CALLER_UNKNOWN;
     case JWT_REFUSED:
         error_wrap(why, "invalid token");
-        return CALLER_ENDED;
+        return CALLER_REJECTED;
     }
-    *out = make(callers, bytes_of_string(claims.subject));
+    *out = new_user_caller(callers, bytes_of_string(claims.subject));
     for (size_t i = 0; i < claims.role_count; i++) {
         (void)users->grant(users->context, bytes_of_string(jwt_role(&claims, i)), *out);
     }
-    (*out)->until_s = earlier(claims.end_s, now_s + KNOWN_FOR_S);
+    (*out)->until_s = earlier(claims.end_s, now_s + CACHE_TTL_S);
     return CALLER_FOUND;
 }
 
 /* Looks up the token of a ledger user. */
-static enum callers_answer find_token(const struct callers *callers, struct bytes token,
+static enum callers_result find_token(const struct callers *callers, struct bytes token,
                                       int64_t now_s, struct caller **out, struct error *why)
 {
     const struct users *users = &callers->config.users;
@@ -209,14 +209,14 @@ static enum callers_answer find_token(const struct callers *callers, struct byte
     token_hash(token, hash);
     if (!users->find(users->context, hash, name, &left_ms)) {
         error_set(why, "the token is unknown or was revoked");
-        return CALLER_STRANGE;
+        return CALLER_UNKNOWN;
     }
     if (left_ms <= 0) {
         error_set(why, "the token of '%s' has expired. Ask an admin for a new one", name);
-        return CALLER_ENDED;
+        return CALLER_REJECTED;
     }
-    *out = make(callers, bytes_of_string(name));
-    (*out)->until_s = now_s + earlier(left_ms / 1000, KNOWN_FOR_S);
+    *out = new_user_caller(callers, bytes_of_string(name));
+    (*out)->until_s = now_s + earlier(left_ms / 1000, CACHE_TTL_S);
     return CALLER_FOUND;
 }
 
@@ -230,7 +230,7 @@ bool callers_is_admin_token(const struct callers *callers, const struct credenti
     return credential->kind == CREDENTIAL_TOKEN && is_admin_token(callers, credential->text);
 }
 
-static enum callers_answer look_up(const struct callers *callers, enum credential_kind kind,
+static enum callers_result look_up(const struct callers *callers, enum credential_kind kind,
                                    struct bytes text, int64_t now_s, struct caller **out,
                                    struct error *why)
 {
@@ -244,14 +244,14 @@ static enum callers_answer look_up(const struct callers *callers, enum credentia
     if (users->is_busy(users->context)) {
         error_set(why, "this node is applying a large command or repairing its state, and cannot "
                        "look up the caller; nothing was executed, try again");
-        return CALLER_LATER;
+        return CALLER_UNAVAILABLE;
     }
     if (is_token) {
-        return callers->keys != NULL && jwt_is_one(text)
+        return callers->keys != NULL && jwt_has_format(text)
                    ? find_jwt(callers, text, now_s, out, why)
                    : find_token(callers, text, now_s, out, why);
     }
-    *out = make(callers, text);
+    *out = new_user_caller(callers, text);
     return CALLER_FOUND;
 }
 
@@ -259,7 +259,7 @@ static enum callers_answer look_up(const struct callers *callers, enum credentia
 static uint64_t changes_of(const struct callers *callers)
 {
     const struct users *users = &callers->config.users;
-    return users->changes(users->context) + callers->renewals;
+    return users->changes(users->context) + callers->reloads;
 }
 
 bool callers_is_current(const struct callers *callers, const struct caller *caller, int64_t now_s)
@@ -267,7 +267,7 @@ bool callers_is_current(const struct callers *callers, const struct caller *call
     return now_s < caller->until_s && caller->changes == changes_of(callers);
 }
 
-enum callers_answer callers_find(struct callers *callers, const struct credential *credential,
+enum callers_result callers_find(struct callers *callers, const struct credential *credential,
                                  int64_t now_s, struct caller **found, struct error *why)
 {
     enum credential_kind kind = credential->kind;
@@ -275,32 +275,32 @@ enum callers_answer callers_find(struct callers *callers, const struct credentia
     struct caller *caller = NULL;
     if (kind == CREDENTIAL_UNKNOWN) {
         error_set(why, "the authorization header is not a bearer token");
-        return CALLER_STRANGE;
+        return CALLER_UNKNOWN;
     }
     struct known *known = &callers->known[hash128_of(text).low % LIMIT_KNOWN_CALLERS];
     if (known->caller != NULL && known->kind == kind &&
         callers_is_current(callers, known->caller, now_s) &&
-        secret_equal(buffer_bytes(&known->shown), text)) {
+        secret_equal(buffer_bytes(&known->credential_text), text)) {
         *found = known->caller;
         return CALLER_FOUND;
     }
     const struct users *users = &callers->config.users;
     bool was_busy = users->is_busy(users->context);
-    enum callers_answer answer = look_up(callers, kind, text, now_s, &caller, why);
+    enum callers_result answer = look_up(callers, kind, text, now_s, &caller, why);
     if (!was_busy && users->is_busy(users->context)) { /* a read failed, so roles may be missing */
-        caller_let_go(caller);
+        caller_release(caller);
         error_set(why, "this node cannot read its state; nothing was executed, try another node");
-        return CALLER_LATER;
+        return CALLER_UNAVAILABLE;
     }
     if (answer != CALLER_FOUND) {
         return answer;
     }
-    forget(known);
+    clear_entry(known);
     caller->changes = changes_of(callers);
-    caller->until_s = caller->until_s != 0 ? caller->until_s : now_s + KNOWN_FOR_S;
+    caller->until_s = caller->until_s != 0 ? caller->until_s : now_s + CACHE_TTL_S;
     known->kind = kind;
     known->caller = caller;
-    buffer_append_bytes(&known->shown, text);
+    buffer_append_bytes(&known->credential_text, text);
     *found = caller;
     return CALLER_FOUND;
 }

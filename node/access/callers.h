@@ -46,16 +46,16 @@ struct callers;
 struct callers *callers_open(const struct callers_config *config, struct error *error);
 void callers_close(struct callers *callers); /* accepts NULL */
 
-enum callers_answer {
+enum callers_result {
     CALLER_FOUND,
-    CALLER_STRANGE, /* unknown credential; the client must not learn the reason */
-    CALLER_ENDED,   /* genuine but expired or not accepted; the client may learn the reason */
-    CALLER_LATER,   /* the ledger cannot be read right now */
+    CALLER_UNKNOWN,     /* unknown credential; the client must not learn the reason */
+    CALLER_REJECTED,    /* genuine but expired or not accepted; the client may learn the reason */
+    CALLER_UNAVAILABLE, /* the ledger cannot be read right now */
 };
 
 /* Looks up the caller for a credential. The cache owns *found, and the next call of this function
- * may free it. Use caller_keep to retain it. */
-enum callers_answer callers_find(struct callers *callers, const struct credential *credential,
+ * may free it. Use caller_retain to retain it. */
+enum callers_result callers_find(struct callers *callers, const struct credential *credential,
                                  int64_t now_s, struct caller **found, struct error *why);
 
 /* Checks the credential against the admin token alone; this needs no ledger. */
@@ -67,6 +67,6 @@ bool callers_is_current(const struct callers *callers, const struct caller *call
 
 /* Reloads the files if they have changed. Call it periodically. If a changed file is invalid, one
  * warning is logged and the previous contents stay in effect. */
-void callers_look(struct callers *callers, uint64_t now_ms);
+void callers_poll_files(struct callers *callers, uint64_t now_ms);
 
 #endif

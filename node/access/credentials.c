@@ -31,8 +31,8 @@ static void take_name(struct credential *out, struct bytes name)
 static void read_certificate(const struct rpc_call *call, struct credential *out)
 {
     const char *subject = rpc_call_subject(call);
-    bool is_handed_on = rpc_call_metadata(call, METADATA_FORWARDED) != NULL;
-    if (is_handed_on) {
+    bool is_forwarded = rpc_call_metadata(call, METADATA_FORWARDED) != NULL;
+    if (is_forwarded) {
         const char *caller = rpc_call_metadata(call, METADATA_CALLER);
         if (caller != NULL && rpc_call_is_from_node(call)) {
             take_name(out, bytes_of_string(caller));

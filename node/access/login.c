@@ -22,7 +22,7 @@ static bool is_one_of(const char *path, const char *const *paths, size_t count)
     return false;
 }
 
-bool login_is_open(const struct rpc_call *call, const struct rpc_page *page)
+bool login_is_public(const struct rpc_call *call, const struct rpc_page *page)
 {
     static const char *const parts[] = {"/console/login.js", "/console/dom.js",
                                         "/console/style.css", "/console/parts.css",
@@ -35,7 +35,7 @@ bool login_is_open(const struct rpc_call *call, const struct rpc_page *page)
            is_one_of(page->path, parts, sizeof parts / sizeof parts[0]);
 }
 
-bool login_is_for(const struct rpc_page *page)
+bool login_replaces_error(const struct rpc_page *page)
 {
     static const char html[] = "text/html";
     return strncmp(page->content_type, html, sizeof html - 1) == 0 &&
@@ -105,7 +105,7 @@ void login_end(struct rpc_call *call, const struct rpc_page *page)
     }
 }
 
-void login_forget(struct rpc_call *call)
+void login_clear_cookies(struct rpc_call *call)
 {
     if (rpc_call_cookie(call, ACCESS_COOKIE).len > 0) {
         end_cookies(call);

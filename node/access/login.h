@@ -17,10 +17,10 @@
 
 /* Returns true if the page is served without authentication. This applies to the assets of the
  * login page, and to the login page itself unless the request has an Authorization header. */
-bool login_is_open(const struct rpc_call *call, const struct rpc_page *page);
+bool login_is_public(const struct rpc_call *call, const struct rpc_page *page);
 /* Returns true for an HTML page, for which a refused browser gets the login page instead of an
  * error. */
-bool login_is_for(const struct rpc_page *page);
+bool login_replaces_error(const struct rpc_page *page);
 /* Adds two cookies to the response after a successful login. One holds the token, and the other
  * holds the user name for the console to display. */
 void login_begin(struct rpc_call *call, const struct credential *credential, const char *name);
@@ -28,6 +28,6 @@ void login_begin(struct rpc_call *call, const struct credential *credential, con
 void login_end(struct rpc_call *call, const struct rpc_page *page);
 /* Deletes the cookies after their token was refused, so that the browser becomes anonymous
  * again. */
-void login_forget(struct rpc_call *call);
+void login_clear_cookies(struct rpc_call *call);
 
 #endif

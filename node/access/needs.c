@@ -37,10 +37,10 @@ static size_t find(const char *path)
 enum access_need access_need_of(const char *path)
 {
     size_t at = find(path);
-    return at < METHODS ? needs[at].need : NEED_UNSAID;
+    return at < METHODS ? needs[at].need : NEED_UNSPECIFIED;
 }
 
-bool access_is_act(const char *path)
+bool access_is_audited(const char *path)
 {
     /* One backup makes thousands of these calls, and the backup itself has already been logged. */
     bool is_part = strcmp(path, CLUSTER "ReadBackup") == 0 || strcmp(path, CLUSTER "ReadLog") == 0;
@@ -51,9 +51,9 @@ bool access_is_act(const char *path)
 const char *access_need_name(enum access_need need)
 {
     static const char *const names[NEED_COUNT] = {
-        [NEED_UNSAID] = "nothing", [NEED_READ] = "read",   [NEED_SELL] = "sell",
-        [NEED_STOCK] = "stock",    [NEED_ADMIN] = "admin", [NEED_ANY] = "read",
-        [NEED_BACKUP] = "backup",  [NEED_STATUS] = "read",
+        [NEED_UNSPECIFIED] = "nothing", [NEED_READ] = "read",   [NEED_SELL] = "sell",
+        [NEED_STOCK] = "stock",         [NEED_ADMIN] = "admin", [NEED_ANY] = "read",
+        [NEED_BACKUP] = "backup",       [NEED_STATUS] = "read",
     };
     return names[need];
 }

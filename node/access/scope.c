@@ -60,7 +60,7 @@ static enum scope_answer refuse_unknown(const char *what, struct bytes id, struc
 }
 
 enum scope_answer scope_order(const struct caller *caller, enum access_need need,
-                              struct ledger *ledger, struct bytes order_id, bool must_be,
+                              struct ledger *ledger, struct bytes order_id, bool must_exist,
                               struct error *error)
 {
     struct order_record order;
@@ -70,7 +70,7 @@ enum scope_answer scope_order(const struct caller *caller, enum access_need need
         return fail_later(error);
     }
     if (!found) {
-        return must_be ? refuse_unknown("order", order_id, error) : SCOPE_WITHIN;
+        return must_exist ? refuse_unknown("order", order_id, error) : SCOPE_WITHIN;
     }
     for (uint32_t i = 0; i < order.line_count; i++) {
         const struct order_line *line = &order.lines[i];
@@ -123,7 +123,7 @@ static bool may_count(void *context, struct bytes sku)
 
 enum scope_answer scope_count(const struct caller *caller, enum access_need need,
                               struct ledger *ledger, struct bytes count_id, struct bytes sku,
-                              bool must_be, struct error *error)
+                              bool must_exist, struct error *error)
 {
     struct count_record count;
     struct error why;
@@ -132,7 +132,7 @@ enum scope_answer scope_count(const struct caller *caller, enum access_need need
         return fail_later(error);
     }
     struct counter counter = {caller, need, count.warehouse};
-    bool is_within = found ? may_count(&counter, sku) : !must_be;
+    bool is_within = found ? may_count(&counter, sku) : !must_exist;
     if (found && !is_within && sku.len == 0 && !count.whole &&
         !ledger_count_skus_are(ledger, &count, may_count, &counter, &is_within, &why)) {
         return fail_later(error);

@@ -19,11 +19,11 @@ enum scope_answer {
 /* Checks access to a SKU or a SKU prefix, as caller_may_touch does. */
 enum scope_answer scope_stock(const struct caller *caller, enum access_need need, struct bytes sku,
                               uint32_t warehouse, struct error *error);
-/* Checks access to every line of an order. A missing order is refused if `must_be` is set, and is
- * SCOPE_WITHIN otherwise. `must_be` keeps a command from bypassing the check if the order is
+/* Checks access to every line of an order. A missing order is refused if `must_exist` is set, and
+ * is SCOPE_WITHIN otherwise. `must_exist` keeps a command from bypassing the check if the order is
  * created between the check and the command's execution. */
 enum scope_answer scope_order(const struct caller *caller, enum access_need need,
-                              struct ledger *ledger, struct bytes order_id, bool must_be,
+                              struct ledger *ledger, struct bytes order_id, bool must_exist,
                               struct error *error);
 /* Checks access to the end of a transfer that `command` changes. This is the destination for a
  * receipt or a supplier delivery, and otherwise the sources. For a read, `command` is NULL and
@@ -32,10 +32,10 @@ enum scope_answer scope_transfer(const struct caller *caller, enum access_need n
                                  struct ledger *ledger, struct bytes transfer_id, bool closed,
                                  const struct ledger_command *command, struct error *error);
 /* Checks access to `sku` in the warehouse of a count. If `sku` is empty, checks all SKUs that the
- * count covers. A missing count is refused if `must_be` is set. */
+ * count covers. A missing count is refused if `must_exist` is set. */
 enum scope_answer scope_count(const struct caller *caller, enum access_need need,
                               struct ledger *ledger, struct bytes count_id, struct bytes sku,
-                              bool must_be, struct error *error);
+                              bool must_exist, struct error *error);
 
 /* ---- scope_reads.c ---- */
 

@@ -11,7 +11,7 @@
 
 #include "method_list.h"
 
-struct asked {
+struct scope_check {
     const struct caller *caller;
     enum access_need need;
     struct ledger *ledger;
@@ -19,158 +19,164 @@ struct asked {
     struct error *error;
 };
 
-static enum scope_answer touch(const struct asked *asked, struct bytes sku, uint32_t warehouse)
+static enum scope_answer touch(const struct scope_check *scope_check, struct bytes sku,
+                               uint32_t warehouse)
 {
-    return scope_stock(asked->caller, asked->need, sku, warehouse, asked->error);
+    return scope_stock(scope_check->caller, scope_check->need, sku, warehouse, scope_check->error);
 }
 
 /* Checks one line. If the line has no warehouse and the command lists sources, the ledger may
  * choose any of the sources, so all of them are checked. */
-static enum scope_answer touch_line(const struct asked *asked, const struct ledger_line *line)
+static enum scope_answer touch_line(const struct scope_check *scope_check,
+                                    const struct ledger_line *line)
 {
-    const struct ledger_sources *sources = &asked->command->sources;
+    const struct ledger_sources *sources = &scope_check->command->sources;
     enum scope_answer answer = SCOPE_WITHIN;
     if (line->warehouse != 0 || sources->count == 0) {
-        return touch(asked, line->sku, ledger_warehouse(line->warehouse));
+        return touch(scope_check, line->sku, ledger_warehouse(line->warehouse));
     }
     for (uint32_t i = 0; i < sources->count && answer == SCOPE_WITHIN; i++) {
-        answer = touch(asked, line->sku, ledger_warehouse(sources->warehouses[i]));
+        answer = touch(scope_check, line->sku, ledger_warehouse(sources->warehouses[i]));
     }
     return answer;
 }
 
-static enum scope_answer touch_lines(const struct asked *asked)
+static enum scope_answer touch_lines(const struct scope_check *scope_check)
 {
-    const struct ledger_command *command = asked->command;
+    const struct ledger_command *command = scope_check->command;
     enum scope_answer answer = SCOPE_WITHIN;
     for (uint32_t i = 0; i < command->line_count && answer == SCOPE_WITHIN; i++) {
-        answer = touch_line(asked, &command->lines[i]);
+        answer = touch_line(scope_check, &command->lines[i]);
     }
     return answer;
 }
 
 /* Checks the SKUs of the command's lines in `warehouse`. If there are no lines, checks the whole
  * warehouse. */
-static enum scope_answer touch_in(const struct asked *asked, uint32_t warehouse)
+static enum scope_answer touch_in(const struct scope_check *scope_check, uint32_t warehouse)
 {
-    const struct ledger_command *command = asked->command;
+    const struct ledger_command *command = scope_check->command;
     enum scope_answer answer =
-        command->line_count == 0 ? touch(asked, bytes_of(NULL, 0), warehouse) : SCOPE_WITHIN;
+        command->line_count == 0 ? touch(scope_check, bytes_of(NULL, 0), warehouse) : SCOPE_WITHIN;
     for (uint32_t i = 0; i < command->line_count && answer == SCOPE_WITHIN; i++) {
-        answer = touch(asked, command->lines[i].sku, warehouse);
+        answer = touch(scope_check, command->lines[i].sku, warehouse);
     }
     return answer;
 }
 
 /* Checks the warehouse to which a return or a receipt is redirected, if any. */
-static enum scope_answer touch_destination(const struct asked *asked)
+static enum scope_answer touch_destination(const struct scope_check *scope_check)
 {
-    const struct ledger_command *command = asked->command;
-    return command->has_destination ? touch_in(asked, ledger_warehouse(command->destination))
+    const struct ledger_command *command = scope_check->command;
+    return command->has_destination ? touch_in(scope_check, ledger_warehouse(command->destination))
                                     : SCOPE_WITHIN;
 }
 
-static enum scope_answer touch_order(const struct asked *asked, struct bytes order_id, bool must_be)
+static enum scope_answer touch_order(const struct scope_check *scope_check, struct bytes order_id,
+                                     bool must_exist)
 {
-    return scope_order(asked->caller, asked->need, asked->ledger, order_id, must_be, asked->error);
+    return scope_order(scope_check->caller, scope_check->need, scope_check->ledger, order_id,
+                       must_exist, scope_check->error);
 }
 
 /* Checks a command that creates an order or changes an existing one. Access to the whole order is
  * required if the command affects lines that it does not list. SET_LINES replaces those lines, a
  * TTL extends their hold, and `confirm` confirms them. */
-static enum scope_answer judge_new_order(const struct asked *asked)
+static enum scope_answer authorize_new_order(const struct scope_check *scope_check)
 {
-    const struct ledger_command *command = asked->command;
+    const struct ledger_command *command = scope_check->command;
     bool is_whole = command->mode == LEDGER_RESERVE_SET_LINES || command->confirm ||
                     (command->mode == LEDGER_RESERVE_ADD_LINES &&
                      (command->has_ttl || command->replaces.len > 0));
-    enum scope_answer answer = touch_lines(asked);
+    enum scope_answer answer = touch_lines(scope_check);
     if (answer == SCOPE_WITHIN && command->replaces.len > 0) {
-        answer = touch_order(asked, command->replaces, true);
+        answer = touch_order(scope_check, command->replaces, true);
     }
-    return answer == SCOPE_WITHIN && is_whole ? touch_order(asked, command->order_id, false)
+    return answer == SCOPE_WITHIN && is_whole ? touch_order(scope_check, command->order_id, false)
                                               : answer;
 }
 
-static enum scope_answer judge_order(const struct asked *asked)
+static enum scope_answer authorize_order(const struct scope_check *scope_check)
 {
-    const struct ledger_command *command = asked->command;
-    enum scope_answer answer = touch_lines(asked);
+    const struct ledger_command *command = scope_check->command;
+    enum scope_answer answer = touch_lines(scope_check);
     bool is_whole = command->line_count == 0 || command->final;
     if (answer == SCOPE_WITHIN && is_whole) {
-        answer = touch_order(asked, command->order_id, true);
+        answer = touch_order(scope_check, command->order_id, true);
     }
-    return answer == SCOPE_WITHIN ? touch_destination(asked) : answer;
+    return answer == SCOPE_WITHIN ? touch_destination(scope_check) : answer;
 }
 
-static enum scope_answer judge_new_transfer(const struct asked *asked)
+static enum scope_answer authorize_new_transfer(const struct scope_check *scope_check)
 {
-    const struct ledger_command *command = asked->command;
-    enum scope_answer answer = command->from_outside ? SCOPE_WITHIN : touch_lines(asked);
-    return answer == SCOPE_WITHIN ? touch_in(asked, ledger_warehouse(command->to_warehouse))
+    const struct ledger_command *command = scope_check->command;
+    enum scope_answer answer = command->from_outside ? SCOPE_WITHIN : touch_lines(scope_check);
+    return answer == SCOPE_WITHIN ? touch_in(scope_check, ledger_warehouse(command->to_warehouse))
                                   : answer;
 }
 
 /* Checks only the source, or the destination for a supplier delivery. Shipped goods are not in the
  * destination warehouse until its own staff receives them. */
-static enum scope_answer judge_shipment(const struct asked *asked)
+static enum scope_answer authorize_shipment(const struct scope_check *scope_check)
 {
-    return asked->command->from_outside ? judge_new_transfer(asked) : touch_lines(asked);
+    return scope_check->command->from_outside ? authorize_new_transfer(scope_check)
+                                              : touch_lines(scope_check);
 }
 
 /* Checks the command's SKUs in the count's warehouse. The lines have no warehouse of their own. */
-static enum scope_answer judge_count(const struct asked *asked)
+static enum scope_answer authorize_count(const struct scope_check *scope_check)
 {
-    const struct ledger_command *command = asked->command;
+    const struct ledger_command *command = scope_check->command;
     uint32_t i = 0;
     enum scope_answer answer;
     do {
         struct bytes sku = command->line_count > 0 ? command->lines[i].sku : bytes_of(NULL, 0);
-        answer = scope_count(asked->caller, asked->need, asked->ledger, command->count_id, sku,
-                             true, asked->error);
+        answer = scope_count(scope_check->caller, scope_check->need, scope_check->ledger,
+                             command->count_id, sku, true, scope_check->error);
     } while (answer == SCOPE_WITHIN && ++i < command->line_count);
     return answer;
 }
 
-static enum scope_answer judge_stock(const struct asked *asked)
+static enum scope_answer authorize_stock(const struct scope_check *scope_check)
 {
-    return touch(asked, asked->command->sku, ledger_warehouse(asked->command->warehouse));
+    return touch(scope_check, scope_check->command->sku,
+                 ledger_warehouse(scope_check->command->warehouse));
 }
 
-static enum scope_answer judge_transfer(const struct asked *asked)
+static enum scope_answer authorize_transfer(const struct scope_check *scope_check)
 {
-    enum scope_answer answer =
-        scope_transfer(asked->caller, asked->need, asked->ledger, asked->command->transfer_id,
-                       false, asked->command, asked->error);
-    return answer == SCOPE_WITHIN ? touch_destination(asked) : answer;
+    enum scope_answer answer = scope_transfer(
+        scope_check->caller, scope_check->need, scope_check->ledger,
+        scope_check->command->transfer_id, false, scope_check->command, scope_check->error);
+    return answer == SCOPE_WITHIN ? touch_destination(scope_check) : answer;
 }
 
-static enum scope_answer judge_warehouse(const struct asked *asked)
+static enum scope_answer authorize_warehouse(const struct scope_check *scope_check)
 {
-    return touch_in(asked, ledger_warehouse(asked->command->warehouse));
+    return touch_in(scope_check, ledger_warehouse(scope_check->command->warehouse));
 }
 
 /* An item is shared by all warehouses, so changing it requires access to the SKU in all of them. */
-static enum scope_answer judge_item(const struct asked *asked)
+static enum scope_answer authorize_item(const struct scope_check *scope_check)
 {
-    return touch(asked, asked->command->sku, 0);
+    return touch(scope_check, scope_check->command->sku, 0);
 }
 
-static enum scope_answer judge_all(const struct asked *asked)
+static enum scope_answer authorize_all(const struct scope_check *scope_check)
 {
-    return touch(asked, bytes_of(NULL, 0), 0);
+    return touch(scope_check, bytes_of(NULL, 0), 0);
 }
 
 enum scope_answer scope_command(const struct caller *caller, enum access_need need,
                                 struct ledger *ledger, const struct ledger_command *command,
                                 struct error *error)
 {
-    static enum scope_answer (*const rules[LEDGER_CLIENT_KINDS])(const struct asked *) = {
-#define X(NAME, scope) [LEDGER_##NAME] = judge_##scope,
+    static enum scope_answer (*const rules[LEDGER_CLIENT_KINDS])(const struct scope_check *) = {
+#define X(NAME, scope) [LEDGER_##NAME] = authorize_##scope,
         COMMAND_SCOPES(X)
 #undef X
     };
-    const struct asked asked = {caller, need, ledger, command, error};
+    const struct scope_check scope_check = {caller, need, ledger, command, error};
     bool has_rule = command->kind < LEDGER_CLIENT_KINDS && rules[command->kind] != NULL;
-    return has_rule ? rules[command->kind](&asked) : judge_all(&asked);
+    return has_rule ? rules[command->kind](&scope_check) : authorize_all(&scope_check);
 }

@@ -34,7 +34,7 @@ static enum access_need role_of(enum ledger_role role)
     case LEDGER_ROLE_BACKUP:
         return NEED_BACKUP;
     }
-    return NEED_UNSAID;
+    return NEED_UNSPECIFIED;
 }
 
 static bool grant(void *context, struct bytes name, struct caller *to)

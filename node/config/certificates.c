@@ -8,13 +8,13 @@
 
 #include "daemon/server_certificate.h"
 
-static void doubt_client_host(const struct certificates *certificates)
+static void warn_of_client_host(const struct certificates *certificates)
 {
     certificate_warn_wrong_host(certificates->server, certificates->client_host,
                                 "clients and nodes", "--advertise-client");
 }
 
-static void doubt_peer_host(const struct certificates *certificates)
+static void warn_of_peer_host(const struct certificates *certificates)
 {
     const char *host = certificates->peer_host;
     bool is_checked =
@@ -113,22 +113,22 @@ bool certificates_open(struct certificates *certificates, const struct node_opti
         return false;
     }
     snprintf(certificates->client_host, sizeof certificates->client_host, "%s", address.host);
-    doubt_client_host(certificates);
+    warn_of_client_host(certificates);
     return true;
 }
 
-void certificates_note_peer_address(struct certificates *certificates, const char *text)
+void certificates_set_peer_address(struct certificates *certificates, const char *text)
 {
     struct address address;
     struct error ignored; /* the code that uses the address reports the error */
     if (certificates->server != NULL &&
         address_parse(text, ADDRESS_TO_CONNECT, &address, &ignored)) {
         snprintf(certificates->peer_host, sizeof certificates->peer_host, "%s", address.host);
-        doubt_peer_host(certificates);
+        warn_of_peer_host(certificates);
     }
 }
 
-void certificates_look(struct certificates *certificates, uint64_t now_ms)
+void certificates_poll(struct certificates *certificates, uint64_t now_ms)
 {
     struct error ignored;
     if (certificates->server == NULL) {
@@ -143,12 +143,12 @@ void certificates_look(struct certificates *certificates, uint64_t now_ms)
         (void)tls_context_poll(certificates->server, now_ms, &ignored);
     }
     if (is_renewed) {
-        doubt_client_host(certificates);
-        doubt_peer_host(certificates);
+        warn_of_client_host(certificates);
+        warn_of_peer_host(certificates);
     }
 }
 
-void certificates_tell(const struct certificates *certificates, struct metrics_text *text)
+void certificates_write_metrics(const struct certificates *certificates, struct metrics_text *text)
 {
     /* server-ca is omitted, because it may be a system bundle that contains unused, expired CAs. */
     const struct certificate_file files[] = {

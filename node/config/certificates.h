@@ -28,12 +28,12 @@ bool certificates_open(struct certificates *certificates, const struct node_opti
                        struct error *error);
 /* Records the address at which other nodes reach this one, and warns if the certificate does not
  * cover its host. */
-void certificates_note_peer_address(struct certificates *certificates, const char *address);
+void certificates_set_peer_address(struct certificates *certificates, const char *address);
 /* Reloads changed files, logs each reload, and warns about a certificate that expires soon. Call it
  * periodically. */
-void certificates_look(struct certificates *certificates, uint64_t now_ms);
+void certificates_poll(struct certificates *certificates, uint64_t now_ms);
 /* Writes the metrics for the certificates' expiry times. */
-void certificates_tell(const struct certificates *certificates, struct metrics_text *text);
+void certificates_write_metrics(const struct certificates *certificates, struct metrics_text *text);
 /* Frees the contexts. All connections must already be closed. */
 void certificates_close(struct certificates *certificates);
 

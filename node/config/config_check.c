@@ -45,12 +45,12 @@ static bool exists_in(const char *directory, const char *name)
 
 static bool check_owner(const struct node_options *options, struct error *error)
 {
-    const struct core_config told = {.members = options->members,
-                                     .member_count = options->member_count,
-                                     .cluster_id = options->cluster_id};
+    const struct core_config configured = {.members = options->members,
+                                           .member_count = options->member_count,
+                                           .cluster_id = options->cluster_id};
     struct data_owner owner = {0};
     uint64_t cluster_id;
-    if (!core_told_cluster(&told, &cluster_id, error)) {
+    if (!core_told_cluster(&configured, &cluster_id, error)) {
         return false;
     }
     if (!exists_in(options->data, "manifest")) {
@@ -68,20 +68,20 @@ static bool check_owner(const struct node_options *options, struct error *error)
 }
 
 /* Warns if the free disk space is below the reserve, as the running node would. */
-static bool doubt_room(const struct node_options *options, struct error *error)
+static bool warn_if_disk_low(const struct node_options *options, struct error *error)
 {
     uint64_t free_bytes;
-    struct error words;
+    struct error message;
     if (!file_system_posix.free_bytes(file_system_posix.context, options->data, &free_bytes,
                                       error)) {
         return false;
     }
     if (free_bytes < options->disk_reserve_bytes) {
-        error_set(&words,
+        error_set(&message,
                   "%s: %" PRIu64 " MiB of disk space is free, below the reserve of %" PRIu64
                   " MiB: as leader this node will reject commands",
                   options->data, free_bytes / MIB, options->disk_reserve_bytes / MIB);
-        log_warning("disk", LOG_TEXT("message", words.text));
+        log_warning("disk", LOG_TEXT("message", message.text));
     }
     return true;
 }
@@ -110,12 +110,12 @@ static bool check_data(const struct node_options *options, struct error *error)
         return error_set(error, "cannot use the data directory %s: %s", options->data,
                          strerror(is_file ? ENOTDIR : errno));
     }
-    return check_owner(options, error) && doubt_room(options, error);
+    return check_owner(options, error) && warn_if_disk_low(options, error);
 }
 
 /* ---- addresses ---- */
 
-static bool is_everywhere(const struct address *address)
+static bool is_wildcard(const struct address *address)
 {
     return strcmp(address->host, "0.0.0.0") == 0 || strcmp(address->host, "::") == 0;
 }
@@ -136,8 +136,7 @@ static bool check_addresses(const struct node_options *options, struct error *er
         return false;
     }
     return client.port == 0 || client.port != peer.port ||
-           (strcmp(client.host, peer.host) != 0 && !is_everywhere(&client) &&
-            !is_everywhere(&peer)) ||
+           (strcmp(client.host, peer.host) != 0 && !is_wildcard(&client) && !is_wildcard(&peer)) ||
            error_set(error,
                      "port %u is configured for both clients and peers: use different ports for "
                      "--client-address and --peer-address",
@@ -151,7 +150,7 @@ static bool check_certificates(const struct node_options *options, struct error 
     struct certificates certificates;
     bool are_good = certificates_open(&certificates, options, error);
     if (are_good) {
-        certificates_look(&certificates, 0); /* warns if a certificate expires soon */
+        certificates_poll(&certificates, 0); /* warns if a certificate expires soon */
     }
     certificates_close(&certificates);
     return are_good;

@@ -30,7 +30,7 @@ static bool is_own(const char *path, uint64_t node_id)
 
 /* Expands a leading ~ or the first $NAME or ${NAME} as a shell would, for use in an error message.
  * Returns false if the path contains none of them. */
-static bool fill_in(const char *path, char *filled, size_t size)
+static bool expand_path(const char *path, char *filled, size_t size)
 {
     if (path[0] == '~') {
         const char *home = getenv("HOME");
@@ -83,7 +83,7 @@ char *data_path_find(const char *value, const char *released, uint64_t node_id, 
                   value);
         return NULL;
     }
-    if (fill_in(value, filled, sizeof filled)) {
+    if (expand_path(value, filled, sizeof filled)) {
         error_set(why,
                   "'%.150s' contains ~ or a variable, which is not expanded. Use the full path, "
                   "such as %.150s",

@@ -40,7 +40,7 @@ static bool can_be_enrolled(const struct node_options *options, struct error *er
 }
 
 /* Checks that the options let a node with a new directory bootstrap or join a cluster. */
-static bool is_told_enough(const struct node_options *options, struct error *error)
+static bool has_required_options(const struct node_options *options, struct error *error)
 {
     if (options->force_new_cluster != NULL) {
         return error_set(error,
@@ -78,9 +78,9 @@ enum identity_outcome identity_find(struct node_options *options, struct error *
 {
     struct data_owner owner;
     if (!identity_has_manifest(options->data)) {
-        return !is_told_enough(options, error) ? IDENTITY_NOT_TOLD
-               : options->join != NULL         ? IDENTITY_AWAITED
-                                               : IDENTITY_FOUND;
+        return !has_required_options(options, error) ? IDENTITY_INCOMPLETE
+               : options->join != NULL               ? IDENTITY_AWAITED
+                                                     : IDENTITY_FOUND;
     }
     if (options->id != 0) {
         return IDENTITY_FOUND; /* compared with the manifest when the directory is opened */

@@ -8,8 +8,8 @@
 #include "ledger/user.h"
 
 /* The range of the options that give a size of the Raft log. */
-#define LEAST_LOG_BYTES (UINT64_C(64) << 10)
-#define MOST_LOG_BYTES  (UINT64_C(1) << 40)
+#define MIN_LOG_BYTES (UINT64_C(64) << 10)
+#define MAX_LOG_BYTES (UINT64_C(1) << 40)
 
 const struct option_row option_table[OPTION_COUNT] = {
     [OPTION_ID] = {.name = "id",
@@ -289,8 +289,8 @@ const struct option_row option_table[OPTION_COUNT] = {
     [OPTION_SNAPSHOT_LOG_BYTES] = {.name = "snapshot-log-bytes",
                                    .value = "BYTES",
                                    .kind = OPTION_BYTES,
-                                   .low = LEAST_LOG_BYTES,
-                                   .high = MOST_LOG_BYTES,
+                                   .low = MIN_LOG_BYTES,
+                                   .high = MAX_LOG_BYTES,
                                    .initial = SNAPSHOT_LOG_BYTES,
                                    .help =
                                        "take a snapshot when the log has grown by this many bytes",
@@ -299,8 +299,8 @@ const struct option_row option_table[OPTION_COUNT] = {
         {.name = "held-log-bytes",
          .value = "BYTES",
          .kind = OPTION_BYTES,
-         .low = LEAST_LOG_BYTES,
-         .high = MOST_LOG_BYTES,
+         .low = MIN_LOG_BYTES,
+         .high = MAX_LOG_BYTES,
          .initial = HELD_LOG_BYTES,
          .help =
              "maximum log size to retain for an archiver or a node that is receiving a snapshot",
@@ -309,7 +309,7 @@ const struct option_row option_table[OPTION_COUNT] = {
         {.name = "log-segment-bytes",
          .value = "BYTES",
          .kind = OPTION_BYTES,
-         .low = LEAST_LOG_BYTES,
+         .low = MIN_LOG_BYTES,
          .high = LIMIT_LOG_SEGMENT_BYTES,
          .initial = LOG_SEGMENT_BYTES,
          .help = "size of a log segment file; the log is trimmed in whole segments"},
@@ -319,7 +319,7 @@ const struct option_row option_table[OPTION_COUNT] = {
          .kind = OPTION_BYTES,
          .or_zero = true,
          .low = MIN_SNAPSHOT_RATE_BYTES,
-         .high = MOST_LOG_BYTES,
+         .high = MAX_LOG_BYTES,
          .initial = SNAPSHOT_RATE_BYTES,
          .help = "maximum bytes per second for sending snapshots; 0 means unlimited",
          .reloads = true},

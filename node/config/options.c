@@ -301,7 +301,7 @@ static bool is_loopback(const char *text)
             strcmp(address.host, "localhost") == 0);
 }
 
-static void doubt_address(struct node_options *options)
+static void warn_if_loopback(struct node_options *options)
 {
     bool elsewhere = false;
     for (size_t i = 0; i < options->member_count; i++) {
@@ -467,7 +467,7 @@ static bool take_all(struct node_options *options, struct raw_options *raw_optio
 }
 
 /* Refuses --check-config together with an option that does not start a node. */
-static bool has_purpose(const struct raw_options *raw_options, struct error *error)
+static bool check_mode(const struct raw_options *raw_options, struct error *error)
 {
     static const enum option_name others[] = {OPTION_CHECK_BACKUP, OPTION_RESTORE,
                                               OPTION_FORCE_NEW_CLUSTER};
@@ -492,7 +492,7 @@ enum options_outcome options_read(struct node_options *options, int argc, char *
     if (outcome != OPTIONS_RUN) {
         return outcome;
     }
-    if (!has_purpose(raw_options, error)) {
+    if (!check_mode(raw_options, error)) {
         return OPTIONS_REFUSED;
     }
     if (raw_options->value[OPTION_CHECK_BACKUP] != NULL) {
@@ -502,7 +502,7 @@ enum options_outcome options_read(struct node_options *options, int argc, char *
     if (!take_all(options, raw_options, error)) {
         return OPTIONS_REFUSED;
     }
-    doubt_address(options);
+    warn_if_loopback(options);
     return OPTIONS_RUN;
 }
 

@@ -2,8 +2,8 @@
  * reload.c - reads the options again exactly as at startup, and compares them with those in use
  * (daemon/option_report.h).
  *
- * To make an option reloadable, mark its row in option_table.c, and handle it in take_over and in
- * node_apply_options.
+ * To make an option reloadable, mark its row in option_table.c, and handle it in apply_reloadable
+ * and in node_apply_options.
  */
 #include "reload.h"
 
@@ -11,19 +11,19 @@
 #include "daemon/reload.h"
 #include "identity.h"
 
-static void take_text(char **to, char **from)
+static void swap_text(char **to, char **from)
 {
     char *old = *to;
     *to = *from;
     *from = old;
 }
 
-static void take_over(struct node_options *options, struct node_options *fresh)
+static void apply_reloadable(struct node_options *options, struct node_options *fresh)
 {
-    take_text(&options->host_names, &fresh->host_names);
-    take_text(&options->node_hosts, &fresh->node_hosts);
-    take_text(&options->log_file, &fresh->log_file);
-    take_text(&options->trace_to, &fresh->trace_to);
+    swap_text(&options->host_names, &fresh->host_names);
+    swap_text(&options->node_hosts, &fresh->node_hosts);
+    swap_text(&options->log_file, &fresh->log_file);
+    swap_text(&options->trace_to, &fresh->trace_to);
     options->trace_sample = fresh->trace_sample;
     options->log_level = fresh->log_level;
     options->disk_reserve_bytes = fresh->disk_reserve_bytes;
@@ -55,7 +55,7 @@ void node_reload(struct node *node, struct node_options *options, int argc, char
         return; /* the node is shutting down, and the next start reads all options */
     }
     if (read_again(&fresh, argc, argv, &error) && log_file_open(fresh.log_file, &error)) {
-        take_over(options, &fresh);
+        apply_reloadable(options, &fresh);
         node_apply_options(node);
         reload_report(&options->raw_options, &fresh.raw_options, &fresh.doubts);
     } else {

@@ -13,7 +13,7 @@
 /* Returns true if a rejection from this peer is trusted. A non-member is not trusted, because it
  * may belong to a cluster that wiped nodes have created. A node that knows no members yet has
  * nothing to lose, so it trusts any peer. */
-static bool is_believed(const struct core *core, uint64_t peer_id)
+static bool is_trusted(const struct core *core, uint64_t peer_id)
 {
     struct replica_member members[LIMIT_NODES];
     size_t count = replica_members(core->replica, members, LIMIT_NODES);
@@ -27,7 +27,7 @@ static bool is_believed(const struct core *core, uint64_t peer_id)
 void rejection_received(struct core *core, uint64_t peer_id, const char *reason)
 {
     struct error error;
-    if (core->is_abandoned || !is_believed(core, peer_id)) {
+    if (core->is_abandoned || !is_trusted(core, peer_id)) {
         return;
     }
     log_error("refused-by-peer", LOG_NUMBER("peer", peer_id), LOG_TEXT("reason", reason));

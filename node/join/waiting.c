@@ -77,7 +77,7 @@ static void on_committed(uv_timer_t *timer)
     rpc_server_drain(waiting->server, on_drained, waiting);
 }
 
-static void on_asked_to_end(void *context)
+static void on_stop_signal(void *context)
 {
     struct waiting *waiting = context;
     service_manager_notify(SERVICE_STOPPING);
@@ -85,7 +85,7 @@ static void on_asked_to_end(void *context)
     close_handles(waiting);
 }
 
-static void on_asked_to_reload(void *context)
+static void on_reload_signal(void *context)
 {
     const struct waiting *waiting = context;
     struct error error;
@@ -312,9 +312,9 @@ static void on_upkeep(uv_timer_t *timer)
 {
     struct waiting *waiting = timer->data;
     uint64_t now_ms = uv_now(&waiting->loop);
-    certificates_look(&waiting->certificates, now_ms);
+    certificates_poll(&waiting->certificates, now_ms);
     if (waiting->callers != NULL) {
-        callers_look(waiting->callers, now_ms);
+        callers_poll_files(waiting->callers, now_ms);
         audit_log_tick(&waiting->audit);
     }
 }
@@ -353,7 +353,7 @@ static bool start(struct waiting *waiting, struct error *error)
 {
     const struct node_options *options = waiting->options;
     if (uv_loop_init(&waiting->loop) != 0 ||
-        !signals_watch(&waiting->signals, &waiting->loop, on_asked_to_end, on_asked_to_reload,
+        !signals_watch(&waiting->signals, &waiting->loop, on_stop_signal, on_reload_signal,
                        waiting)) {
         return error_set(error, "cannot set up the event loop");
     }

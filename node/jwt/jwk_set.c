@@ -20,8 +20,8 @@
 
 /* The minimum comes from RFC 7518, section 3.3. The maximum limits the cost of verifying a
  * token. */
-#define LEAST_RSA_BITS 2048
-#define MOST_RSA_BITS  8192
+#define MIN_RSA_BITS 2048
+#define MAX_RSA_BITS 8192
 
 /* Size of a coordinate on P-521, the largest supported curve. */
 #define MAX_COORDINATE_BYTES ((size_t)66)
@@ -66,8 +66,8 @@ static bool take_number(const json_t *from, const char *name, BIGNUM **out, stru
 {
     struct buffer bytes = {0};
     bool good = take_bytes(from, name, &bytes, error);
-    if (good && bytes.len * 8 > MOST_RSA_BITS) {
-        good = error_set(error, "%s has more than %d bits", name, MOST_RSA_BITS);
+    if (good && bytes.len * 8 > MAX_RSA_BITS) {
+        good = error_set(error, "%s has more than %d bits", name, MAX_RSA_BITS);
     }
     *out = good ? BN_bin2bn(bytes.data, (int)bytes.len, NULL) : NULL;
     buffer_free(&bytes);
@@ -106,9 +106,9 @@ static bool take_rsa(const json_t *from, struct jwk *key, struct error *error)
     BIGNUM *exponent = NULL;
     OSSL_PARAM_BLD *parts = OSSL_PARAM_BLD_new();
     bool good = take_number(from, "n", &modulus, error) && take_number(from, "e", &exponent, error);
-    if (good && BN_num_bits(modulus) < LEAST_RSA_BITS) {
+    if (good && BN_num_bits(modulus) < MIN_RSA_BITS) {
         good = error_set(error, "n has %d bits; RSA keys need at least %d", BN_num_bits(modulus),
-                         LEAST_RSA_BITS);
+                         MIN_RSA_BITS);
     }
     if (good) {
         OSSL_PARAM_BLD_push_BN(parts, OSSL_PKEY_PARAM_RSA_N, modulus);

@@ -37,7 +37,7 @@ static bool split(struct bytes token, struct parts *parts)
     return true;
 }
 
-bool jwt_is_one(struct bytes token)
+bool jwt_has_format(struct bytes token)
 {
     struct parts parts;
     return split(token, &parts);
@@ -215,7 +215,7 @@ static bool check_times(const json_t *payload, int64_t now_s, struct jwt_claims 
 }
 
 /* Returns true if the claim is the string `wanted`, or an array that contains it. */
-static bool names(const json_t *from, const char *wanted)
+static bool claim_contains(const json_t *from, const char *wanted)
 {
     if (!json_is_array(from)) {
         return json_is_string(from) && strcmp(json_string_value(from), wanted) == 0;
@@ -229,14 +229,15 @@ static bool names(const json_t *from, const char *wanted)
     return false;
 }
 
-static bool check_purpose(const json_t *payload, const struct jwt_rules *rules, struct error *error)
+static bool check_issuer_and_audience(const json_t *payload, const struct jwt_rules *rules,
+                                      struct error *error)
 {
-    if (rules->issuer != NULL && !names(json_object_get(payload, "iss"), rules->issuer)) {
+    if (rules->issuer != NULL && !claim_contains(json_object_get(payload, "iss"), rules->issuer)) {
         return error_set(error, "its issuer (iss) does not match");
     }
     const json_t *audience = json_object_get(payload, "aud");
     if (rules->audience != NULL) {
-        return names(audience, rules->audience) ||
+        return claim_contains(audience, rules->audience) ||
                error_set(error, "its audience (aud) does not match");
     }
     /* RFC 7519, section 4.1.3, requires refusing a token that is meant for another audience. */
@@ -253,16 +254,16 @@ enum jwt_outcome jwt_read(const struct jwk_set *keys, const struct jwt_rules *ru
     *claims = (struct jwt_claims){.role_count = 0};
     if (token.len > LIMIT_TOKEN_BYTES || !split(token, &parts)) {
         error_set(error, "it is not a JWT, or is longer than %d bytes", LIMIT_TOKEN_BYTES);
-        return JWT_STRANGE;
+        return JWT_UNVERIFIED;
     }
     if (!is_signed(keys, &parts, error)) {
-        return JWT_STRANGE;
+        return JWT_UNVERIFIED;
     }
     json_t *payload = read_part(parts.payload);
     bool good = payload != NULL || error_set(error, "its payload is not a JSON object");
     good = good && check_times(payload, now_s, claims, error) &&
-           check_purpose(payload, rules, error) && take_user(payload, rules, claims, error) &&
-           take_roles(payload, rules, claims, error);
+           check_issuer_and_audience(payload, rules, error) &&
+           take_user(payload, rules, claims, error) && take_roles(payload, rules, claims, error);
     json_decref(payload);
-    return good ? JWT_GOOD : JWT_REFUSED;
+    return good ? JWT_VALID : JWT_REFUSED;
 }

@@ -49,8 +49,9 @@ static inline const char *jwt_role(const struct jwt_claims *claims, size_t i)
 }
 
 enum jwt_outcome {
-    JWT_GOOD,
-    JWT_STRANGE, /* malformed or not signed by a known key; the client must not learn the reason */
+    JWT_VALID,
+    JWT_UNVERIFIED, /* malformed or not signed by a known key; the client must not learn the reason
+                     */
     JWT_REFUSED, /* correctly signed, but its claims are invalid; the client may learn the reason */
 };
 
@@ -59,6 +60,6 @@ enum jwt_outcome jwt_read(const struct jwk_set *keys, const struct jwt_rules *ru
                           struct error *error);
 
 /* Returns true if the token has the form of a JWT: three parts separated by dots. */
-bool jwt_is_one(struct bytes token);
+bool jwt_has_format(struct bytes token);
 
 #endif

@@ -29,7 +29,7 @@ static bool visit_change(void *context, struct bytes sku, uint32_t warehouse,
     if (changes->transfers == LIMIT_PAGE_TRANSFERS && page->rows < page->size) {
         page->size = page->rows + 1; /* make this row the last of the page */
     }
-    if (!page_takes(page, cursor)) {
+    if (!page_add_row(page, cursor)) {
         return false;
     }
     Holdfast__V1__HistoryRow *change = reply_change(page->run->arena, sku, warehouse, row);
@@ -66,8 +66,8 @@ static bool find_changes(struct changes *changes, const struct ledger_history_fi
 
 /* Sets *verdict according to whether the filter's stock level and order exist. Sets *since_ms to
  * the earliest time that a matching row can have. Returns false on a storage error. */
-static bool find_named(struct query_run *run, const struct ledger_history_filter *filter,
-                       Holdfast__V1__Verdict *verdict, int64_t *since_ms)
+static bool check_filter_exists(struct query_run *run, const struct ledger_history_filter *filter,
+                                Holdfast__V1__Verdict *verdict, int64_t *since_ms)
 {
     struct stock_record stock;
     struct order_record order;
@@ -109,7 +109,7 @@ bool query_run_list_history(struct query_run *run, const void *decoded)
         .until_ms = query_time_ms(request->until),
         .newest_first = request->newest_first,
     };
-    if (!find_named(run, &filter, &response.verdict, &since_ms) ||
+    if (!check_filter_exists(run, &filter, &response.verdict, &since_ms) ||
         (response.verdict == HOLDFAST__V1__VERDICT__OK &&
          !find_changes(&changes, &filter, cursor, &stopped))) {
         buffer_free(&stopped);
@@ -127,7 +127,7 @@ static bool visit_sums(void *context, struct bytes sku, uint32_t warehouse,
                        const struct ledger_kind_sum kinds[HISTORY_KINDS], struct bytes cursor)
 {
     struct page *page = context;
-    if (!page_takes(page, cursor)) {
+    if (!page_add_row(page, cursor)) {
         return false;
     }
     reply_pack_field(page->run->response, 2,
@@ -151,7 +151,7 @@ bool query_run_sum_history(struct query_run *run, const void *decoded)
         .since_ms = query_time_ms(request->since),
         .until_ms = query_time_ms(request->until),
     };
-    if (!find_named(run, &filter, &response.verdict, &since_ms) ||
+    if (!check_filter_exists(run, &filter, &response.verdict, &since_ms) ||
         !ledger_sum_changes(run->ledger, &filter, cursor, run->breaks, visit_sums, &page, &stopped,
                             run->error)) {
         buffer_free(&stopped);
@@ -183,7 +183,7 @@ static bool visit_past(void *context, struct bytes sku, uint32_t warehouse,
                        const struct ledger_past_stock *stock, struct bytes cursor)
 {
     struct page *page = context;
-    if (!page_takes(page, cursor)) {
+    if (!page_add_row(page, cursor)) {
         return false;
     }
     pack_past(page->run, sku, warehouse, stock);
@@ -204,7 +204,7 @@ static bool list_keys(struct query_run *run, const Holdfast__V1__ListPastStockRe
     return listed;
 }
 
-static bool refuse_forgotten(const struct query_run *run, int64_t until_ms)
+static bool refuse_purged(const struct query_run *run, int64_t until_ms)
 {
     char text[32] = "";
     time_t seconds = (time_t)(until_ms / 1000 + 1);
@@ -225,7 +225,7 @@ bool query_run_list_past_stock(struct query_run *run, const void *decoded)
     int64_t at_ms = query_time_ms(request->at);
     int64_t incomplete_ms = ledger_incomplete_until_ms(run->ledger, true, at_ms);
     if (incomplete_ms != 0) {
-        return refuse_forgotten(run, incomplete_ms);
+        return refuse_purged(run, incomplete_ms);
     }
     bool listed = request->n_keys > 0
                       ? list_keys(run, request, at_ms)

@@ -59,7 +59,7 @@ static bool visit_item(void *context, struct bytes sku, const struct item_record
                        struct bytes cursor)
 {
     struct page *page = context;
-    if (!page_takes(page, cursor)) {
+    if (!page_add_row(page, cursor)) {
         return false;
     }
     reply_pack_field(page->run->response, 1, &reply_item(page->run->arena, sku, item)->base);

@@ -7,7 +7,7 @@
 
 /* Moves past a record without adding a row. Returns false and ends the page if LIMIT_PAGE_RECORDS
  * records have been examined. */
-static bool page_passes(struct page *page, struct bytes cursor)
+static bool page_skip_record(struct page *page, struct bytes cursor)
 {
     page->more = page->records >= LIMIT_PAGE_RECORDS;
     if (page->more) {
@@ -26,9 +26,9 @@ static bool visit_stock(void *context, struct bytes sku, uint32_t warehouse,
                                                : stock->retired && !page->retired_too);
     if (is_hidden ||
         (page->low_only && stock_available_if_enabled(stock) > stock->low_stock_threshold)) {
-        return page_passes(page, cursor);
+        return page_skip_record(page, cursor);
     }
-    if (!page_takes(page, cursor)) {
+    if (!page_add_row(page, cursor)) {
         return false;
     }
     reply_pack_field(page->run->response, 1,
@@ -40,7 +40,7 @@ static bool visit_adjustment(void *context, uint64_t number,
                              const struct adjustment_record *adjustment, struct bytes cursor)
 {
     struct page *page = context;
-    if (!page_takes(page, cursor)) {
+    if (!page_add_row(page, cursor)) {
         return false;
     }
     reply_pack_field(page->run->response, 1,
@@ -52,7 +52,7 @@ static bool visit_warehouse(void *context, uint32_t number,
                             const struct warehouse_record *warehouse, struct bytes cursor)
 {
     struct page *page = context;
-    if (!page_takes(page, cursor)) {
+    if (!page_add_row(page, cursor)) {
         return false;
     }
     reply_pack_field(page->run->response, 1,
@@ -64,13 +64,13 @@ static bool visit_transfer(void *context, struct bytes id, const struct transfer
                            struct bytes cursor)
 {
     struct page *page = context;
-    if (!page_takes(page, cursor)) {
+    if (!page_add_row(page, cursor)) {
         return false;
     }
     reply_pack_field(page->run->response, 1,
                      &reply_transfer(page->run->arena, id, transfer, false)->base);
     page->records += transfer->line_count; /* every line had to be read */
-    return page->records < LIMIT_PAGE_RECORDS || page_passes(page, cursor);
+    return page->records < LIMIT_PAGE_RECORDS || page_skip_record(page, cursor);
 }
 
 bool query_run_list_stock(struct query_run *run, const void *decoded)
@@ -95,7 +95,7 @@ static bool visit_order(void *context, struct bytes order_id, const struct order
                         struct bytes cursor)
 {
     struct page *page = context;
-    if (!page_takes(page, cursor)) {
+    if (!page_add_row(page, cursor)) {
         return false;
     }
     reply_pack_field(page->run->response, 1, &reply_order(page->run->arena, order_id, order)->base);
@@ -170,7 +170,7 @@ static bool visit_count(void *context, struct bytes id, const struct count_recor
                         struct bytes cursor)
 {
     struct page *page = context;
-    if (!page_takes(page, cursor)) {
+    if (!page_add_row(page, cursor)) {
         return false;
     }
     reply_pack_field(page->run->response, 1, &reply_count(page->run->arena, id, count)->base);
@@ -193,7 +193,7 @@ bool query_run_list_counts(struct query_run *run, const void *decoded)
 static bool visit_counted(void *context, const struct ledger_counted *line, struct bytes cursor)
 {
     struct page *page = context;
-    if (!page_takes(page, cursor)) {
+    if (!page_add_row(page, cursor)) {
         return false;
     }
     reply_pack_field(page->run->response, 2, &reply_counted(page->run->arena, line)->base);

@@ -33,7 +33,7 @@ static inline struct page page_of(struct query_run *run, int32_t page_size)
 
 /* Counts a row and returns true if it fits in the page. Returns false if the page is already
  * full. */
-static inline bool page_takes(struct page *page, struct bytes cursor)
+static inline bool page_add_row(struct page *page, struct bytes cursor)
 {
     if (page->rows == page->size) {
         page->more = true;

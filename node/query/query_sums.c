@@ -7,10 +7,10 @@
 
 /* Encodes one SKU's sum directly into the response, which avoids an array of all sums. */
 static bool add_sum(struct query_run *run, const char *sku, const struct ledger_promise_time *by,
-                    uint32_t *most_records)
+                    uint32_t *record_budget)
 {
     struct ledger_stock_sum sum;
-    if (!ledger_sum_stock(run->ledger, bytes_of_string(sku), by, most_records, &sum, run->error)) {
+    if (!ledger_sum_stock(run->ledger, bytes_of_string(sku), by, record_budget, &sum, run->error)) {
         return false;
     }
     reply_pack_field(run->response, 1,
@@ -23,9 +23,9 @@ bool query_run_sum_stock(struct query_run *run, const void *decoded)
     const Holdfast__V1__SumStockRequest *request = decoded;
     const Google__Protobuf__Timestamp *promise_by = request->promise_by;
     struct ledger_promise_time by = {.now_ms = run->now_ms, .by_ms = query_time_ms(promise_by)};
-    uint32_t most_records = LIMIT_PAGE_RECORDS;
+    uint32_t record_budget = LIMIT_PAGE_RECORDS;
     for (size_t i = 0; i < request->n_skus; i++) {
-        if (!add_sum(run, request->skus[i], promise_by != NULL ? &by : NULL, &most_records)) {
+        if (!add_sum(run, request->skus[i], promise_by != NULL ? &by : NULL, &record_budget)) {
             return false;
         }
     }

@@ -9,7 +9,7 @@ static bool visit_user(void *context, const struct user_record *user, struct byt
 {
     struct page *page = context;
     struct query_run *run = page->run;
-    if (!page_takes(page, cursor)) {
+    if (!page_add_row(page, cursor)) {
         return false;
     }
     reply_pack_field(run->response, 1, &reply_user(run->arena, user)->base);

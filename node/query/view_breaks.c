@@ -6,7 +6,7 @@
 
 #include <time.h>
 
-#define LONGEST_BREAK_NS UINT64_C(100000000)
+#define MAX_BREAK_NS UINT64_C(100000000)
 
 static uint64_t now_ns(void)
 {
@@ -22,7 +22,7 @@ static bool take_break(void *context)
     if (atomic_load(&pace->read->stop)) {
         return false;
     }
-    uint64_t rest_ns = worked_ns < LONGEST_BREAK_NS ? worked_ns : LONGEST_BREAK_NS;
+    uint64_t rest_ns = worked_ns < MAX_BREAK_NS ? worked_ns : MAX_BREAK_NS;
     nanosleep(&(struct timespec){.tv_nsec = (long)rest_ns}, NULL);
     pace->since_ns = now_ns();
     return true;

@@ -217,7 +217,7 @@ void forwarder_forward(struct forwarder *forwarder, struct rpc_call *call, struc
     struct rpc_metadata metadata[5 + ACCESS_METADATA];
     struct buffer scratch = {0};
     const char *origin = rpc_call_origin(call);
-    size_t metadata_count = access_hand_on(call, metadata, &scratch);
+    size_t metadata_count = access_forwarding_metadata(call, metadata, &scratch);
     metadata[metadata_count++] =
         (struct rpc_metadata){METADATA_FORWARDED, origin[0] != '\0' ? origin : "1"};
     metadata[metadata_count++] = (struct rpc_metadata){RPC_EXPECT, forwarded->target->identity};

@@ -276,7 +276,7 @@ static bool may_see(struct pending_read *pending)
     }
     const void *request = query_read_request(pending->query, &requests->arena,
                                              buffer_bytes(&pending->request), &type);
-    return access_may_read(requests->access, pending->call, caller, type, request);
+    return access_authorize_read(requests->access, pending->call, caller, type, request);
 }
 
 static void step_of_read(const struct pending_read *pending, const char *name)

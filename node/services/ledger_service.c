@@ -50,7 +50,7 @@ static void pass_on(struct requests *requests, struct rpc_call *call, struct byt
         forwarder_add_hint(requests->peers->forwarder, call);
         rpc_call_fail(call, RPC_UNAVAILABLE, "leadership has moved to %s; nothing was executed",
                       leader);
-    } else if (!access_can_hand_on(requests->access, call)) {
+    } else if (!access_can_forward(requests->access, call)) {
         forwarder_add_hint(requests->peers->forwarder, call);
         rpc_call_fail(
             call, RPC_UNAVAILABLE,
@@ -97,7 +97,7 @@ static void take_commands(struct ledger_service *service, struct rpc_call *call,
                           struct bytes message, admit_function admit, enum pending_shape shape)
 {
     struct requests *requests = service->requests;
-    struct access_judgement judgement = {.access = requests->access};
+    struct access_authorization judgement = {.access = requests->access};
     if (fence_is_set(&requests->peers->fence)) {
         refuse_leaderless(requests, call);
         return;
@@ -121,8 +121,8 @@ static void take_commands(struct ledger_service *service, struct rpc_call *call,
         return;
     }
     struct call_batch counting = call_batch_of(service->limits, call);
-    const struct command_following following =
-        call_trace_follow(service->traces, call, shape == PENDING_SINGLE);
+    const struct command_trace_hook following =
+        call_trace_command_hook(service->traces, call, shape == PENDING_SINGLE);
     const struct request_times times = core_request_times(requests->core);
     struct admitted admitted = {
         .resent = rpc_call_is_retry(call),
@@ -141,12 +141,12 @@ static void take_commands(struct ledger_service *service, struct rpc_call *call,
     }
     if (judgement.caller != NULL) {
         admitted.actor = bytes_of_string(judgement.caller->name);
-        admitted.judge = access_judge;
+        admitted.judge = access_authorize_command;
         admitted.judgement = &judgement;
     }
     if (admit(service->admission, kind, message, &admitted, &error)) {
-        if (judgement.is_admins && shape == PENDING_BATCH) {
-            access_note_batch(requests->access, call);
+        if (judgement.has_admin_command && shape == PENDING_BATCH) {
+            access_audit_batch(requests->access, call);
         }
         if (!admitted.needs_disk_reserve || !pending_call_refused_for_disk(requests, call)) {
             call_batch_take(&counting);

@@ -161,7 +161,7 @@ static void add_reflection(struct service *service, const char *version,
     snprintf(about->path, sizeof about->path,
              "/grpc.reflection.%s.ServerReflection/ServerReflectionInfo", version);
     about->need = access_need_of(about->path);
-    assert(about->need != NEED_UNSAID);
+    assert(about->need != NEED_UNSPECIFIED);
     service->methods[service->method_count++] = (struct rpc_method){
         .path = about->path,
         .handler = reflection_service_begin,

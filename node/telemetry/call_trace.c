@@ -38,10 +38,10 @@ static struct call_trace *new_trace(struct call_traces *traces, const struct rpc
 struct call_trace *call_trace_begin(struct call_traces *traces, struct rpc_call *call)
 {
     struct trace_context found;
-    uint8_t above[TRACE_SPAN_BYTES];
+    uint8_t parent_span[TRACE_SPAN_BYTES];
     const char *parent = rpc_call_metadata(call, TRACE_PARENT);
     if (!tracer_begin(traces->tracer, bytes_of_string(parent != NULL ? parent : ""), &found,
-                      above)) {
+                      parent_span)) {
         return NULL;
     }
     if (parent == NULL && rpc_call_metadata(call, METADATA_FORWARDED) != NULL) {
@@ -50,7 +50,7 @@ struct call_trace *call_trace_begin(struct call_traces *traces, struct rpc_call 
     struct call_trace *trace = new_trace(traces, call);
     if (trace != NULL) {
         trace->context = found;
-        memcpy(trace->above, above, sizeof above);
+        memcpy(trace->parent_span, parent_span, sizeof parent_span);
         trace_id_format(&found, trace->trace_id);
         log_set_trace(trace->trace_id);
     }
@@ -78,7 +78,7 @@ void call_trace_end(void *context, void *followed)
 {
     struct call_trace *trace = followed;
     (void)context;
-    call_trace_tell(trace);
+    call_trace_export(trace);
     for (size_t i = 0; i < trace->command_count; i++) {
         free(trace->commands[i].order_id);
         free(trace->commands[i].product_id);
@@ -94,7 +94,7 @@ void call_trace_end(void *context, void *followed)
 void call_trace_step(struct call_trace *trace, const char *name)
 {
     size_t count = trace->step_count;
-    if (count == TRACE_STEPS_MOST ||
+    if (count == MAX_TRACE_STEPS ||
         (count > 0 && strcmp(trace->steps[count - 1].name, name) == 0)) {
         return;
     }
@@ -119,7 +119,7 @@ static char *text_of(struct bytes text)
     return text.len > 0 ? strndup((const char *)text.data, text.len) : NULL;
 }
 
-static char *state(const char *operation, const struct ledger_command *command)
+static char *format_statement(const char *operation, const struct ledger_command *command)
 {
     struct buffer text = {0};
     buffer_printf(&text, "%s", operation);
@@ -142,13 +142,13 @@ static char *state(const char *operation, const struct ledger_command *command)
     return (char *)text.data;
 }
 
-static void note(struct traced_command *traced, const struct ledger_command *command)
+static void record_command(struct traced_command *traced, const struct ledger_command *command)
 {
     bool has_lines = command->line_count > 0;
     traced->operation = ledger_command_row(command->kind)->name;
     traced->order_id = text_of(command->order_id);
     traced->product_id = text_of(has_lines ? command->lines[0].sku : command->sku);
-    traced->statement = state(traced->operation, command);
+    traced->statement = format_statement(traced->operation, command);
     traced->lines = command->line_count;
     traced->quantity = has_lines ? 0 : command->quantity;
     for (uint32_t i = 0; i < command->line_count; i++) {
@@ -180,8 +180,8 @@ static struct traced_command *add_command(struct call_trace *trace)
 
 /* Returns true if `parent`, the command's trace_id, is a sampled traceparent of a different trace
  * than the call's. Stores the parsed context in *caller. */
-static bool is_apart(const struct call_trace *trace, struct bytes parent,
-                     struct trace_context *caller)
+static bool has_own_trace(const struct call_trace *trace, struct bytes parent,
+                          struct trace_context *caller)
 {
     return parent.len == TRACE_PARENT_BYTES && trace_context_parse(parent, caller) &&
            caller->is_sampled &&
@@ -192,12 +192,12 @@ static bool is_apart(const struct call_trace *trace, struct bytes parent,
 static void take_command(const struct command_follower *follower, uint32_t place,
                          struct ledger_command *command)
 {
-    const struct command_following *following = (const struct command_following *)follower;
+    const struct command_trace_hook *following = (const struct command_trace_hook *)follower;
     struct call_traces *traces = following->traces;
     struct rpc_call *call = following->call;
     struct call_trace *trace = rpc_call_trace(call);
     struct trace_context caller;
-    bool apart = is_apart(trace, command->trace_id, &caller);
+    bool apart = has_own_trace(trace, command->trace_id, &caller);
     if (trace == NULL && apart && (trace = new_trace(traces, call)) != NULL) {
         rpc_call_set_trace(call, trace);
     }
@@ -212,20 +212,20 @@ static void take_command(const struct command_follower *follower, uint32_t place
     if (traced == NULL) {
         return;
     }
-    note(traced, command);
+    record_command(traced, command);
     traced->role = apart ? TRACED_CALLER : following->is_single ? TRACED_CALL : TRACED_PART;
-    const struct trace_context *above = apart ? &caller : &trace->context;
-    traced->context = tracer_span(traces->tracer, above);
-    memcpy(traced->above, above->span_id, TRACE_SPAN_BYTES);
+    const struct trace_context *parent_span = apart ? &caller : &trace->context;
+    traced->context = tracer_span(traces->tracer, parent_span);
+    memcpy(traced->parent_span, parent_span->span_id, TRACE_SPAN_BYTES);
     if (command->trace_id.len == 0) {
         command->trace_id = bytes_of_string(trace->trace_id);
     }
 }
 
-struct command_following call_trace_follow(struct call_traces *traces, struct rpc_call *call,
-                                           bool is_single)
+struct command_trace_hook call_trace_command_hook(struct call_traces *traces, struct rpc_call *call,
+                                                  bool is_single)
 {
-    return (struct command_following){{take_command}, traces, call, is_single};
+    return (struct command_trace_hook){{take_command}, traces, call, is_single};
 }
 
 void call_trace_result(struct call_trace *trace, const struct ledger_result *result)

@@ -49,14 +49,14 @@ void call_trace_parent(const struct call_trace *trace, char out[TRACE_PARENT_BYT
 
 /* The hook that admission calls for each command while tracing is on. In a traced call, a command
  * without a trace_id gets the call's trace id, which the history then records. */
-struct command_following {
+struct command_trace_hook {
     struct command_follower follower; /* must be the first member */
     struct call_traces *traces;
     struct rpc_call *call;
     bool is_single; /* the call consists of exactly one command */
 };
-struct command_following call_trace_follow(struct call_traces *traces, struct rpc_call *call,
-                                           bool is_single);
+struct command_trace_hook call_trace_command_hook(struct call_traces *traces, struct rpc_call *call,
+                                                  bool is_single);
 /* Records the result of the call's next command. Results must be passed in command order. */
 void call_trace_result(struct call_trace *trace, const struct ledger_result *result);
 

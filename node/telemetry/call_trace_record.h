@@ -9,7 +9,7 @@
 
 /* Maximum number of steps. An Execute repeats its steps whenever some commands are left over for
  * another entry. Time beyond the limit is added to the last step. */
-#define TRACE_STEPS_MOST 12
+#define MAX_TRACE_STEPS 12
 
 struct trace_step {
     const char *name;
@@ -27,7 +27,7 @@ struct traced_command {
     enum traced_role role;
     uint32_t place; /* index among the call's commands */
     struct trace_context context;
-    uint8_t above[TRACE_SPAN_BYTES];
+    uint8_t parent_span[TRACE_SPAN_BYTES];
     const char *operation; /* such as "reserve" */
     char *order_id;        /* this and product_id are NULL if the command has none */
     char *product_id;
@@ -46,11 +46,11 @@ struct traced_command {
 struct call_trace {
     struct call_traces *traces;
     struct trace_context context; /* if not sampled, only individual commands are traced */
-    uint8_t above[TRACE_SPAN_BYTES];
+    uint8_t parent_span[TRACE_SPAN_BYTES];
     char trace_id[TRACE_ID_TEXT_BYTES + 1];
     const char *path;
     uint64_t began_ns;
-    struct trace_step steps[TRACE_STEPS_MOST];
+    struct trace_step steps[MAX_TRACE_STEPS];
     size_t step_count;
     struct traced_command *commands;
     size_t command_count;
@@ -62,6 +62,6 @@ struct call_trace {
 };
 
 /* Passes all spans of a finished call to the node's tracer. */
-void call_trace_tell(const struct call_trace *trace);
+void call_trace_export(const struct call_trace *trace);
 
 #endif

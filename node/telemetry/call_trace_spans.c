@@ -59,58 +59,59 @@ static void add_statement(struct attributes *attributes, const struct traced_com
 }
 
 /* The data that all spans of one call share. */
-struct telling {
+struct span_batch {
     const struct call_trace *trace;
     uint64_t offset_ns;
     uint64_t ended_ns;
     const char *failure; /* name of the error status; NULL if the call succeeded */
 };
 
-static void tell(const struct telling *telling, struct trace_span *span,
-                 const struct attributes *attributes)
+static void export_span(const struct span_batch *span_batch, struct trace_span *span,
+                        const struct attributes *attributes)
 {
-    span->began_ns += telling->offset_ns;
-    span->ended_ns += telling->offset_ns;
+    span->began_ns += span_batch->offset_ns;
+    span->ended_ns += span_batch->offset_ns;
     span->attributes = attributes->items;
     span->attribute_count = attributes->count;
-    tracer_add(telling->trace->traces->tracer, span);
+    tracer_add(span_batch->trace->traces->tracer, span);
 }
 
-/* Exports the call's steps as children of the span `above`. If `command` is not NULL, the "apply"
- * step gets its db.* attributes. */
-static void tell_steps(const struct telling *telling, const struct trace_context *above,
-                       const struct traced_command *command)
+/* Exports the call's steps as children of the span `parent_span`. If `command` is not NULL, the
+ * "apply" step gets its db.* attributes. */
+static void export_steps(const struct span_batch *span_batch,
+                         const struct trace_context *parent_span,
+                         const struct traced_command *command)
 {
-    const struct call_trace *trace = telling->trace;
+    const struct call_trace *trace = span_batch->trace;
     for (size_t i = 0; i < trace->step_count; i++) {
         const struct trace_step *step = &trace->steps[i];
-        bool is_own = above == &trace->context;
+        bool is_own = parent_span == &trace->context;
         bool is_last = i + 1 == trace->step_count;
         struct attributes attributes = {.count = 0};
         if (command != NULL && strcmp(step->name, "apply") == 0) {
             add_statement(&attributes, command);
         }
         struct trace_span span = {
-            .context = is_own ? step->context : tracer_span(trace->traces->tracer, above),
-            .parent = above->span_id,
+            .context = is_own ? step->context : tracer_span(trace->traces->tracer, parent_span),
+            .parent = parent_span->span_id,
             .name = step->name,
             .kind = strcmp(step->name, "forward") == 0 ? TRACE_CLIENT : TRACE_INTERNAL,
             .began_ns = step->began_ns,
-            .ended_ns = is_last ? telling->ended_ns : trace->steps[i + 1].began_ns,
+            .ended_ns = is_last ? span_batch->ended_ns : trace->steps[i + 1].began_ns,
         };
-        tell(telling, &span, &attributes);
+        export_span(span_batch, &span, &attributes);
     }
 }
 
-static const uint8_t *parent_of(const uint8_t above[TRACE_SPAN_BYTES])
+static const uint8_t *parent_of(const uint8_t parent_span[TRACE_SPAN_BYTES])
 {
     static const uint8_t none[TRACE_SPAN_BYTES];
-    return memcmp(above, none, sizeof none) != 0 ? above : NULL;
+    return memcmp(parent_span, none, sizeof none) != 0 ? parent_span : NULL;
 }
 
-static void tell_call(const struct telling *telling)
+static void export_call(const struct span_batch *span_batch)
 {
-    const struct call_trace *trace = telling->trace;
+    const struct call_trace *trace = span_batch->trace;
     const struct traced_command *command =
         trace->command_count == 1 && trace->commands[0].role == TRACED_CALL ? trace->commands
                                                                             : NULL;
@@ -124,66 +125,67 @@ static void tell_call(const struct telling *telling)
     }
     struct trace_span span = {
         .context = trace->context,
-        .parent = parent_of(trace->above),
+        .parent = parent_of(trace->parent_span),
         .name = trace->path + 1, /* without the leading slash, as in gRPC's own tracing */
         .kind = TRACE_SERVER,
         .began_ns = trace->began_ns,
-        .ended_ns = telling->ended_ns,
-        .failure = telling->failure,
+        .ended_ns = span_batch->ended_ns,
+        .failure = span_batch->failure,
     };
-    tell(telling, &span, &attributes);
-    tell_steps(telling, &trace->context, command);
+    export_span(span_batch, &span, &attributes);
+    export_steps(span_batch, &trace->context, command);
 }
 
-static void tell_command(const struct telling *telling, const struct traced_command *command)
+static void export_command(const struct span_batch *span_batch,
+                           const struct traced_command *command)
 {
-    bool is_apart = command->role == TRACED_CALLER;
+    bool has_own_trace = command->role == TRACED_CALLER;
     struct attributes attributes = {.count = 0};
     add_command(&attributes, command);
-    if (!is_apart) {
+    if (!has_own_trace) {
         add_statement(&attributes, command);
     }
     struct trace_span span = {
         .context = command->context,
-        .parent = command->above,
+        .parent = command->parent_span,
         .name = command->operation,
-        .kind = is_apart ? TRACE_SERVER : TRACE_INTERNAL,
-        .began_ns = telling->trace->began_ns,
-        .ended_ns = telling->ended_ns,
-        .failure = telling->failure,
+        .kind = has_own_trace ? TRACE_SERVER : TRACE_INTERNAL,
+        .began_ns = span_batch->trace->began_ns,
+        .ended_ns = span_batch->ended_ns,
+        .failure = span_batch->failure,
     };
-    tell(telling, &span, &attributes);
-    if (is_apart) {
-        tell_steps(telling, &command->context, command);
+    export_span(span_batch, &span, &attributes);
+    if (has_own_trace) {
+        export_steps(span_batch, &command->context, command);
     }
 }
 
-static void log_call(const struct telling *telling)
+static void log_call(const struct span_batch *span_batch)
 {
-    const struct call_trace *trace = telling->trace;
-    uint64_t us = (telling->ended_ns - trace->began_ns) / 1000;
+    const struct call_trace *trace = span_batch->trace;
+    uint64_t us = (span_batch->ended_ns - trace->began_ns) / 1000;
     log_set_trace(trace->trace_id);
     log_debug("call", LOG_TEXT("method", trace->path),
               LOG_TEXT("status", rpc_status_name(trace->status)), LOG_NUMBER("us", us));
     log_set_trace(NULL);
 }
 
-void call_trace_tell(const struct call_trace *trace)
+void call_trace_export(const struct call_trace *trace)
 {
     uint64_t now_ns = uv_hrtime();
-    const struct telling telling = {
+    const struct span_batch span_batch = {
         .trace = trace,
         .offset_ns = trace_wall_offset_ns(),
         .ended_ns = now_ns,
         .failure = trace->status != RPC_OK ? rpc_status_name(trace->status) : NULL,
     };
     if (trace->context.is_sampled) {
-        tell_call(&telling);
-        log_call(&telling);
+        export_call(&span_batch);
+        log_call(&span_batch);
     }
     for (size_t i = 0; i < trace->command_count; i++) {
         if (trace->commands[i].role != TRACED_CALL) {
-            tell_command(&telling, &trace->commands[i]);
+            export_command(&span_batch, &trace->commands[i]);
         }
     }
 }

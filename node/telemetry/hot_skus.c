@@ -6,18 +6,18 @@
 
 #include "base/hash.h"
 
-enum { SETS = 128, PLACES = 4 };
+enum { SETS = 128, SLOTS_PER_SET = 4 };
 
-struct place {
+struct slot {
     uint64_t hash;
-    uint64_t orders; /* 0 if the slot is free */
-    uint64_t before; /* the part of `orders` that was inherited from evicted SKUs */
+    uint64_t orders;    /* 0 if the slot is free */
+    uint64_t inherited; /* the part of `orders` that was inherited from evicted SKUs */
     uint8_t length;
     char sku[LIMIT_ID_BYTES];
 };
 
 struct hot_skus {
-    struct place places[SETS][PLACES];
+    struct slot slots[SETS][SLOTS_PER_SET];
     uint64_t begun_ms;
     struct hot_sku hottest[HOT_SKUS]; /* the result of the last full window */
     size_t count;
@@ -37,27 +37,27 @@ void hot_skus_add(struct hot_skus *hot, struct bytes sku)
 {
     assert(sku.len <= LIMIT_ID_BYTES);
     struct hash128 hash = hash128_of(sku);
-    struct place *set = hot->places[hash.low % SETS];
-    struct place *least = set;
-    for (struct place *place = set; place < set + PLACES; place++) {
-        if (place->hash == hash.high && place->orders != 0) {
-            place->orders++;
+    struct slot *set = hot->slots[hash.low % SETS];
+    struct slot *coldest = set;
+    for (struct slot *slot = set; slot < set + SLOTS_PER_SET; slot++) {
+        if (slot->hash == hash.high && slot->orders != 0) {
+            slot->orders++;
             return;
         }
-        least = place->orders < least->orders ? place : least;
+        coldest = slot->orders < coldest->orders ? slot : coldest;
     }
-    least->hash = hash.high;
-    least->before = least->orders++;
-    least->length = (uint8_t)sku.len;
-    memcpy(least->sku, sku.data, sku.len);
+    coldest->hash = hash.high;
+    coldest->inherited = coldest->orders++;
+    coldest->length = (uint8_t)sku.len;
+    memcpy(coldest->sku, sku.data, sku.len);
 }
 
 /* Inserts a SKU into the sorted list `hottest` if it is among the top HOT_SKUS. */
-static void consider(struct hot_skus *hot, const struct place *place)
+static void consider(struct hot_skus *hot, const struct slot *slot)
 {
-    uint64_t orders = place->orders - place->before;
+    uint64_t orders = slot->orders - slot->inherited;
     size_t at = hot->count;
-    if (orders < HOT_SKU_LEAST_ORDERS) {
+    if (orders < HOT_SKU_MIN_ORDERS) {
         return;
     }
     while (at > 0 && hot->hottest[at - 1].orders < orders) {
@@ -70,8 +70,8 @@ static void consider(struct hot_skus *hot, const struct place *place)
     memmove(&hot->hottest[at + 1], &hot->hottest[at],
             (hot->count - 1 - at) * sizeof hot->hottest[0]);
     struct hot_sku *found = &hot->hottest[at];
-    memcpy(found->sku, place->sku, place->length);
-    found->sku[place->length] = '\0';
+    memcpy(found->sku, slot->sku, slot->length);
+    found->sku[slot->length] = '\0';
     found->orders = orders;
 }
 
@@ -83,9 +83,9 @@ void hot_skus_upkeep(struct hot_skus *hot, uint64_t now_ms)
     hot->begun_ms = now_ms;
     hot->count = 0;
     for (size_t i = 0; i < SETS; i++) {
-        for (size_t j = 0; j < PLACES; j++) {
-            consider(hot, &hot->places[i][j]);
-            hot->places[i][j].orders = 0;
+        for (size_t j = 0; j < SLOTS_PER_SET; j++) {
+            consider(hot, &hot->slots[i][j]);
+            hot->slots[i][j].orders = 0;
         }
     }
 }

@@ -24,7 +24,7 @@
 #define HOT_SKUS_WINDOW_MS 60000
 /* A SKU with fewer orders is not reported, because every reported SKU creates a time series in
  * Prometheus. */
-#define HOT_SKU_LEAST_ORDERS 10
+#define HOT_SKU_MIN_ORDERS 10
 
 struct hot_sku {
     char sku[LIMIT_ID_BYTES + 1];

@@ -21,7 +21,7 @@
 
 /* ---- the process ---- */
 
-static void tell_process(const struct metrics *metrics, struct metrics_text *text)
+static void write_process(const struct metrics *metrics, struct metrics_text *text)
 {
     char id[24];
     char cluster_id[CLUSTER_ID_TEXT_BYTES];
@@ -42,14 +42,14 @@ static void tell_process(const struct metrics *metrics, struct metrics_text *tex
     metric_begin(
         text, METRIC_HISTOGRAM, "holdfast_loop_turn_duration_seconds",
         "Duration of event loop iterations. Calls and peer messages wait during an iteration.");
-    metric_durations(text, &metrics->turns);
+    metric_durations(text, &metrics->iterations);
     tracer_write_metrics(metrics->ledger->traces->tracer, text);
 }
 
 /* ---- Raft ---- */
 
-static void tell_raft(const struct metrics *metrics, const struct replica_status *status,
-                      struct metrics_text *text)
+static void write_raft(const struct metrics *metrics, const struct replica_status *status,
+                       struct metrics_text *text)
 {
     metric_gauge(text, "holdfast_serving",
                  "1 if this node serves requests, directly or by forwarding them.",
@@ -108,8 +108,8 @@ static bool get_silence(const struct replica_status *status, const Holdfast__V1_
     return status->state == REPLICA_LEADER && member->heard;
 }
 
-static void tell_members(const struct metrics *metrics, const struct replica_status *status,
-                         struct metrics_text *text)
+static void write_members(const struct metrics *metrics, const struct replica_status *status,
+                          struct metrics_text *text)
 {
     static const struct {
         const char *name;
@@ -154,7 +154,7 @@ static void tell_members(const struct metrics *metrics, const struct replica_sta
 
 /* ---- log, disk, state ---- */
 
-static void tell_disk(const struct metrics *metrics, struct metrics_text *text)
+static void write_disk(const struct metrics *metrics, struct metrics_text *text)
 {
     const struct core *core = metrics->peers->core;
     struct error why;
@@ -190,7 +190,7 @@ static void tell_disk(const struct metrics *metrics, struct metrics_text *text)
                  fence_split_brain(&metrics->peers->fence, core_now_ms(core), &why));
 }
 
-static void tell_state(const struct metrics *metrics, struct metrics_text *text)
+static void write_state(const struct metrics *metrics, struct metrics_text *text)
 {
     const struct core *core = metrics->peers->core;
     const struct ledger_facts *facts = &core->applier.facts;
@@ -251,7 +251,7 @@ static void tell_state(const struct metrics *metrics, struct metrics_text *text)
         metrics->backup->finished_ms);
 }
 
-static void tell_by_damage_kind(const uint64_t counts[DAMAGE_KINDS], struct metrics_text *text)
+static void write_by_damage_kind(const uint64_t counts[DAMAGE_KINDS], struct metrics_text *text)
 {
     for (enum damage_kind kind = 0; kind < DAMAGE_KINDS; kind++) {
         metric_label(text, "kind", damage_kind_name(kind));
@@ -259,7 +259,7 @@ static void tell_by_damage_kind(const uint64_t counts[DAMAGE_KINDS], struct metr
     }
 }
 
-static void tell_damage(const struct metrics *metrics, struct metrics_text *text)
+static void write_damage(const struct metrics *metrics, struct metrics_text *text)
 {
     const struct core *core = metrics->peers->core;
     uint64_t is_damaged[DAMAGE_KINDS];
@@ -277,12 +277,12 @@ static void tell_damage(const struct metrics *metrics, struct metrics_text *text
     }
     metric_begin(text, METRIC_GAUGE, "holdfast_damaged",
                  "1 if the node has damage of this kind that is not repaired yet.");
-    tell_by_damage_kind(is_damaged, text);
+    write_by_damage_kind(is_damaged, text);
     metric_begin(text, METRIC_COUNTER, "holdfast_damage_found_total", "Times damage was found.");
-    tell_by_damage_kind(core->damages.found, text);
+    write_by_damage_kind(core->damages.found, text);
     metric_begin(text, METRIC_COUNTER, "holdfast_damage_repaired_total",
                  "Times damage was repaired.");
-    tell_by_damage_kind(core->damages.repaired, text);
+    write_by_damage_kind(core->damages.repaired, text);
     metric_counter(text, "holdfast_scrub_read_bytes_total", "Bytes that the scrubber has read.",
                    metrics->scrubber->read_bytes);
     metric_gauge_ms(text, "holdfast_scrub_interval_seconds",
@@ -311,8 +311,8 @@ static bool has_units(int op)
 }
 
 /* Writes one sample for each history kind for which `has` returns true. */
-static void tell_kinds(const uint64_t counts[HISTORY_KINDS], bool (*has)(int op),
-                       struct metrics_text *text)
+static void write_kinds(const uint64_t counts[HISTORY_KINDS], bool (*has)(int op),
+                        struct metrics_text *text)
 {
     const ProtobufCEnumDescriptor *kinds = &holdfast__v1__history_row__op__descriptor;
     for (unsigned i = 0; i < kinds->n_values; i++) {
@@ -323,17 +323,17 @@ static void tell_kinds(const uint64_t counts[HISTORY_KINDS], bool (*has)(int op)
     }
 }
 
-static void tell_shop(const struct metrics *metrics, struct metrics_text *text)
+static void write_shop(const struct metrics *metrics, struct metrics_text *text)
 {
     const struct applied_tally *tally = &metrics->peers->core->applier.tally;
     const struct hot_sku *hot;
     size_t hot_count = hot_skus_get(admission_hot_skus(metrics->ledger->admission), &hot);
     metric_begin(text, METRIC_COUNTER, "holdfast_stock_changes_total",
                  "Stock changes applied by this node, by history kind.");
-    tell_kinds(tally->moves.changes, is_change, text);
+    write_kinds(tally->moves.changes, is_change, text);
     metric_begin(text, METRIC_COUNTER, "holdfast_stock_units_total",
                  "Units in the stock changes applied by this node, by history kind.");
-    tell_kinds(tally->moves.units, has_units, text);
+    write_kinds(tally->moves.units, has_units, text);
     metric_begin(text, METRIC_COUNTER, "holdfast_commands_total",
                  "Commands applied by this node, excluding duplicates.");
     for (int verdict = LEDGER_OK; verdict < LEDGER_VERDICTS; verdict++) {
@@ -350,7 +350,7 @@ static void tell_shop(const struct metrics *metrics, struct metrics_text *text)
 
 /* ---- queues ---- */
 
-static void tell_queues(const struct metrics *metrics, struct metrics_text *text)
+static void write_queues(const struct metrics *metrics, struct metrics_text *text)
 {
     const struct core *core = metrics->peers->core;
     struct transport_statistics peers;
@@ -386,18 +386,18 @@ void metrics_page(struct metrics *metrics, struct buffer *out)
     struct replica_status status;
     struct metrics_text text = metrics_text_begin(out);
     replica_status_get(metrics->peers->core->replica, &status);
-    tell_process(metrics, &text);
-    tell_raft(metrics, &status, &text);
-    tell_members(metrics, &status, &text);
-    tell_disk(metrics, &text);
-    tell_state(metrics, &text);
-    tell_damage(metrics, &text);
-    tell_shop(metrics, &text);
+    write_process(metrics, &text);
+    write_raft(metrics, &status, &text);
+    write_members(metrics, &status, &text);
+    write_disk(metrics, &text);
+    write_state(metrics, &text);
+    write_damage(metrics, &text);
+    write_shop(metrics, &text);
     stock_census_write(&metrics->census, &text);
     stock_census_refresh(&metrics->census, metrics->peers->core);
     call_times_write_metrics(metrics->call_times, verdict_name, &text);
     rpc_server_write_metrics(metrics->server, &text);
-    tell_queues(metrics, &text);
-    certificates_tell(metrics->peers->certificates, &text);
+    write_queues(metrics, &text);
+    certificates_write_metrics(metrics->peers->certificates, &text);
     metrics_text_end(&text);
 }

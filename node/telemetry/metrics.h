@@ -28,9 +28,9 @@ struct metrics {
 
     /* Data that the node records only for this page. */
     struct call_times *call_times;
-    int64_t started_ms;     /* Unix time */
-    struct durations turns; /* durations of event-loop iterations */
-    uint64_t loop_cpu_ns;   /* the loop's CPU time at the end of the last iteration */
+    int64_t started_ms;          /* Unix time */
+    struct durations iterations; /* durations of event-loop iterations */
+    uint64_t loop_cpu_ns;        /* the loop's CPU time at the end of the last iteration */
     bool is_serving;
     struct stock_census census;
 };

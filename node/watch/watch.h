@@ -41,8 +41,8 @@ struct watch {
     bool change_sent;            /* `next` was sent, but not its SOLD_OUT or BACK_IN_STOCK event */
     int64_t ahead_ms;            /* lead time of EXPIRING events; 0 if none are wanted */
     char *expiring;              /* encoded cursor after the last hold examined; "" at first */
-    uint64_t looked_ms;          /* time of the last complete check for expiring holds */
-    uint64_t told_ms;            /* time at which the last event was sent; 0 if none was */
+    uint64_t holds_checked_ms;   /* time of the last complete check for expiring holds */
+    uint64_t sent_ms;            /* time at which the last event was sent; 0 if none was */
 };
 
 struct watches {
@@ -70,9 +70,9 @@ void watch_free(struct watch *watch);
 
 /* Handles the method holdfast.v1.Ledger/Watch. */
 void watch_service_begin(void *context, struct rpc_call *call, struct bytes message);
-/* watch_service_turn sends events, and runs at the end of each event-loop iteration. If
+/* watch_service_run sends events, and runs at the end of each event-loop iteration. If
  * watch_service_has_work returns true, the loop should run another iteration without waiting. */
-void watch_service_turn(struct watches *watches);
+void watch_service_run(struct watches *watches);
 bool watch_service_has_work(const struct watches *watches);
 /* Wakes the watches that are due (watch_is_due), and ends those that are no longer authorized. Ends
  * all watches if the node cannot confirm that its state is current. Call it periodically. */

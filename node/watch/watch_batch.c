@@ -28,8 +28,8 @@ static bool add_change(void *context, struct ledger_position at, struct bytes sk
     return true;
 }
 
-bool watch_batch_reach(struct watch_batch *batch, struct ledger *ledger, uint64_t applied_index,
-                       struct ledger_position at, bool *is_kept, struct error *error)
+bool watch_batch_seek(struct watch_batch *batch, struct ledger *ledger, uint64_t applied_index,
+                      struct ledger_position at, bool *is_kept, struct error *error)
 {
     *is_kept = true;
     if (!ledger_position_is_before(at, batch->from) && ledger_position_is_before(at, batch->to)) {

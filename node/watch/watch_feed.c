@@ -36,7 +36,7 @@ static bool send_event(struct watch *watch, struct ledger_position next, bool ch
     if (!rpc_call_send(watch->call, buffer_bytes(&watches->event))) {
         return false;
     }
-    watch->told_ms = core_now_ms(watch->requests->core);
+    watch->sent_ms = core_now_ms(watch->requests->core);
     return true;
 }
 
@@ -47,7 +47,7 @@ static bool send_event(struct watch *watch, struct ledger_position next, bool ch
 static bool send_change(struct watch *watch, const struct watch_change *change)
 {
     const struct watch_batch *batch = &watch->watches->batch;
-    const struct ledger_position behind = {change->at.index, change->at.sub + 1};
+    const struct ledger_position after = {change->at.index, change->at.sub + 1};
     struct bytes order_id = watch_batch_text(batch, change->order_at, change->order_len);
     const uint8_t *events = batch->events.data + change->event_at;
     bool crosses =
@@ -55,12 +55,12 @@ static bool send_change(struct watch *watch, const struct watch_change *change)
     watch->change_sent &= !ledger_position_is_before(watch->next, change->at);
     watch->next = change->at;
     if (!watch->change_sent && watch_wants_change(watch->request, change->op, order_id) &&
-        !send_event(watch, crosses ? change->at : behind, crosses, watch->expiring,
+        !send_event(watch, crosses ? change->at : after, crosses, watch->expiring,
                     bytes_of(events, change->event_len))) {
         return false;
     }
     watch->change_sent = true;
-    return !crosses || send_event(watch, behind, false, watch->expiring,
+    return !crosses || send_event(watch, after, false, watch->expiring,
                                   bytes_of(events + change->event_len, change->crossing_len));
 }
 
@@ -74,7 +74,7 @@ static enum watch_fed feed_changes(struct watch *watch, struct error *error)
         return WATCH_FED_ALL;
     }
     bool is_kept;
-    if (!watch_batch_reach(batch, ledger, applied_index, watch->next, &is_kept, error)) {
+    if (!watch_batch_seek(batch, ledger, applied_index, watch->next, &is_kept, error)) {
         return WATCH_FAILED;
     }
     if (!is_kept) {
@@ -104,13 +104,13 @@ static enum watch_fed feed_changes(struct watch *watch, struct error *error)
 
 /* ---- expiring holds ---- */
 
-struct look {
+struct hold_scan {
     struct watch *watch;
     unsigned holds;
     bool is_full;
 };
 
-static void go_behind(struct watch *watch, const char *cursor)
+static void set_hold_cursor(struct watch *watch, const char *cursor)
 {
     free(watch->expiring);
     watch->expiring = memory_strdup(cursor);
@@ -119,29 +119,29 @@ static void go_behind(struct watch *watch, const char *cursor)
 static bool visit_hold(void *context, struct bytes order_id, const struct order_record *order,
                        struct bytes cursor)
 {
-    struct look *look = context;
-    struct watch *watch = look->watch;
+    struct hold_scan *hold_scan = context;
+    struct watch *watch = hold_scan->watch;
     struct arena *arena = &watch->requests->replies;
     arena_reset(arena);
     const char *text = page_token_encode(arena, cursor);
     if (watch_wants_hold(watch->request, order_id, order)) {
         struct buffer event = {0};
         reply_pack(&event, &reply_expiring(arena, order_id, order)->base);
-        look->is_full =
+        hold_scan->is_full =
             !send_event(watch, watch->next, watch->change_sent, text, buffer_bytes(&event));
         buffer_free(&event);
-        if (look->is_full) {
+        if (hold_scan->is_full) {
             return false;
         }
     }
-    go_behind(watch, text);
-    return ++look->holds < HOLDS_AT_ONCE;
+    set_hold_cursor(watch, text);
+    return ++hold_scan->holds < HOLDS_AT_ONCE;
 }
 
 static enum watch_fed feed_holds(struct watch *watch, struct error *error)
 {
     struct requests *requests = watch->requests;
-    struct look look = {.watch = watch};
+    struct hold_scan hold_scan = {.watch = watch};
     struct buffer stopped = {0};
     const struct ledger_order_filter filter = {
         .state = ORDER_ACTIVE,
@@ -150,42 +150,42 @@ static enum watch_fed feed_holds(struct watch *watch, struct error *error)
     arena_reset(&requests->arena);
     bool listed = ledger_list_orders(requests->core->applier.ledger, &filter,
                                      page_token_decode(&requests->arena, watch->expiring),
-                                     visit_hold, &look, &stopped, error);
-    bool is_cut = stopped.len > 0 || look.holds == HOLDS_AT_ONCE;
+                                     visit_hold, &hold_scan, &stopped, error);
+    bool is_cut = stopped.len > 0 || hold_scan.holds == HOLDS_AT_ONCE;
     buffer_free(&stopped);
     if (!listed) {
         return error->kind == ERROR_ARGUMENT ? WATCH_REFUSED : WATCH_FAILED;
     }
-    if (look.is_full) {
+    if (hold_scan.is_full) {
         return WATCH_FULL;
     }
     if (is_cut) {
         return WATCH_FED_SOME;
     }
-    watch->looked_ms = core_now_ms(requests->core);
+    watch->holds_checked_ms = core_now_ms(requests->core);
     return WATCH_FED_ALL;
 }
 
 /* ---- position updates and scheduling ---- */
 
-static bool looks_for_holds(const struct watch *watch, uint64_t now_ms)
+static bool is_hold_check_due(const struct watch *watch, uint64_t now_ms)
 {
-    return watch->ahead_ms != 0 && now_ms >= watch->looked_ms + WATCH_EXPIRY_CHECK_MS;
+    return watch->ahead_ms != 0 && now_ms >= watch->holds_checked_ms + WATCH_EXPIRY_CHECK_MS;
 }
 
 static bool is_quiet(const struct watch *watch, uint64_t now_ms)
 {
-    return now_ms >= watch->told_ms + WATCH_QUIET_MS;
+    return now_ms >= watch->sent_ms + WATCH_QUIET_MS;
 }
 
 bool watch_is_due(const struct watch *watch, uint64_t now_ms)
 {
-    return is_quiet(watch, now_ms) || looks_for_holds(watch, now_ms);
+    return is_quiet(watch, now_ms) || is_hold_check_due(watch, now_ms);
 }
 
 /* Sends an event that contains only the position. If the watch has caught up, the event also has
  * the age of the state, which tells an idle client that it has missed nothing. */
-static bool tell_place(struct watch *watch, bool has_all)
+static bool send_position(struct watch *watch, bool has_all)
 {
     uint64_t age_ms;
     Google__Protobuf__Duration age;
@@ -206,12 +206,12 @@ enum watch_fed watch_feed(struct watch *watch, struct error *error)
     uint64_t now_ms = core_now_ms(watch->requests->core);
     enum watch_fed fed = feed_changes(watch, error);
     enum watch_fed holds = WATCH_FED_ALL;
-    if ((fed == WATCH_FED_SOME || fed == WATCH_FED_ALL) && looks_for_holds(watch, now_ms)) {
+    if ((fed == WATCH_FED_SOME || fed == WATCH_FED_ALL) && is_hold_check_due(watch, now_ms)) {
         holds = feed_holds(watch, error);
         fed = holds == WATCH_FED_ALL ? fed : holds;
     }
     if ((fed == WATCH_FED_SOME || fed == WATCH_FED_ALL) && is_quiet(watch, now_ms) &&
-        !tell_place(watch, fed == WATCH_FED_ALL)) {
+        !send_position(watch, fed == WATCH_FED_ALL)) {
         return WATCH_FULL;
     }
     return fed;

@@ -28,11 +28,11 @@ static bool check_count(const char *field, size_t count, struct error *error)
                                                field, count, LIMIT_WATCHED);
 }
 
-static bool check_id(const char *field, const char *id, size_t least, struct error *error)
+static bool check_id(const char *field, const char *id, size_t min_len, struct error *error)
 {
     size_t len = strlen(id);
-    return (len >= least && len <= LIMIT_ID_BYTES) ||
-           error_set(error, "%s has %zu bytes: %zu to %d are allowed", field, len, least,
+    return (len >= min_len && len <= LIMIT_ID_BYTES) ||
+           error_set(error, "%s has %zu bytes: %zu to %d are allowed", field, len, min_len,
                      LIMIT_ID_BYTES);
 }
 
@@ -40,13 +40,13 @@ static bool check_ahead(const Holdfast__V1__WatchRequest *request, int64_t *ahea
                         struct error *error)
 {
     const Google__Protobuf__Duration *ahead = request->expiring_ahead;
-    const int64_t most_ms = INT64_C(86400000) * LIMIT_TTL_DAYS;
+    const int64_t max_ms = INT64_C(86400000) * LIMIT_TTL_DAYS;
     *ahead_ms = 0;
     if (ahead != NULL &&
         !proto_duration_from(ahead->seconds, ahead->nanos, "expiring_ahead", ahead_ms, error)) {
         return false;
     }
-    if (ahead != NULL && (*ahead_ms < 1 || *ahead_ms > most_ms)) {
+    if (ahead != NULL && (*ahead_ms < 1 || *ahead_ms > max_ms)) {
         return error_set(error, "expiring_ahead must be from 1 ms to %d days", LIMIT_TTL_DAYS);
     }
     if (!wants_op(request, HOLDFAST__V1__HISTORY_ROW__OP__EXPIRING)) {

@@ -12,7 +12,7 @@
 #define CLUSTER_DIGITS 16
 
 /* Parses a decimal number without leading zeros, and advances *text past it. */
-static bool read_number(const char **text, uint64_t most, uint64_t *number)
+static bool read_number(const char **text, uint64_t max, uint64_t *number)
 {
     const char *at = *text;
     uint64_t value = 0;
@@ -21,7 +21,7 @@ static bool read_number(const char **text, uint64_t most, uint64_t *number)
     }
     for (; *at >= '0' && *at <= '9'; at++) {
         uint64_t digit = (uint64_t)(*at - '0');
-        if (value > (most - digit) / 10) {
+        if (value > (max - digit) / 10) {
             return false;
         }
         value = value * 10 + digit;
@@ -70,16 +70,19 @@ void watch_position_write(struct buffer *out, const struct watch_position *posit
     out->len--;
 }
 
-void watch_position_write_ways(struct buffer *out, uint64_t cluster_id, const struct ledger *ledger)
+void watch_position_write_advice(struct buffer *out, uint64_t cluster_id,
+                                 const struct ledger *ledger)
 {
     const struct watch_position oldest = {cluster_id, ledger_oldest_change(ledger), "", false};
     /* If this is set, older changes exist but are not indexed yet, and from_oldest is refused until
      * they are. */
-    bool is_half = ledger_has_unplaced_changes(ledger);
-    buffer_printf(out, "Resume from %sposition ", is_half ? "" : "the oldest retained change, ");
+    bool is_indexing = ledger_has_unplaced_changes(ledger);
+    buffer_printf(out, "Resume from %sposition ",
+                  is_indexing ? "" : "the oldest retained change, ");
     watch_position_write(out, &oldest);
     buffer_printf(
         out, ", or from now, and reload your stock levels%s",
-        is_half ? ". Older changes are still being indexed, and will be available in a few minutes"
-                : "");
+        is_indexing
+            ? ". Older changes are still being indexed, and will be available in a few minutes"
+            : "");
 }

@@ -33,7 +33,7 @@ void watch_position_write(struct buffer *out, const struct watch_position *posit
 
 /* Appends advice on how to resume, for a client whose position is unusable. The text is
  * NUL-terminated like that of watch_position_write. */
-void watch_position_write_ways(struct buffer *out, uint64_t cluster_id,
-                               const struct ledger *ledger);
+void watch_position_write_advice(struct buffer *out, uint64_t cluster_id,
+                                 const struct ledger *ledger);
 
 #endif

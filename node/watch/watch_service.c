@@ -44,10 +44,10 @@ static void on_gone(void *context, struct rpc_call *call)
 static bool refuse_position(const struct watch *watch, const char *why)
 {
     const struct core *core = watch->requests->core;
-    struct buffer ways = {0};
-    watch_position_write_ways(&ways, core->cluster_id, core->applier.ledger);
-    rpc_call_fail(watch->call, RPC_OUT_OF_RANGE, "%s. %s", why, (const char *)ways.data);
-    buffer_free(&ways);
+    struct buffer advice = {0};
+    watch_position_write_advice(&advice, core->cluster_id, core->applier.ledger);
+    rpc_call_fail(watch->call, RPC_OUT_OF_RANGE, "%s. %s", why, (const char *)advice.data);
+    buffer_free(&advice);
     return false;
 }
 
@@ -101,7 +101,7 @@ static bool find_beginning(struct watch *watch, const struct ledger_position *ol
     const struct ledger_position end = {core_applied_index(core) + 1, 0};
     struct watch_position from;
     struct error error;
-    char words[200];
+    char reason[200];
     if (request->position[0] == '\0') {
         watch->next = request->from_oldest ? *oldest : end;
         watch->expiring = memory_strdup("");
@@ -115,11 +115,11 @@ static bool find_beginning(struct watch *watch, const struct ledger_position *ol
         return refuse_other_timeline(watch, from, oldest);
     }
     if (ledger_position_is_before(end, from.next)) {
-        snprintf(words, sizeof words,
+        snprintf(reason, sizeof reason,
                  "The position is at log index %" PRIu64
                  ", but the last committed index is %" PRIu64,
                  from.next.index, end.index - 1);
-        return refuse_position(watch, words);
+        return refuse_position(watch, reason);
     }
     if (ledger_position_is_before(from.next, *oldest)) {
         return refuse_gone(watch);
@@ -132,7 +132,7 @@ static bool find_beginning(struct watch *watch, const struct ledger_position *ol
 
 /* Refuses from_oldest while older changes are still being indexed, because the client would miss
  * them. Returns true if the call was refused. */
-static bool refuse_half(const struct watch *watch)
+static bool refuse_unindexed(const struct watch *watch)
 {
     if (!watch->request->from_oldest ||
         !ledger_has_unplaced_changes(watch->requests->core->applier.ledger)) {
@@ -163,13 +163,13 @@ static bool refuse_first_version(const struct requests *requests, struct rpc_cal
 
 /* Authorizes the request against the current users. Returns false if the call has been answered
  * with an error. */
-static bool may_see(struct requests *requests, struct rpc_call *call,
-                    const Holdfast__V1__WatchRequest *request)
+static bool is_authorized(struct requests *requests, struct rpc_call *call,
+                          const Holdfast__V1__WatchRequest *request)
 {
     const struct caller *caller;
     return access_caller(requests->access, call, &caller) &&
-           access_may_read(requests->access, call, caller, &holdfast__v1__watch_request__descriptor,
-                           request);
+           access_authorize_read(requests->access, call, caller,
+                                 &holdfast__v1__watch_request__descriptor, request);
 }
 
 static bool begin_answer(struct state_read *read, struct error *error)
@@ -178,8 +178,8 @@ static bool begin_answer(struct state_read *read, struct error *error)
     struct watches *watches = watch->watches;
     struct ledger_position oldest = ledger_oldest_change(watch->requests->core->applier.ledger);
     (void)error;
-    if (!may_see(watch->requests, watch->call, watch->request) ||
-        refuse_first_version(watch->requests, watch->call) || refuse_half(watch) ||
+    if (!is_authorized(watch->requests, watch->call, watch->request) ||
+        refuse_first_version(watch->requests, watch->call) || refuse_unindexed(watch) ||
         !find_beginning(watch, &oldest) || !rpc_call_stream(watch->call, on_ready, watch)) {
         watch_free(watch);
         return true;
@@ -307,7 +307,7 @@ bool watch_service_has_work(const struct watches *watches)
              watches->seen_index != core_applied_index(requests->core)));
 }
 
-void watch_service_turn(struct watches *watches)
+void watch_service_run(struct watches *watches)
 {
     struct requests *requests = watches->requests;
     if (!watch_service_has_work(watches)) {
@@ -328,23 +328,23 @@ void watch_service_turn(struct watches *watches)
 
 /* ---- periodic checks ---- */
 
-static void end_all(struct watch_list *list, const char *words)
+static void end_all(struct watch_list *list, const char *reason)
 {
     struct watch *watch;
     while ((watch = TAILQ_FIRST(list)) != NULL) {
-        rpc_call_fail(watch->call, RPC_UNAVAILABLE, "%s; resume on another node", words);
+        rpc_call_fail(watch->call, RPC_UNAVAILABLE, "%s; resume on another node", reason);
         watch_free(watch);
     }
 }
 
 /* Ends the watches whose callers have lost a required role or whose tokens are no longer valid. */
-static void end_unseeing(struct requests *requests, struct watch_list *list)
+static void end_unauthorized(struct requests *requests, struct watch_list *list)
 {
     struct watch *next;
     for (struct watch *watch = TAILQ_FIRST(list); watch != NULL; watch = next) {
         next = TAILQ_NEXT(watch, link);
         if (!access_is_current(requests->access, watch->call) &&
-            !may_see(requests, watch->call, watch->request)) {
+            !is_authorized(requests, watch->call, watch->request)) {
             watch_free(watch);
         }
     }
@@ -359,9 +359,9 @@ void watch_service_upkeep(struct watches *watches)
         return;
     }
     if (!applier_is_busy(&requests->core->applier)) { /* otherwise, check on a later call */
-        end_unseeing(requests, &watches->reading);
-        end_unseeing(requests, &watches->waiting);
-        end_unseeing(requests, &watches->full);
+        end_unauthorized(requests, &watches->reading);
+        end_unauthorized(requests, &watches->waiting);
+        end_unauthorized(requests, &watches->full);
     }
     if (requests->core->removed_index != 0) {
         why = "this node is no longer a member of the cluster";

@@ -40,9 +40,9 @@ static enum jwt_outcome read_token(const struct jwk_set *set, struct bytes token
     struct jwt_claims claims;
     struct error error = {0};
     enum jwt_outcome outcome = jwt_read(set, &rules, token, NOW_S, &claims, &error);
-    demand((outcome == JWT_GOOD) == (error.text[0] == '\0'));
-    demand(outcome != JWT_GOOD || (claims.subject[0] != '\0' && claims.end_s > NOW_S &&
-                                   claims.role_count <= LIMIT_JWT_ROLES));
+    demand((outcome == JWT_VALID) == (error.text[0] == '\0'));
+    demand(outcome != JWT_VALID || (claims.subject[0] != '\0' && claims.end_s > NOW_S &&
+                                    claims.role_count <= LIMIT_JWT_ROLES));
     return outcome;
 }
 
@@ -58,7 +58,8 @@ static void read_signed(const struct jwk_set *set, struct bytes payload)
     HMAC(EVP_sha256(), secret, sizeof secret - 1, token.data, token.len, signature, &len);
     buffer_append(&token, ".", 1);
     base64_append(&token, bytes_of(signature, len));
-    demand(token.len > LIMIT_TOKEN_BYTES || read_token(set, buffer_bytes(&token)) != JWT_STRANGE);
+    demand(token.len > LIMIT_TOKEN_BYTES ||
+           read_token(set, buffer_bytes(&token)) != JWT_UNVERIFIED);
     buffer_free(&token);
 }
 
@@ -72,7 +73,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     }
     struct bytes input = bytes_of(data, size);
     read_keys(input);
-    demand(read_token(set, input) == JWT_STRANGE);
+    demand(read_token(set, input) == JWT_UNVERIFIED);
     read_signed(set, input);
     return 0;
 }

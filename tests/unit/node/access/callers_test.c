@@ -119,17 +119,17 @@ static int close_world(void **state)
     return 0;
 }
 
-static enum callers_answer ask_at(struct world *world, enum credential_kind kind, const char *text,
+static enum callers_result ask_at(struct world *world, enum credential_kind kind, const char *text,
                                   int64_t now_s, struct caller **found)
 {
     struct error why = {0};
     const struct credential shown = {.kind = kind, .text = bytes_of_string(text)};
-    enum callers_answer answer = callers_find(world->callers, &shown, now_s, found, &why);
+    enum callers_result answer = callers_find(world->callers, &shown, now_s, found, &why);
     assert_int_equal(answer == CALLER_FOUND, why.text[0] == '\0');
     return answer;
 }
 
-static enum callers_answer ask(struct world *world, enum credential_kind kind, const char *text,
+static enum callers_result ask(struct world *world, enum credential_kind kind, const char *text,
                                struct caller **found)
 {
     return ask_at(world, kind, text, NOW_S, found);
@@ -143,9 +143,9 @@ static void the_admins_token_may_everything(void **state)
     for (enum access_need need = NEED_READ; need < NEED_COUNT; need++) {
         assert_true(caller_may_all(found, need));
     }
-    assert_int_equal(ask(*state, CREDENTIAL_TOKEN, ADMIN "x", &found), CALLER_STRANGE);
-    assert_int_equal(ask(*state, CREDENTIAL_TOKEN, "", &found), CALLER_STRANGE);
-    assert_int_equal(ask(*state, CREDENTIAL_UNKNOWN, ADMIN, &found), CALLER_STRANGE);
+    assert_int_equal(ask(*state, CREDENTIAL_TOKEN, ADMIN "x", &found), CALLER_UNKNOWN);
+    assert_int_equal(ask(*state, CREDENTIAL_TOKEN, "", &found), CALLER_UNKNOWN);
+    assert_int_equal(ask(*state, CREDENTIAL_UNKNOWN, ADMIN, &found), CALLER_UNKNOWN);
 }
 
 static void users_are_known_by_tokens_and_certificates(void **state)
@@ -206,7 +206,7 @@ static void a_jwt_may_what_its_user_and_roles_may(void **state)
     assert_false(caller_may_touch(found, NEED_READ, BYTES_LITERAL(""), 2));
     /* Remembered, and yet not beyond its end. */
     assert_int_equal(ask_at(world, CREDENTIAL_TOKEN, text, NOW_S + 69, &found), CALLER_FOUND);
-    assert_int_equal(ask_at(world, CREDENTIAL_TOKEN, text, NOW_S + 70, &found), CALLER_ENDED);
+    assert_int_equal(ask_at(world, CREDENTIAL_TOKEN, text, NOW_S + 70, &found), CALLER_REJECTED);
     buffer_free(&token);
 }
 
@@ -215,7 +215,7 @@ static void who_was_found_is_remembered_until_something_changes(void **state)
     struct world *world = *state;
     struct caller *found;
     assert_int_equal(ask(world, CREDENTIAL_TOKEN, "hf_bobs", &found), CALLER_FOUND);
-    struct caller *kept = caller_keep(found);
+    struct caller *kept = caller_retain(found);
     uint64_t asked = world->asked;
     world->is_busy = true; /* nor is the ledger needed */
     assert_int_equal(ask(world, CREDENTIAL_TOKEN, "hf_bobs", &found), CALLER_FOUND);
@@ -224,12 +224,12 @@ static void who_was_found_is_remembered_until_something_changes(void **state)
     assert_true(callers_is_current(world->callers, kept, NOW_S));
     world->changes++;
     assert_false(callers_is_current(world->callers, kept, NOW_S));
-    assert_int_equal(ask(world, CREDENTIAL_TOKEN, "hf_bobs", &found), CALLER_LATER);
+    assert_int_equal(ask(world, CREDENTIAL_TOKEN, "hf_bobs", &found), CALLER_UNAVAILABLE);
     world->is_busy = false;
     world->bob_is_gone = true;
-    assert_int_equal(ask(world, CREDENTIAL_TOKEN, "hf_bobs", &found), CALLER_STRANGE);
+    assert_int_equal(ask(world, CREDENTIAL_TOKEN, "hf_bobs", &found), CALLER_UNKNOWN);
     assert_true(caller_may(kept, NEED_SELL)); /* the call that has it is not touched */
-    caller_let_go(kept);
+    caller_release(kept);
 }
 
 static void a_token_ends(void **state)
@@ -240,7 +240,8 @@ static void a_token_ends(void **state)
     assert_int_equal(ask(world, CREDENTIAL_TOKEN, "hf_bobs", &found), CALLER_FOUND);
     assert_int_equal(ask_at(world, CREDENTIAL_TOKEN, "hf_bobs", NOW_S + 4, &found), CALLER_FOUND);
     world->left_ms = 0;
-    assert_int_equal(ask_at(world, CREDENTIAL_TOKEN, "hf_bobs", NOW_S + 5, &found), CALLER_ENDED);
+    assert_int_equal(ask_at(world, CREDENTIAL_TOKEN, "hf_bobs", NOW_S + 5, &found),
+                     CALLER_REJECTED);
 }
 
 /* As the upkeep does, at times of the test's own. */
@@ -249,7 +250,7 @@ static void look_twice(struct world *world)
     static uint64_t now_ms = 100000;
     for (int i = 0; i < 2; i++) {
         now_ms += 1000;
-        callers_look(world->callers, now_ms);
+        callers_poll_files(world->callers, now_ms);
     }
 }
 
@@ -263,7 +264,7 @@ static void files_are_read_anew(void **state)
     write_file(world->admin_file, BYTES_LITERAL("another-token-0123456789"));
     write_file(world->keys_file, BYTES_LITERAL("{\"keys\":[{\"kty\"")); /* half of them */
     look_twice(world);
-    assert_int_equal(ask(world, CREDENTIAL_TOKEN, ADMIN, &found), CALLER_STRANGE);
+    assert_int_equal(ask(world, CREDENTIAL_TOKEN, ADMIN, &found), CALLER_UNKNOWN);
     assert_int_equal(ask(world, CREDENTIAL_TOKEN, "another-token-0123456789", &found),
                      CALLER_FOUND);
     assert_int_equal(ask(world, CREDENTIAL_TOKEN, (char *)token.data, &found), CALLER_FOUND);
@@ -271,7 +272,7 @@ static void files_are_read_anew(void **state)
     world->maker.id = "other";
     write_keys(world);
     look_twice(world);
-    assert_int_equal(ask(world, CREDENTIAL_TOKEN, (char *)token.data, &found), CALLER_STRANGE);
+    assert_int_equal(ask(world, CREDENTIAL_TOKEN, (char *)token.data, &found), CALLER_UNKNOWN);
     make_token(world, "{\"sub\":\"bob\",\"exp\":2000000100}", &token);
     assert_int_equal(ask(world, CREDENTIAL_TOKEN, (char *)token.data, &found), CALLER_FOUND);
     assert_int_equal(ask(world, CREDENTIAL_TOKEN, "another-token-0123456789", &found),

@@ -109,8 +109,8 @@ static int close_ledger(void **state)
     (void)state;
     ledger_close(ledger);
     memory_store_free(store);
-    caller_let_go(of_a);
-    caller_let_go(of_one);
+    caller_release(of_a);
+    caller_release(of_one);
     return 0;
 }
 

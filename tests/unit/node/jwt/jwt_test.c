@@ -68,7 +68,7 @@ static struct outcome judge(size_t maker, const struct jwt_rules *rules, const c
 {
     struct buffer token = {0};
     jwt_maker_append_token(&makers[maker], header, payload, &token);
-    assert_true(jwt_is_one(buffer_bytes(&token)));
+    assert_true(jwt_has_format(buffer_bytes(&token)));
     struct outcome out = read_token(rules, &token);
     buffer_free(&token);
     return out;
@@ -81,7 +81,7 @@ static void each_algorithm_is_taken(void **state)
     (void)state;
     for (size_t i = 0; i < 3; i++) {
         struct outcome out = judge(i, NULL, NULL, GOOD ",\"roles\":[\"tills\",\"north\"]}");
-        assert_int_equal(out.outcome, JWT_GOOD);
+        assert_int_equal(out.outcome, JWT_VALID);
         assert_string_equal(out.claims.subject, "bob");
         assert_int_equal(out.claims.role_count, 2);
         assert_string_equal(jwt_role(&out.claims, 1), "north");
@@ -99,12 +99,12 @@ static void a_token_that_was_changed_is_strange(void **state)
         for (size_t at = 0; at < token.len; at += 7) {
             uint8_t was = token.data[at];
             token.data[at] = was == 'A' ? 'Q' : 'A';
-            assert_int_equal(read_token(NULL, &token).outcome, JWT_STRANGE);
+            assert_int_equal(read_token(NULL, &token).outcome, JWT_UNVERIFIED);
             token.data[at] = was;
         }
         for (size_t len = token.len; len > 0; len -= len > 40 ? 40 : len) {
             struct buffer part = {.data = token.data, .len = len - 1};
-            assert_int_equal(read_token(NULL, &part).outcome, JWT_STRANGE);
+            assert_int_equal(read_token(NULL, &part).outcome, JWT_UNVERIFIED);
         }
         buffer_free(&token);
     }
@@ -126,11 +126,11 @@ static void a_token_can_not_choose_its_algorithm(void **state)
         "",
     };
     for (size_t i = 0; i < sizeof headers / sizeof headers[0]; i++) {
-        assert_int_equal(judge(0, NULL, headers[i], GOOD "}").outcome, JWT_STRANGE);
+        assert_int_equal(judge(0, NULL, headers[i], GOOD "}").outcome, JWT_UNVERIFIED);
     }
     struct buffer unsigned_token = {0};
     buffer_printf(&unsigned_token, "eyJhbGciOiJub25lIiwia2lkIjoiaCJ9.eyJzdWIiOiJib2IifQ.");
-    assert_int_equal(read_token(NULL, &unsigned_token).outcome, JWT_STRANGE);
+    assert_int_equal(read_token(NULL, &unsigned_token).outcome, JWT_UNVERIFIED);
     buffer_free(&unsigned_token);
 }
 
@@ -168,7 +168,7 @@ static void what_it_says_is_held_against_the_rules(void **state)
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct outcome out = judge(i % 3, &rules, NULL, cases[i].payload);
         if (cases[i].words == NULL) {
-            assert_int_equal(out.outcome, JWT_GOOD);
+            assert_int_equal(out.outcome, JWT_VALID);
         } else {
             assert_int_equal(out.outcome, JWT_REFUSED);
             assert_non_null(strstr(out.error.text, cases[i].words));
@@ -186,7 +186,7 @@ static void an_audience_must_be_configured(void **state)
         struct outcome out = judge(0, NULL, NULL, payloads[i]);
         assert_int_equal(out.outcome, JWT_REFUSED);
         assert_non_null(strstr(out.error.text, "--jwt-audience"));
-        assert_int_equal(judge(0, &any, NULL, payloads[i]).outcome, JWT_GOOD);
+        assert_int_equal(judge(0, &any, NULL, payloads[i]).outcome, JWT_VALID);
     }
 }
 
@@ -201,7 +201,7 @@ static void the_number_of_roles_is_limited(void **state)
         }
         buffer_append(&payload, "]}", 3);
         assert_int_equal(judge(0, NULL, NULL, (const char *)payload.data).outcome,
-                         count == LIMIT_JWT_ROLES ? JWT_GOOD : JWT_REFUSED);
+                         count == LIMIT_JWT_ROLES ? JWT_VALID : JWT_REFUSED);
         buffer_free(&payload);
     }
 }
@@ -212,7 +212,7 @@ static void long_tokens_are_not_looked_at(void **state)
     struct buffer payload = {0};
     buffer_printf(&payload, GOOD ",\"more\":\"%0*d\"}", LIMIT_TOKEN_BYTES, 0);
     buffer_append(&payload, "", 1);
-    assert_int_equal(judge(0, NULL, NULL, (const char *)payload.data).outcome, JWT_STRANGE);
+    assert_int_equal(judge(0, NULL, NULL, (const char *)payload.data).outcome, JWT_UNVERIFIED);
     buffer_free(&payload);
 }
 
@@ -230,7 +230,7 @@ static void a_single_key_needs_no_id(void **state)
     jwt_maker_append_token(&makers[0], "{\"alg\":\"HS256\"}", GOOD "}", &token);
     assert_int_equal(
         jwt_read(one, &(struct jwt_rules){0}, buffer_bytes(&token), NOW_S, &claims, &error),
-        JWT_GOOD);
+        JWT_VALID);
     buffer_free(&token);
     jwk_set_free(one);
 }

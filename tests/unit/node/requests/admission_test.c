@@ -442,12 +442,12 @@ static void test_what_orders_ask_for_is_counted(void **state)
     Holdfast__V1__Command command = HOLDFAST__V1__COMMAND__INIT;
     command.command_case = HOLDFAST__V1__COMMAND__COMMAND_RESERVE;
     command.reserve = &order;
-    Holdfast__V1__Command *pointers[HOT_SKU_LEAST_ORDERS / 2];
-    for (size_t i = 0; i < HOT_SKU_LEAST_ORDERS / 2; i++) {
+    Holdfast__V1__Command *pointers[HOT_SKU_MIN_ORDERS / 2];
+    for (size_t i = 0; i < HOT_SKU_MIN_ORDERS / 2; i++) {
         pointers[i] = &command;
     }
     Holdfast__V1__ExecuteRequest batch = HOLDFAST__V1__EXECUTE_REQUEST__INIT;
-    batch.n_commands = HOT_SKU_LEAST_ORDERS / 2;
+    batch.n_commands = HOT_SKU_MIN_ORDERS / 2;
     batch.commands = pointers;
     struct admission *admission = admission_new();
     struct hot_skus *hot = admission_hot_skus(admission);
@@ -466,7 +466,7 @@ static void test_what_orders_ask_for_is_counted(void **state)
     hot_skus_upkeep(hot, 2 * HOT_SKUS_WINDOW_MS);
     assert_int_equal(hot_skus_get(hot, &found), 1);
     assert_string_equal(found[0].sku, "sku");
-    assert_int_equal(found[0].orders, HOT_SKU_LEAST_ORDERS);
+    assert_int_equal(found[0].orders, HOT_SKU_MIN_ORDERS);
     admission_free(admission);
 }
 

@@ -65,7 +65,7 @@ static void each_minute_begins_anew(void **state)
     const struct hot_sku *found;
     struct hot_skus *hot = open_window();
     (void)state;
-    for (unsigned i = 0; i < HOT_SKU_LEAST_ORDERS; i++) {
+    for (unsigned i = 0; i < HOT_SKU_MIN_ORDERS; i++) {
         add(hot, "a", 1);
         if (i > 0) {
             add(hot, "b", 1);
@@ -74,7 +74,7 @@ static void each_minute_begins_anew(void **state)
     hot_skus_upkeep(hot, 2 * HOT_SKUS_WINDOW_MS);
     assert_int_equal(hot_skus_get(hot, &found), 1);
     assert_string_equal(found[0].sku, "a-1");
-    assert_int_equal(found[0].orders, HOT_SKU_LEAST_ORDERS);
+    assert_int_equal(found[0].orders, HOT_SKU_MIN_ORDERS);
     add(hot, "a", 1);
     hot_skus_upkeep(hot, 3 * HOT_SKUS_WINDOW_MS);
     assert_int_equal(hot_skus_get(hot, &found), 0);

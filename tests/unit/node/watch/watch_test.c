@@ -130,7 +130,7 @@ static void follow(struct world *world, struct watch_batch *batch, struct ledger
     bool is_kept;
     while (at.index <= world->index) {
         struct ledger_position from = batch->from;
-        assert_true(watch_batch_reach(batch, world->ledger, world->index, at, &is_kept, &error));
+        assert_true(watch_batch_seek(batch, world->ledger, world->index, at, &is_kept, &error));
         assert_true(is_kept);
         *reads += from.index != batch->from.index || from.sub != batch->from.sub;
         for (size_t i = 0; i < batch->count; i++) {
@@ -181,8 +181,7 @@ static void test_readers_share_what_was_read(void **state)
         for (int reader = 0; reader < 5; reader++) {
             struct ledger_position from = batch.from;
             bool is_kept;
-            assert_true(
-                watch_batch_reach(&batch, world.ledger, world.index, end, &is_kept, &error));
+            assert_true(watch_batch_seek(&batch, world.ledger, world.index, end, &is_kept, &error));
             assert_int_equal(batch.count, 1);
             reads += from.index != batch.from.index;
         }
@@ -195,7 +194,7 @@ static void test_readers_share_what_was_read(void **state)
 static void assert_ways(const struct world *world, const char *text)
 {
     struct buffer out = {0};
-    watch_position_write_ways(&out, 0xc1, world->ledger);
+    watch_position_write_advice(&out, 0xc1, world->ledger);
     assert_string_equal((const char *)out.data, text);
     buffer_free(&out);
 }
@@ -234,7 +233,7 @@ static void test_what_is_gone_is_told(void **state)
     struct ledger_position at = {world.index + 1, 0};
     const struct ledger_position before = {world.index - 1, 0};
     set_stock(&world, 5);
-    assert_true(watch_batch_reach(&batch, world.ledger, world.index, at, &is_kept, &error));
+    assert_true(watch_batch_seek(&batch, world.ledger, world.index, at, &is_kept, &error));
     assert_int_equal(batch.count, 1);
     /* its key: sku NUL warehouse index sub */
     uint8_t key[] = {'s', 'k', 'u', 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, (uint8_t)at.index,
@@ -243,7 +242,7 @@ static void test_what_is_gone_is_told(void **state)
     assert_true(
         watch_batch_load(&batch, world.ledger, &batch.changes[0], &world.arena, &is_kept, &error));
     assert_false(is_kept);
-    assert_true(watch_batch_reach(&batch, world.ledger, world.index, before, &is_kept, &error));
+    assert_true(watch_batch_seek(&batch, world.ledger, world.index, before, &is_kept, &error));
     assert_false(is_kept);
     watch_batch_free(&batch);
     world_close(&world);
