@@ -78,7 +78,7 @@ static bool is_ready(const struct node *node)
     const struct core *core = &node->core;
     return node->metrics.is_serving &&
            (core->applier.facts.version >= core->config.ledger_version_known ||
-            core->own_raise.is_for_operators);
+            core->auto_raise.needs_operator);
 }
 
 static void on_announce_timer(uv_timer_t *timer)

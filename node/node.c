@@ -293,7 +293,7 @@ static void on_turn(uv_check_t *turn)
     if (answer_first_take(&node->answer_first)) {
         transport_flush(node->peers.transport);
     }
-    node_must("replication", core_end_turn(&node->core, &error), &error);
+    node_must("replication", core_end_iteration(&node->core, &error), &error);
     cluster_changes_look(&node->cluster.changes);
     watch_service_run(&node->watches);
     arm_replica_timer(node);
@@ -602,7 +602,7 @@ static bool open_core(struct node *node, struct error *error)
         .context = node,
         .monotonic_ms = env_monotonic_ms,
         .wall_ms = env_wall_ms,
-        .turn_us = env_turn_us,
+        .iteration_us = env_turn_us,
         .send = env_send,
         .send_bulk = env_send_bulk,
         .write_log = env_write_log,

@@ -71,7 +71,7 @@ static void on_told_removed(void *context, uint64_t peer_id, uint64_t removed_in
     struct peers *peers = context;
     (void)peer_id; /* on_refused follows, and logs the peer and its reason */
     if (!peers->core->is_abandoned) {
-        core_told_removed(peers->core, removed_index);
+        core_report_removed(peers->core, removed_index);
     }
 }
 
@@ -85,7 +85,7 @@ static void on_refused(void *context, uint64_t peer_id, const char *reason)
     size_t count = replica_members(peers->core->replica, members, LIMIT_NODES);
     log_error("refused-by-peer", LOG_NUMBER("peer", peer_id), LOG_TEXT("reason", reason));
     refusals_note(&peers->refusals, peer_id, members, count);
-    bool was_removed = peers->core->removed_index != 0 || peers->core->told_removed_index != 0;
+    bool was_removed = peers->core->removed_index != 0 || peers->core->reported_removed_index != 0;
     if (!peers->core->is_abandoned && !was_removed && !fence_is_set(&peers->fence) &&
         !refusals_leave_majority(&peers->refusals, members, count)) {
         log_fatal("refused", reason);

@@ -50,7 +50,7 @@ static bool check_owner(const struct node_options *options, struct error *error)
                                            .cluster_id = options->cluster_id};
     struct data_owner owner = {0};
     uint64_t cluster_id;
-    if (!core_told_cluster(&configured, &cluster_id, error)) {
+    if (!core_configured_cluster_id(&configured, &cluster_id, error)) {
         return false;
     }
     if (!exists_in(options->data, "manifest")) {

@@ -3,7 +3,7 @@
  * sufficient for a new directory.
  *
  * If there is a manifest and --id is also set, the two are compared later, when the directory is
- * opened (node/core/membership/found.c).
+ * opened (node/core/membership/startup_load.c).
  */
 #include "identity.h"
 

@@ -34,17 +34,17 @@ void applier_add_node(struct applier *applier, uint64_t node_id, uint64_t incarn
     applier->nodes[applier->node_count++] = (struct registered_node){node_id, incarnation};
 }
 
-static void learn_node(void *context, uint64_t node_id, uint64_t incarnation)
+static void on_node(void *context, uint64_t node_id, uint64_t incarnation)
 {
     applier_add_node(context, node_id, incarnation);
 }
 
 /* Reloads the list of registered nodes. Keeps the old list if the state cannot be read, because a
  * halted node still needs it to vote. */
-static bool learn_nodes(struct applier *applier, struct error *error)
+static bool load_nodes(struct applier *applier, struct error *error)
 {
     size_t old_count = applier->node_count;
-    if (!ledger_list_nodes(applier->ledger, learn_node, applier, error)) {
+    if (!ledger_list_nodes(applier->ledger, on_node, applier, error)) {
         applier->node_count = old_count;
         return false;
     }
@@ -67,7 +67,7 @@ uint64_t applier_incarnation(const struct applier *applier, uint64_t node_id)
     return 0;
 }
 
-static void learn_facts(struct applier *applier)
+static void load_facts(struct applier *applier)
 {
     const struct ledger *ledger = applier->ledger;
     applier->facts = (struct ledger_facts){
@@ -89,8 +89,8 @@ static void learn_facts(struct applier *applier)
 }
 
 /* Loads the timeline from `state`. Keeps the old timeline if the state cannot be read. */
-static bool learn_timeline(struct applier *applier, const struct state_store *state,
-                           struct error *error)
+static bool load_timeline(struct applier *applier, const struct state_store *state,
+                          struct error *error)
 {
     struct ledger_timeline timeline;
     if (!ledger_timeline_load(state->ops->records(state->state), &timeline, error)) {
@@ -115,11 +115,11 @@ bool applier_open(struct applier *applier, uint16_t version_known, struct error 
 {
     applier->version_known = version_known;
     applier->ledger = open_ledger(applier, &applier->state, error);
-    if (applier->ledger == NULL || !learn_timeline(applier, &applier->state, error) ||
-        !learn_nodes(applier, error)) {
+    if (applier->ledger == NULL || !load_timeline(applier, &applier->state, error) ||
+        !load_nodes(applier, error)) {
         return false;
     }
-    learn_facts(applier);
+    load_facts(applier);
     return true;
 }
 
@@ -162,8 +162,8 @@ bool applier_replace(struct applier *applier, const struct state_store *state,
     assert(applier->entry == NULL);
     struct ledger *old_ledger = applier->ledger;
     applier->ledger = open_ledger(applier, state, error);
-    if (applier->ledger == NULL || !learn_timeline(applier, state, error) ||
-        !learn_nodes(applier, error)) {
+    if (applier->ledger == NULL || !load_timeline(applier, state, error) ||
+        !load_nodes(applier, error)) {
         ledger_close(applier->ledger);
         applier->ledger = old_ledger;
         return false;
@@ -175,7 +175,7 @@ bool applier_replace(struct applier *applier, const struct state_store *state,
     if (applier->facts.applied_index > applier->readable_index && !PLANTED(REPAIR_SERVES_EARLY)) {
         applier->readable_index = applier->facts.applied_index;
     }
-    learn_facts(applier);
+    load_facts(applier);
     return true;
 }
 
@@ -195,14 +195,14 @@ static void count_moves(struct ledger_moves *sum, const struct ledger_moves *mov
     }
 }
 
-static bool tell(struct applier *applier, const struct entry *entry, struct error *error)
+static bool report_results(struct applier *applier, const struct entry *entry, struct error *error)
 {
     const struct applier_env *env = &applier->env;
     if (ledger_nodes_registered(applier->ledger) != applier->nodes_seen &&
-        !learn_nodes(applier, error)) {
+        !load_nodes(applier, error)) {
         return false;
     }
-    learn_facts(applier);
+    load_facts(applier);
     applier->applied++;
     results_settle(&applier->results);
     if (entry->type == ENTRY_COMMAND) {
@@ -217,10 +217,11 @@ static bool tell(struct applier *applier, const struct entry *entry, struct erro
     return true;
 }
 
-static enum replica_apply end_here(struct applier *applier, const struct entry *entry,
-                                   bool is_committed, struct error *error)
+static enum replica_apply finish_on_loop(struct applier *applier, const struct entry *entry,
+                                         bool is_committed, struct error *error)
 {
-    return is_committed && tell(applier, entry, error) ? REPLICA_APPLIED : REPLICA_APPLY_FAILED;
+    return is_committed && report_results(applier, entry, error) ? REPLICA_APPLIED
+                                                                 : REPLICA_APPLY_FAILED;
 }
 
 /* ---- applying in the thread pool ---- */
@@ -252,7 +253,7 @@ static void apply_in_pool_done(struct pool_work *work)
     const struct applier_env env = applier->env;
     struct entry *entry = applier->entry;
     applier->entry = NULL;
-    if (applier->is_committed && tell(applier, entry, &applier->error)) {
+    if (applier->is_committed && report_results(applier, entry, &applier->error)) {
         env.applied_late(env.context);
     } else {
         env.failed(env.context, &applier->error);
@@ -264,21 +265,21 @@ static void apply_in_pool_done(struct pool_work *work)
 static enum replica_apply begin_in_pool(struct applier *applier, struct entry *entry,
                                         struct error *error)
 {
-    if (applier->env.has_reads(applier->env.context) && !applier->reads_had_turn) {
+    if (applier->env.has_reads(applier->env.context) && !applier->iteration_ended) {
         return REPLICA_APPLY_LATER;
     }
     applier->work = (struct pool_work){apply_in_pool, apply_in_pool_done};
     applier->entry = entry_reference(entry);
     applier->is_committed = false;
     applier->error = (struct error){0};
-    applier->reads_had_turn = false;
+    applier->iteration_ended = false;
     applier->heavy_expected -= applier->heavy_expected > 0;
     if (applier->env.start_work(applier->env.context, &applier->work, error)) {
         return REPLICA_APPLYING;
     }
     entry_release(entry);
     applier->entry = NULL;
-    return end_here(applier, entry, apply_whole(applier, entry, error), error);
+    return finish_on_loop(applier, entry, apply_whole(applier, entry, error), error);
 }
 
 /* ---- applying on the event loop ---- */
@@ -286,8 +287,8 @@ static enum replica_apply begin_in_pool(struct applier *applier, struct entry *e
 /* Tries to apply and commit an entry within the limit for light entries. If the entry touches too
  * many lines, rolls it back, sets *gave_up and returns false. If *gave_up is not set, false means
  * an error. */
-static bool try_here(struct applier *applier, const struct entry *entry, bool *gave_up,
-                     struct error *error)
+static bool try_on_loop(struct applier *applier, const struct entry *entry, bool *gave_up,
+                        struct error *error)
 {
     results_clear(&applier->results);
     if (ledger_try(applier->ledger, entry->index, entry->data, applier->light_lines, results_add,
@@ -321,9 +322,9 @@ static enum replica_apply apply_commands(struct applier *applier, struct entry *
     if (is_heavy(applier, entry)) {
         return begin_in_pool(applier, entry, error);
     }
-    bool is_committed = try_here(applier, entry, &gave_up, error);
+    bool is_committed = try_on_loop(applier, entry, &gave_up, error);
     if (!gave_up) {
-        return end_here(applier, entry, is_committed, error);
+        return finish_on_loop(applier, entry, is_committed, error);
     }
     applier->heavy_expected = HEAVY_EXPECTED;
     return begin_in_pool(applier, entry, error);
@@ -333,20 +334,20 @@ enum replica_apply applier_apply(struct applier *applier, struct entry *entry, s
 {
     assert(applier->entry == NULL);
     if (applier->applied > 0 &&
-        applier->env.turn_us(applier->env.context) > UINT64_C(1000) * LOOP_APPLY_BUDGET_MS) {
+        applier->env.iteration_us(applier->env.context) > UINT64_C(1000) * LOOP_APPLY_BUDGET_MS) {
         return REPLICA_APPLY_LATER;
     }
     if (entry->type == ENTRY_COMMAND) {
         return apply_commands(applier, entry, error);
     }
     results_clear(&applier->results);
-    return end_here(applier, entry, commit(applier, entry, error), error);
+    return finish_on_loop(applier, entry, commit(applier, entry, error), error);
 }
 
-void applier_end_turn(struct applier *applier)
+void applier_end_iteration(struct applier *applier)
 {
     applier->applied = 0;
-    applier->reads_had_turn = true;
+    applier->iteration_ended = true;
 }
 
 bool applier_is_applying(const struct applier *applier)

@@ -64,7 +64,7 @@ struct applier_env {
     bool (*start_work)(void *context, struct pool_work *work, struct error *error);
     void (*end_work)(void *context);
     /* Returns the microseconds spent in the current event-loop iteration. */
-    uint64_t (*turn_us)(void *context);
+    uint64_t (*iteration_us)(void *context);
     /* Returns true if reads are ready to be answered. They are answered before a heavy entry
      * starts. */
     bool (*has_reads)(void *context);
@@ -106,7 +106,7 @@ struct applier {
     struct error error;      /* the pool's error, if is_committed is false */
     struct results results;  /* results of the entry being applied */
     unsigned applied;        /* entries applied in the current event-loop iteration */
-    bool reads_had_turn;     /* an iteration has ended since the last heavy entry started */
+    bool iteration_ended;    /* an iteration has ended since the last heavy entry started */
     unsigned heavy_expected; /* number of upcoming entries that are assumed to be heavy */
 };
 
@@ -126,7 +126,7 @@ bool applier_close(struct applier *applier, struct error *error);
 /* Applies a committed entry. Implements `apply` of struct replica_env. */
 enum replica_apply applier_apply(struct applier *applier, struct entry *entry, struct error *error);
 /* Resets the budget for applying entries. Call it at the end of each event-loop iteration. */
-void applier_end_turn(struct applier *applier);
+void applier_end_iteration(struct applier *applier);
 /* Returns true while an entry is being applied in the pool. */
 bool applier_is_applying(const struct applier *applier);
 /* Returns false while the state is halted, and until a replacement state has reached the old

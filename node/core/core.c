@@ -3,10 +3,10 @@
  *
  * The main call paths are:
  *
- *   command:   core_propose -> proposer -> core_end_turn -> replica -> write_log and send;
+ *   command:   core_propose -> proposer -> core_end_iteration -> replica -> write_log and send;
  *              once committed: replica_apply -> applier -> proposer -> the proposal's owner
- *   read:      core_read -> reads -> core_end_turn; once confirmed: replica_read_confirmed ->
- *              core_end_turn -> the read's owner
+ *   read:      core_read -> reads -> core_end_iteration; once confirmed: replica_read_confirmed ->
+ *              core_end_iteration -> the read's owner
  *   snapshot:  core_upkeep -> snapshots -> thread pool
  *   install:   replica_fetch_snapshot -> fetching -> thread pool -> replica_install_snapshot ->
  *              fetching -> replace_state
@@ -28,14 +28,14 @@ bool core_can_serve(const struct core *core)
         return false;
     }
     if (!core_leads(core)) {
-        return core_hears_leader(core) && core->clock.heard_ms != 0;
+        return core_has_leader_contact(core) && core->clock.heard_ms != 0;
     }
-    return core_leads_by_latest(core) && core_knows_time(core) && !core_expects_raise(core);
+    return core_is_caught_up_leader(core) && core_knows_time(core) && !core_expects_raise(core);
 }
 
 /* ---- events ---- */
 
-static bool is_of_digests(const struct peer_message *message)
+static bool is_digest_message(const struct peer_message *message)
 {
     return message->type == PEER_DIGEST_REPORT || message->type == PEER_DIGEST_DIFFERS ||
            message->type == PEER_DIGEST_BORNE_OUT;
@@ -56,10 +56,10 @@ bool core_receive(struct core *core, uint64_t peer_id, struct peer_message *mess
                   struct error *error)
 {
     bool from_leader = message->type == PEER_APPEND_ENTRIES;
-    int64_t told_ms = from_leader ? message->append_entries.ledger_time_ms : 0;
-    uint64_t told_term = from_leader ? message->append_entries.term : 0;
+    int64_t leader_time_ms = from_leader ? message->append_entries.ledger_time_ms : 0;
+    uint64_t leader_term = from_leader ? message->append_entries.term : 0;
     uint64_t now = core_now_ms(core);
-    if (!core_hears(core, peer_id)) {
+    if (!core_accepts_messages(core, peer_id)) {
         peer_message_free(message);
         return core_checked(core, true, error);
     }
@@ -78,7 +78,7 @@ bool core_receive(struct core *core, uint64_t peer_id, struct peer_message *mess
         peer_message_free(message);
         return core_checked(core, true, error);
     }
-    if (is_of_digests(message)) {
+    if (is_digest_message(message)) {
         return receive_digest(core, peer_id, message, error);
     }
     if (message->type == PEER_PING || message->type == PEER_PONG) {
@@ -92,8 +92,8 @@ bool core_receive(struct core *core, uint64_t peer_id, struct peer_message *mess
     }
     /* Ignore the time in a delayed message from an earlier term. It may be ahead of the current
      * leader's time. */
-    if (from_leader && core->leader_id == peer_id && told_term == core->term) {
-        core_clocks_heard_leader(core, told_ms);
+    if (from_leader && core->leader_id == peer_id && leader_term == core->term) {
+        core_clocks_leader_time(core, leader_time_ms);
     }
     return true;
 }
@@ -173,7 +173,7 @@ bool core_upkeep(struct core *core, struct error *error)
  */
 static bool answer_reads(struct core *core, struct error *error)
 {
-    uint64_t begun_us = core->env.turn_us(core->env.context);
+    uint64_t begun_us = core->env.iteration_us(core->env.context);
     bool answered;
     if (applier_is_busy(&core->applier) && !PLANTED(READ_WHILE_APPLYING)) {
         return true;
@@ -184,19 +184,19 @@ static bool answer_reads(struct core *core, struct error *error)
             return core_checked(core, true, error);
         }
     } while (answered && !core_is_halted(core) &&
-             core->env.turn_us(core->env.context) - begun_us <
+             core->env.iteration_us(core->env.context) - begun_us <
                  UINT64_C(1000) * LOOP_ANSWER_BUDGET_MS);
     return true;
 }
 
-bool core_end_turn(struct core *core, struct error *error)
+bool core_end_iteration(struct core *core, struct error *error)
 {
     bool ended = core_checked(core, replica_tick(core->replica, core_now_ms(core), error), error) &&
                  answer_reads(core, error) && flush(core, error);
     if (ended && core_is_halted(core) && !PLANTED(HALTED_TAKES_COMMANDS)) {
-        core_fail_waiting(core);
+        core_fail_pending(core);
     }
-    applier_end_turn(&core->applier);
+    applier_end_iteration(&core->applier);
     return ended;
 }
 

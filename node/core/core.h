@@ -11,12 +11,12 @@
  * The owner calls core_open to load the data from disk, core_start to start the replica, one
  * function for each event, and finally core_close.
  *
- * A command enters through core_propose. core_end_turn submits all waiting commands as one entry,
- * which goes to env.write_log and env.send. Once a majority has stored the entry, it is applied and
- * the proposal's owner gets the result.
+ * A command enters through core_propose. core_end_iteration submits all waiting commands as one
+ * entry, which goes to env.write_log and env.send. Once a majority has stored the entry, it is
+ * applied and the proposal's owner gets the result.
  *
- * A linearizable read enters through core_read. core_end_turn starts a ReadIndex round. Once the
- * round has confirmed an index and that index is applied, core_end_turn answers the read.
+ * A linearizable read enters through core_read. core_end_iteration starts a ReadIndex round. Once
+ * the round has confirmed an index and that index is applied, core_end_iteration answers the read.
  *
  * An event function returns false after a fatal error, such as a failed disk, a broken libraft
  * contract or a state that cannot be written. The process must then exit with the error's message,
@@ -59,7 +59,7 @@ struct core_env {
     /* Returns Unix time, which may jump in either direction. */
     int64_t (*wall_ms)(void *context);
     /* Returns the microseconds spent in the current event-loop iteration. */
-    uint64_t (*turn_us)(void *context);
+    uint64_t (*iteration_us)(void *context);
 
     /* Queues a message for a peer, or drops it. The message is valid only during the call. */
     void (*send)(void *context, uint64_t peer_id, const struct peer_message *message);
@@ -107,7 +107,7 @@ struct core_env {
 
     /* Logs a warning for the operator, for example about a torn log batch or an aborted snapshot
      * transfer. */
-    void (*warn)(void *context, const char *what, const char *words);
+    void (*warn)(void *context, const char *what, const char *message);
 
     /* Called after core_abandon, when the core's last job in the thread pool has finished. */
     void (*quiet)(void *context);
@@ -162,13 +162,13 @@ struct known_incarnation {
 };
 
 /* State of a leader's automatic raise of the ledger version (upgrade.h). */
-struct own_raise {
+struct auto_raise {
     uint64_t term;     /* term in which this node leads */
     uint64_t since_ms; /* monotonic time of the first check in `term` */
     unsigned version;  /* version proposed and not yet applied, or 0 */
     /* An older release created one of the data directories, so only an operator may raise the
      * version. */
-    bool is_for_operators;
+    bool needs_operator;
 };
 
 struct core {
@@ -210,17 +210,17 @@ struct core {
     /* Ids of the nodes whose incarnation is registered, or was proposed in this term. */
     uint64_t registered[LIMIT_PEERS_KNOWN];
     size_t registered_count;
-    uint64_t registrations_put_off; /* times that a full proposer postponed a registration */
+    uint64_t registrations_postponed; /* times that a full proposer postponed a registration */
     struct known_incarnation known[LIMIT_PEERS_KNOWN];
-    struct own_raise own_raise;
+    struct auto_raise auto_raise;
 
-    uint64_t told_removed_index; /* index of this node's removal as reported by peers, or 0 */
+    uint64_t reported_removed_index; /* index of this node's removal as reported by peers, or 0 */
     /* This node was removed at or before this log index; 0 if it is not known to be removed.
      * Updated by core_upkeep. */
     uint64_t removed_index;
 
-    struct core_found *found; /* log loaded by core_open, kept until core_start */
-    bool is_auditing;         /* an audit is running in the pool */
+    struct startup_load *found; /* log loaded by core_open, kept until core_start */
+    bool is_auditing;           /* an audit is running in the pool */
     atomic_bool audits_stopped;
     struct audit *waiting_audit;                    /* audit waiting for its log index, or NULL */
     struct view_read *view_reads[LIMIT_VIEW_READS]; /* running view reads */
@@ -238,7 +238,8 @@ bool core_open(struct core *core, const struct core_config *config, const struct
                struct error *error);
 /* Computes the cluster id that `config` specifies, through its initial members or explicitly.
  * Stores 0 if it specifies none. Returns false if the two sources contradict each other. */
-bool core_told_cluster(const struct core_config *config, uint64_t *cluster_id, struct error *error);
+bool core_configured_cluster_id(const struct core_config *config, uint64_t *cluster_id,
+                                struct error *error);
 /* Starts the replica. From now on, any callback of struct core_env may be called. */
 bool core_start(struct core *core, struct error *error);
 /* Fails all pending proposals and reads, and stops the core from starting new work. core_close
@@ -264,11 +265,11 @@ bool core_admits(const struct core *core, uint64_t peer_id, uint64_t incarnation
                  struct error *why);
 /* Returns false if the peer's messages must be ignored. This happens if the peer was admitted
  * before its registration was known here, and the registration names a different incarnation. */
-bool core_hears(struct core *core, uint64_t peer_id);
+bool core_accepts_messages(struct core *core, uint64_t peer_id);
 /* Returns a log index at or before which the node was permanently removed, or 0 if it was not. */
 uint64_t core_removed_at(const struct core *core, uint64_t id);
 /* Records that a peer has refused this node because this node was removed from the cluster. */
-void core_told_removed(struct core *core, uint64_t removed_index);
+void core_report_removed(struct core *core, uint64_t removed_index);
 /* Fences or unfences the core. Fencing fails all pending proposals. A fenced core proposes nothing,
  * not even the empty entries that expire holds. A sole voter needs this, because it can lead
  * without its peers. May be called any time after core_open. */
@@ -290,7 +291,7 @@ bool core_upkeep(struct core *core, struct error *error);
  * LOOP_ANSWER_BUDGET_MS, and submits waiting commands, in that order. Call it after the iteration's
  * events: a node that was busy must process its peers' messages before it decides that they have
  * timed out. */
-bool core_end_turn(struct core *core, struct error *error);
+bool core_end_iteration(struct core *core, struct error *error);
 /* Returns the monotonic time by which the next iteration must run. The time may already have
  * passed. */
 uint64_t core_next_ms(const struct core *core);
@@ -311,7 +312,7 @@ bool core_transfer_leadership(struct core *core, uint64_t to, bool *accepted, st
 /* Returns false and sets `why` if the target of core_transfer_leadership has reported low disk
  * space. This check is for operator requests. A leader that cannot continue transfers leadership
  * without it. */
-bool core_successor_has_room(const struct core *core, uint64_t to, struct error *why);
+bool core_successor_has_space(const struct core *core, uint64_t to, struct error *why);
 
 bool core_leads(const struct core *core);
 /* Returns true if the state is damaged and unusable. Nothing is applied or read until the state is
@@ -324,10 +325,10 @@ uint64_t core_applied_index(const struct core *core);
 /* Returns true if this node is the leader or knows the leader, as a linearizable read requires. */
 bool core_knows_leader(const struct core *core);
 /* Returns true if this node has recently received a message from its leader. */
-bool core_hears_leader(const struct core *core);
+bool core_has_leader_contact(const struct core *core);
 /* Returns true if this node is the leader and has applied all entries committed in earlier terms.
  * Until then, its state may be out of date. */
-bool core_leads_by_latest(const struct core *core);
+bool core_is_caught_up_leader(const struct core *core);
 /* Returns true if the node can answer commands and linearizable reads without extra delay. A leader
  * can once it has applied all entries of earlier terms and knows the time. A follower can while it
  * is in contact with such a leader. After all nodes have crashed, this takes longer than the
@@ -373,9 +374,9 @@ void core_snapshot_of(const struct replica_snapshot *from, struct snapshot *to);
  * lineage. */
 void core_begin_digests(struct core *core);
 /* core_halt stops applying, reading and proposing until the state is replaced. It is safe to call
- * from callbacks, because pending proposals and reads are failed later, by core_fail_waiting at the
+ * from callbacks, because pending proposals and reads are failed later, by core_fail_pending at the
  * end of the iteration. */
 void core_halt(struct core *core);
-void core_fail_waiting(struct core *core);
+void core_fail_pending(struct core *core);
 
 #endif

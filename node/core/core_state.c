@@ -91,7 +91,7 @@ bool core_knows_leader(const struct core *core)
 
 /* Checking leader_id is not enough. A voter soon drops a silent leader, but a standby holds no
  * elections and keeps the id. */
-bool core_hears_leader(const struct core *core)
+bool core_has_leader_contact(const struct core *core)
 {
     uint64_t age_ms;
     return core_knows_leader(core) &&
@@ -99,7 +99,7 @@ bool core_hears_leader(const struct core *core)
            age_ms < PEER_SILENCE_MS;
 }
 
-bool core_leads_by_latest(const struct core *core)
+bool core_is_caught_up_leader(const struct core *core)
 {
     struct replica_status status;
     replica_status_get(core->replica, &status);
@@ -148,7 +148,7 @@ void core_begin_digests(struct core *core)
     struct lineage lineage;
     data_directory_lineage(core->directory, &lineage);
     core->state_generation = data_directory_generation(core->directory);
-    digests_forget(core->digests);
+    digests_clear(core->digests);
     digests_set_lineage(core->digests, &lineage);
 }
 
@@ -160,7 +160,7 @@ void core_halt(struct core *core)
     }
 }
 
-void core_fail_waiting(struct core *core)
+void core_fail_pending(struct core *core)
 {
     proposer_abandon(core->proposer);
     core->registered_count = 0; /* registration proposals were abandoned too */
@@ -180,7 +180,7 @@ static uint64_t successor(const struct core *core)
     return contacts_successor(&core->contacts, &view, matches);
 }
 
-bool core_successor_has_room(const struct core *core, uint64_t to, struct error *why)
+bool core_successor_has_space(const struct core *core, uint64_t to, struct error *why)
 {
     uint64_t id = to != 0 ? to : successor(core);
     return contacts_disk(&core->contacts, id) != PEER_DISK_LOW ||

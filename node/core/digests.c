@@ -30,7 +30,7 @@ struct report {
     uint64_t id;
     struct hash128 digest;
     struct lineage lineage;
-    bool is_told; /* a mismatch was logged, or a confirmation was sent */
+    bool is_notified; /* a mismatch was logged, or a confirmation was sent */
 };
 
 /* The reports that the leader has collected for one log index. */
@@ -81,7 +81,7 @@ static bool leads(const struct digests *digests)
     return digests->leader_id == digests->own_id;
 }
 
-static size_t place_of(const struct digests *digests, uint64_t index)
+static size_t slot_of(const struct digests *digests, uint64_t index)
 {
     return (size_t)(index / digests->interval % DIGEST_NOTES);
 }
@@ -104,17 +104,17 @@ bool digests_wants(const struct digests *digests, uint64_t index)
 void digests_applied(struct digests *digests, uint64_t index, struct hash128 digest)
 {
     assert(digests_wants(digests, index) && index > digests->last_noted);
-    digests->notes[place_of(digests, index)] = (struct note){index, digest};
+    digests->notes[slot_of(digests, index)] = (struct note){index, digest};
     digests->last_noted = index;
 }
 
 static const struct note *note_at(const struct digests *digests, uint64_t index)
 {
-    const struct note *note = &digests->notes[place_of(digests, index)];
+    const struct note *note = &digests->notes[slot_of(digests, index)];
     return index != 0 && note->index == index ? note : NULL;
 }
 
-void digests_forget(struct digests *digests)
+void digests_clear(struct digests *digests)
 {
     memset(digests->notes, 0, sizeof digests->notes);
     digests->last_noted = 0;
@@ -126,11 +126,11 @@ void digests_set_lineage(struct digests *digests, const struct lineage *lineage)
     digests->lineage = *lineage;
 }
 
-static void bear_out(struct digests *digests)
+static void confirm_own_state(struct digests *digests)
 {
     if (digests->lineage.count > 0) {
         digests->lineage = (struct lineage){0};
-        digests->env.borne_out(digests->env.context);
+        digests->env.confirmed(digests->env.context);
     }
 }
 
@@ -153,40 +153,40 @@ static void stop(struct digests *digests, uint64_t index, struct hash128 own,
 
 /* ---- comparison on the leader ---- */
 
-static void tell(struct digests *digests, const struct point *point, struct report *report,
-                 struct hash128 majority)
+static void send_mismatch(struct digests *digests, const struct point *point, struct report *report,
+                          struct hash128 majority)
 {
     struct peer_message message = {.type = PEER_DIGEST_DIFFERS, .sent_term = digests->term};
     message.digest_differs.index = point->index;
     message.digest_differs.digest = report->digest;
     message.digest_differs.majority = majority;
-    if (!report->is_told) {
+    if (!report->is_notified) {
         char own_text[DIGEST_TEXT_BYTES];
         char majority_text[DIGEST_TEXT_BYTES];
-        struct error words;
-        error_set(&words,
+        struct error warning;
+        error_set(&warning,
                   "the state of node %" PRIu64 " is wrong: at log index %" PRIu64
                   " its digest is %s, but a majority of the voters have %s; instructing it to stop",
                   report->id, point->index, text_of(report->digest, own_text),
                   text_of(majority, majority_text));
-        digests->env.warn(digests->env.context, words.text);
+        digests->env.warn(digests->env.context, warning.text);
     }
-    report->is_told = true;
+    report->is_notified = true;
     digests->env.send(digests->env.context, report->id, &message);
 }
 
 /* Notifies a member that its state is confirmed and no longer counts as a copy. If the notice is
  * lost, the member's next report still has a lineage and triggers another one. */
-static void tell_borne_out(struct digests *digests, const struct point *point,
-                           struct report *report)
+static void send_confirmation(struct digests *digests, const struct point *point,
+                              struct report *report)
 {
     if (report->id == digests->own_id) {
-        bear_out(digests);
-    } else if (report->lineage.count > 0 && !report->is_told) {
+        confirm_own_state(digests);
+    } else if (report->lineage.count > 0 && !report->is_notified) {
         struct peer_message message = {.type = PEER_DIGEST_BORNE_OUT, .sent_term = digests->term};
         message.digest_borne_out.index = point->index;
         message.digest_borne_out.digest = report->digest;
-        report->is_told = true;
+        report->is_notified = true;
         digests->env.send(digests->env.context, report->id, &message);
     }
 }
@@ -199,14 +199,14 @@ static void decide(struct digests *digests, struct point *point, struct hash128 
     for (size_t i = 0; i < point->count; i++) {
         struct report *report = &point->reports[i];
         if (hash128_equal(report->digest, majority)) {
-            tell_borne_out(digests, point, report);
+            send_confirmation(digests, point, report);
             continue;
         }
         agree = false;
         if (report->id == digests->own_id) {
             own = report;
         } else {
-            tell(digests, point, report, majority);
+            send_mismatch(digests, point, report, majority);
         }
     }
     if (point->index >= digests->compared_index) {
@@ -240,21 +240,21 @@ static void raise_alarm(struct digests *digests, const struct point *point)
     if (point->index < digests->compared_index) {
         return;
     }
-    bool is_news = digests->alarm_index == 0;
+    bool is_new = digests->alarm_index == 0;
     digests->compared_index = point->index;
     digests->agree = false;
     digests->alarm_index = point->index;
     list_reports(point, &digests->alarm);
-    if (is_news) {
+    if (is_new) {
         digests->env.warn(digests->env.context, digests->alarm.text);
     }
 }
 
 struct count {
     size_t voters;
-    size_t reported; /* voters that have reported */
-    bool differ;     /* the voters reported more than one digest */
-    size_t most;     /* independent votes for `digest`, the digest with the most votes */
+    size_t reported;  /* voters that have reported */
+    bool differ;      /* the voters reported more than one digest */
+    size_t max_votes; /* independent votes for `digest`, the digest with the most votes */
     struct hash128 digest;
 };
 
@@ -312,10 +312,10 @@ static size_t size_of_set(voter_set set)
 
 /* Returns true if all states in `set` are independent. kin[i] is the set of reports before i whose
  * states are related to the state of report i. */
-static bool is_set_of_witnesses(voter_set set, const voter_set *kin)
+static bool are_independent(voter_set set, const voter_set *related)
 {
     for (size_t i = 0; set >> i != 0; i++) {
-        if ((set >> i & 1) != 0 && (set & kin[i]) != 0) {
+        if ((set >> i & 1) != 0 && (set & related[i]) != 0) {
             return false;
         }
     }
@@ -332,17 +332,17 @@ static bool is_set_of_witnesses(voter_set set, const voter_set *kin)
 static size_t count_votes(const struct ballot *ballot, struct hash128 digest)
 {
     voter_set agree = 0;
-    voter_set kin[LIMIT_NODES] = {0};
+    voter_set related[LIMIT_NODES] = {0};
     for (size_t i = 0; i < ballot->count; i++) {
         bool agrees = hash128_equal(ballot->reports[i]->digest, digest);
         agree |= (voter_set)agrees << i;
         for (size_t k = 0; k < i && !PLANTED(COPIES_COUNT); k++) {
-            kin[i] |= (voter_set)share_a_state(ballot->reports[i], ballot->reports[k]) << k;
+            related[i] |= (voter_set)share_a_state(ballot->reports[i], ballot->reports[k]) << k;
         }
     }
     size_t votes = 0;
     for (voter_set set = agree; set != 0 && votes < size_of_set(agree); set = (set - 1) & agree) {
-        if (size_of_set(set) > votes && is_set_of_witnesses(set, kin)) {
+        if (size_of_set(set) > votes && are_independent(set, related)) {
             votes = size_of_set(set);
         }
     }
@@ -355,8 +355,8 @@ static struct count count_reports(const struct digests *digests, const struct po
     struct count count = {.voters = ballot.voters, .reported = ballot.count};
     for (size_t i = 0; i < ballot.count; i++) {
         size_t votes = count_votes(&ballot, ballot.reports[i]->digest);
-        if (votes > count.most) {
-            count.most = votes;
+        if (votes > count.max_votes) {
+            count.max_votes = votes;
             count.digest = ballot.reports[i]->digest;
         }
         count.differ =
@@ -367,12 +367,12 @@ static struct count count_reports(const struct digests *digests, const struct po
 
 /* Decides a point if a digest is accepted, or raises an alarm if the voters differ. If all voters
  * agree, their digest is accepted regardless of lineage, because no other state exists. */
-static void judge(struct digests *digests, struct point *point)
+static void evaluate(struct digests *digests, struct point *point)
 {
     struct count count = count_reports(digests, point);
     size_t needed = PLANTED(ONE_VOTE_STOPS) ? 1 : count.voters / 2 + 1;
     bool have_all = count.reported == count.voters;
-    if (count.most >= needed || (have_all && count.most > 0 && !count.differ)) {
+    if (count.max_votes >= needed || (have_all && count.max_votes > 0 && !count.differ)) {
         decide(digests, point, count.digest);
     } else if (count.differ && (have_all || point->upkeeps >= DIGEST_UPKEEPS)) {
         raise_alarm(digests, point);
@@ -382,15 +382,15 @@ static void judge(struct digests *digests, struct point *point)
 /* Returns the point for an index, or NULL if a later index has taken its slot. */
 static struct point *point_at(struct digests *digests, uint64_t index)
 {
-    struct point *point = &digests->points[place_of(digests, index)];
+    struct point *point = &digests->points[slot_of(digests, index)];
     if (point->index < index) {
         *point = (struct point){.index = index};
     }
     return point->index == index ? point : NULL;
 }
 
-static void file_report(struct digests *digests, uint64_t id, uint64_t index, struct hash128 digest,
-                        const struct lineage *lineage)
+static void add_report(struct digests *digests, uint64_t id, uint64_t index, struct hash128 digest,
+                       const struct lineage *lineage)
 {
     struct point *point = point_at(digests, index);
     size_t i = 0;
@@ -408,7 +408,7 @@ static void file_report(struct digests *digests, uint64_t id, uint64_t index, st
     }
     point->reports[i].digest = digest;
     point->reports[i].lineage = *lineage;
-    judge(digests, point);
+    evaluate(digests, point);
 }
 
 /* ---- events ---- */
@@ -462,8 +462,8 @@ static void receive_report(struct digests *digests, uint64_t peer_id,
     if (PLANTED(DIGEST_OF_ANOTHER_INDEX)) {
         index += digests->interval;
     }
-    file_report(digests, peer_id, index, message->digest_report.digest,
-                &message->digest_report.lineage);
+    add_report(digests, peer_id, index, message->digest_report.digest,
+               &message->digest_report.lineage);
 }
 
 static void receive_difference(struct digests *digests, uint64_t peer_id,
@@ -478,13 +478,13 @@ static void receive_difference(struct digests *digests, uint64_t peer_id,
     stop(digests, note->index, note->digest, message->digest_differs.majority);
 }
 
-static void receive_borne_out(struct digests *digests, uint64_t peer_id,
-                              const struct peer_message *message)
+static void receive_confirmation(struct digests *digests, uint64_t peer_id,
+                                 const struct peer_message *message)
 {
     const struct note *note = note_at(digests, message->digest_borne_out.index);
     if (!leads(digests) && peer_id == digests->leader_id && message->sent_term == digests->term &&
         note != NULL && hash128_equal(note->digest, message->digest_borne_out.digest)) {
-        bear_out(digests);
+        confirm_own_state(digests);
     }
 }
 
@@ -497,7 +497,7 @@ void digests_receive(struct digests *digests, uint64_t peer_id, const struct pee
         receive_difference(digests, peer_id, message);
     } else {
         assert(message->type == PEER_DIGEST_BORNE_OUT);
-        receive_borne_out(digests, peer_id, message);
+        receive_confirmation(digests, peer_id, message);
     }
 }
 
@@ -505,7 +505,7 @@ static void report(struct digests *digests, const struct note *note)
 {
     struct peer_message message = {.type = PEER_DIGEST_REPORT, .sent_term = digests->term};
     if (leads(digests)) {
-        file_report(digests, digests->own_id, note->index, note->digest, &digests->lineage);
+        add_report(digests, digests->own_id, note->index, note->digest, &digests->lineage);
         return;
     }
     message.digest_report.index = note->index;
@@ -530,13 +530,13 @@ static void report_notes(struct digests *digests)
 
 /* Evaluates recent points again, because a DIGEST_DIFFERS notice may have been lost, and a missing
  * report may never arrive. */
-static void judge_again(struct digests *digests)
+static void reevaluate(struct digests *digests)
 {
     for (size_t i = 0; i < DIGEST_NOTES; i++) {
         struct point *point = &digests->points[i];
         if (point->index != 0 && point->upkeeps < DIGEST_UPKEEPS * DIGEST_REPEATS &&
             ++point->upkeeps % DIGEST_UPKEEPS == 0) {
-            judge(digests, point);
+            evaluate(digests, point);
         }
     }
 }
@@ -548,7 +548,7 @@ void digests_upkeep(struct digests *digests)
     }
     report_notes(digests);
     if (leads(digests)) {
-        judge_again(digests);
+        reevaluate(digests);
     }
 }
 

@@ -26,7 +26,7 @@
  *
  *   digests_applied records a digest, and digests_upkeep reports it to the leader
  *   the leader sends DIGEST_DIFFERS to a member that differs  -> digests_receive -> env.stop
- *   the leader sends DIGEST_BORNE_OUT to a correct copy       -> digests_receive -> env.borne_out
+ *   the leader sends DIGEST_BORNE_OUT to a correct copy       -> digests_receive -> env.confirmed
  *
  * This module does not protect against malicious nodes. It finds errors of memory, disk or software
  * within DIGEST_INTERVAL_ENTRIES entries after they affect the digest. Until then, the node may
@@ -48,11 +48,11 @@ struct digests_env {
     void (*send)(void *context, uint64_t peer_id, const struct peer_message *message);
     /* Lists the members of the latest configuration, like replica_members. */
     size_t (*members)(void *context, struct replica_member *members, size_t capacity);
-    void (*warn)(void *context, const char *words);
+    void (*warn)(void *context, const char *message);
     /* Called when this node's state is wrong. The node must acknowledge nothing more, and exit. */
     void (*stop)(void *context, const struct error *why);
     /* Called when this node's state is confirmed, so that its lineage can be cleared. */
-    void (*borne_out)(void *context);
+    void (*confirmed)(void *context);
 };
 
 struct digests_status {
@@ -73,7 +73,7 @@ bool digests_wants(const struct digests *digests, uint64_t index);
 /* Records the state's digest at an index for which digests_wants is true. */
 void digests_applied(struct digests *digests, uint64_t index, struct hash128 digest);
 /* Discards the recorded digests, after the state was replaced by another node's. */
-void digests_forget(struct digests *digests);
+void digests_clear(struct digests *digests);
 /* Sets the state's lineage. Called at startup and after the state was replaced. */
 void digests_set_lineage(struct digests *digests, const struct lineage *lineage);
 

@@ -18,16 +18,16 @@
 struct disk_watch {
     struct pool_work work; /* must be the first member */
     struct core *core;
-    bool is_asked; /* a measurement is running in the pool */
+    bool is_measuring; /* a measurement is running in the pool */
     bool is_known;
     bool is_low;
-    uint64_t asked_ms;
+    uint64_t measured_ms;
     uint64_t free_bytes;
 
     /* The last leadership transfer. */
-    uint64_t handed_to; /* target node, or 0 if there was no transfer */
-    uint64_t handed_over_term;
-    uint64_t handed_over_ms;
+    uint64_t transfer_target; /* target node, or 0 if there was no transfer */
+    uint64_t transfer_term;
+    uint64_t transfer_ms;
 
     /* Result of the running measurement. */
     bool ok;
@@ -53,51 +53,52 @@ static uint64_t reserve_of(const struct disk_watch *watch)
 }
 
 /* Returns the free space at which commands are accepted again. */
-static uint64_t enough_of(const struct disk_watch *watch)
+static uint64_t resume_threshold(const struct disk_watch *watch)
 {
     return reserve_of(watch) + reserve_of(watch) / 8;
 }
 
 /* ---- measuring ---- */
 
-static void tell(const struct disk_watch *watch)
+static void log_change(const struct disk_watch *watch)
 {
     const struct core *core = watch->core;
-    struct error words;
+    struct error message;
     if (watch->is_low) {
         error_set(
-            &words,
+            &message,
             "%s: %" PRIu64 " MiB of disk space is free, below the reserve of %" PRIu64
             " MiB: as leader this node rejects commands. Free some space, or lower --disk-reserve",
             core->config.data, watch->free_bytes / MIB, reserve_of(watch) / MIB);
     } else {
-        error_set(&words, "%s: %" PRIu64 " MiB of disk space is free: accepting commands again",
+        error_set(&message, "%s: %" PRIu64 " MiB of disk space is free: accepting commands again",
                   core->config.data, watch->free_bytes / MIB);
     }
-    core->env.warn(core->env.context, "disk", words.text);
+    core->env.warn(core->env.context, "disk", message.text);
 }
 
-static void look_done(struct pool_work *work)
+static void measure_done(struct pool_work *work)
 {
     struct disk_watch *watch = (struct disk_watch *)work;
     struct core *core = watch->core;
-    watch->is_asked = false;
+    watch->is_measuring = false;
     if (!watch->ok) {
         core_fail(core, &watch->error);
     } else if (core_is_working(core)) {
         bool was_low = watch->is_low;
         watch->is_known = true;
         watch->free_bytes = watch->found_bytes;
-        watch->is_low = watch->free_bytes < (was_low ? enough_of(watch) : reserve_of(watch)) ||
-                        (was_low && PLANTED(LOW_DISK_FOR_EVER));
+        watch->is_low =
+            watch->free_bytes < (was_low ? resume_threshold(watch) : reserve_of(watch)) ||
+            (was_low && PLANTED(LOW_DISK_FOR_EVER));
         if (watch->is_low != was_low) {
-            tell(watch);
+            log_change(watch);
         }
     }
     core_work_ended(core);
 }
 
-static void look(struct pool_work *work)
+static void measure(struct pool_work *work)
 {
     struct disk_watch *watch = (struct disk_watch *)work;
     const struct core *core = watch->core;
@@ -121,7 +122,7 @@ static size_t voters_after(const struct core *core, const struct contacts_view *
             bool is_due = lap == 0 ? id > self : id < self;
             /* The differences are distances around the circle. They wrap for ids below `self`. */
             if (is_due && id - self > after - self && view->members[i].role == REPLICA_VOTER &&
-                contacts_is_heard(&core->contacts, view, id)) {
+                contacts_is_reachable(&core->contacts, view, id)) {
                 ids[count++] = id;
             }
         }
@@ -129,8 +130,8 @@ static size_t voters_after(const struct core *core, const struct contacts_view *
     return count;
 }
 
-static size_t voters_with_room(const struct core *core, const struct contacts_view *view,
-                               uint64_t *ids)
+static size_t voters_with_space(const struct core *core, const struct contacts_view *view,
+                                uint64_t *ids)
 {
     size_t heard = voters_after(core, view, core->config.id, ids);
     size_t count = 0;
@@ -151,21 +152,21 @@ static size_t successors(const struct disk_watch *watch, uint64_t *ids)
     const struct core *core = watch->core;
     struct replica_member members[LIMIT_NODES];
     const struct contacts_view view = core_contacts_view(core, members);
-    if (watch->handed_to == 0 || view.now_ms - watch->handed_over_ms >= DISK_HANDOVER_MS ||
+    if (watch->transfer_target == 0 || view.now_ms - watch->transfer_ms >= DISK_HANDOVER_MS ||
         PLANTED(LOW_DISK_GOES_ROUND)) {
         return voters_after(core, &view, core->config.id, ids);
     }
-    bool was_in_vain = watch->handed_over_term == core->term ||
-                       !contacts_is_heard(&core->contacts, &view, watch->handed_to);
-    if (was_in_vain) {
-        return voters_after(core, &view, watch->handed_to, ids);
+    bool has_failed = watch->transfer_term == core->term ||
+                      !contacts_is_reachable(&core->contacts, &view, watch->transfer_target);
+    if (has_failed) {
+        return voters_after(core, &view, watch->transfer_target, ids);
     }
     /* The followers' disk reports date from this node's previous term until its barrier is
      * applied. */
-    return core_leads_by_latest(core) ? voters_with_room(core, &view, ids) : 0;
+    return core_is_caught_up_leader(core) ? voters_with_space(core, &view, ids) : 0;
 }
 
-static void hand_over(struct disk_watch *watch)
+static void transfer_leadership(struct disk_watch *watch)
 {
     struct core *core = watch->core;
     struct replica_status status;
@@ -185,9 +186,9 @@ static void hand_over(struct disk_watch *watch)
             return;
         }
         if (accepted) {
-            watch->handed_to = ids[i];
-            watch->handed_over_term = status.term;
-            watch->handed_over_ms = core_now_ms(core);
+            watch->transfer_target = ids[i];
+            watch->transfer_term = status.term;
+            watch->transfer_ms = core_now_ms(core);
         }
     }
 }
@@ -200,21 +201,21 @@ void disk_watch_upkeep(struct disk_watch *watch)
     const struct state_store *state = &core->applier.state;
     uint64_t now = core_now_ms(core);
     struct error error;
-    if (!watch->is_asked && (!watch->is_known || now - watch->asked_ms >= DISK_CHECK_MS)) {
+    if (!watch->is_measuring && (!watch->is_known || now - watch->measured_ms >= DISK_CHECK_MS)) {
         /* Skip the check while the applier is busy. Its next commit reports any error. */
         if (!applier_is_busy(&core->applier) && !state->ops->check(state->state, &error)) {
             damage_or_fail(core, DAMAGE_BY_USE, &error);
             return;
         }
-        watch->work = (struct pool_work){look, look_done};
+        watch->work = (struct pool_work){measure, measure_done};
         watch->ok = false;
         watch->error.text[0] = '\0';
-        watch->asked_ms = now;
+        watch->measured_ms = now;
         /* If the pool refuses the job, the next upkeep retries. */
-        watch->is_asked = core_work_start(core, &watch->work, &error);
+        watch->is_measuring = core_work_start(core, &watch->work, &error);
     }
     if (watch->is_low && !PLANTED(LOW_DISK_LEADS_ON)) {
-        hand_over(watch);
+        transfer_leadership(watch);
     }
 }
 

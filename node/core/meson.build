@@ -15,7 +15,7 @@ node_core_sources = files(
   'view_reads.c',
   'waiting.c',
   'membership/contacts.c',
-  'membership/found.c',
+  'membership/startup_load.c',
   'membership/incarnations.c',
   'membership/members.c',
   'membership/registrations.c',

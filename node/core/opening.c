@@ -10,8 +10,8 @@
 #include <inttypes.h>
 
 #include "base/planted.h"
-#include "core/membership/found.h"
 #include "core/membership/incarnations.h"
+#include "core/membership/startup_load.h"
 #include "part_envs.h"
 #include "replica_env.h"
 #include "state_audit.h"
@@ -63,7 +63,8 @@ static void assert_limits(const struct core_config *config)
     assert(proposer.inflight_entries < replica.inflight_entries);
 }
 
-bool core_told_cluster(const struct core_config *config, uint64_t *cluster_id, struct error *error)
+bool core_configured_cluster_id(const struct core_config *config, uint64_t *cluster_id,
+                                struct error *error)
 {
     struct buffer bootstrap = {0};
     *cluster_id = config->cluster_id;
@@ -87,8 +88,8 @@ bool core_open(struct core *core, const struct core_config *config, const struct
     assert_limits(config);
     set_defaults(&core->config);
     core->found = memory_zalloc(sizeof *core->found);
-    if (!core_told_cluster(config, &core->cluster_id, error) ||
-        !core_found_open(core, core->found, error)) {
+    if (!core_configured_cluster_id(config, &core->cluster_id, error) ||
+        !startup_load_open(core, core->found, error)) {
         struct error ignored; /* nothing was applied, so a failed flush loses nothing */
         core_close(core, &ignored);
         return false;
@@ -160,7 +161,7 @@ bool core_start(struct core *core, struct error *error)
     if (started) {
         damage_start(core, &core->found->state_error);
     }
-    core_found_free(core->found);
+    startup_load_free(core->found);
     core->found = NULL;
     return core_checked(core, started, error);
 }
@@ -197,7 +198,7 @@ bool core_close(struct core *core, struct error *error)
     snapshots_free(core->snapshots);
     backups_free(core->backups);
     replica_close(core->replica);
-    core_found_free(core->found);
+    startup_load_free(core->found);
     bool flushed = log_tail_close(core, error);
     flushed = applier_close(&core->applier, error) && flushed;
     if (core->log != NULL) {

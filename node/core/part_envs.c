@@ -18,10 +18,10 @@ static size_t digests_members(void *context, struct replica_member *members, siz
     return replica_members(core->replica, members, capacity);
 }
 
-static void digests_warn(void *context, const char *words)
+static void digests_warn(void *context, const char *message)
 {
     struct core *core = context;
-    core->env.warn(core->env.context, "digest", words);
+    core->env.warn(core->env.context, "digest", message);
 }
 
 static void digests_stop(void *context, const struct error *why)
@@ -31,7 +31,7 @@ static void digests_stop(void *context, const struct error *why)
 
 /* Clears the lineage of the generation that the digests belong to. The manifest may already name
  * the next generation. */
-static void digests_borne_out(void *context)
+static void digests_confirmed(void *context)
 {
     struct core *core = context;
     struct error error;
@@ -48,7 +48,7 @@ struct digests_env core_digests_env(struct core *core, const struct replica_env 
         .members = digests_members,
         .warn = digests_warn,
         .stop = digests_stop,
-        .borne_out = digests_borne_out,
+        .confirmed = digests_confirmed,
     };
 }
 
@@ -64,10 +64,10 @@ static void applier_end_work(void *context)
     core_work_ended(context);
 }
 
-static uint64_t applier_turn_us(void *context)
+static uint64_t applier_iteration_us(void *context)
 {
     const struct core *core = context;
-    return core->env.turn_us(core->env.context);
+    return core->env.iteration_us(core->env.context);
 }
 
 static bool applier_has_reads(void *context)
@@ -124,7 +124,7 @@ struct applier_env core_applier_env(struct core *core)
         .context = core,
         .start_work = applier_start_work,
         .end_work = applier_end_work,
-        .turn_us = applier_turn_us,
+        .iteration_us = applier_iteration_us,
         .has_reads = applier_has_reads,
         .result = applier_result,
         .applied = applier_applied,

@@ -23,7 +23,7 @@ struct flight {
     uint64_t term;
     struct proposal_queue proposals;
     struct proposal *current; /* proposal that receives the next result */
-    bool is_followed;         /* at least one proposal has a `reached` callback */
+    bool is_traced;           /* at least one proposal has a `reached` callback */
 };
 
 struct proposer {
@@ -131,7 +131,7 @@ static uint32_t gather(struct proposer *proposer, struct flight *flight)
             lines += proposal->line_count;
             STAILQ_INSERT_TAIL(&flight->proposals, proposal, next);
             if (proposal->ops->reached != NULL) {
-                flight->is_followed = true;
+                flight->is_traced = true;
                 proposal->ops->reached(proposal, PROPOSAL_SUBMITTED);
             }
         }
@@ -150,7 +150,7 @@ static bool submit_one(struct proposer *proposer, struct error *error)
     size_t slot = (proposer->flight_head + proposer->flight_count) % LIMIT_INFLIGHT_ENTRIES;
     struct flight *flight = &proposer->flights[slot];
     STAILQ_INIT(&flight->proposals);
-    flight->is_followed = false;
+    flight->is_traced = false;
     uint32_t commands = gather(proposer, flight);
     if (commands == 0 && !proposer->tick_wanted && header.outage_credit_ms == 0) {
         return true; /* all proposals were cancelled, and there is no outage credit to record */
@@ -187,7 +187,7 @@ static struct flight *flight_at(struct proposer *proposer, uint64_t index, uint6
     return flight->index == index && flight->term == term ? flight : NULL;
 }
 
-static void land_first(struct proposer *proposer)
+static void remove_first_flight(struct proposer *proposer)
 {
     proposer->flight_head = (proposer->flight_head + 1) % LIMIT_INFLIGHT_ENTRIES;
     proposer->flight_count--;
@@ -196,7 +196,7 @@ static void land_first(struct proposer *proposer)
 void proposer_committed(struct proposer *proposer, const struct entry *entry)
 {
     const struct flight *flight = flight_at(proposer, entry->index, entry->term);
-    if (flight == NULL || !flight->is_followed) {
+    if (flight == NULL || !flight->is_traced) {
         return;
     }
     struct proposal *proposal;
@@ -230,7 +230,7 @@ void proposer_result(struct proposer *proposer, uint64_t index, uint64_t term,
 /* Reads the entry's next `count` commands and returns their encoded bytes. Stores their total
  * weight in *lines, in the unit of proposal.line_count. */
 static struct bytes read_commands(struct ledger_entry_reader *reader,
-                                  struct ledger_command_lines *room, uint32_t count,
+                                  struct ledger_command_lines *scratch, uint32_t count,
                                   uint32_t *lines)
 {
     struct bytes rest = reader->rest;
@@ -238,7 +238,7 @@ static struct bytes read_commands(struct ledger_entry_reader *reader,
     struct error error;
     *lines = 0;
     for (uint32_t i = 0; i < count; i++) {
-        bool read = ledger_entry_next(reader, &command, room, &error);
+        bool read = ledger_entry_next(reader, &command, scratch, &error);
         assert(read); /* this proposer encoded the entry */
         *lines += ledger_command_weight(&command);
     }
@@ -247,23 +247,24 @@ static struct bytes read_commands(struct ledger_entry_reader *reader,
 
 /* Copies the proposal's unexecuted commands from the entry back into the proposal. */
 static void take_back(struct proposal *proposal, struct ledger_entry_reader *reader,
-                      struct ledger_command_lines *room)
+                      struct ledger_command_lines *scratch)
 {
     uint32_t lines;
-    read_commands(reader, room, proposal->results, &lines);
+    read_commands(reader, scratch, proposal->results, &lines);
     proposal->command_count -= proposal->results;
     buffer_append_bytes(&proposal->data,
-                        read_commands(reader, room, proposal->command_count, &lines));
+                        read_commands(reader, scratch, proposal->command_count, &lines));
     proposal->line_count = lines;
 }
 
 /* Ends the flight's completed proposals and requeues the rest. A proposal with no executed command
  * keeps its position. A partly executed one goes behind all others, so that expensive commands do
  * not delay them. */
-static void wait_again(struct proposer *proposer, struct flight *flight, const struct entry *entry)
+static void requeue_unexecuted(struct proposer *proposer, struct flight *flight,
+                               const struct entry *entry)
 {
     struct ledger_entry_reader reader;
-    struct ledger_command_lines room = {0};
+    struct ledger_command_lines scratch = {0};
     struct error error;
     struct proposal *cut = NULL;
     struct proposal_queue untouched = STAILQ_HEAD_INITIALIZER(untouched);
@@ -273,11 +274,11 @@ static void wait_again(struct proposer *proposer, struct flight *flight, const s
         STAILQ_REMOVE_HEAD(&flight->proposals, next);
         if (proposal->results == proposal->command_count) {
             uint32_t lines;
-            read_commands(&reader, &room, proposal->command_count, &lines);
+            read_commands(&reader, &scratch, proposal->command_count, &lines);
             proposal->ops->applied(proposal);
             continue;
         }
-        take_back(proposal, &reader, &room);
+        take_back(proposal, &reader, &scratch);
         if (proposal->results > 0) {
             proposal->is_begun = true;
             proposal->results = 0;
@@ -288,9 +289,9 @@ static void wait_again(struct proposer *proposer, struct flight *flight, const s
     }
     waiting_return(&proposer->waiting, &untouched);
     if (cut != NULL) {
-        waiting_put_off(&proposer->waiting, cut);
+        waiting_requeue_last(&proposer->waiting, cut);
     }
-    ledger_command_lines_free(&room);
+    ledger_command_lines_free(&scratch);
 }
 
 void proposer_applied(struct proposer *proposer, const struct entry *entry)
@@ -300,13 +301,13 @@ void proposer_applied(struct proposer *proposer, const struct entry *entry)
         return;
     }
     if (flight->current != NULL) {
-        wait_again(proposer, flight, entry);
+        requeue_unexecuted(proposer, flight, entry);
     }
     for (struct proposal *proposal; (proposal = STAILQ_FIRST(&flight->proposals)) != NULL;) {
         STAILQ_REMOVE_HEAD(&flight->proposals, next);
         proposal->ops->applied(proposal);
     }
-    land_first(proposer);
+    remove_first_flight(proposer);
 }
 
 static void fail_queue(struct proposal_queue *queue, enum proposal_failure failure)
@@ -323,7 +324,7 @@ void proposer_abandon(struct proposer *proposer)
         struct flight *flight = &proposer->flights[proposer->flight_head];
         fail_queue(&flight->proposals,
                    PLANTED(UNKNOWN_AS_FAILED) ? PROPOSAL_NOT_EXECUTED : PROPOSAL_OUTCOME_UNKNOWN);
-        land_first(proposer);
+        remove_first_flight(proposer);
     }
     for (struct proposal *proposal; (proposal = waiting_first(&proposer->waiting)) != NULL;) {
         waiting_take_first(&proposer->waiting);

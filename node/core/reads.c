@@ -43,7 +43,7 @@ void reads_free(struct reads *reads)
 }
 
 /* Removes a read from the totals. Call it before the read's callback, which may free the read. */
-static void let_go(struct reads *reads, const struct state_read *read)
+static void uncount(struct reads *reads, const struct state_read *read)
 {
     reads->count--;
     reads->bytes -= read->bytes;
@@ -51,7 +51,7 @@ static void let_go(struct reads *reads, const struct state_read *read)
 
 static void end_failed(struct reads *reads, struct state_read *read, enum read_failure failure)
 {
-    let_go(reads, read);
+    uncount(reads, read);
     read->ops->failed(read, failure);
 }
 
@@ -188,7 +188,7 @@ bool reads_answer(struct reads *reads, uint64_t applied_index, bool *answered, s
         end_failed(reads, read, READ_CANCELLED);
         return true;
     }
-    let_go(reads, read);
+    uncount(reads, read);
     return read->ops->answer(read, error);
 }
 

@@ -17,7 +17,7 @@
 #include "core/membership/members.h"
 #include "core/time/timekeeping.h"
 
-#define READ_LOG_MOST 1024
+#define MAX_READ_RECORDS 1024
 
 static bool replica_store_hard_state(void *context, uint64_t term, uint64_t voted_for,
                                      struct error *error)
@@ -42,11 +42,11 @@ static size_t replica_read_log(void *context, uint64_t first_index, size_t max_c
                                size_t max_bytes, struct entry **entries, struct error *error)
 {
     struct core *core = context;
-    struct log_record records[READ_LOG_MOST];
+    struct log_record records[MAX_READ_RECORDS];
     struct buffer memory = {0};
     size_t count = log_store_read(core->log, first_index,
-                                  max_count < READ_LOG_MOST ? max_count : READ_LOG_MOST, max_bytes,
-                                  records, &memory, error);
+                                  max_count < MAX_READ_RECORDS ? max_count : MAX_READ_RECORDS,
+                                  max_bytes, records, &memory, error);
     for (size_t i = 0; i < count; i++) {
         entries[i] = entry_new_copy(records[i].index, records[i].term,
                                     (enum entry_type)records[i].type, records[i].data);
@@ -67,7 +67,7 @@ static void replica_send_to(void *context, uint64_t peer_id, const struct peer_m
     if (message->type == PEER_APPEND_ENTRIES) {
         struct peer_message with_time = *message; /* shallow copy that shares the entries */
         with_time.append_entries.ledger_time_ms =
-            ledger_clock_told(&core->clock, core_now_ms(core));
+            ledger_clock_announced(&core->clock, core_now_ms(core));
         core->env.send(core->env.context, peer_id, &with_time);
         return;
     }

@@ -19,7 +19,7 @@ static void read_run(struct pool_work *work)
     ledger_close(ledger);
 }
 
-static void forget(struct core *core, const struct view_read *read)
+static void remove_read(struct core *core, const struct view_read *read)
 {
     unsigned at = 0;
     while (core->view_reads[at] != read) {
@@ -33,7 +33,7 @@ static void read_run_done(struct pool_work *work)
     struct view_read *read = (struct view_read *)work;
     struct core *core = read->core;
     core->applier.state.ops->view_close(read->view);
-    forget(core, read);
+    remove_read(core, read);
     if (!read->ok && read->error.kind != ERROR_ARGUMENT && !atomic_load(&read->stop)) {
         damage_or_fail(core, DAMAGE_BY_USE, &read->error);
     }

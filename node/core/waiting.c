@@ -30,7 +30,7 @@ static struct waiting_lane *lane_of(struct waiting *waiting, const struct propos
 static void queue_up(struct waiting *waiting, struct waiting_lane *lane)
 {
     struct waiting_lane *before = TAILQ_LAST(&waiting->busy, waiting_lanes);
-    while (before != NULL && before->had > lane->had) {
+    while (before != NULL && before->service > lane->service) {
         before = TAILQ_PREV(before, waiting_lanes, next);
     }
     if (before != NULL) {
@@ -47,9 +47,9 @@ static void begin_lane(struct waiting *waiting, struct waiting_lane *lane)
     if (!STAILQ_EMPTY(&lane->proposals)) {
         return;
     }
-    lane->had = lane->had > waiting->had ? lane->had : waiting->had;
+    lane->service = lane->service > waiting->service ? lane->service : waiting->service;
     struct waiting_lane *after = TAILQ_FIRST(&waiting->busy);
-    while (after != NULL && after->had <= lane->had) {
+    while (after != NULL && after->service <= lane->service) {
         after = TAILQ_NEXT(after, next);
     }
     if (after != NULL) {
@@ -68,20 +68,20 @@ static void count(struct waiting *waiting, struct waiting_lane *lane,
     waiting->bytes += proposal->data.len;
 }
 
-bool waiting_is_full(const struct waiting *waiting, uint32_t caller, size_t most_commands,
-                     size_t most_bytes, size_t bytes)
+bool waiting_is_full(const struct waiting *waiting, uint32_t caller, size_t max_commands,
+                     size_t max_bytes, size_t bytes)
 {
     const struct waiting_lane *lane = &waiting->lanes[caller % WAITING_LANES];
-    return waiting->commands >= most_commands || waiting->bytes + bytes > most_bytes ||
-           lane->commands > SHARE * (most_commands - waiting->commands) ||
-           lane->bytes > SHARE * (most_bytes - waiting->bytes);
+    return waiting->commands >= max_commands || waiting->bytes + bytes > max_bytes ||
+           lane->commands > SHARE * (max_commands - waiting->commands) ||
+           lane->bytes > SHARE * (max_bytes - waiting->bytes);
 }
 
 void waiting_add(struct waiting *waiting, struct proposal *proposal)
 {
     struct waiting_lane *lane = lane_of(waiting, proposal);
     begin_lane(waiting, lane);
-    proposal->turn = ++waiting->last_turn;
+    proposal->sequence = ++waiting->last_sequence;
     STAILQ_INSERT_TAIL(&lane->proposals, proposal, next);
     count(waiting, lane, proposal);
 }
@@ -101,12 +101,12 @@ void waiting_take_first(struct waiting *waiting)
     lane->bytes -= proposal->data.len;
     waiting->commands -= proposal->command_count;
     waiting->bytes -= proposal->data.len;
-    waiting->had = lane->had;
-    lane->had += proposal->line_count + 1;
+    waiting->service = lane->service;
+    lane->service += proposal->line_count + 1;
     const struct waiting_lane *other = TAILQ_NEXT(lane, next);
     if (STAILQ_EMPTY(&lane->proposals)) {
         TAILQ_REMOVE(&waiting->busy, lane, next);
-    } else if (other != NULL && other->had <= lane->had) {
+    } else if (other != NULL && other->service <= lane->service) {
         TAILQ_REMOVE(&waiting->busy, lane, next);
         queue_up(waiting, lane);
     }
@@ -126,7 +126,8 @@ void waiting_return(struct waiting *waiting, struct proposal_queue *proposals)
             before != NULL ? STAILQ_NEXT(before, next) : STAILQ_FIRST(&lane->proposals);
         STAILQ_REMOVE_HEAD(proposals, next);
         begin_lane(waiting, lane);
-        for (; after != NULL && after->turn < proposal->turn; after = STAILQ_NEXT(after, next)) {
+        for (; after != NULL && after->sequence < proposal->sequence;
+             after = STAILQ_NEXT(after, next)) {
             before = after;
         }
         if (before == NULL) {
@@ -139,13 +140,13 @@ void waiting_return(struct waiting *waiting, struct proposal_queue *proposals)
     }
 }
 
-void waiting_put_off(struct waiting *waiting, struct proposal *proposal)
+void waiting_requeue_last(struct waiting *waiting, struct proposal *proposal)
 {
     struct waiting_lane *lane = lane_of(waiting, proposal);
     const struct waiting_lane *last = TAILQ_LAST(&waiting->busy, waiting_lanes);
     if (STAILQ_EMPTY(&lane->proposals) && last != NULL &&
-        lane->had < last->had + waiting->commands) {
-        lane->had = last->had + waiting->commands;
+        lane->service < last->service + waiting->commands) {
+        lane->service = last->service + waiting->commands;
     }
     waiting_add(waiting, proposal);
 }

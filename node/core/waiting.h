@@ -24,7 +24,7 @@ struct waiting_lane {
     struct proposal_queue proposals; /* ordered by `turn` */
     size_t commands;
     size_t bytes;
-    uint64_t had;            /* total service received, in order lines; never decreases */
+    uint64_t service;        /* total service received, in order lines; never decreases */
     struct proposal *placed; /* last proposal that waiting_return inserted in this lane */
     TAILQ_ENTRY(waiting_lane) next;
 };
@@ -32,9 +32,9 @@ struct waiting_lane {
 struct waiting {
     struct waiting_lane lanes[WAITING_LANES];
     TAILQ_HEAD(waiting_lanes, waiting_lane)
-    busy;         /* non-empty lanes, least service first */
-    uint64_t had; /* service total of the last served lane, before it was served */
-    uint64_t last_turn;
+    busy;             /* non-empty lanes, least service first */
+    uint64_t service; /* service total of the last served lane, before it was served */
+    uint64_t last_sequence;
     size_t commands;
     size_t bytes;
 };
@@ -42,8 +42,8 @@ struct waiting {
 void waiting_init(struct waiting *waiting);
 
 /* Returns true if a proposal of `bytes` bytes from this caller would be refused. */
-bool waiting_is_full(const struct waiting *waiting, uint32_t caller, size_t most_commands,
-                     size_t most_bytes, size_t bytes);
+bool waiting_is_full(const struct waiting *waiting, uint32_t caller, size_t max_commands,
+                     size_t max_bytes, size_t bytes);
 /* Appends a proposal to its caller's lane. */
 void waiting_add(struct waiting *waiting, struct proposal *proposal);
 /* Returns the next proposal to submit, or NULL if the queue is empty. */
@@ -53,6 +53,6 @@ void waiting_take_first(struct waiting *waiting);
  * the order in which they were dequeued. */
 void waiting_return(struct waiting *waiting, struct proposal_queue *proposals);
 /* Queues a dequeued proposal again, behind all proposals that are waiting now. */
-void waiting_put_off(struct waiting *waiting, struct proposal *proposal);
+void waiting_requeue_last(struct waiting *waiting, struct proposal *proposal);
 
 #endif

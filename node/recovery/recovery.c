@@ -28,7 +28,7 @@
 
 #include "build.h"
 #include "core/core.h"
-#include "core/membership/found.h"
+#include "core/membership/startup_load.h"
 #include "daemon/log.h"
 #include "fence.h"
 #include "new_cluster.h"
@@ -88,7 +88,7 @@ static bool open_old(struct recovery *recovery, struct error *error)
         !core_open(&recovery->old, &config, &env, error)) {
         return false;
     }
-    const struct core_found *found = recovery->old.found;
+    const struct startup_load *found = recovery->old.found;
     if (core_is_halted(&recovery->old)) {
         *error = found->state_error;
         return false;

@@ -137,7 +137,7 @@ static bool admit(struct filling *filling, struct admitted *admitted, struct err
     if (command->requested_at_ms > admitted->times.after_ms &&
         command->requested_at_ms <= admitted->times.until_ms && command->order_id.len != 0 &&
         !ledger_command_needs_request_id(command)) {
-        command->requested_at_ms = admitted->times.mean_ms;
+        command->requested_at_ms = admitted->times.replacement_ms;
     }
     count_skus(filling);
     encode(filling, admitted);

@@ -48,11 +48,12 @@ struct admitted {
      * is read-only. */
     const char *read_only;
     const struct command_follower *follower; /* NULL if tracing is off */
-    /* A requested_at in (after_ms, until_ms] is replaced by mean_ms. See core_request_times. */
+    /* A requested_at in (after_ms, until_ms] is replaced by replacement_ms. See core_request_times.
+     */
     struct {
         int64_t after_ms;
         int64_t until_ms;
-        int64_t mean_ms;
+        int64_t replacement_ms;
     } times;
 
     struct buffer encoded;

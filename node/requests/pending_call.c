@@ -201,7 +201,7 @@ static bool early_answer(struct state_read *read, struct error *error)
     (void)error;
     rpc_call_set_cancelled(early->call, NULL, NULL);
     /* Reject the command if the node lost and regained the leadership while it waited. */
-    if (core_leads(core) && !core_leads_by_latest(core)) {
+    if (core_leads(core) && !core_is_caught_up_leader(core)) {
         peers_refuse_call(early->requests->peers, early->call, "");
     } else {
         early->go_on(early->context, early->call, buffer_bytes(&early->message));

@@ -390,7 +390,7 @@ void cluster_change_leader(struct cluster_changes *changes, struct rpc_call *cal
         confirm(change);
         return;
     }
-    if (!core_successor_has_room(change->peers->core, to, &why)) {
+    if (!core_successor_has_space(change->peers->core, to, &why)) {
         end_failed(change, RPC_FAILED_PRECONDITION, why.text);
         return;
     }

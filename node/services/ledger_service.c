@@ -105,7 +105,7 @@ static void take_commands(struct ledger_service *service, struct rpc_call *call,
     if (passed_on(requests, call, message)) {
         return;
     }
-    if (!core_leads_by_latest(requests->core)) {
+    if (!core_is_caught_up_leader(requests->core)) {
         pending_call_wait_for_latest(
             requests, call, message,
             shape == PENDING_BATCH ? ledger_service_execute : ledger_service_command, service);
@@ -128,7 +128,7 @@ static void take_commands(struct ledger_service *service, struct rpc_call *call,
         .resent = rpc_call_is_retry(call),
         .turn = turn,
         .ledger_version = requests->core->applier.facts.version,
-        .times = {times.after_ms, times.until_ms, times.mean_ms},
+        .times = {times.after_ms, times.until_ms, times.replacement_ms},
         .follower = tracer_is_on(service->traces->tracer) ? &following.follower : NULL};
     struct error error;
     struct error read_only;

@@ -312,8 +312,8 @@ static void heal(struct cluster *cluster)
 /* Round trips, some writes to disks, and the turns of both sides that wait for more: no timer. */
 static uint64_t longest_quiet_us(const struct plan *plan)
 {
-    uint64_t turn_us = plan->turn_permille > 0 ? plan->turn_us : 0;
-    return 10000 + 8 * turn_us + 4 * (plan->disk_most_us + plan->notice_late_us);
+    uint64_t iteration_us = plan->turn_permille > 0 ? plan->iteration_us : 0;
+    return 10000 + 8 * iteration_us + 4 * (plan->disk_most_us + plan->notice_late_us);
 }
 
 static void probe_heard(void *context, struct operation *operation)

@@ -129,7 +129,7 @@ static void draw_nodes(struct plan *plan, struct random *random, size_t node_cou
     plan->log_segment_bytes = between_magnitudes(random, 4096, 65536);
     plan->flush_permille = (unsigned)between_magnitudes(random, 1, 500);
     plan->turn_permille = (unsigned)sim_random_below(random, 3) * 200;
-    plan->turn_us = between_magnitudes(random, 50, 10000);
+    plan->iteration_us = between_magnitudes(random, 50, 10000);
     plan->timer_late_us = between_magnitudes(random, 10, 5000);
     plan->notice_late_us = between_magnitudes(random, 10, 3000);
     plan->reads_per_turn = (unsigned)sim_random_between(random, 1, 8);

@@ -107,7 +107,7 @@ struct plan {
     uint64_t log_segment_bytes;
     unsigned flush_permille; /* of commits: the state on disk follows */
     unsigned turn_permille;  /* turns that take more than one event */
-    uint64_t turn_us;        /* and how long they wait for them, at most */
+    uint64_t iteration_us;   /* and how long they wait for them, at most */
     uint64_t timer_late_us;
     uint64_t notice_late_us; /* from a durable write to the loop's hearing of it, at most */
     unsigned reads_per_turn;

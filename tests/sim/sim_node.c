@@ -118,7 +118,7 @@ static void count_life(struct sim_node *node)
     counts[STAT_DROPPED] += status.dropped_count;
     counts[STAT_SPLIT] += status.split_count;
     counts[STAT_CUT_SHORT] += status.cut_count;
-    counts[STAT_PUT_OFF] += node->core.registrations_put_off;
+    counts[STAT_PUT_OFF] += node->core.registrations_postponed;
 }
 
 static void close_core(struct sim_node *node)

@@ -10,7 +10,7 @@
  * point on nothing that the core still does has an effect.
  *
  * The loop: an event is a call into the core, and begins a turn unless one is open; a turn may take
- * several events; core_end_turn ends it, as in node/node.c.
+ * several events; core_end_iteration ends it, as in node/node.c.
  *
  * Threads: one. The core's env never calls back into it; what hears of an answer must not either.
  */
@@ -117,8 +117,8 @@ struct sim_node {
     uint64_t started_us;
     uint64_t paused_until_us;
     bool is_turn_open;
-    uint64_t turn_us;    /* what its end has taken so far, as the core is told */
-    uint64_t wake_at_us; /* the timer's event that counts; 0: none */
+    uint64_t iteration_us; /* what its end has taken so far, as the core is told */
+    uint64_t wake_at_us;   /* the timer's event that counts; 0: none */
     struct sim_node_work works[SIM_NODE_WORKS];
     size_t work_count;
     bool is_installing;     /* its replica, as the checks were told */

@@ -221,7 +221,7 @@ static bool could_hand_over(const struct core *core)
         uint64_t id = members[i].id;
         has_successor =
             has_successor || (id != view.self_id && members[i].role == REPLICA_VOTER &&
-                              contacts_is_heard(&core->contacts, &view, id) &&
+                              contacts_is_reachable(&core->contacts, &view, id) &&
                               replica_match_index(core->replica, id) == status.last_index);
     }
     return has_successor && status.transferring_to == 0;

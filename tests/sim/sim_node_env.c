@@ -38,14 +38,14 @@ static int64_t wall_ms(void *context)
 
 /* Nothing takes time within a call: each look at the clock does, so that a turn has time for as
  * many reads as the plan says. */
-static uint64_t turn_us(void *context)
+static uint64_t iteration_us(void *context)
 {
     struct sim_node *node = context;
     unsigned reads = node->plan->reads_per_turn;
     if (!node->is_crashing) {
         sim_node_report(node); /* what the timers have come to, before anything is submitted */
     }
-    return node->turn_us += (UINT64_C(1000) * LOOP_ANSWER_BUDGET_MS + reads - 1) / reads;
+    return node->iteration_us += (UINT64_C(1000) * LOOP_ANSWER_BUDGET_MS + reads - 1) / reads;
 }
 
 /* ---- network, log, pool ---- */
@@ -442,7 +442,7 @@ static bool open_state(void *context, const char *path, struct state_store *stat
 const struct core_env node_env = {
     .monotonic_ms = monotonic_ms,
     .wall_ms = wall_ms,
-    .turn_us = turn_us,
+    .iteration_us = iteration_us,
     .send = send,
     .send_bulk = send_bulk,
     .write_log = write_log,

@@ -6,7 +6,7 @@
  * (CHECK_FAIL_STOP). The log's thread is held to the same where it writes; of its failure the loop
  * hears later, in its words.
  *
- * A turn that takes more than one event stays open for a while; core_end_turn ends it.
+ * A turn that takes more than one event stays open for a while; core_end_iteration ends it.
  */
 #include "sim_node_internal.h"
 
@@ -61,7 +61,7 @@ static void report_install(struct sim_node *node, const struct replica_status *s
 /* The leader raises the ledger's version by itself. */
 static void report_raise(struct sim_node *node)
 {
-    unsigned version = node->core.own_raise.version;
+    unsigned version = node->core.auto_raise.version;
     if (version != 0 && version != node->raise_seen) {
         checks_may_raise(node->checks, node->number, version);
     }
@@ -259,8 +259,8 @@ static void end_turn(struct sim_node *node)
 {
     struct error error;
     node->is_turn_open = false;
-    node->turn_us = 0;
-    if (node_survives(node, core_end_turn(&node->core, &error), &error)) {
+    node->iteration_us = 0;
+    if (node_survives(node, core_end_iteration(&node->core, &error), &error)) {
         arm_timer(node);
     }
 }
@@ -288,8 +288,8 @@ void node_after_event(struct sim_node *node)
     }
     if (sim_random_chance(random, node->plan->turn_permille)) {
         node->is_turn_open = true;
-        world_after(node->world, sim_random_below(random, node->plan->turn_us), turn_is_over, node,
-                    NULL, node->life);
+        world_after(node->world, sim_random_below(random, node->plan->iteration_us), turn_is_over,
+                    node, NULL, node->life);
     } else {
         end_turn(node);
     }

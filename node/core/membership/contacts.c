@@ -57,15 +57,16 @@ bool contacts_age_ms(const struct contacts *contacts, uint64_t peer_id, uint64_t
     return false;
 }
 
-bool contacts_is_heard(const struct contacts *contacts, const struct contacts_view *view,
-                       uint64_t id)
+bool contacts_is_reachable(const struct contacts *contacts, const struct contacts_view *view,
+                           uint64_t id)
 {
     uint64_t age_ms;
     return id == view->self_id ||
            (contacts_age_ms(contacts, id, view->now_ms, &age_ms) && age_ms <= view->silence_ms);
 }
 
-static bool votes_behind(const struct replica_member *member, const struct replica_change *change)
+static bool votes_after_change(const struct replica_member *member,
+                               const struct replica_change *change)
 {
     if (member->id == change->id) {
         return change->kind == REPLICA_PROMOTE ||
@@ -84,10 +85,10 @@ bool contacts_allow_change(const struct contacts *contacts, const struct contact
     uint64_t silent_id = 0;
     for (size_t i = 0; i < view->member_count; i++) {
         const struct replica_member *member = &view->members[i];
-        bool votes = votes_behind(member, change);
+        bool votes = votes_after_change(member, change);
         changes_voters = changes_voters || votes != (member->role == REPLICA_VOTER);
         voters += votes;
-        if (votes && contacts_is_heard(contacts, view, member->id)) {
+        if (votes && contacts_is_reachable(contacts, view, member->id)) {
             heard++;
         } else if (votes) {
             silent_id = member->id;
@@ -96,7 +97,7 @@ bool contacts_allow_change(const struct contacts *contacts, const struct contact
     if (!changes_voters || (change->kind == REPLICA_REMOVE && change->id == view->self_id)) {
         return true;
     }
-    if (change->kind == REPLICA_PROMOTE && !contacts_is_heard(contacts, view, change->id)) {
+    if (change->kind == REPLICA_PROMOTE && !contacts_is_reachable(contacts, view, change->id)) {
         return error_set(
             why, "node %" PRIu64 " is unreachable: start it, and promote it when it has caught up",
             change->id);
@@ -130,7 +131,7 @@ uint64_t contacts_successor(const struct contacts *contacts, const struct contac
         bool is_low = contacts_disk(contacts, member->id) == PEER_DISK_LOW;
         bool is_better = is_low != is_best_low ? !is_low : matches[i] > best_match;
         if (member->role == REPLICA_VOTER && member->id != view->self_id &&
-            contacts_is_heard(contacts, view, member->id) && (best == 0 || is_better)) {
+            contacts_is_reachable(contacts, view, member->id) && (best == 0 || is_better)) {
             is_best_low = is_low;
             best = member->id;
             best_match = matches[i];

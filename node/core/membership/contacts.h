@@ -55,8 +55,8 @@ struct contacts_view {
 };
 
 /* Returns true if the node has sent a message recently, or is this node. */
-bool contacts_is_heard(const struct contacts *contacts, const struct contacts_view *view,
-                       uint64_t id);
+bool contacts_is_reachable(const struct contacts *contacts, const struct contacts_view *view,
+                           uint64_t id);
 
 /*
  * Checks a membership change. Returns false and sets `why` if the reachable voters would not be a

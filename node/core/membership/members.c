@@ -94,23 +94,23 @@ bool core_admits(const struct core *core, uint64_t peer_id, uint64_t incarnation
 }
 
 /* Logs that a peer's messages are ignored, once per connection. */
-static void tell_unheard(struct core *core, struct known_incarnation *known, uint64_t registered)
+static void warn_ignored(struct core *core, struct known_incarnation *known, uint64_t registered)
 {
-    struct error words;
+    struct error message;
     if (known->is_refused) {
         return;
     }
     known->is_refused = true;
-    error_set(&words,
+    error_set(&message,
               "node %" PRIu64 " connected with incarnation %016" PRIx64
               ", but is registered with %016" PRIx64
               ": its data directory was lost or replaced, so its messages are ignored. To fix "
               "this, remove node %" PRIu64 " and add a node with a new id and an empty directory",
               known->id, known->incarnation, registered, known->id);
-    core->env.warn(core->env.context, "members", words.text);
+    core->env.warn(core->env.context, "members", message.text);
 }
 
-bool core_hears(struct core *core, uint64_t peer_id)
+bool core_accepts_messages(struct core *core, uint64_t peer_id)
 {
     bool is_applied;
     struct known_incarnation *known = find_known(core, peer_id);
@@ -123,7 +123,7 @@ bool core_hears(struct core *core, uint64_t peer_id)
         PLANTED(WIPED_NODE_HEARD)) {
         return true;
     }
-    tell_unheard(core, known, registered);
+    warn_ignored(core, known, registered);
     return false;
 }
 
@@ -139,10 +139,10 @@ uint64_t core_removed_at(const struct core *core, uint64_t id)
                : 0;
 }
 
-void core_told_removed(struct core *core, uint64_t removed_index)
+void core_report_removed(struct core *core, uint64_t removed_index)
 {
-    if (removed_index > core->told_removed_index) {
-        core->told_removed_index = removed_index;
+    if (removed_index > core->reported_removed_index) {
+        core->reported_removed_index = removed_index;
     }
 }
 
@@ -152,8 +152,8 @@ void core_note_removal(struct core *core)
 {
     core->removed_index = core_removed_at(core, core->config.id);
     if (core->removed_index == 0 &&
-        core->told_removed_index > replica_members_index(core->replica)) {
-        core->removed_index = core->told_removed_index;
+        core->reported_removed_index > replica_members_index(core->replica)) {
+        core->removed_index = core->reported_removed_index;
     }
 }
 
@@ -161,7 +161,7 @@ void core_note_removal(struct core *core)
 
 /* Returns the peer's slot, a free slot, or else the slot of a non-member. One always exists,
  * because there are more slots than members. */
-static struct known_incarnation *known_place(struct core *core, uint64_t id)
+static struct known_incarnation *known_slot(struct core *core, uint64_t id)
 {
     struct known_incarnation *vacant = NULL;
     for (size_t i = 0; i < LIMIT_PEERS_KNOWN; i++) {
@@ -179,7 +179,7 @@ static struct known_incarnation *known_place(struct core *core, uint64_t id)
 
 void core_peer_connected(struct core *core, uint64_t peer_id, uint64_t incarnation)
 {
-    struct known_incarnation *known = known_place(core, peer_id);
+    struct known_incarnation *known = known_slot(core, peer_id);
     *known = (struct known_incarnation){.id = peer_id, .incarnation = incarnation};
     digests_peer_connected(core->digests, peer_id);
     wall_clocks_connected(&core->wall_clocks, peer_id);
@@ -267,7 +267,7 @@ void core_register_members(struct core *core)
             continue;
         }
         if (!is_registered(core, id) && !propose_registration(core, id, incarnation)) {
-            core->registrations_put_off++;
+            core->registrations_postponed++;
             return; /* the proposer is full; retry at the next upkeep */
         }
         note_registered(core, id);

@@ -35,9 +35,9 @@ static unsigned known_to(const struct core *core, uint64_t id)
         return core->config.ledger_version_known;
     }
     const struct wall_clock *peer = wall_clocks_of(&core->wall_clocks, id);
-    bool told_lately = peer != NULL && peer->ledger_version_known != 0 &&
-                       core_now_ms(core) - peer->told_ms <= LIMIT_CLOCK_AGE_MS;
-    return told_lately ? peer->ledger_version_known : 0;
+    bool is_recent = peer != NULL && peer->ledger_version_known != 0 &&
+                     core_now_ms(core) - peer->replied_ms <= LIMIT_CLOCK_AGE_MS;
+    return is_recent ? peer->ledger_version_known : 0;
 }
 
 /* The version that a member has recently reported on its current connection. */
@@ -62,13 +62,13 @@ unsigned core_version_known_to_all(const struct core *core)
 {
     struct member_version versions[LIMIT_NODES];
     size_t count = member_versions(core, versions);
-    unsigned least = core->config.ledger_version_known;
+    unsigned min_version = core->config.ledger_version_known;
     for (size_t i = 0; i < count; i++) {
-        if (versions[i].known < least) {
-            least = versions[i].known;
+        if (versions[i].known < min_version) {
+            min_version = versions[i].known;
         }
     }
-    return least;
+    return min_version;
 }
 
 bool core_may_raise_version(const struct core *core, unsigned version, struct error *why)
@@ -121,22 +121,22 @@ uint64_t core_new_incarnation(uint64_t random, unsigned version_known)
 }
 
 /* Returns the newest ledger version supported by the program that created this incarnation. */
-static unsigned maker_knew(uint64_t incarnation)
+static unsigned creator_version(uint64_t incarnation)
 {
     bool is_marked = (incarnation >> MARK_SHIFT & MARK_MASK) == MARK;
     return is_marked ? (unsigned)(incarnation & VERSION_MASK) : LEDGER_VERSION_FIRST;
 }
 
-/* Returns the minimum of maker_knew over all nodes that were ever registered. */
-static unsigned makers_knew(const struct core *core)
+/* Returns the minimum of creator_version over all nodes that were ever registered. */
+static unsigned min_creator_version(const struct core *core)
 {
     const struct applier *applier = &core->applier;
-    unsigned least = UINT_MAX;
+    unsigned min_version = UINT_MAX;
     for (size_t i = 0; i < applier->node_count && !PLANTED(RAISE_UNINVITED); i++) {
-        unsigned knew = maker_knew(applier->nodes[i].incarnation);
-        least = knew < least ? knew : least;
+        unsigned created_with = creator_version(applier->nodes[i].incarnation);
+        min_version = created_with < min_version ? created_with : min_version;
     }
-    return least;
+    return min_version;
 }
 
 static bool all_are_registered(const struct core *core)
@@ -165,7 +165,7 @@ static void raise_result(struct proposal *proposal, const struct ledger_result *
 static void raise_applied(struct proposal *proposal)
 {
     struct raise *raise = (struct raise *)proposal;
-    raise->core->own_raise.version = 0;
+    raise->core->auto_raise.version = 0;
     free(raise);
 }
 
@@ -185,7 +185,7 @@ static void propose_raise(struct core *core, unsigned version)
     raise->core = core;
     core_fill_raise_version(&raise->proposal, version);
     if (proposer_add(core->proposer, &raise->proposal)) {
-        core->own_raise.version = version;
+        core->auto_raise.version = version;
     } else {
         buffer_free(&raise->proposal.data);
         free(raise);
@@ -194,28 +194,28 @@ static void propose_raise(struct core *core, unsigned version)
 
 bool core_expects_raise(const struct core *core)
 {
-    const struct own_raise *raise = &core->own_raise;
+    const struct auto_raise *raise = &core->auto_raise;
     return core->applier.facts.version < core->config.ledger_version_known &&
-           !raise->is_for_operators &&
+           !raise->needs_operator &&
            (raise->term != core->term || core_now_ms(core) - raise->since_ms < BOOTSTRAP_WAIT_MS);
 }
 
 void core_raise_new_ledger(struct core *core)
 {
-    struct own_raise *raise = &core->own_raise;
+    struct auto_raise *raise = &core->auto_raise;
     unsigned now = core->applier.facts.version;
     unsigned to = core_version_known_to_all(core);
     if (raise->term != core->term) {
         raise->term = core->term;
         raise->since_ms = core_now_ms(core);
     }
-    if (raise->version != 0 || raise->is_for_operators ||
-        (to <= now && !core_expects_raise(core))) {
+    if (raise->version != 0 || raise->needs_operator || (to <= now && !core_expects_raise(core))) {
         return;
     }
-    unsigned knew = makers_knew(core);
-    raise->is_for_operators = knew <= now; /* permanent, because `knew` can only decrease */
-    to = knew < to ? knew : to;
+    unsigned created_with = min_creator_version(core);
+    raise->needs_operator =
+        created_with <= now; /* permanent, because `created_with` can only decrease */
+    to = created_with < to ? created_with : to;
     if (all_are_registered(core) && to > now) {
         propose_raise(core, to);
     }

@@ -17,7 +17,7 @@ static bool report(struct core *core, uint64_t term, const struct error *finding
 
 static void describe_repair(struct core *core, const struct damage *damage)
 {
-    if (core_hears_leader(core)) {
+    if (core_has_leader_contact(core)) {
         error_set(&core->log_tail.status,
                   "receiving the lost entries from node %" PRIu64
                   "; this node does not vote until it has caught up",

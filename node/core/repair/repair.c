@@ -33,7 +33,7 @@ bool repair_may_offer_state(const struct core *core)
 
 /* Returns the lowest applied index that a copy may have. Entries up to the snapshot may have been
  * trimmed from the log, so the copy must include them. */
-static uint64_t least_index(const struct core *core)
+static uint64_t min_index(const struct core *core)
 {
     struct replica_status status;
     replica_status_get(core->replica, &status);
@@ -114,7 +114,7 @@ static void report_no_source(struct core *core)
                   "the state cannot be repaired yet: no healthy member has applied entry %" PRIu64
                   " (%.*s). Nothing has been discarded. Start or upgrade the other members and the "
                   "repair continues; if none is healthy, restore a backup (holdfastd --restore)",
-                  least_index(core), bytes_shown_len(buffer_bytes(&reasons), 240),
+                  min_index(core), bytes_shown_len(buffer_bytes(&reasons), 240),
                   (const char *)reasons.data);
     }
     buffer_free(&reasons);
@@ -226,7 +226,7 @@ static void ask(struct core *core)
     repair->next_ask_ms = core_now_ms(core) + core->config.checkpoint_ask_ms;
     if (repair->is_asking) {
         repair->unanswered++;
-        repair_request_copy(core, repair->asked_id, least_index(core));
+        repair_request_copy(core, repair->asked_id, min_index(core));
         return;
     }
     if (!repair->round_had_offer) {

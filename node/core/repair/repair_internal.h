@@ -16,7 +16,7 @@ void repair_take_reply(struct core *core, uint64_t peer_id, const struct repair_
 enum repair_answer repair_answer_of(const struct core *core, uint64_t peer_id);
 
 /* repair_protocol.c */
-void repair_request_copy(struct core *core, uint64_t peer_id, uint64_t least_index);
+void repair_request_copy(struct core *core, uint64_t peer_id, uint64_t min_index);
 /* Asks the leader, which may be this node, to append an empty entry. */
 void repair_request_entry(struct core *core);
 

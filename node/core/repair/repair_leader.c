@@ -14,7 +14,7 @@
 #include "repair_internal.h"
 
 /* These durations are in election timeouts. */
-#define SWITCH_PATIENCE   4  /* maximum time that a staged copy waits for the transfer */
+#define SWITCH_TIMEOUT    4  /* maximum time that a staged copy waits for the transfer */
 #define SNAPSHOT_INTEREST 8  /* a follower that needs a snapshot shows this at least this often */
 #define SNAPSHOT_PAUSE    10 /* gap between transfers for a snapshot, as each delays commands */
 
@@ -60,7 +60,7 @@ static uint64_t untried_successor(const struct core *core)
     for (size_t i = 0; i < view.member_count; i++) {
         uint64_t id = members[i].id;
         if (id != core->config.id && members[i].role == REPLICA_VOTER &&
-            contacts_is_heard(&core->contacts, &view, id) && is_candidate(core, id) &&
+            contacts_is_reachable(&core->contacts, &view, id) && is_candidate(core, id) &&
             !was_tried(&core->repair, id) &&
             (best == 0 ||
              replica_match_index(core->replica, id) > replica_match_index(core->replica, best))) {
@@ -90,7 +90,7 @@ bool repair_postpones_switch(struct core *core)
         repair->staged_ms = core_now_ms(core);
     }
     return core_leads(core) && !core_is_halted(core) && choose_successor(core) != 0 &&
-           core_now_ms(core) - repair->staged_ms < timeouts_ms(core, SWITCH_PATIENCE);
+           core_now_ms(core) - repair->staged_ms < timeouts_ms(core, SWITCH_TIMEOUT);
 }
 
 static bool blocks_a_follower(const struct core *core)

@@ -26,14 +26,14 @@ static void request(struct core *core, uint64_t peer_id, struct hash128 name, ui
     core->env.send_bulk(core->env.context, peer_id, &ask);
 }
 
-void repair_request_copy(struct core *core, uint64_t peer_id, uint64_t least_index)
+void repair_request_copy(struct core *core, uint64_t peer_id, uint64_t min_index)
 {
-    request(core, peer_id, copy_name, least_index);
+    request(core, peer_id, copy_name, min_index);
 }
 
 static void append_entry(struct core *core)
 {
-    if (core_leads_by_latest(core)) {
+    if (core_is_caught_up_leader(core)) {
         proposer_want_tick(core->proposer);
     }
 }
@@ -49,15 +49,15 @@ void repair_request_entry(struct core *core)
 
 /* ---- answering a request for a copy ---- */
 
-static struct repair_reply make_reply(struct core *core, uint64_t least_index)
+static struct repair_reply make_reply(struct core *core, uint64_t min_index)
 {
     struct repair_reply reply = {0};
     if (!repair_may_offer_state(core)) {
         reply.answer = REPAIR_DAMAGED;
-    } else if (core_applied_index(core) < least_index || core_applied_index(core) == 0) {
+    } else if (core_applied_index(core) < min_index || core_applied_index(core) == 0) {
         reply.answer = REPAIR_BEHIND;
     } else if (fetching_is_staged(core->fetching) ||
-               !snapshots_describe_since(core->snapshots, least_index, &reply.checkpoint)) {
+               !snapshots_describe_since(core->snapshots, min_index, &reply.checkpoint)) {
         reply.answer = REPAIR_PREPARING;
     } else {
         struct replica_status status;
@@ -68,9 +68,9 @@ static struct repair_reply make_reply(struct core *core, uint64_t least_index)
     return reply;
 }
 
-static void answer(struct core *core, uint64_t peer_id, uint64_t least_index)
+static void answer(struct core *core, uint64_t peer_id, uint64_t min_index)
 {
-    const struct repair_reply reply = make_reply(core, least_index);
+    const struct repair_reply reply = make_reply(core, min_index);
     struct buffer data = {0};
     write_u8(&data, (uint8_t)reply.answer);
     write_u64(&data, reply.copy.index);
@@ -80,7 +80,7 @@ static void answer(struct core *core, uint64_t peer_id, uint64_t least_index)
     write_u64(&data, reply.checkpoint.high);
     struct peer_message part = {
         .type = PEER_CHECKPOINT_PART,
-        .checkpoint_part = {.checkpoint = copy_name, .offset = least_index, .size = data.len},
+        .checkpoint_part = {.checkpoint = copy_name, .offset = min_index, .size = data.len},
     };
     part.checkpoint_part.data = entry_new_take(ENTRY_COMMAND, &data);
     core->env.send_bulk(core->env.context, peer_id, &part);

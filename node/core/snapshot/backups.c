@@ -44,7 +44,7 @@ struct backups {
     struct core *core;
     enum backups_phase phase;
     char *path;
-    bool is_left; /* files may exist at `path` */
+    bool has_leftovers; /* files may exist at `path` */
 
     struct backup_description description;
     struct hash128 name;
@@ -79,7 +79,7 @@ static void close_reader(struct backups *backups)
 }
 
 /* Frees the in-memory data of the last backup. Its files may still be on disk. */
-static void forget(struct backups *backups)
+static void clear_backup(struct backups *backups)
 {
     close_reader(backups);
     checkpoint_list_free(&backups->description.list);
@@ -96,7 +96,7 @@ void backups_free(struct backups *backups)
         return;
     }
     assert(backups->wait == NULL);
-    forget(backups);
+    clear_backup(backups);
     free(backups->path);
     free(backups);
 }
@@ -141,11 +141,11 @@ static void end_work(struct backups *backups, enum backups_phase phase)
 
 /* ---- creating the checkpoint ---- */
 
-static bool remove_left(struct backups *backups)
+static bool remove_leftovers(struct backups *backups)
 {
     const struct file_system *files = backups->core->config.files;
-    backups->ok =
-        !backups->is_left || files->remove_tree(files->context, backups->path, &backups->error);
+    backups->ok = !backups->has_leftovers ||
+                  files->remove_tree(files->context, backups->path, &backups->error);
     return backups->ok;
 }
 
@@ -190,7 +190,7 @@ static void take(struct pool_work *work)
     const struct state_store *state = &core->applier.state;
     struct backup_description *description = &backups->description;
     backups->ok =
-        remove_left(backups) &&
+        remove_leftovers(backups) &&
         state->ops->checkpoint(state->state, backups->path, &description->index, &backups->error) &&
         checkpoint_list_measure(core->config.files, backups->path, &description->list,
                                 &backups->error) &&
@@ -201,7 +201,7 @@ static void take_done(struct pool_work *work)
 {
     struct backups *backups = (struct backups *)work;
     struct backup_description *description = &backups->description;
-    backups->is_left = true;
+    backups->has_leftovers = true;
     if (backups->ok) {
         struct buffer encoded = {0};
         backup_description_encode(description, &encoded);
@@ -253,7 +253,7 @@ bool backups_begin(struct backups *backups, struct backup_wait *wait, struct err
     if (!may_begin(backups, why)) {
         return false;
     }
-    forget(backups);
+    clear_backup(backups);
     backups->description = (struct backup_description){
         .cluster_id = core->cluster_id,
         .node_id = core->config.id,
@@ -400,7 +400,7 @@ void backups_abandon(struct backups *backups, struct hash128 name)
 
 static void remove_files(struct pool_work *work)
 {
-    remove_left((struct backups *)work);
+    remove_leftovers((struct backups *)work);
 }
 
 /* Starts a backup that was requested while the previous one was being removed. If it cannot start,
@@ -425,7 +425,7 @@ static void remove_done(struct pool_work *work)
 {
     struct backups *backups = (struct backups *)work;
     bool is_removed = backups->ok;
-    backups->is_left = !is_removed;
+    backups->has_leftovers = !is_removed;
     if (is_removed && backups->wait != NULL && take_next(backups)) {
         core_work_ended(backups->core);
         return;

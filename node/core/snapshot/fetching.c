@@ -18,7 +18,7 @@
 #include "storage/checkpoint.h"
 
 /* A fetch is aborted when more than this many files have arrived with a wrong checksum. */
-#define MOST_WRONG 3
+#define MAX_BAD_FILES 3
 
 struct fetching *fetching_new(struct core *core)
 {
@@ -27,7 +27,7 @@ struct fetching *fetching_new(struct core *core)
     return fetching;
 }
 
-void fetching_forget(struct fetching *fetching)
+void fetching_free_transfer(struct fetching *fetching)
 {
     if (fetching->receiver != NULL) {
         checkpoint_receiver_close(fetching->receiver);
@@ -54,7 +54,7 @@ void fetching_free(struct fetching *fetching)
     if (fetching == NULL) {
         return;
     }
-    fetching_forget(fetching);
+    fetching_free_transfer(fetching);
     close_state(&fetching->state);
     close_state(&fetching->old_state);
     free(fetching->old_checkpoint);
@@ -112,11 +112,11 @@ void fetching_run_step(struct fetching *fetching, enum fetching_phase phase,
 static void give_up(struct fetching *fetching, const char *why)
 {
     struct core *core = fetching->core;
-    struct error words;
-    error_set(&words, "receiving the snapshot at entry %" PRIu64 " from node %" PRIu64 ": %s",
+    struct error warning;
+    error_set(&warning, "receiving the snapshot at entry %" PRIu64 " from node %" PRIu64 ": %s",
               fetching->offer.snapshot.index, fetching->offer.peer_id, why);
-    core->env.warn(core->env.context, "snapshot", words.text);
-    fetching_forget(fetching);
+    core->env.warn(core->env.context, "snapshot", warning.text);
+    fetching_free_transfer(fetching);
     fetching->phase = FETCHING_WAITING;
     fetching->asked_ms = core_now_ms(core);
 }
@@ -148,7 +148,7 @@ static void clean_done(struct pool_work *work)
     struct core *core = fetching->core;
     free(fetching->old_checkpoint);
     fetching->old_checkpoint = NULL;
-    fetching->is_left = false;
+    fetching->has_leftovers = false;
     fetching->has_switched = false;
     fetching->phase = is_held(fetching) ? FETCHING_WAITING : FETCHING_IDLE;
     if (!fetching->ok) {
@@ -167,7 +167,7 @@ void fetching_clean(struct fetching *fetching)
 void fetching_drop_staged(struct fetching *fetching)
 {
     snapshots_release(fetching->core->snapshots);
-    fetching_forget(fetching);
+    fetching_free_transfer(fetching);
     fetching_clean(fetching);
 }
 
@@ -176,7 +176,7 @@ void fetching_drop_staged(struct fetching *fetching)
 static void ask(struct fetching *fetching)
 {
     struct core *core = fetching->core;
-    const struct peer_message question = {
+    const struct peer_message request = {
         .type = PEER_CHECKPOINT_ASK,
         .checkpoint_ask =
             {
@@ -187,11 +187,11 @@ static void ask(struct fetching *fetching)
             },
     };
     fetching->asked_ms = core_now_ms(core);
-    core->env.send_bulk(core->env.context, fetching->offer.peer_id, &question);
+    core->env.send_bulk(core->env.context, fetching->offer.peer_id, &request);
 }
 
-static void ask_anew(struct fetching *fetching, enum fetching_phase phase, uint32_t file,
-                     uint64_t offset)
+static void request_part(struct fetching *fetching, enum fetching_phase phase, uint32_t file,
+                         uint64_t offset)
 {
     fetching->phase = phase;
     fetching->file = file;
@@ -213,7 +213,7 @@ static void notify_sender(const struct fetching *fetching)
 
 static void begin(struct fetching *fetching)
 {
-    fetching_forget(fetching);
+    fetching_free_transfer(fetching);
     fetching->offer = fetching->next;
     fetching->next.peer_id = 0;
     fetching->begun_ms = core_now_ms(fetching->core);
@@ -229,7 +229,7 @@ static void begin(struct fetching *fetching)
     fetching->total_bytes = 0;
     free(fetching->path);
     fetching->path = memory_strdup(data_directory_staging_path(fetching->core->directory));
-    ask_anew(fetching, FETCHING_LIST, 0, 0);
+    request_part(fetching, FETCHING_LIST, 0, 0);
 }
 
 void fetching_offer(struct fetching *fetching, uint64_t peer_id,
@@ -283,7 +283,7 @@ void fetching_repair(struct fetching *fetching, uint64_t peer_id, const struct r
 
 /* Called when a job has finished. Returns true if the fetch may continue. Returns false after an
  * error, during shutdown, or after switching to a newer offer. */
-static bool goes_on(struct fetching *fetching)
+static bool can_continue(struct fetching *fetching)
 {
     if (!fetching->ok) {
         core_fail(fetching->core, &fetching->error);
@@ -307,7 +307,7 @@ static bool goes_on(struct fetching *fetching)
 
 /* Verifies the database's own checksums. The transfer's checksums only prove that the files match
  * those on the sender's disk. */
-static bool has_sound_files(struct fetching *fetching)
+static bool verify_files(struct fetching *fetching)
 {
     const struct core_env *env = &fetching->core->env;
     if (env->check_state == NULL ||
@@ -327,7 +327,7 @@ static void check(struct pool_work *work)
     fetching->is_foreign = false;
     fetching->is_damaged = false;
     if (checkpoint_receiver_finish(fetching->receiver, &fetching->error) &&
-        has_sound_files(fetching)) {
+        verify_files(fetching)) {
         is_opened = core->env.open_state(core->env.context, fetching->path, &fetching->state,
                                          &fetching->is_foreign, &fetching->error);
     }
@@ -344,12 +344,12 @@ static void check(struct pool_work *work)
 static void refuse_foreign(struct fetching *fetching)
 {
     struct core *core = fetching->core;
-    struct error words;
-    error_set(&words,
+    struct error warning;
+    error_set(&warning,
               "%s; the snapshot was not installed; retrying in %" PRIu64
               " s. If the sender runs a newer release, upgrade this node",
               fetching->error.text, core->config.staging_kept_ms / 1000);
-    core->env.warn(core->env.context, "snapshot", words.text);
+    core->env.warn(core->env.context, "snapshot", warning.text);
     fetching->held_until_ms = core_now_ms(core) + core->config.staging_kept_ms;
     fetching_drop_staged(fetching);
 }
@@ -376,7 +376,7 @@ static void check_done(struct pool_work *work)
 {
     struct fetching *fetching = (struct fetching *)work;
     struct core *core = fetching->core;
-    if (!goes_on(fetching)) {
+    if (!can_continue(fetching)) {
         core_work_ended(core);
         return;
     }
@@ -395,12 +395,12 @@ static void check_done(struct pool_work *work)
         fetching->phase = FETCHING_STAGED;
         fetching_upkeep(fetching);
     } else {
-        struct error words;
-        error_set(&words,
+        struct error warning;
+        error_set(&warning,
                   "node %" PRIu64 " offered a snapshot at entry %" PRIu64
                   ", but sent one at entry %" PRIu64,
                   fetching->offer.peer_id, fetching->offer.snapshot.index, applied);
-        core->env.warn(core->env.context, "snapshot", words.text);
+        core->env.warn(core->env.context, "snapshot", warning.text);
         replica_snapshot_fetch_failed(core->replica);
         fetching_drop_staged(fetching);
     }
@@ -410,13 +410,13 @@ static void check_done(struct pool_work *work)
 /* ---- parts ---- */
 
 /* Requests the next missing part, or starts the check if all files are complete. */
-static void go_on(struct fetching *fetching)
+static void fetch_next(struct fetching *fetching)
 {
     struct checkpoint_range range;
     fetching->bytes = checkpoint_receiver_bytes(fetching->receiver);
     fetching->total_bytes = fetching->list.bytes;
     if (checkpoint_receiver_wants(fetching->receiver, &range)) {
-        ask_anew(fetching, FETCHING_PARTS, (uint32_t)range.file + 1, range.offset);
+        request_part(fetching, FETCHING_PARTS, (uint32_t)range.file + 1, range.offset);
     } else {
         fetching_run_step(fetching, FETCHING_CHECKING, check, check_done);
     }
@@ -435,12 +435,12 @@ static void write_part_done(struct pool_work *work)
     struct fetching *fetching = (struct fetching *)work;
     entry_release(fetching->part);
     fetching->part = NULL;
-    if (goes_on(fetching)) {
+    if (can_continue(fetching)) {
         fetching->wrong += fetching->taken == CHECKPOINT_WRONG;
-        if (fetching->wrong > MOST_WRONG) {
+        if (fetching->wrong > MAX_BAD_FILES) {
             give_up(fetching, fetching->error.text);
         } else {
-            go_on(fetching);
+            fetch_next(fetching);
         }
     }
     core_work_ended(fetching->core);
@@ -463,7 +463,7 @@ static bool measure(struct fetching *fetching, struct error *error)
     return true;
 }
 
-static void look_around(struct pool_work *work)
+static void open_receiver(struct pool_work *work)
 {
     struct fetching *fetching = (struct fetching *)work;
     fetching->receiver = checkpoint_receiver_open(fetching->core->config.files, fetching->path,
@@ -471,21 +471,21 @@ static void look_around(struct pool_work *work)
     fetching->ok = fetching->receiver != NULL && measure(fetching, &fetching->error);
 }
 
-static void look_around_done(struct pool_work *work)
+static void open_receiver_done(struct pool_work *work)
 {
     struct fetching *fetching = (struct fetching *)work;
-    if (goes_on(fetching)) {
+    if (can_continue(fetching)) {
         if (fetching->missing_bytes > 0) {
-            struct error words;
-            error_set(&words, "not enough disk space: %" PRIu64 " more bytes are needed",
+            struct error warning;
+            error_set(&warning, "not enough disk space: %" PRIu64 " more bytes are needed",
                       fetching->missing_bytes);
-            give_up(fetching, words.text);
+            give_up(fetching, warning.text);
             if (fetching->offer.is_repair) {
                 repair_note_full_disk(fetching->core, fetching->free_bytes,
                                       fetching->missing_bytes);
             }
         } else {
-            go_on(fetching);
+            fetch_next(fetching);
         }
     }
     core_work_ended(fetching->core);
@@ -505,7 +505,7 @@ static void take_list(struct fetching *fetching, const struct peer_message *part
     }
     buffer_append_bytes(bytes, data);
     if (bytes->len < part->checkpoint_part.size) {
-        ask_anew(fetching, FETCHING_LIST, 0, bytes->len);
+        request_part(fetching, FETCHING_LIST, 0, bytes->len);
         return;
     }
     if (!hash128_equal(hash128_of(buffer_bytes(bytes)), fetching->offer.checkpoint)) {
@@ -516,8 +516,8 @@ static void take_list(struct fetching *fetching, const struct peer_message *part
         buffer_free(bytes);
         fetching->lineage = fetching->list.lineage;
         lineage_add(&fetching->lineage, fetching->offer.peer_id);
-        fetching->is_left = true;
-        fetching_run_step(fetching, FETCHING_OPENING, look_around, look_around_done);
+        fetching->has_leftovers = true;
+        fetching_run_step(fetching, FETCHING_OPENING, open_receiver, open_receiver_done);
     }
 }
 
@@ -550,7 +550,7 @@ void fetching_part(struct fetching *fetching, uint64_t peer_id, const struct pee
 
 /* ---- periodic work ---- */
 
-static void remove_left(struct pool_work *work)
+static void remove_leftovers(struct pool_work *work)
 {
     struct fetching *fetching = (struct fetching *)work;
     const struct file_system *files = fetching->core->config.files;
@@ -559,21 +559,21 @@ static void remove_left(struct pool_work *work)
 
 static void remove_staged(struct fetching *fetching)
 {
-    if (fetching->is_left) {
-        fetching_run_step(fetching, FETCHING_CLEANING, remove_left, clean_done);
+    if (fetching->has_leftovers) {
+        fetching_run_step(fetching, FETCHING_CLEANING, remove_leftovers, clean_done);
     }
 }
 
 /* Cancels the fetch and returns true if it is no longer needed, because the node has caught up from
  * the log or the damage is gone. */
-static bool is_overtaken(struct fetching *fetching)
+static bool cancel_if_obsolete(struct fetching *fetching)
 {
     struct core *core = fetching->core;
     if (fetching->offer.is_repair ? damage_find(core, DAMAGE_STATE) != NULL
                                   : core_applied_index(core) < fetching->offer.snapshot.index) {
         return false;
     }
-    fetching_forget(fetching);
+    fetching_free_transfer(fetching);
     fetching->phase = FETCHING_IDLE;
     replica_snapshot_fetch_failed(core->replica);
     remove_staged(fetching);
@@ -588,7 +588,7 @@ void fetching_upkeep(struct fetching *fetching)
     switch (fetching->phase) {
     case FETCHING_LIST:
     case FETCHING_PARTS:
-        if (is_overtaken(fetching)) {
+        if (cancel_if_obsolete(fetching)) {
             break;
         }
         if (has_waited && fetching->asks == LIMIT_CHECKPOINT_ASKS) {

@@ -62,7 +62,7 @@ static bool resume(struct fetching *fetching, struct error *error)
         registrations_free(&core->logged); /* the log that held them has been reset */
         return replica_snapshot_installed(core->replica, core_now_ms(core), error);
     }
-    core_fail_waiting(core);
+    core_fail_pending(core);
     if (core_leads(core)) {
         /* The ledger clock starts when an entry of this term is applied. The copy may already
          * include the barrier, so request another entry. */
@@ -137,7 +137,7 @@ static void try_repair(struct fetching *fetching)
     }
     core_halt(core);
     if (!applier_is_applying(&core->applier)) {
-        fetching_forget(fetching);
+        fetching_free_transfer(fetching);
         fetching_run_step(fetching, FETCHING_INSTALLING, make_repair_switch, make_switch_done);
     }
 }
@@ -154,7 +154,7 @@ void fetching_try_install(struct fetching *fetching)
     if (is_state_in_use(core) || applier_is_applying(&core->applier)) {
         return;
     }
-    fetching_forget(fetching);
+    fetching_free_transfer(fetching);
     /* Set the phase first, because the replica may call fetching_install before this call
      * returns. */
     fetching->phase = FETCHING_INSTALLING;

@@ -50,7 +50,7 @@ struct fetching {
     struct checkpoint_list list;
     struct lineage lineage; /* lineage of the state being fetched */
     char *path;             /* staging directory */
-    bool is_left;           /* files of a fetch may remain at `path`, unused since left_ms */
+    bool has_leftovers;     /* files of a fetch may remain at `path`, unused since left_ms */
     uint64_t left_ms;
     struct checkpoint_receiver *receiver;
     struct state_store state;  /* staged state; `ops` is NULL until it is open */
@@ -82,7 +82,7 @@ struct fetching {
 void fetching_run_step(struct fetching *fetching, enum fetching_phase phase,
                        void (*run)(struct pool_work *work), void (*done)(struct pool_work *work));
 /* Frees the memory of the current fetch. The staged files stay on disk. */
-void fetching_forget(struct fetching *fetching);
+void fetching_free_transfer(struct fetching *fetching);
 /* Removes the replaced state after an installation, or else the staged state. */
 void fetching_clean(struct fetching *fetching);
 /* Discards the staged state, and allows snapshots again. */

@@ -89,7 +89,7 @@ struct snapshots *snapshots_new(struct core *core)
 }
 
 /* Frees the memory of the current operation and returns to the idle phase. */
-static void forget_work(struct snapshots *snapshots)
+static void clear_work(struct snapshots *snapshots)
 {
     free(snapshots->old_path);
     free(snapshots->path);
@@ -106,7 +106,7 @@ void snapshots_free(struct snapshots *snapshots)
         return;
     }
     assert(snapshots->call_count == 0);
-    forget_work(snapshots);
+    clear_work(snapshots);
     free(checkpoint_server_withdraw(&snapshots->server));
     free(snapshots);
 }
@@ -151,7 +151,7 @@ static void run_step(struct snapshots *snapshots, enum snapshots_phase phase,
 
 /* Called when a step has finished. Returns true if the next step may run. A failed step is
  * fatal. */
-static bool goes_on(struct snapshots *snapshots)
+static bool can_continue(struct snapshots *snapshots)
 {
     if (!snapshots->ok) {
         core_fail(snapshots->core, &snapshots->error);
@@ -178,7 +178,7 @@ static void trim_done(struct pool_work *work)
 {
     struct snapshots *snapshots = (struct snapshots *)work;
     struct core *core = snapshots->core;
-    if (goes_on(snapshots) && snapshots->is_kept) {
+    if (can_continue(snapshots) && snapshots->is_kept) {
         /* Restart the idle timeout only if a peer has asked for this checkpoint. Otherwise it
          * expires when the one that it replaces would have. */
         if (snapshots->is_wanted) {
@@ -189,7 +189,7 @@ static void trim_done(struct pool_work *work)
         snapshots->path = NULL;
         snapshots->is_wanted = false;
     }
-    forget_work(snapshots);
+    clear_work(snapshots);
     core_work_ended(core);
 }
 
@@ -211,12 +211,12 @@ static void store_done(struct pool_work *work)
     struct snapshots *snapshots = (struct snapshots *)work;
     struct core *core = snapshots->core;
     struct error error;
-    if (!goes_on(snapshots)) {
-        forget_work(snapshots);
+    if (!can_continue(snapshots)) {
+        clear_work(snapshots);
     } else if (!replica_snapshot_taken(core->replica, &snapshots->point, core_now_ms(core),
                                        &snapshots->trim_up_to, &error)) {
         core_fail(core, &error);
-        forget_work(snapshots);
+        clear_work(snapshots);
     } else {
         snapshots->applied_bytes -= snapshots->bytes_before;
         note_stored(snapshots);
@@ -266,7 +266,7 @@ static void discard(struct snapshots *snapshots)
 /* Continues after the checkpoint was created. The checkpoint may include an entry that the pool has
  * committed but the event loop has not yet seen as applied. In that case, the next upkeep calls
  * this again. */
-static void go_on_when_told(struct snapshots *snapshots)
+static void store_when_applied(struct snapshots *snapshots)
 {
     struct core *core = snapshots->core;
     snapshots->phase = SNAPSHOTS_TAKEN;
@@ -287,7 +287,7 @@ static void go_on_when_told(struct snapshots *snapshots)
     } else if (!replica_snapshot_at(core->replica, snapshots->index, &snapshots->point,
                                     &snapshots->error)) {
         core_fail(core, &snapshots->error);
-        forget_work(snapshots);
+        clear_work(snapshots);
     } else {
         core_snapshot_of(&snapshots->point, &snapshots->snapshot);
         incarnations_encode(core, &snapshots->incarnations);
@@ -305,10 +305,10 @@ static void take_done(struct pool_work *work)
     }
     if (is_damaged && core_is_working(core)) {
         discard(snapshots);
-    } else if (!is_damaged && goes_on(snapshots)) {
-        go_on_when_told(snapshots);
+    } else if (!is_damaged && can_continue(snapshots)) {
+        store_when_applied(snapshots);
     } else {
-        forget_work(snapshots);
+        clear_work(snapshots);
     }
     core_work_ended(core);
 }
@@ -323,14 +323,14 @@ static void remove_checkpoint_done(struct pool_work *work)
 {
     struct snapshots *snapshots = (struct snapshots *)work;
     struct core *core = snapshots->core;
-    (void)goes_on(snapshots);
-    forget_work(snapshots);
+    (void)can_continue(snapshots);
+    clear_work(snapshots);
     core_work_ended(core);
 }
 
 /* ---- deciding when to take a snapshot ---- */
 
-static bool is_fetched(const struct snapshots *snapshots)
+static bool is_being_fetched(const struct snapshots *snapshots)
 {
     const struct checkpoint_server *server = &snapshots->server;
     return server->path != NULL && repair_may_offer_state(snapshots->core) &&
@@ -339,7 +339,7 @@ static bool is_fetched(const struct snapshots *snapshots)
 }
 
 /* Returns true if the log is too large to postpone a snapshot any longer. */
-static bool is_outgrown(const struct core *core)
+static bool is_log_too_large(const struct core *core)
 {
     uint64_t entries = log_store_last_index(core->log) + 1 - log_store_first_index(core->log);
     return log_store_disk_bytes(core->log) >= core->config.held_log_bytes ||
@@ -352,7 +352,7 @@ static bool is_due(const struct snapshots *snapshots)
     if (!replica_can_snapshot(core->replica)) {
         return false;
     }
-    if (is_fetched(snapshots) && !is_outgrown(core)) {
+    if (is_being_fetched(snapshots) && !is_log_too_large(core)) {
         return false;
     }
     if (snapshots->must_trim_to != 0 && core_applied_index(core) > snapshots->must_trim_to) {
@@ -367,7 +367,7 @@ static bool is_due(const struct snapshots *snapshots)
         return true;
     }
     /* Postpone snapshots during a repair, because the copy must not be older than the snapshot. */
-    if (damage_find(core, DAMAGE_STATE) != NULL && !is_outgrown(core)) {
+    if (damage_find(core, DAMAGE_STATE) != NULL && !is_log_too_large(core)) {
         return false;
     }
     return snapshots->applied_bytes >= core->config.snapshot_log_bytes ||
@@ -407,7 +407,7 @@ static void end_calls(struct snapshots *snapshots)
     uint64_t index = last_snapshot(snapshots);
     const struct snapshot_call *first;
     while ((first = STAILQ_FIRST(&snapshots->calls)) != NULL) {
-        if (first->least_index <= index) {
+        if (first->min_index <= index) {
             end_first_call(snapshots, true, index, "");
         } else if (core_now_ms(core) - first->begun_ms >= CALL_MS) {
             end_first_call(
@@ -455,7 +455,7 @@ bool snapshots_call(struct snapshots *snapshots, struct snapshot_call *call, str
         return error_set(why, "%d calls are already waiting for a snapshot of this node",
                          LIMIT_SNAPSHOT_CALLS);
     }
-    if (is_fetched(snapshots)) {
+    if (is_being_fetched(snapshots)) {
         return error_set(why,
                          "the snapshot at entry %" PRIu64
                          " is being sent to another node, or was in the last %" PRIu64
@@ -470,7 +470,7 @@ bool snapshots_call(struct snapshots *snapshots, struct snapshot_call *call, str
             "next write",
             core_applied_index(core));
     }
-    call->least_index = core_applied_index(core);
+    call->min_index = core_applied_index(core);
     call->begun_ms = core_now_ms(core);
     STAILQ_INSERT_TAIL(&snapshots->calls, call, next);
     snapshots->call_count++;
@@ -482,9 +482,9 @@ int64_t snapshots_taken_ms(const struct snapshots *snapshots)
     return snapshots->taken_ms;
 }
 
-static bool is_called_for(const struct snapshots *snapshots)
+static bool is_requested(const struct snapshots *snapshots)
 {
-    return snapshots->call_count > 0 && !is_fetched(snapshots) &&
+    return snapshots->call_count > 0 && !is_being_fetched(snapshots) &&
            replica_can_snapshot(snapshots->core->replica);
 }
 
@@ -505,7 +505,7 @@ void snapshots_upkeep(struct snapshots *snapshots)
     struct checkpoint_server *server = &snapshots->server;
     end_calls(snapshots);
     if (snapshots->phase == SNAPSHOTS_TAKEN) {
-        go_on_when_told(snapshots);
+        store_when_applied(snapshots);
     } else if (snapshots->phase != SNAPSHOTS_IDLE && snapshots->is_refused) {
         start_step(snapshots);
     }
@@ -514,8 +514,8 @@ void snapshots_upkeep(struct snapshots *snapshots)
     }
     bool has_state = !core_is_halted(snapshots->core);
     bool wanted = has_state && is_wanted(snapshots);
-    bool due = has_state && (is_due(snapshots) || is_called_for(snapshots));
-    bool removal = server->path != NULL && !is_fetched(snapshots);
+    bool due = has_state && (is_due(snapshots) || is_requested(snapshots));
+    bool removal = server->path != NULL && !is_being_fetched(snapshots);
     /* The offered checkpoint must be withdrawn first. Block new reads of it, and wait for running
      * ones to finish. */
     server->is_held = wanted || due || removal;
@@ -523,7 +523,7 @@ void snapshots_upkeep(struct snapshots *snapshots)
         return;
     }
     if (wanted || due) {
-        begin(snapshots, wanted || is_fetched(snapshots));
+        begin(snapshots, wanted || is_being_fetched(snapshots));
     } else {
         snapshots->old_path = checkpoint_server_withdraw(server);
         run_step(snapshots, SNAPSHOTS_REMOVING, remove_checkpoint, remove_checkpoint_done);
@@ -549,12 +549,12 @@ void snapshots_must_trim(struct snapshots *snapshots, uint64_t up_to)
     replica_discard_entries(snapshots->core->replica, up_to);
 }
 
-bool snapshots_describe_since(struct snapshots *snapshots, uint64_t least_index,
+bool snapshots_describe_since(struct snapshots *snapshots, uint64_t min_index,
                               struct hash128 *checkpoint)
 {
     struct checkpoint_server *server = &snapshots->server;
     uint64_t now = core_now_ms(snapshots->core);
-    if (server->path != NULL && server->index >= least_index) {
+    if (server->path != NULL && server->index >= min_index) {
         /* The offered checkpoint always belongs to the last snapshot, because it is withdrawn
          * before a new snapshot starts. */
         assert(server->index == last_snapshot(snapshots));

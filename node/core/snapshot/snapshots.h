@@ -41,7 +41,7 @@ struct snapshot_call {
     uint64_t index;     /* index of the snapshot, if `ok` is true */
     struct error error; /* set if `ok` is false */
 
-    uint64_t least_index;
+    uint64_t min_index;
     uint64_t begun_ms;
     STAILQ_ENTRY(snapshot_call) next;
 };
@@ -68,9 +68,9 @@ int64_t snapshots_taken_ms(const struct snapshots *snapshots);
 /* Gets the name of the checkpoint for the snapshot at `index`, which a follower needs (see struct
  * replica_env). If there is none, returns false and schedules one, unless the state is damaged. */
 bool snapshots_describe(struct snapshots *snapshots, uint64_t index, struct hash128 *checkpoint);
-/* Gets the name of a checkpoint at `least_index` or later, for a peer that is repairing its state.
+/* Gets the name of a checkpoint at `min_index` or later, for a peer that is repairing its state.
  * If there is none, returns false and schedules one. */
-bool snapshots_describe_since(struct snapshots *snapshots, uint64_t least_index,
+bool snapshots_describe_since(struct snapshots *snapshots, uint64_t min_index,
                               struct hash128 *checkpoint);
 /* Requests a snapshot as soon as one can trim the log up to `up_to`. Pass 0 to withdraw the
  * request. */

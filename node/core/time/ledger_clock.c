@@ -11,10 +11,10 @@
 #define SLEW_DIVISOR  10
 #define SLEW_EVERY_MS 100
 
-void ledger_clock_heard(struct ledger_clock *clock, uint64_t monotonic_ms, int64_t own_wall_ms,
-                        int64_t told_ms)
+void ledger_clock_received(struct ledger_clock *clock, uint64_t monotonic_ms, int64_t own_wall_ms,
+                           int64_t announced_ms)
 {
-    clock->heard_ms = told_ms;
+    clock->heard_ms = announced_ms;
     clock->heard_own_ms = own_wall_ms;
     clock->heard_monotonic_ms = monotonic_ms;
 }
@@ -25,7 +25,7 @@ int64_t ledger_clock_peek(const struct ledger_clock *clock, uint64_t monotonic_m
     return now > clock->last_stamp_ms ? now : clock->last_stamp_ms;
 }
 
-int64_t ledger_clock_told(const struct ledger_clock *clock, uint64_t monotonic_ms)
+int64_t ledger_clock_announced(const struct ledger_clock *clock, uint64_t monotonic_ms)
 {
     if (!clock->is_leading || !clock->is_begun || clock->base_ms == 0 ||
         ledger_clock_is_blind(clock)) {
@@ -37,7 +37,7 @@ int64_t ledger_clock_told(const struct ledger_clock *clock, uint64_t monotonic_m
 int64_t ledger_clock_now(const struct ledger_clock *clock, uint64_t monotonic_ms)
 {
     if (clock->is_leading) {
-        return ledger_clock_told(clock, monotonic_ms);
+        return ledger_clock_announced(clock, monotonic_ms);
     }
     return clock->heard_ms != 0
                ? clock->heard_ms + (int64_t)(monotonic_ms - clock->heard_monotonic_ms)
@@ -47,8 +47,8 @@ int64_t ledger_clock_now(const struct ledger_clock *clock, uint64_t monotonic_ms
 void ledger_clock_leading(struct ledger_clock *clock, uint64_t monotonic_ms)
 {
     if (clock->leading_ms > clock->heard_monotonic_ms) {
-        ledger_clock_heard(clock, clock->leading_ms, clock->heard_own_ms,
-                           ledger_clock_told(clock, clock->leading_ms));
+        ledger_clock_received(clock, clock->leading_ms, clock->heard_own_ms,
+                              ledger_clock_announced(clock, clock->leading_ms));
     }
     clock->leading_ms = monotonic_ms;
 }
@@ -74,8 +74,8 @@ static void set_base(struct ledger_clock *clock, uint64_t monotonic_ms, int64_t 
     clock->base_monotonic_ms = monotonic_ms;
 }
 
-static struct ledger_stamp give(struct ledger_clock *clock, uint64_t monotonic_ms,
-                                int64_t credit_ms)
+static struct ledger_stamp make_stamp(struct ledger_clock *clock, uint64_t monotonic_ms,
+                                      int64_t credit_ms)
 {
     int64_t now_ms = ledger_clock_peek(clock, monotonic_ms);
     clock->last_stamp_ms = now_ms < LIMIT_TIME_MS ? now_ms : LIMIT_TIME_MS;
@@ -110,7 +110,7 @@ struct ledger_stamp ledger_clock_lead(struct ledger_clock *clock, uint64_t monot
     clock->is_leading = true;
     clock->heard_ms = 0;
     clock->is_begun = false;
-    return give(clock, monotonic_ms, credit_ms > 0 ? credit_ms : 0);
+    return make_stamp(clock, monotonic_ms, credit_ms > 0 ? credit_ms : 0);
 }
 
 void ledger_clock_begun(struct ledger_clock *clock)
@@ -129,14 +129,14 @@ void ledger_clock_applied(struct ledger_clock *clock, int64_t applied_ms)
  * either direction. */
 static int64_t slew_ms(int64_t elapsed_ms, int64_t behind_ms)
 {
-    int64_t most_ms = elapsed_ms / SLEW_DIVISOR;
+    int64_t max_ms = elapsed_ms / SLEW_DIVISOR;
     if (PLANTED(NO_SLEW)) {
         return behind_ms;
     }
-    if (behind_ms > most_ms) {
-        return most_ms;
+    if (behind_ms > max_ms) {
+        return max_ms;
     }
-    return behind_ms < -most_ms ? -most_ms : behind_ms;
+    return behind_ms < -max_ms ? -max_ms : behind_ms;
 }
 
 /* Steps the base forward if the trusted time is far enough ahead. Otherwise slews it, at most once
@@ -170,6 +170,7 @@ struct ledger_stamp ledger_clock_stamp(struct ledger_clock *clock, uint64_t mono
     }
     ledger_clock_applied(clock, applied_ms);
     settle(clock, monotonic_ms, wall);
-    ledger_clock_heard(clock, monotonic_ms, wall->own_ms, ledger_clock_told(clock, monotonic_ms));
-    return give(clock, monotonic_ms, clock->owed_ms);
+    ledger_clock_received(clock, monotonic_ms, wall->own_ms,
+                          ledger_clock_announced(clock, monotonic_ms));
+    return make_stamp(clock, monotonic_ms, clock->owed_ms);
 }

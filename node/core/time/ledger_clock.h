@@ -51,11 +51,11 @@ struct ledger_stamp {
     int64_t credit_ms;
 };
 
-/* Records the ledger time that the leader announced. A `told_ms` of 0 means that the leader has no
- * time to announce yet. This clears the previous value, because the new leader may have started
- * from a later time. */
-void ledger_clock_heard(struct ledger_clock *clock, uint64_t monotonic_ms, int64_t own_wall_ms,
-                        int64_t told_ms);
+/* Records the ledger time that the leader announced. A `announced_ms` of 0 means that the leader
+ * has no time to announce yet. This clears the previous value, because the new leader may have
+ * started from a later time. */
+void ledger_clock_received(struct ledger_clock *clock, uint64_t monotonic_ms, int64_t own_wall_ms,
+                           int64_t announced_ms);
 
 /* Records that this node is still the leader. Call it periodically, so that an idle period is not
  * mistaken for an outage. Only the time up to the previous call is counted, because the process may
@@ -89,8 +89,8 @@ void ledger_clock_applied(struct ledger_clock *clock, int64_t applied_ms);
 /* Returns the stamp for the leader's next entry. */
 struct ledger_stamp ledger_clock_stamp(struct ledger_clock *clock, uint64_t monotonic_ms,
                                        const struct wall_time *wall, int64_t applied_ms);
-/* Returns the current ledger time: ledger_clock_told on a leader, and the last announced time plus
- * the elapsed time on other nodes. Returns 0 if it is unknown. */
+/* Returns the current ledger time: ledger_clock_announced on a leader, and the last announced time
+ * plus the elapsed time on other nodes. Returns 0 if it is unknown. */
 int64_t ledger_clock_now(const struct ledger_clock *clock, uint64_t monotonic_ms);
 /* Returns the approximate timestamp of the leader's next entry. */
 int64_t ledger_clock_peek(const struct ledger_clock *clock, uint64_t monotonic_ms);
@@ -102,7 +102,7 @@ int64_t ledger_clock_peek(const struct ledger_clock *clock, uint64_t monotonic_m
  * holds would expire early. The result is also 0 while ledger_clock_is_blind is true, because
  * followers would otherwise mistake the end of an outage for a step.
  */
-int64_t ledger_clock_told(const struct ledger_clock *clock, uint64_t monotonic_ms);
+int64_t ledger_clock_announced(const struct ledger_clock *clock, uint64_t monotonic_ms);
 /* Returns true if the leader has written no entry for LEDGER_IDLE_STAMP_MS. It should then write
  * one if holds exist. */
 bool ledger_clock_is_idle(const struct ledger_clock *clock, uint64_t monotonic_ms);

@@ -84,7 +84,7 @@ static struct wall_time wall_time(const struct core *core)
     wall.own_ms += shift_ms;
     if (wall.is_known) {
         wall.ms += shift_ms;
-        wall.borne_ms += shift_ms;
+        wall.majority_ms += shift_ms;
         wall.latest_ms += shift_ms;
     }
     return wall;
@@ -245,7 +245,7 @@ struct request_times core_request_times(const struct core *core)
     int64_t now_ms = clock_steps_time(&core->clock_steps, core_now_ms(core));
     return (struct request_times){.after_ms = now_ms + LEDGER_REQUEST_MARGIN_MS,
                                   .until_ms = now_ms + offset_ms + LEDGER_REQUEST_MARGIN_MS,
-                                  .mean_ms = now_ms};
+                                  .replacement_ms = now_ms};
 }
 
 static bool may_rewind(const struct core *core, int64_t to_ms, struct error *why)
@@ -354,9 +354,9 @@ void core_clocks_receive(struct core *core, uint64_t peer_id, const struct peer_
     pong(core, peer_id, message->ping.clock_ms);
 }
 
-void core_clocks_heard_leader(struct core *core, int64_t told_ms)
+void core_clocks_leader_time(struct core *core, int64_t announced_ms)
 {
-    ledger_clock_heard(&core->clock, core_now_ms(core), own_wall_ms(core), told_ms);
+    ledger_clock_received(&core->clock, core_now_ms(core), own_wall_ms(core), announced_ms);
     note_ledger_time(core);
 }
 
@@ -430,14 +430,14 @@ void core_clock_warning(const struct core *core, char text[CLOCK_WARNING_BYTES])
         snprintf(text, CLOCK_WARNING_BYTES,
                  "no majority of the voters' clocks agrees on the time: they differ by %s or more. "
                  "Compare each with a reliable source, and synchronize them with NTP",
-                 span_text(wall.latest_ms - wall.borne_ms > LIMIT_CLOCK_SKEW_MS
-                               ? wall.latest_ms - wall.borne_ms
+                 span_text(wall.latest_ms - wall.majority_ms > LIMIT_CLOCK_SKEW_MS
+                               ? wall.latest_ms - wall.majority_ms
                                : LIMIT_CLOCK_SKEW_MS,
                            by));
     } else if (llabs(offset_ms) > LIMIT_CLOCK_STEP_MS) {
         describe_step(core, offset_ms, text);
     } else if (!wall.is_own) {
-        int64_t off_ms = wall.own_ms - wall.borne_ms;
+        int64_t off_ms = wall.own_ms - wall.majority_ms;
         snprintf(text, CLOCK_WARNING_BYTES,
                  "this node's wall clock is %" PRId64
                  " ms %s the clocks of a majority of the voters, and is ignored. Correct it and "

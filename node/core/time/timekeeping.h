@@ -28,7 +28,7 @@ int64_t core_wall_offset_ms(const struct core *core);
 /*
  * Below version 5, the ledger refuses a requested_at that is far ahead of ledger time, even if the
  * client's clock is correct. The leader therefore replaces any requested_at in the range (after_ms,
- * until_ms] with mean_ms. This is safe because requested_at is not part of a request's hash.
+ * until_ms] with replacement_ms. This is safe because requested_at is not part of a request's hash.
  *
  * When ledger time later follows the clock step, request ids are purged early. The replacement is
  * therefore limited to commands whose retries can be recognized by their order id, and to steps
@@ -37,7 +37,7 @@ int64_t core_wall_offset_ms(const struct core *core);
 struct request_times {
     int64_t after_ms;
     int64_t until_ms;
-    int64_t mean_ms;
+    int64_t replacement_ms;
 };
 struct request_times core_request_times(const struct core *core);
 
@@ -53,7 +53,7 @@ bool core_confirm_time(struct core *core, int64_t expected_ms, struct time_chang
 /* Handles a PEER_PING or PEER_PONG message. */
 void core_clocks_receive(struct core *core, uint64_t peer_id, const struct peer_message *message);
 /* Records the ledger time from the leader's AppendEntries message. */
-void core_clocks_heard_leader(struct core *core, int64_t ledger_time_ms);
+void core_clocks_leader_time(struct core *core, int64_t ledger_time_ms);
 /* Pings the other members for their clocks, and logs a warning about clock problems. */
 void core_clocks_upkeep(struct core *core);
 

@@ -36,7 +36,7 @@ static struct wall_clock *slot(struct wall_clocks *clocks, uint64_t id)
 /* Like `slot`, but evicts the least recently pinged peer if the table is full. Members are pinged
  * every second and are fewer than the slots, so the evicted peer is either not a member or has no
  * reading yet. */
-static struct wall_clock *place_to_ask(struct wall_clocks *clocks, uint64_t id)
+static struct wall_clock *slot_or_evict(struct wall_clocks *clocks, uint64_t id)
 {
     struct wall_clock *peer = slot(clocks, id);
     if (peer != NULL) {
@@ -77,7 +77,7 @@ static bool is_fresh(const struct wall_clock *peer, uint64_t monotonic_ms)
 
 bool wall_clocks_ask(struct wall_clocks *clocks, uint64_t id, uint64_t monotonic_ms)
 {
-    struct wall_clock *peer = place_to_ask(clocks, id);
+    struct wall_clock *peer = slot_or_evict(clocks, id);
     uint64_t gap_ms = is_fresh(peer, monotonic_ms) ? CLOCK_ASK_MS : CLOCK_ASK_SOON_MS;
     if (peer->asked_ms != 0 && monotonic_ms - peer->asked_ms < gap_ms) {
         return false;
@@ -98,7 +98,7 @@ void wall_clocks_answered(struct wall_clocks *clocks, uint64_t id, uint64_t echo
     }
     uint64_t round_ms = monotonic_ms - echo_ms;
     peer->echo_ms = echo_ms;
-    peer->told_ms = monotonic_ms;
+    peer->replied_ms = monotonic_ms;
     peer->ledger_version_known = ledger_version_known;
     if (round_ms <= LIMIT_CLOCK_ROUND_MS) {
         peer->is_known = true;
@@ -137,37 +137,37 @@ struct wall_time wall_clocks_time(const struct wall_clocks *clocks, uint64_t own
                                   const uint64_t *voters, size_t voter_count, uint64_t monotonic_ms,
                                   int64_t wall_ms)
 {
-    int64_t least_ms[LIMIT_NODES];
-    int64_t most_ms[LIMIT_NODES];
+    int64_t min_ms[LIMIT_NODES];
+    int64_t max_ms[LIMIT_NODES];
     struct wall_time time = {.own_ms = wall_ms};
     assert(voter_count <= LIMIT_NODES);
     for (size_t i = 0; i < voter_count; i++) {
         const struct wall_clock *peer = wall_clocks_of(clocks, voters[i]);
-        least_ms[i] = most_ms[i] = INT64_MIN;
+        min_ms[i] = max_ms[i] = INT64_MIN;
         if (voters[i] == own_id) {
-            least_ms[i] = most_ms[i] = wall_ms;
+            min_ms[i] = max_ms[i] = wall_ms;
         } else if (is_fresh(peer, monotonic_ms)) {
-            least_ms[i] = (int64_t)monotonic_ms + peer->offset_ms;
-            most_ms[i] = least_ms[i] + peer->error_ms;
+            min_ms[i] = (int64_t)monotonic_ms + peer->offset_ms;
+            max_ms[i] = min_ms[i] + peer->error_ms;
         }
     }
-    int64_t borne_ms = reached_by_majority(least_ms, voter_count);
-    int64_t borne_most_ms = reached_by_majority(most_ms, voter_count);
-    if (borne_ms == INT64_MIN) {
+    int64_t majority_ms = reached_by_majority(min_ms, voter_count);
+    int64_t majority_max_ms = reached_by_majority(max_ms, voter_count);
+    if (majority_ms == INT64_MIN) {
         return time;
     }
     time.is_known = true;
     size_t agreeing = 0;
     for (size_t i = 0; i < voter_count; i++) {
-        agreeing += least_ms[i] <= borne_most_ms + LIMIT_CLOCK_SKEW_MS &&
-                    most_ms[i] >= borne_ms - LIMIT_CLOCK_SKEW_MS;
+        agreeing += min_ms[i] <= majority_max_ms + LIMIT_CLOCK_SKEW_MS &&
+                    max_ms[i] >= majority_ms - LIMIT_CLOCK_SKEW_MS;
     }
     time.is_agreed = agreeing > voter_count / 2;
-    time.latest_ms = least_ms[0];
-    time.borne_ms = borne_ms;
-    time.is_own = (wall_ms - borne_most_ms <= LIMIT_CLOCK_SKEW_MS &&
-                   borne_ms - wall_ms <= LIMIT_CLOCK_SKEW_MS) ||
+    time.latest_ms = min_ms[0];
+    time.majority_ms = majority_ms;
+    time.is_own = (wall_ms - majority_max_ms <= LIMIT_CLOCK_SKEW_MS &&
+                   majority_ms - wall_ms <= LIMIT_CLOCK_SKEW_MS) ||
                   PLANTED(WALL_NOT_BORNE_OUT);
-    time.ms = time.is_own ? wall_ms : borne_ms;
+    time.ms = time.is_own ? wall_ms : majority_ms;
     return time;
 }

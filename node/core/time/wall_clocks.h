@@ -31,11 +31,11 @@ struct wall_clock {
     uint64_t id;       /* 0 if the slot is unused */
     uint64_t asked_ms; /* monotonic time of the last ping; 0 if none on this connection */
     bool is_known;
-    uint64_t echo_ms;  /* monotonic time of the last ping that was answered */
-    uint64_t heard_ms; /* monotonic time at which the last usable reading arrived */
-    int64_t offset_ms; /* lower bound of the peer's clock, minus the local monotonic clock */
-    uint32_t error_ms; /* how far the peer's clock may be above that bound */
-    uint64_t told_ms;  /* monotonic time of the last reply, usable as a reading or not */
+    uint64_t echo_ms;    /* monotonic time of the last ping that was answered */
+    uint64_t heard_ms;   /* monotonic time at which the last usable reading arrived */
+    int64_t offset_ms;   /* lower bound of the peer's clock, minus the local monotonic clock */
+    uint32_t error_ms;   /* how far the peer's clock may be above that bound */
+    uint64_t replied_ms; /* monotonic time of the last reply, usable as a reading or not */
     uint32_t ledger_version_known; /* 0 if not reported on this connection */
 };
 
@@ -64,13 +64,13 @@ bool wall_clocks_offset(const struct wall_clocks *clocks, uint64_t id, uint64_t 
 
 /* The time derived from the voters' clocks. */
 struct wall_time {
-    bool is_known;     /* a majority of the clocks is known; if false, only own_ms is set */
-    bool is_agreed;    /* the clocks of a majority are within LIMIT_CLOCK_SKEW_MS of borne_ms */
-    bool is_own;       /* `ms` comes from the local clock */
-    int64_t ms;        /* the trusted time, as Unix time */
-    int64_t own_ms;    /* the local wall clock */
-    int64_t borne_ms;  /* the majority's time */
-    int64_t latest_ms; /* the known voter clock that is furthest ahead */
+    bool is_known;  /* a majority of the clocks is known; if false, only own_ms is set */
+    bool is_agreed; /* the clocks of a majority are within LIMIT_CLOCK_SKEW_MS of majority_ms */
+    bool is_own;    /* `ms` comes from the local clock */
+    int64_t ms;     /* the trusted time, as Unix time */
+    int64_t own_ms; /* the local wall clock */
+    int64_t majority_ms; /* the majority's time */
+    int64_t latest_ms;   /* the known voter clock that is furthest ahead */
 };
 struct wall_time wall_clocks_time(const struct wall_clocks *clocks, uint64_t own_id,
                                   const uint64_t *voters, size_t voter_count, uint64_t monotonic_ms,

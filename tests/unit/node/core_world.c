@@ -16,7 +16,7 @@ static uint64_t monotonic_ms(void *context)
     return ((struct world_node *)context)->world->now_ms;
 }
 
-static uint64_t turn_us(void *context)
+static uint64_t iteration_us(void *context)
 {
     (void)context;
     return 0;
@@ -166,7 +166,7 @@ bool world_start(struct world *world, uint64_t id)
         .context = node,
         .monotonic_ms = monotonic_ms,
         .wall_ms = wall_ms,
-        .turn_us = turn_us,
+        .iteration_us = iteration_us,
         .send = send,
         .send_bulk = send_bulk,
         .write_log = write_log,
@@ -365,7 +365,7 @@ static void end_turn(struct world_node *node)
         note_stop(node, core_upkeep(&node->core, &error), &error);
     }
     if (runs(node)) {
-        note_stop(node, core_end_turn(&node->core, &error), &error);
+        note_stop(node, core_end_iteration(&node->core, &error), &error);
     }
 }
 

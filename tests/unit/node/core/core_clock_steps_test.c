@@ -334,7 +334,7 @@ static void below_version_5_the_leader_replaces_request_times(void **state)
     set_clocks(world, 1, 48 * HOUR_MS);
     struct request_times times = core_request_times(leader_of(world));
     assert_in_range(true_time_ms(world) + (48 * HOUR_MS), times.after_ms + 1, times.until_ms);
-    assert_in_range(llabs(times.mean_ms - true_time_ms(world)), 0, MINUTE_MS);
+    assert_in_range(llabs(times.replacement_ms - true_time_ms(world)), 0, MINUTE_MS);
     raise_version(world);
     assert_int_equal(core_request_times(leader_of(world)).until_ms, 0);
     world_free(world);

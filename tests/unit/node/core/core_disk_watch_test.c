@@ -156,8 +156,8 @@ static void a_low_node_that_leads_again_steps_down_at_once(void **state)
     set_free(world, low, RESERVE - 1);
     WORLD_UNTIL(world, 5000, world_leader(world) == next);
     world_write(world, 10);
-    assert_false(core_successor_has_room(&world->nodes[next].core, low, &why));
-    assert_true(core_successor_has_room(&world->nodes[next].core, 0, &why));
+    assert_false(core_successor_has_space(&world->nodes[next].core, low, &why));
+    assert_true(core_successor_has_space(&world->nodes[next].core, 0, &why));
     uint64_t term = world->nodes[next].core.term;
     assert_true(core_transfer_leadership(&world->nodes[next].core, low, &accepted, &why, &error));
     assert_true(accepted);

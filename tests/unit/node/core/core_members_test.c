@@ -344,15 +344,15 @@ static void who_was_taken_in_too_early_is_not_heard(void **state)
     start(world, 4);
     struct core *core = &world->nodes[4].core;
     core_peer_connected(core, lost, 4711); /* not the one that the founders know */
-    assert_true(core_hears(core, lost));
+    assert_true(core_accepts_messages(core, lost));
     size_t warnings = world->nodes[4].warning_count;
     join(world, 4);
     WORLD_UNTIL(world, 5000, is_registered(world, 4, lost));
-    assert_false(core_hears(core, lost));
+    assert_false(core_accepts_messages(core, lost));
     assert_int_equal(world->nodes[4].warning_count, warnings + 1); /* once */
     assert_non_null(strstr(world->nodes[4].warnings[warnings].text, "its messages are ignored"));
     core_peer_connected(core, lost, world->nodes[lost].incarnation);
-    assert_true(core_hears(core, lost));
+    assert_true(core_accepts_messages(core, lost));
     world_free(world);
 }
 
@@ -383,12 +383,12 @@ static void who_is_registered_in_the_log_counts(void **state)
     core_peer_connected(core, 2, 4711);
     struct entry *first = registering(9, 2, 42);
     core_note_registrations(core, 9, &first, 1);
-    assert_false(core_hears(core, 2));
+    assert_false(core_accepts_messages(core, 2));
     assert_false(core_admits(core, 2, 4711, &why));
     assert_true(core_admits(core, 2, 42, &why));
     struct entry *other = registering(9, 3, 33);
     core_note_registrations(core, 9, &other, 1);
-    assert_true(core_hears(core, 2));
+    assert_true(core_accepts_messages(core, 2));
     entry_release(first);
     entry_release(other);
     world_free(world);
@@ -441,7 +441,7 @@ static void who_was_removed_is_known(void **state)
     /* It hears of it from a peer, and then says so. */
     struct core *core = &world->nodes[gone].core;
     assert_int_equal(core->removed_index, 0);
-    core_told_removed(core, index);
+    core_report_removed(core, index);
     world_go(world, CORE_UPKEEP_MS);
     assert_int_equal(core->removed_index, index);
     assert_false(core_knows_leader(core));
@@ -488,7 +488,7 @@ static void an_older_word_of_removal_is_void(void **state)
     (void)state;
     struct world *world = cluster(1, 2, 0);
     start(world, 2);
-    core_told_removed(&world->nodes[2].core, 3);
+    core_report_removed(&world->nodes[2].core, 3);
     world_go(world, CORE_UPKEEP_MS);
     assert_int_equal(world->nodes[2].core.removed_index, 3);
     world_write(world, 10);

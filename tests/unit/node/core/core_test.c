@@ -32,7 +32,7 @@ static uint64_t monotonic_ms(void *context)
     return ((struct stage *)context)->now_ms;
 }
 
-static uint64_t turn_us(void *context)
+static uint64_t iteration_us(void *context)
 {
     (void)context;
     return 0;
@@ -110,7 +110,7 @@ static struct stage *stage_new(size_t member_count)
         .context = stage,
         .monotonic_ms = monotonic_ms,
         .wall_ms = wall_ms,
-        .turn_us = turn_us,
+        .iteration_us = iteration_us,
         .send = send_message,
         .write_log = write_log,
         .applies_later = applies_later,
@@ -212,7 +212,7 @@ static void a_lone_core_answers(void **state)
     assert_true(sync_log(stage, &error));
     assert_true(core_leads(&stage->core));
     propose_stock(stage, &call);
-    assert_true(core_end_turn(&stage->core, &error));
+    assert_true(core_end_iteration(&stage->core, &error));
     assert_int_equal(stage->ended, 0); /* not before it is durable */
     assert_true(sync_log(stage, &error));
     assert_true(stage->applied);
@@ -240,13 +240,13 @@ static void an_entry_waits_for_the_owner_but_no_read_does(void **state)
         stage->applied = false;
         stage->applies_later = true;
         propose_stock(stage, &call);
-        assert_true(core_end_turn(&stage->core, &error));
+        assert_true(core_end_iteration(&stage->core, &error));
         assert_true(sync_log(stage, &error));
-        assert_true(core_end_turn(&stage->core, &error));
+        assert_true(core_end_iteration(&stage->core, &error));
         assert_false(stage->applied);
         stage->applies_later = has_read;
         assert_true(!has_read || core_read(&stage->core, &read));
-        assert_true(core_end_turn(&stage->core, &error));
+        assert_true(core_end_iteration(&stage->core, &error));
         assert_true(stage->applied);
     }
     stage_free(stage);
@@ -263,9 +263,9 @@ static void a_refused_write_ends_everything(void **state)
     assert_true(sync_log(stage, &error));
     propose_stock(stage, &call);
     stage->refuse_writes = true;
-    assert_false(core_end_turn(&stage->core, &error));
+    assert_false(core_end_iteration(&stage->core, &error));
     assert_string_equal(error.text, "no room");
-    assert_false(core_end_turn(&stage->core, &error));
+    assert_false(core_end_iteration(&stage->core, &error));
     assert_int_equal(stage->ended, 0);
     assert_int_equal(stage->sent, 0);
     stage_free(stage); /* at the latest now it ends: its outcome is unknown */

@@ -25,7 +25,7 @@ struct fixture {
     char warning[512];
     unsigned stops;
     char why[512];
-    unsigned borne_out;
+    unsigned confirmed;
 };
 
 static void on_send(void *context, uint64_t peer_id, const struct peer_message *message)
@@ -60,7 +60,7 @@ static void on_stop(void *context, const struct error *why)
 
 static void on_borne_out(void *context)
 {
-    ((struct fixture *)context)->borne_out++;
+    ((struct fixture *)context)->confirmed++;
 }
 
 /* Node 1 of so many voters. */
@@ -72,7 +72,7 @@ static struct fixture *begin(size_t voters)
                                     .members = on_members,
                                     .warn = on_warn,
                                     .stop = on_stop,
-                                    .borne_out = on_borne_out};
+                                    .confirmed = on_borne_out};
     fixture->digests = digests_new(1, INTERVAL, &env);
     for (size_t i = 0; i < voters; i++) {
         fixture->members[i] = (struct replica_member){.id = i + 1, .role = REPLICA_VOTER};
@@ -480,7 +480,7 @@ static void a_replaced_state_has_no_notes(void **state)
     struct fixture *fixture = begin(3);
     digests_role(fixture->digests, 2, TERM);
     apply(fixture, 10, wrong);
-    digests_forget(fixture->digests);
+    digests_clear(fixture->digests);
     struct peer_message message = difference(10, wrong, right);
     digests_receive(fixture->digests, 2, &message, 1000);
     assert_int_equal(fixture->stops, 0);
@@ -529,7 +529,7 @@ static void a_copy_is_no_witness(void **state)
     expect_status(fixture, 0, false, "");
     report(fixture, 3, 10, right);
     expect_status(fixture, 10, false, "node 2 has 00000000... (unverified copy from a snapshot)");
-    assert_int_equal(fixture->sent_count + fixture->stops + fixture->borne_out, 0);
+    assert_int_equal(fixture->sent_count + fixture->stops + fixture->confirmed, 0);
     /* Of five the others are enough, and copy and original are told alike. */
     end(fixture);
     fixture = begin_leading(5);
@@ -620,7 +620,7 @@ static void a_copy_that_is_borne_out_is_told(void **state)
     report(fixture, 3, 20, right);
     report_copy(fixture, 2, 20, right, of(1));
     assert_int_equal(fixture->sent_count, 2);
-    assert_int_equal(fixture->warnings + fixture->stops + fixture->borne_out, 0);
+    assert_int_equal(fixture->warnings + fixture->stops + fixture->confirmed, 0);
     end(fixture);
 }
 
@@ -634,10 +634,10 @@ static void all_voters_in_one_state_bear_each_other_out(void **state)
     report_copy(fixture, 2, 10, right, of(1));
     digests_upkeep(fixture->digests);
     expect_status(fixture, 0, false, "");
-    assert_int_equal(fixture->borne_out, 0);
+    assert_int_equal(fixture->confirmed, 0);
     report(fixture, 3, 10, right);
     expect_status(fixture, 10, true, "");
-    assert_int_equal(fixture->borne_out, 1);
+    assert_int_equal(fixture->confirmed, 1);
     assert_int_equal(fixture->sent_count, 1);
     assert_int_equal(fixture->sent[0].type, PEER_DIGEST_BORNE_OUT);
     end(fixture);
@@ -663,11 +663,11 @@ static void a_follower_says_what_it_stems_from_until_it_is_borne_out(void **stat
     message.sent_term = TERM;
     message.digest_borne_out.index = 20;
     digests_receive(fixture->digests, 2, &message, 1000);
-    assert_int_equal(fixture->borne_out, 0);
+    assert_int_equal(fixture->confirmed, 0);
     message.digest_borne_out.index = 10;
     digests_receive(fixture->digests, 2, &message, 1000);
     digests_receive(fixture->digests, 2, &message, 1000);
-    assert_int_equal(fixture->borne_out, 1);
+    assert_int_equal(fixture->confirmed, 1);
     apply(fixture, 20, right);
     assert_int_equal(fixture->sent[1].digest_report.lineage.count, 0);
     end(fixture);

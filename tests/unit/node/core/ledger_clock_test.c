@@ -49,7 +49,7 @@ static void credit_is_the_time_without_a_leader(void **state)
 {
     (void)state;
     struct ledger_clock clock = {0};
-    ledger_clock_heard(&clock, 4000, 1059300, 1059300);
+    ledger_clock_received(&clock, 4000, 1059300, 1059300);
     struct ledger_stamp barrier = lead(&clock, 4700, at(1060000), 1000000);
     assert_int_equal(barrier.time_ms, 1060000);
     assert_int_equal(barrier.credit_ms, 700); /* not the minute in which nobody ordered */
@@ -60,12 +60,12 @@ static void a_difference_of_clocks_is_credited_too(void **state)
 {
     (void)state;
     struct ledger_clock clock = {0};
-    ledger_clock_heard(&clock, 4000, 0, 1000000);
+    ledger_clock_received(&clock, 4000, 0, 1000000);
     struct ledger_stamp barrier = lead(&clock, 4700, at(1000700 + HOUR_MS), 999000);
     assert_int_equal(barrier.time_ms, 1000700 + HOUR_MS);
     assert_int_equal(barrier.credit_ms, 700 + HOUR_MS);
     /* After: time stands, and so do holds. */
-    ledger_clock_heard(&clock, 9000, 0, 5000000);
+    ledger_clock_received(&clock, 9000, 0, 5000000);
     barrier = lead(&clock, 9700, at(4000000), 4999000);
     assert_int_equal(barrier.time_ms, 4999000);
     assert_int_equal(barrier.credit_ms, 0);
@@ -78,7 +78,7 @@ static void no_wall_clock_has_a_part_in_the_credit(void **state)
     static const int64_t jumps_ms[] = {-HOUR_MS, 0, HOUR_MS};
     for (size_t i = 0; i < 3; i++) {
         struct ledger_clock clock = {0};
-        ledger_clock_heard(&clock, 4000, 1000000, 1000000);
+        ledger_clock_received(&clock, 4000, 1000000, 1000000);
         struct wall_time wall = at(1000700);
         wall.own_ms += jumps_ms[i];
         assert_int_equal(lead(&clock, 4700, wall, 999000).credit_ms, 700);
@@ -205,20 +205,20 @@ static void what_may_be_lost_is_not_told(void **state)
 {
     (void)state;
     struct ledger_clock clock = {0};
-    assert_int_equal(ledger_clock_told(&clock, 0), 0);
+    assert_int_equal(ledger_clock_announced(&clock, 0), 0);
     lead(&clock, 0, at(1000000), 900000);
-    assert_int_equal(ledger_clock_told(&clock, 50), 0);
+    assert_int_equal(ledger_clock_announced(&clock, 50), 0);
     ledger_clock_begun(&clock);
-    assert_int_equal(ledger_clock_told(&clock, 50), 1000050);
+    assert_int_equal(ledger_clock_announced(&clock, 50), 1000050);
     int64_t stepped = stamp(&clock, 60, at(1000060 + HOUR_MS)).time_ms;
-    assert_int_equal(ledger_clock_told(&clock, 80), 1000080);
+    assert_int_equal(ledger_clock_announced(&clock, 80), 1000080);
     struct wall_time wall = at(1000090 + HOUR_MS);
     ledger_clock_stamp(&clock, 90, &wall, stepped - 1);
-    assert_int_equal(ledger_clock_told(&clock, 100), 1000100);
+    assert_int_equal(ledger_clock_announced(&clock, 100), 1000100);
     ledger_clock_stamp(&clock, 90, &wall, stepped);
-    assert_int_equal(ledger_clock_told(&clock, 100), 1000100 + HOUR_MS);
+    assert_int_equal(ledger_clock_announced(&clock, 100), 1000100 + HOUR_MS);
     ledger_clock_lost(&clock);
-    assert_int_equal(ledger_clock_told(&clock, 100), 0);
+    assert_int_equal(ledger_clock_announced(&clock, 100), 0);
 }
 
 /* Whose first entry is stamped as what is applied already. */
@@ -227,18 +227,19 @@ static void nor_is_it_where_clocks_are_behind_or_unknown(void **state)
     (void)state;
     struct ledger_clock clock = {0};
     lead(&clock, 0, at(1000000), 1000000 + HOUR_MS);
-    assert_int_equal(ledger_clock_told(&clock, 50), 0);
+    assert_int_equal(ledger_clock_announced(&clock, 50), 0);
     lead(&clock, 100, unknown(0), 1000000);
-    assert_int_equal(ledger_clock_told(&clock, 150), 0);
+    assert_int_equal(ledger_clock_announced(&clock, 150), 0);
     ledger_clock_begun(&clock);
-    assert_int_equal(ledger_clock_told(&clock, 150), 0); /* it is blind */
+    assert_int_equal(ledger_clock_announced(&clock, 150), 0); /* it is blind */
     stamp(&clock, 150, at(1000150 + HOUR_MS));
-    assert_int_equal(ledger_clock_told(&clock, 150), 0); /* its first time is not applied yet */
+    assert_int_equal(ledger_clock_announced(&clock, 150),
+                     0); /* its first time is not applied yet */
     ledger_clock_begun(&clock);
     ledger_clock_applied(&clock, 1000150 + HOUR_MS);
-    assert_int_equal(ledger_clock_told(&clock, 150), 1000150 + HOUR_MS);
+    assert_int_equal(ledger_clock_announced(&clock, 150), 1000150 + HOUR_MS);
     lead(&clock, 200, unknown(0), 1000000);
-    assert_int_equal(ledger_clock_told(&clock, 250), 0);
+    assert_int_equal(ledger_clock_announced(&clock, 250), 0);
 }
 
 /* It led for a moment, on a base far ahead, and its barrier never came to anybody. */
@@ -246,7 +247,7 @@ static void a_lead_without_an_applied_entry_gave_holds_nothing(void **state)
 {
     (void)state;
     struct ledger_clock clock = {0};
-    ledger_clock_heard(&clock, 4000, 0, 1000000);
+    ledger_clock_received(&clock, 4000, 0, 1000000);
     lead(&clock, 4700, at(1000700 + HOUR_MS), 999000);
     ledger_clock_leading(&clock, 4750);
     ledger_clock_leading(&clock, 4800);
@@ -260,8 +261,8 @@ static void what_an_older_leader_told_does_not_count(void **state)
 {
     (void)state;
     struct ledger_clock clock = {0};
-    ledger_clock_heard(&clock, 4000, 0, 1000000);
-    ledger_clock_heard(&clock, 4500, 0, 0);
+    ledger_clock_received(&clock, 4000, 0, 1000000);
+    ledger_clock_received(&clock, 4500, 0, 0);
     assert_int_equal(lead(&clock, 4700, at(1000700), 999000).credit_ms, 1000700);
 }
 
@@ -271,7 +272,7 @@ static void each_node_knows_what_time_it_is(void **state)
     (void)state;
     struct ledger_clock clock = {0};
     assert_int_equal(ledger_clock_now(&clock, 100), 0);
-    ledger_clock_heard(&clock, 4000, 0, 1000000);
+    ledger_clock_received(&clock, 4000, 0, 1000000);
     assert_int_equal(ledger_clock_now(&clock, 4000), 1000000);
     assert_int_equal(ledger_clock_now(&clock, 9000), 1005000);
     lead(&clock, 9000, at(1005000), 1000000);
@@ -285,7 +286,7 @@ static void without_clocks_time_goes_on_as_it_was_told(void **state)
 {
     (void)state;
     struct ledger_clock clock = {0};
-    ledger_clock_heard(&clock, 4000, 0, 1000000);
+    ledger_clock_received(&clock, 4000, 0, 1000000);
     struct ledger_stamp barrier = lead(&clock, 4700, unknown(99 * HOUR_MS), 990000);
     assert_int_equal(barrier.time_ms, 1000700);
     assert_int_equal(barrier.credit_ms, 700);
@@ -315,7 +316,7 @@ static void a_new_ledger_without_clocks_tells_no_time(void **state)
     (void)state;
     struct ledger_clock clock = {0};
     assert_int_equal(lead(&clock, 4700, unknown(1000000), 0).time_ms, 0);
-    assert_int_equal(ledger_clock_told(&clock, 4700), 0);
+    assert_int_equal(ledger_clock_announced(&clock, 4700), 0);
     assert_true(ledger_clock_is_blind(&clock));
 }
 

@@ -28,7 +28,7 @@ static void agreeing_clocks_leave_the_own_one(void **state)
     struct wall_time time = told(&clocks, 3, 300);
     assert_true(time.is_known && time.is_own && time.is_agreed);
     assert_int_equal(time.ms, NOW_MS + 300);
-    assert_int_equal(time.borne_ms, NOW_MS + 20);
+    assert_int_equal(time.majority_ms, NOW_MS + 20);
 }
 
 static void an_own_clock_that_is_far_ahead_is_not_gone_by(void **state)
@@ -69,7 +69,7 @@ static void a_minority_moves_nothing(void **state)
         tell(&clocks, 5, 10, 0);
         struct wall_time time = told(&clocks, 5, 0);
         assert_true(time.is_own);
-        assert_in_range(time.borne_ms, NOW_MS, NOW_MS + 10);
+        assert_in_range(time.majority_ms, NOW_MS, NOW_MS + 10);
     }
 }
 
@@ -118,7 +118,7 @@ static void an_answer_that_took_long_says_little(void **state)
     (void)state;
     struct wall_clocks clocks = {0};
     tell(&clocks, 2, 0, 800);
-    assert_int_equal(told(&clocks, 2, 900).borne_ms, NOW_MS);        /* the least that it shows */
+    assert_int_equal(told(&clocks, 2, 900).majority_ms, NOW_MS);     /* the least that it shows */
     assert_true(told(&clocks, 2, LIMIT_CLOCK_SKEW_MS + 800).is_own); /* it may be right */
     assert_false(told(&clocks, 2, LIMIT_CLOCK_SKEW_MS + 801).is_own);
     int64_t off_ms;
@@ -138,7 +138,7 @@ static void a_clock_goes_on_and_is_forgotten(void **state)
     tell(&clocks, 2, 0, 0);
     struct wall_time time = wall_clocks_time(&clocks, 1, voters, 2, 1000 + LIMIT_CLOCK_AGE_MS,
                                              NOW_MS + LIMIT_CLOCK_AGE_MS + 10);
-    assert_int_equal(time.borne_ms, NOW_MS + LIMIT_CLOCK_AGE_MS);
+    assert_int_equal(time.majority_ms, NOW_MS + LIMIT_CLOCK_AGE_MS);
     time = wall_clocks_time(&clocks, 1, voters, 2, 1001 + LIMIT_CLOCK_AGE_MS, NOW_MS);
     assert_false(time.is_known);
     assert_false(wall_clocks_offset(&clocks, 2, 1001 + LIMIT_CLOCK_AGE_MS, NOW_MS, &off_ms));
@@ -194,8 +194,8 @@ static void who_was_asked_longest_ago_makes_room(void **state)
             wall_clocks_answered(&clocks, members[i], now_ms, NOW_MS, 1, now_ms);
         }
         assert_true(wall_clocks_time(&clocks, 1, members, 3, now_ms, NOW_MS + DAY_MS).is_known);
-        assert_int_equal(wall_clocks_time(&clocks, 1, members, 3, now_ms, NOW_MS + DAY_MS).borne_ms,
-                         NOW_MS);
+        assert_int_equal(
+            wall_clocks_time(&clocks, 1, members, 3, now_ms, NOW_MS + DAY_MS).majority_ms, NOW_MS);
     }
 }
 
@@ -210,7 +210,7 @@ static void strangers_take_no_place(void **state)
         wall_clocks_connected(&clocks, id);
         tell(&clocks, id, DAY_MS, 0);
     }
-    assert_int_equal(told(&clocks, 2, 0).borne_ms, NOW_MS);
+    assert_int_equal(told(&clocks, 2, 0).majority_ms, NOW_MS);
     assert_true(wall_clocks_ask(&clocks, UINT64_C(4) * LIMIT_PEERS_KNOWN, 1000));
     assert_true(told(&clocks, 2, 0).is_known);
 }

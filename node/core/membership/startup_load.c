@@ -1,8 +1,8 @@
 /*
- * found.c - opens the data directory and checks its identity, reads and validates the whole log,
- * and then opens the state and checks it against the log.
+ * startup_load.c - opens the data directory and checks its identity, reads and validates the whole
+ * log, and then opens the state and checks it against the log.
  */
-#include "found.h"
+#include "startup_load.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -11,7 +11,7 @@
 
 /* Discards the loaded entries from `index` on, because they were overwritten or are no longer in
  * the log. */
-static void cut(struct core_found *found, uint64_t index)
+static void cut(struct startup_load *found, uint64_t index)
 {
     while (found->count > 0 && found->entries[found->count - 1]->index >= index) {
         entry_release(found->entries[--found->count]);
@@ -21,7 +21,7 @@ static void cut(struct core_found *found, uint64_t index)
 
 static bool load_record(void *context, const struct log_record *record, struct error *error)
 {
-    struct core_found *found = context;
+    struct startup_load *found = context;
     cut(found, record->index);
     if (found->count > 0 && record->index != found->entries[found->count - 1]->index + 1) {
         /* log_store.h guarantees consecutive entries, so this should not happen. */
@@ -44,7 +44,7 @@ static bool load_record(void *context, const struct log_record *record, struct e
     return true;
 }
 
-void core_found_free(struct core_found *found)
+void startup_load_free(struct startup_load *found)
 {
     if (found == NULL) {
         return;
@@ -84,7 +84,7 @@ static bool trim_damage(struct core *core, const struct log_store_options *log, 
     return trimmed;
 }
 
-static bool open_log(struct core *core, struct core_found *found, struct error *error)
+static bool open_log(struct core *core, struct startup_load *found, struct error *error)
 {
     struct log_store_options log = {
         .files = core->config.files,
@@ -118,7 +118,7 @@ static bool open_log(struct core *core, struct core_found *found, struct error *
     return true;
 }
 
-static bool open_state(struct core *core, const struct core_found *found, struct error *error)
+static bool open_state(struct core *core, const struct startup_load *found, struct error *error)
 {
     const char *path = data_directory_state_path(core->directory);
     uint64_t reached_index = found->snapshot.index;
@@ -148,7 +148,7 @@ static bool open_state(struct core *core, const struct core_found *found, struct
                path, applied_index, reached_index);
 }
 
-static struct bytes latest_members(const struct core_found *found)
+static struct bytes latest_members(const struct startup_load *found)
 {
     struct bytes latest =
         bytes_of(found->snapshot.configuration, found->snapshot.configuration_len);
@@ -161,7 +161,7 @@ static struct bytes latest_members(const struct core_found *found)
 }
 
 /* A damaged state does not prevent the start if another member can supply a copy. */
-static bool open_ledger(struct core *core, struct core_found *found, struct error *error)
+static bool open_ledger(struct core *core, struct startup_load *found, struct error *error)
 {
     core->applier.entry_lines = core->config.entry_lines;
     if (open_state(core, found, error) &&
@@ -178,29 +178,29 @@ static bool open_ledger(struct core *core, struct core_found *found, struct erro
 
 /* Sets this node's peer address. The latest stored member list takes precedence over the configured
  * address, because peers connect to the address in that list. */
-static bool find_address(struct core *core, const struct core_found *found, struct error *error)
+static bool find_address(struct core *core, const struct startup_load *found, struct error *error)
 {
-    const char *told = core->config.address;
+    const char *configured = core->config.address;
     struct bytes latest = latest_members(found);
     struct error difference;
     if (latest.len == 0 || !replica_address_in(latest, core->config.id, core->address)) {
-        if (told == NULL) {
+        if (configured == NULL) {
             return error_set(
                 error, "node %" PRIu64 " is not in a stored member list yet: set --peer-address",
                 core->config.id);
         }
-        snprintf(core->address, sizeof core->address, "%s", told);
-    } else if (told != NULL && strcmp(told, core->address) != 0) {
+        snprintf(core->address, sizeof core->address, "%s", configured);
+    } else if (configured != NULL && strcmp(configured, core->address) != 0) {
         error_set(&difference,
                   "the member list has this node at %s, but it is configured with %s and announces "
                   "that address. Keep this setting, or replace the node with one that has a new id",
-                  core->address, told);
+                  core->address, configured);
         core->env.warn(core->env.context, "members", difference.text);
     }
     return true;
 }
 
-bool core_found_open(struct core *core, struct core_found *found, struct error *error)
+bool startup_load_open(struct core *core, struct startup_load *found, struct error *error)
 {
     const struct data_directory_options directory = {
         .files = core->config.files,
