@@ -16,7 +16,7 @@ void answer_first_written(struct answer_first *answer)
     answer->is_written = answer->first_index != 0;
 }
 
-bool answer_first_holds(const struct answer_first *answer, uint64_t index, uint64_t now_ms)
+bool answer_first_defers(const struct answer_first *answer, uint64_t index, uint64_t now_ms)
 {
     return index + 1 == answer->first_index && now_ms - answer->since_ms < ANSWER_FIRST_MS;
 }

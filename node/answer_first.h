@@ -33,7 +33,7 @@ void answer_first_writing(struct answer_first *answer, uint64_t first_index, uin
 /* Records that the log writer has completed a write. */
 void answer_first_written(struct answer_first *answer);
 /* Returns true if applying the entry at `index` should be deferred. */
-bool answer_first_holds(const struct answer_first *answer, uint64_t index, uint64_t now_ms);
+bool answer_first_defers(const struct answer_first *answer, uint64_t index, uint64_t now_ms);
 /* Returns true, and ends the deferral, if the awaited write has completed. The caller should then
  * send the acknowledgment at once. Call it before the end of each event-loop iteration. */
 bool answer_first_take(struct answer_first *answer);

@@ -44,7 +44,7 @@ static void on_stopped(void *context)
     signals_close(&daemon->signals);
 }
 
-static void on_ending(void *context)
+static void on_stop_signal(void *context)
 {
     struct daemon *daemon = context;
     service_manager_notify(SERVICE_STOPPING);
@@ -195,7 +195,7 @@ int main(int argc, char **argv)
     /* Install the handlers before the start, so that a signal sent right after the log line
      * "started" leads to a clean stop. The handlers run only in the event loop, by which time the
      * node is fully initialized. */
-    if (!signals_watch(&daemon->signals, &loop, on_ending, on_reload, daemon)) {
+    if (!signals_watch(&daemon->signals, &loop, on_stop_signal, on_reload, daemon)) {
         log_fatal("start", "cannot install signal handlers");
     }
     if (!node_start(&daemon->node, &loop, &options, &error)) {

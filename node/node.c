@@ -3,7 +3,8 @@
  *
  * A command passes through this file as follows:
  * - A handler gives the command to the core (pending_call.c).
- * - At the end of the event-loop iteration, on_turn submits the queued commands as one entry.
+ * - At the end of the event-loop iteration, on_iteration_end submits the queued commands as one
+ * entry.
  * - The replica calls env_write_log to write the entry, and env_send to replicate it.
  * - Once a majority has the entry, the core applies it to the ledger and answers the calls.
  *
@@ -36,7 +37,7 @@
 #define DRAIN_MS 10000
 /* Maximum CPU time that one event-loop iteration should use. A longer iteration delays heartbeats,
  * log writes and clients. */
-#define TURN_MOST_MS 50
+#define ITERATION_MAX_CPU_MS 50
 /*
  * Size of the thread pool. There is one thread for each job that can run concurrently, so that an
  * entry never has to queue behind an audit. The jobs are:
@@ -111,7 +112,7 @@ static bool env_write_log(void *context, uint64_t generation, uint64_t first_ind
 static bool env_applies_later(void *context, uint64_t index)
 {
     const struct node *node = context;
-    return answer_first_holds(&node->answer_first, index, uv_now(node->loop));
+    return answer_first_defers(&node->answer_first, index, uv_now(node->loop));
 }
 
 static bool env_prefetches(void *context, const struct entry *entry)
@@ -150,10 +151,10 @@ static bool env_check_state(void *context, const char *path, struct error *error
     return result == CHECK_SOUND;
 }
 
-static void env_warn(void *context, const char *what, const char *words)
+static void env_warn(void *context, const char *what, const char *message_text)
 {
     (void)context;
-    log_warning(what, LOG_TEXT("message", words));
+    log_warning(what, LOG_TEXT("message", message_text));
 }
 
 struct pool_request {
@@ -219,7 +220,7 @@ static void env_role_changed(void *context)
     struct node *node = context;
     log_info("role", LOG_TEXT("state", state_name(node->core.state)),
              LOG_NUMBER("term", node->core.term), LOG_NUMBER("leader", node->core.leader_id));
-    peers_note_leader(&node->peers);
+    peers_log_leader_change(&node->peers);
     if (node->peers.forwarder != NULL) {
         peers_follow_leader(&node->peers);
     }
@@ -227,9 +228,9 @@ static void env_role_changed(void *context)
 
 /* ---- event loop callbacks ---- */
 
-/* Wakes the event loop when a Raft timeout is due. The timeout is not handled here but in on_turn,
- * after the iteration has read its messages. Otherwise a node that was busy could conclude that its
- * peers are silent while their messages are still unread. */
+/* Wakes the event loop when a Raft timeout is due. The timeout is not handled here but in
+ * on_iteration_end, after the iteration has read its messages. Otherwise a node that was busy could
+ * conclude that its peers are silent while their messages are still unread. */
 static void on_replica_timer(uv_timer_t *timer)
 {
     /* The timeout is still due, so rearm the timer to keep the loop from blocking in poll. With a
@@ -265,24 +266,25 @@ static uint64_t thread_cpu_ns(void)
 
 /* Records the duration of an event-loop iteration, and logs a warning if it was slow. An iteration
  * that takes a third of the election timeout puts the leadership at risk. One that uses
- * TURN_MOST_MS of CPU time indicates a bug. The warning shows both elapsed and CPU time, so that an
- * operator can tell the cases apart. */
-static void note_turn(struct node *node, uint64_t since, uint64_t now)
+ * ITERATION_MAX_CPU_MS of CPU time indicates a bug. The warning shows both elapsed and CPU time, so
+ * that an operator can tell the cases apart. */
+static void record_iteration(struct node *node, uint64_t since, uint64_t now)
 {
     durations_add(&node->metrics.iterations, 1000 * (now - since));
     uint64_t cpu_ns = thread_cpu_ns();
     uint64_t cpu_ms = (cpu_ns - node->metrics.loop_cpu_ns) / 1000000;
     node->metrics.loop_cpu_ns = cpu_ns;
-    bool is_slow = now - since >= node->options->election_timeout_ms / 3 || cpu_ms >= TURN_MOST_MS;
-    if (is_slow && now - node->reported.slow_turn_ms >= 1000) {
-        node->reported.slow_turn_ms = now;
+    bool is_slow =
+        now - since >= node->options->election_timeout_ms / 3 || cpu_ms >= ITERATION_MAX_CPU_MS;
+    if (is_slow && now - node->reported.slow_iteration_ms >= 1000) {
+        node->reported.slow_iteration_ms = now;
         log_warning("slow-turn", LOG_NUMBER("ms", now - since), LOG_NUMBER("cpu_ms", cpu_ms));
     }
 }
 
 static void begin_drain(struct node *node);
 
-static void on_turn(uv_check_t *turn)
+static void on_iteration_end(uv_check_t *turn)
 {
     struct node *node = turn->data;
     struct error error;
@@ -294,16 +296,16 @@ static void on_turn(uv_check_t *turn)
         transport_flush(node->peers.transport);
     }
     node_must("replication", core_end_iteration(&node->core, &error), &error);
-    cluster_changes_look(&node->cluster.changes);
+    cluster_changes_poll(&node->cluster.changes);
     watch_service_run(&node->watches);
     arm_replica_timer(node);
-    if (node->stopping.state == STOPPING_HANDING_OVER &&
-        stopping_look(&node->stopping, &node->core)) {
+    if (node->stopping.state == STOPPING_TRANSFERRING &&
+        stopping_poll(&node->stopping, &node->core)) {
         begin_drain(node);
     } else if (node->stopping.state == STOPPING_DRAINING) {
-        stopping_pass_on(&node->stopping, &node->core);
+        stopping_transfer_while_draining(&node->stopping, &node->core);
     }
-    note_turn(node, since, monotonic_ms());
+    record_iteration(node, since, monotonic_ms());
 }
 
 static void on_log_written(void *context, uint64_t generation, uint64_t last_index)
@@ -410,7 +412,7 @@ static bool counts_for_quorum(const struct node *node)
 
 /* Publishes the node's status to the gRPC health service. The service "commands" lets load
  * balancers avoid sending commands to a read-only ledger. */
-static void tell_health(struct node *node, bool serving)
+static void publish_health(struct node *node, bool serving)
 {
     node->reported.takes_commands = serving && !node->core.applier.facts.is_read_only;
     node->reported.counts_for_quorum = serving && counts_for_quorum(node);
@@ -423,7 +425,7 @@ static void tell_health(struct node *node, bool serving)
 /* Updates the health status, and logs any change. A node is SERVING only if it can answer with
  * normal latency. In particular, load balancers and rolling restarts must not rely on a node that
  * is still replaying its log after a restart. */
-static void follow_health(struct node *node)
+static void update_health(struct node *node)
 {
     /* A joining node has no ledger until it has received a snapshot. */
     bool has_ledger = core_applied_index(&node->core) > 0;
@@ -435,7 +437,7 @@ static void follow_health(struct node *node)
     if (serving == node->metrics.is_serving) {
         if (serving && (node->reported.takes_commands == node->core.applier.facts.is_read_only ||
                         node->reported.counts_for_quorum != counts_for_quorum(node))) {
-            tell_health(node, serving);
+            publish_health(node, serving);
         }
         return;
     }
@@ -446,7 +448,7 @@ static void follow_health(struct node *node)
              LOG_NUMBER("after_ms", now - node->reported.serving_since_ms));
     node->metrics.is_serving = serving;
     node->reported.serving_since_ms = now;
-    tell_health(node, serving);
+    publish_health(node, serving);
 }
 
 static void on_upkeep(uv_timer_t *timer)
@@ -456,7 +458,7 @@ static void on_upkeep(uv_timer_t *timer)
     node_must("manifest",
               cluster_guard_learn(&node->guard, &node->core, node->peers.transport, &error),
               &error);
-    follow_health(node);
+    update_health(node);
     peers_follow_leader(&node->peers);
     node_must("replication", core_upkeep(&node->core, &error), &error);
     peers_follow(&node->peers);
@@ -585,7 +587,7 @@ static bool open_network(struct node *node, struct error *error)
     }
     node->traces.tracer = tracer_open(node->loop, "holdfastd", name);
     set_tracing(node);
-    tell_health(node, false);
+    publish_health(node, false);
     return true;
 }
 
@@ -691,7 +693,7 @@ bool node_start(struct node *node, uv_loop_t *loop, const struct node_options *o
     node->upkeep_timer.data = node;
     node->turn.data = node;
     peers_follow(&node->peers);
-    uv_check_start(&node->turn, on_turn);
+    uv_check_start(&node->turn, on_iteration_end);
     uv_timer_start(&node->upkeep_timer, on_upkeep, CORE_UPKEEP_MS, CORE_UPKEEP_MS);
     arm_replica_timer(node);
     node->metrics.loop_cpu_ns = thread_cpu_ns();
@@ -806,7 +808,7 @@ void node_stop(struct node *node, void (*stopped)(void *context), void *context)
     node->stopped = stopped;
     node->stopped_context = context;
     log_info("stopping", LOG_TEXT("message", "received a stop signal"));
-    tell_health(node, false);
+    publish_health(node, false);
     if (!stopping_begin(&node->stopping, &node->core)) {
         begin_drain(node);
     }

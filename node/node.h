@@ -68,7 +68,7 @@ struct node {
         bool counts_for_quorum;    /* last status published for the health service "quorum" */
         uint64_t serving_since_ms; /* time of the last change of serving status, or of the start */
         uint64_t notice_ms;
-        uint64_t slow_turn_ms;
+        uint64_t slow_iteration_ms;
         struct snapshot_seen snapshots;
     } reported;
 

@@ -40,7 +40,7 @@ static void on_connected(void *context, uint64_t peer_id, uint64_t incarnation,
                          const char *client_address)
 {
     struct peers *peers = context;
-    refusals_forget(&peers->refusals, peer_id);
+    refusals_remove(&peers->refusals, peer_id);
     log_info("peer-connected", LOG_NUMBER("peer", peer_id), LOG_TEXT("client", client_address));
     if (!peers->core->is_abandoned) {
         core_peer_connected(peers->core, peer_id, incarnation);
@@ -66,7 +66,7 @@ static uint64_t on_removed_at(void *context, uint64_t peer_id)
     return core_removed_at(peers->core, peer_id);
 }
 
-static void on_told_removed(void *context, uint64_t peer_id, uint64_t removed_index)
+static void on_refused_as_removed(void *context, uint64_t peer_id, uint64_t removed_index)
 {
     struct peers *peers = context;
     (void)peer_id; /* on_refused follows, and logs the peer and its reason */
@@ -84,7 +84,7 @@ static void on_refused(void *context, uint64_t peer_id, const char *reason)
     struct replica_member members[LIMIT_NODES];
     size_t count = replica_members(peers->core->replica, members, LIMIT_NODES);
     log_error("refused-by-peer", LOG_NUMBER("peer", peer_id), LOG_TEXT("reason", reason));
-    refusals_note(&peers->refusals, peer_id, members, count);
+    refusals_add(&peers->refusals, peer_id, members, count);
     bool was_removed = peers->core->removed_index != 0 || peers->core->reported_removed_index != 0;
     if (!peers->core->is_abandoned && !was_removed && !fence_is_set(&peers->fence) &&
         !refusals_leave_majority(&peers->refusals, members, count)) {
@@ -94,13 +94,13 @@ static void on_refused(void *context, uint64_t peer_id, const char *reason)
 
 /* Logs a rejected connection from a node of another cluster, or from one with a false identity. The
  * transport already limits the rate of these events. */
-static void on_turned_away(void *context, const char *who, const char *reason)
+static void on_connection_rejected(void *context, const char *who, const char *reason)
 {
     (void)context;
     log_warning("turned-away", LOG_TEXT("who", who), LOG_TEXT("reason", reason));
 }
 
-static void on_told_wiped(void *context, uint64_t peer_id, const char *reason)
+static void on_refused_as_wiped(void *context, uint64_t peer_id, const char *reason)
 {
     const struct peers *peers = context;
     rejection_received(peers->core, peer_id, reason);
@@ -216,10 +216,10 @@ bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
         .disconnected = on_disconnected,
         .admit = on_admit,
         .removed_at = on_removed_at,
-        .refused_as_removed = on_told_removed,
-        .refused_as_wiped = on_told_wiped,
+        .refused_as_removed = on_refused_as_removed,
+        .refused_as_wiped = on_refused_as_wiped,
         .refused = on_refused,
-        .connection_rejected = on_turned_away,
+        .connection_rejected = on_connection_rejected,
         .mark_announced = on_mark_announced,
         .recall_mark = on_recall_mark,
         .reminded = on_reminded,
@@ -251,33 +251,34 @@ void peers_follow_leader(struct peers *peers)
     forwarder_set_leader(peers->forwarder, address, identity);
 }
 
-void peers_note_leader(struct peers *peers)
+void peers_log_leader_change(struct peers *peers)
 {
     const struct core *core = peers->core;
-    struct led *led = &peers->led;
+    struct last_leader *last_leader = &peers->last_leader;
     uint64_t now_ms = core_now_ms(core);
     if (core->leader_id == 0) {
         uint64_t silent_ms = 0; /* stays 0 if this node was the leader */
-        if (led->leader_id != 0 && led->lost_ms == 0) {
-            (void)contacts_age_ms(&core->contacts, led->leader_id, now_ms, &silent_ms);
-            led->lost_ms = now_ms - silent_ms;
+        if (last_leader->leader_id != 0 && last_leader->lost_ms == 0) {
+            (void)contacts_age_ms(&core->contacts, last_leader->leader_id, now_ms, &silent_ms);
+            last_leader->lost_ms = now_ms - silent_ms;
         }
         return;
     }
     /* The same leader in the same term is not a failover. That happens after a failed leadership
      * transfer or a brief loss of contact. */
-    bool is_another = led->leader_id != core->leader_id || led->term != core->term;
-    if (led->leader_id != 0 && is_another) {
-        log_info("failover", LOG_NUMBER("from", led->leader_id), LOG_NUMBER("to", core->leader_id),
-                 LOG_NUMBER("term", core->term),
-                 LOG_NUMBER("leaderless_ms", led->lost_ms != 0 ? now_ms - led->lost_ms : 0));
+    bool is_another = last_leader->leader_id != core->leader_id || last_leader->term != core->term;
+    if (last_leader->leader_id != 0 && is_another) {
+        log_info("failover", LOG_NUMBER("from", last_leader->leader_id),
+                 LOG_NUMBER("to", core->leader_id), LOG_NUMBER("term", core->term),
+                 LOG_NUMBER("leaderless_ms",
+                            last_leader->lost_ms != 0 ? now_ms - last_leader->lost_ms : 0));
     }
-    *led = (struct led){.leader_id = core->leader_id, .term = core->term};
+    *last_leader = (struct last_leader){.leader_id = core->leader_id, .term = core->term};
 }
 
 /* ---- membership ---- */
 
-static void note_removal(struct peers *peers)
+static void log_removal(struct peers *peers)
 {
     uint64_t index = peers->core->removed_index;
     if (index == peers->removed_index) {
@@ -294,7 +295,8 @@ static void note_removal(struct peers *peers)
 /* Logs an error if this node can connect to its peers, but none of them connects to it. The node
  * has then moved, or is configured with a wrong address. Without the message, it would keep
  * starting elections for no visible reason. */
-static void note_unreached(struct peers *peers, const struct replica_member *members, size_t count)
+static void check_reachability(struct peers *peers, const struct replica_member *members,
+                               size_t count)
 {
     bool reaches_one = false;
     bool is_reached = core_knows_leader(peers->core);
@@ -317,7 +319,7 @@ static void note_unreached(struct peers *peers, const struct replica_member *mem
     }
 }
 
-bool peers_exclude_us(const struct peers *peers, struct error *why)
+bool peers_is_cut_off(const struct peers *peers, struct error *why)
 {
     if (fence_refuses(&peers->fence, why)) {
         return true;
@@ -328,10 +330,10 @@ bool peers_exclude_us(const struct peers *peers, struct error *why)
     return peers->is_unreached;
 }
 
-bool peers_describe_outsider(const struct peers *peers, char *text, size_t size)
+bool peers_describe_non_member(const struct peers *peers, char *text, size_t size)
 {
     struct error why;
-    if (peers_exclude_us(peers, &why)) {
+    if (peers_is_cut_off(peers, &why)) {
         snprintf(text, size, "%s; nothing was executed, try another node", why.text);
         return true;
     }
@@ -354,12 +356,12 @@ bool peers_describe_outsider(const struct peers *peers, char *text, size_t size)
 void peers_refuse_call(const struct peers *peers, struct rpc_call *call, const char *prefix)
 {
     const char *address = forwarder_leader(peers->forwarder);
-    char outsider[256];
+    char reason_text[256];
     if (peers->core->is_abandoned) {
         rpc_call_fail(call, RPC_UNAVAILABLE, "%sthis node is stopping; nothing was executed",
                       prefix);
-    } else if (peers_describe_outsider(peers, outsider, sizeof outsider)) {
-        rpc_call_fail(call, RPC_UNAVAILABLE, "%s%s", prefix, outsider);
+    } else if (peers_describe_non_member(peers, reason_text, sizeof reason_text)) {
+        rpc_call_fail(call, RPC_UNAVAILABLE, "%s%s", prefix, reason_text);
     } else if (!core_has_usable_state(peers->core)) {
         rpc_call_fail(
             call, RPC_UNAVAILABLE,
@@ -385,7 +387,7 @@ void peers_follow(struct peers *peers)
     const struct followed now = {
         .version = replica_members_version(replica),
         .committed_index = replica_committed_members_index(replica),
-        .nobody = was_removed,
+        .is_removed = was_removed,
     };
     if (transport_replaces_predecessor(peers->transport)) {
         fence_learn_replacement(&peers->fence);
@@ -393,11 +395,11 @@ void peers_follow(struct peers *peers)
     transport_announce_mark(peers->transport, peers->core->log_tail.stored_sequence,
                             peers->core->term);
     peer_marks_upkeep(&peers->marks);
-    note_removal(peers);
-    note_unreached(peers, members, replica_members(replica, members, LIMIT_NODES));
+    log_removal(peers);
+    check_reachability(peers, members, replica_members(replica, members, LIMIT_NODES));
     if (peers->is_following && now.version == peers->followed.version &&
         now.committed_index == peers->followed.committed_index &&
-        now.nobody == peers->followed.nobody) {
+        now.is_removed == peers->followed.is_removed) {
         return;
     }
     peers->is_following = true;

@@ -30,14 +30,14 @@ struct peers {
     struct followed { /* the membership that was last passed to the transport */
         uint64_t version;
         uint64_t committed_index;
-        bool nobody;
+        bool is_removed;
     } followed;
     bool is_following;
-    struct led {            /* the last known leader */
+    struct last_leader {    /* the last known leader */
         uint64_t leader_id; /* 0 if no leader has been known yet */
         uint64_t term;
         uint64_t lost_ms; /* time of that leader's last message; 0 while it is the leader */
-    } led;
+    } last_leader;
     uint64_t unreached_ms;  /* time since which no peer has connected to this node; 0 if one has */
     bool is_unreached;      /* true once that has lasted long enough to be logged */
     uint64_t removed_index; /* log index of this node's removal, as last logged; 0 if not removed */
@@ -52,7 +52,7 @@ void peers_follow(struct peers *peers);
  * address may become known only after the election. */
 void peers_follow_leader(struct peers *peers);
 /* Logs a change of leader, with the old leader, the new one, and the time without a leader. */
-void peers_note_leader(struct peers *peers);
+void peers_log_leader_change(struct peers *peers);
 
 /* Lifts the fence. Returns false if this node was not fenced. */
 bool peers_lift_fence(struct peers *peers);
@@ -60,10 +60,10 @@ bool peers_lift_fence(struct peers *peers);
 /* Returns true, and sets `why`, if this node is cut off from its cluster. That is the case if it is
  * fenced, or if for several seconds it has been connected to peers while no peer has connected to
  * it. */
-bool peers_exclude_us(const struct peers *peers, struct error *why);
+bool peers_is_cut_off(const struct peers *peers, struct error *why);
 /* Returns true if this node is not a working member of its cluster, and writes an explanation for
  * clients to `text`. */
-bool peers_describe_outsider(const struct peers *peers, char *text, size_t size);
+bool peers_describe_non_member(const struct peers *peers, char *text, size_t size);
 /* Fails a call that was not executed with UNAVAILABLE. The message consists of `prefix` and the
  * reason, and names the new leader if leadership has moved. */
 void peers_refuse_call(const struct peers *peers, struct rpc_call *call, const char *prefix);

@@ -25,7 +25,7 @@ static bool is_member(uint64_t id, const struct replica_member *members, size_t 
     return false;
 }
 
-void refusals_forget(struct refusals *refusals, uint64_t id)
+void refusals_remove(struct refusals *refusals, uint64_t id)
 {
     size_t kept = 0;
     for (size_t i = 0; i < refusals->count; i++) {
@@ -36,8 +36,8 @@ void refusals_forget(struct refusals *refusals, uint64_t id)
     refusals->count = kept;
 }
 
-void refusals_note(struct refusals *refusals, uint64_t id, const struct replica_member *members,
-                   size_t member_count)
+void refusals_add(struct refusals *refusals, uint64_t id, const struct replica_member *members,
+                  size_t member_count)
 {
     assert(member_count <= LIMIT_NODES);
     if (has(refusals, id)) {

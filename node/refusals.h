@@ -18,9 +18,9 @@ struct refusals {
     size_t count;
 };
 
-void refusals_note(struct refusals *refusals, uint64_t id, const struct replica_member *members,
-                   size_t member_count);
-void refusals_forget(struct refusals *refusals, uint64_t id);
+void refusals_add(struct refusals *refusals, uint64_t id, const struct replica_member *members,
+                  size_t member_count);
+void refusals_remove(struct refusals *refusals, uint64_t id);
 /* Returns true if the voters that have not refused this node still form a majority. Also returns
  * true if this node does not know any voters. */
 bool refusals_leave_majority(const struct refusals *refusals, const struct replica_member *members,

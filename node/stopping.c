@@ -14,7 +14,7 @@
 
 #include "fatal.h"
 
-static void hand_over(struct stopping *stopping, struct core *core)
+static void transfer_leadership(struct stopping *stopping, struct core *core)
 {
     struct replica_status status;
     struct error why;
@@ -49,14 +49,14 @@ bool stopping_begin(struct stopping *stopping, struct core *core)
     if (!core_leads(core) || other_voters(core) == 0) {
         return false;
     }
-    stopping->state = STOPPING_HANDING_OVER;
-    stopping->until_ms = core_now_ms(core) +
-                         (uint64_t)STOPPING_HAND_OVER_TIMEOUTS * core->config.election_timeout_ms;
-    hand_over(stopping, core);
+    stopping->state = STOPPING_TRANSFERRING;
+    stopping->until_ms =
+        core_now_ms(core) + (uint64_t)STOPPING_TRANSFER_TIMEOUTS * core->config.election_timeout_ms;
+    transfer_leadership(stopping, core);
     return true;
 }
 
-bool stopping_look(struct stopping *stopping, struct core *core)
+bool stopping_poll(struct stopping *stopping, struct core *core)
 {
     if (core_now_ms(core) >= stopping->until_ms) {
         log_warning("handing-over",
@@ -65,15 +65,15 @@ bool stopping_look(struct stopping *stopping, struct core *core)
         return true;
     }
     if (core_leads(core)) {
-        hand_over(stopping, core);
+        transfer_leadership(stopping, core);
         return false;
     }
     return core->leader_id != 0;
 }
 
-void stopping_pass_on(struct stopping *stopping, struct core *core)
+void stopping_transfer_while_draining(struct stopping *stopping, struct core *core)
 {
     if (core_leads(core) && stopping->to == 0) {
-        hand_over(stopping, core);
+        transfer_leadership(stopping, core);
     }
 }

@@ -2,14 +2,14 @@
  * stopping.h - the stages of a graceful shutdown. A leader first transfers its leadership, and
  * keeps serving during the transfer. Then the node drains its calls.
  *
- *     node_stop -> STOPPING_HANDING_OVER -> STOPPING_DRAINING -> closed
+ *     node_stop -> STOPPING_TRANSFERRING -> STOPPING_DRAINING -> closed
  *
  * A second node_stop closes the node immediately.
  *
  * Without the transfer, the other nodes would need an election timeout to notice that the leader is
  * gone. With it, they wait for only one round trip and two disk writes.
  *
- * The transfer never prevents the node from stopping. After STOPPING_HAND_OVER_TIMEOUTS election
+ * The transfer never prevents the node from stopping. After STOPPING_TRANSFER_TIMEOUTS election
  * timeouts, the drain begins regardless of the outcome. During the transfer, the node accepts no
  * request that it would have rejected before.
  *
@@ -23,11 +23,11 @@
 
 /* Time allowed for the transfer, in election timeouts: one for followers to catch up, and one for
  * the election. */
-#define STOPPING_HAND_OVER_TIMEOUTS 2
+#define STOPPING_TRANSFER_TIMEOUTS 2
 
 struct core;
 
-enum stopping_state { STOPPING_NOT, STOPPING_HANDING_OVER, STOPPING_DRAINING };
+enum stopping_state { STOPPING_NOT, STOPPING_TRANSFERRING, STOPPING_DRAINING };
 
 struct stopping {
     enum stopping_state state;
@@ -36,15 +36,15 @@ struct stopping {
 };
 
 /* Starts a leadership transfer and returns true, if this node is the leader and there is another
- * voter. stopping_look reports when the transfer has ended. Returns false if there is nothing to
+ * voter. stopping_poll reports when the transfer has ended. Returns false if there is nothing to
  * wait for. */
 bool stopping_begin(struct stopping *stopping, struct core *core);
 /* Returns true once the transfer has succeeded or timed out. Call it at the end of each event-loop
  * iteration during the transfer. */
-bool stopping_look(struct stopping *stopping, struct core *core);
+bool stopping_poll(struct stopping *stopping, struct core *core);
 /* Transfers leadership if this node is the leader, because a draining node accepts no new calls.
  * Only one transfer is made, so that draining nodes do not pass the leadership back and forth. Call
  * it at the end of each event-loop iteration during the drain. */
-void stopping_pass_on(struct stopping *stopping, struct core *core);
+void stopping_transfer_while_draining(struct stopping *stopping, struct core *core);
 
 #endif

@@ -8,19 +8,19 @@
 
 #include <assert.h>
 
-#define SECOND_NS  UINT64_C(1000000000)
-#define MOST_BYTES (UINT64_C(1) << 30)
-#define LEAST_RATE UINT64_C(1024)
+#define SECOND_NS UINT64_C(1000000000)
+#define MAX_BYTES (UINT64_C(1) << 30)
+#define MIN_RATE  UINT64_C(1024)
 
 static uint64_t refill_ns(uint64_t rate, uint64_t bytes)
 {
-    assert(bytes <= MOST_BYTES);
+    assert(bytes <= MAX_BYTES);
     return bytes * SECOND_NS / rate;
 }
 
 struct token_bucket token_bucket_of(uint64_t rate, uint64_t burst_bytes)
 {
-    assert(rate == 0 || rate >= LEAST_RATE);
+    assert(rate == 0 || rate >= MIN_RATE);
     return (struct token_bucket){
         .rate = rate,
         .burst_ns = rate != 0 ? refill_ns(rate, burst_bytes) : 0,

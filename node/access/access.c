@@ -296,7 +296,8 @@ static bool should_defer_decision(struct access *access, const struct service_me
 {
     bool has_credential =
         credential->kind == CREDENTIAL_TOKEN || credential->kind == CREDENTIAL_CERTIFICATE;
-    return method != NULL && method->is_judged_late && has_credential && !core_leads(access->core);
+    return method != NULL && method->may_defer_authorization && has_credential &&
+           !core_leads(access->core);
 }
 
 /* Limits the rate of undecided calls. Legitimate ones are rare, because a new token reaches this

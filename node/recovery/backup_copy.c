@@ -109,7 +109,7 @@ bool backup_read_all(const struct backup_copy *copy, backup_take take, void *con
 
 /* ---- the state ---- */
 
-static bool judge_view(const struct backup_copy *copy, const struct state_store_ops *ops,
+static bool audit_view(const struct backup_copy *copy, const struct state_store_ops *ops,
                        void *view, uint64_t index, struct backup_findings *findings,
                        struct error *error)
 {
@@ -137,18 +137,18 @@ static bool judge_view(const struct backup_copy *copy, const struct state_store_
                      findings->index, index);
 }
 
-bool backup_judge(const struct backup_copy *copy, struct state_store *state, uint64_t index,
+bool backup_audit(const struct backup_copy *copy, struct state_store *state, uint64_t index,
                   struct backup_findings *findings, struct error *error)
 {
     void *view = state->ops->view_open(state->state);
-    bool good = judge_view(copy, state->ops, view, index, findings, error);
+    bool good = audit_view(copy, state->ops, view, index, findings, error);
     state->ops->view_close(view);
     return good;
 }
 
 /* ---- checking ---- */
 
-static void tell_time(const char *name, int64_t time_ms)
+static void print_time(const char *name, int64_t time_ms)
 {
     time_t seconds = (time_t)(time_ms / 1000);
     struct tm parts;
@@ -157,14 +157,14 @@ static void tell_time(const char *name, int64_t time_ms)
     printf("%-15s %s\n", name, text);
 }
 
-void backup_tell(const struct backup_copy *copy, const struct backup_findings *findings)
+void backup_print_summary(const struct backup_copy *copy, const struct backup_findings *findings)
 {
     const struct backup_description *description = &copy->description;
     const struct ledger_audit *audit = &findings->audit;
     printf("cluster_id      %016" PRIx64 "\n", description->cluster_id);
     printf("node_id         %" PRIu64 "\n", description->node_id);
     printf("log_index       %" PRIu64 "\n", findings->index);
-    tell_time("taken_at", description->taken_ms);
+    print_time("taken_at", description->taken_ms);
     printf("bytes           %" PRIu64 "\n", description->list.bytes);
     printf("ledger_version  %u\n", findings->ledger_version);
     printf("stocks          %" PRIu64 "\n", audit->stocks);
@@ -174,7 +174,7 @@ void backup_tell(const struct backup_copy *copy, const struct backup_findings *f
            audit->recomputed_digest.low);
 }
 
-static bool judge_in_place(const struct backup_copy *copy, struct backup_findings *findings,
+static bool audit_in_place(const struct backup_copy *copy, struct backup_findings *findings,
                            struct error *error)
 {
     bool is_foreign;
@@ -186,7 +186,7 @@ static bool judge_in_place(const struct backup_copy *copy, struct backup_finding
         return false;
     }
     struct state_store state = state_db_interface(db);
-    bool good = backup_judge(copy, &state, copy->description.index, findings, error);
+    bool good = backup_audit(copy, &state, copy->description.index, findings, error);
     state_db_close(db, &ignored); /* nothing was written, so an error does not matter */
     return good;
 }
@@ -200,9 +200,9 @@ bool backup_check(const char *path)
     setpriority(PRIO_PROCESS, 0, CHECK_NICE);
     bool good = backup_open(path, &copy, &error) && backup_read_all(&copy, NULL, NULL, &error) &&
                 file_check_state(copy.state, &error) == CHECK_SOUND &&
-                judge_in_place(&copy, &findings, &error);
+                audit_in_place(&copy, &findings, &error);
     if (good) {
-        backup_tell(&copy, &findings);
+        backup_print_summary(&copy, &findings);
     }
     printf("sound           %s%s\n", good ? "yes" : "no: ", good ? "" : error.text);
     backup_close(&copy);

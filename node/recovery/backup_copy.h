@@ -1,7 +1,7 @@
 /*
  * backup_copy.h - reads and verifies a backup directory (storage/backup.h).
  *
- * After backup_open, backup_read_all verifies the checksum of each file. backup_judge then reads
+ * After backup_open, backup_read_all verifies the checksum of each file. backup_audit then reads
  * every record of the state, and checks the ledger's invariants. `holdfast backup` runs these
  * checks on each copy before it gives the copy its final name.
  *
@@ -40,13 +40,13 @@ struct backup_findings {
 };
 /* Audits `state`, which the caller has opened from the backup or from a copy of it. Returns false
  * if the state is inconsistent or is not at log index `index`. */
-bool backup_judge(const struct backup_copy *copy, struct state_store *state, uint64_t index,
+bool backup_audit(const struct backup_copy *copy, struct state_store *state, uint64_t index,
                   struct backup_findings *findings, struct error *error);
 
 /* Implements --check-backup. Prints a summary to stdout as "name value" lines. The last line is
  * "sound yes", or "sound no" with the reason. Returns true if the backup passed. */
 bool backup_check(const char *path);
 /* Prints the summary of a verified backup to stdout. */
-void backup_tell(const struct backup_copy *copy, const struct backup_findings *findings);
+void backup_print_summary(const struct backup_copy *copy, const struct backup_findings *findings);
 
 #endif

@@ -66,10 +66,10 @@ static bool open_state(void *context, const char *path, struct state_store *stat
     return db != NULL;
 }
 
-static void warn(void *context, const char *what, const char *words)
+static void warn(void *context, const char *what, const char *message_text)
 {
     (void)context;
-    log_warning(what, LOG_TEXT("message", words));
+    log_warning(what, LOG_TEXT("message", message_text));
 }
 
 /* ---- the old directory ---- */
@@ -179,7 +179,7 @@ static bool check_sound(const struct recovery *recovery, struct error *error)
                      recovery->options->data);
 }
 
-static void tell_how(const struct recovery *recovery)
+static void print_how_to_confirm(const struct recovery *recovery)
 {
     printf("nothing was created. To create %s, confirm the id of the cluster to abandon:\n"
            "  --confirm-data-loss %016" PRIx64 "\n",
@@ -258,7 +258,7 @@ static bool close_state(struct recovery *recovery, struct error *error)
     return closed;
 }
 
-static bool name_only_member(struct recovery *recovery, struct error *error)
+static bool write_manifest(struct recovery *recovery, struct error *error)
 {
     struct snapshot snapshot = {.index = recovery->timeline.start_index,
                                 .term = recovery->last_term};
@@ -285,7 +285,7 @@ static bool recover(struct recovery *recovery, struct error *error)
                                    &recovery->timeline, error) &&
            new_cluster_start_timeline(&recovery->state, recovery->options->above_index,
                                       &recovery->timeline, error) &&
-           close_state(recovery, error) && name_only_member(recovery, error);
+           close_state(recovery, error) && write_manifest(recovery, error);
 }
 
 static int64_t wall_ms(void *context)
@@ -318,7 +318,7 @@ static bool record_damage(struct recovery *recovery, struct error *error)
     return core_close(&core, error);
 }
 
-static void tell_done(const struct recovery *recovery)
+static void print_result(const struct recovery *recovery)
 {
     printf(
         "done: cluster %016" PRIx64 " has one member, node %" PRIu64
@@ -342,11 +342,11 @@ enum recovery_end recovery_run(const struct node_options *options, struct error 
     }
     bool is_usable = opened && check_sound(&recovery, error);
     if (is_usable && options->confirmed_cluster_id == 0) {
-        tell_how(&recovery);
-        end = RECOVERY_TOLD;
+        print_how_to_confirm(&recovery);
+        end = RECOVERY_UNCONFIRMED;
     } else if (is_usable && check_confirmed(&recovery, error) && recover(&recovery, error) &&
                record_damage(&recovery, error)) {
-        tell_done(&recovery);
+        print_result(&recovery);
         end = RECOVERY_DONE;
     }
     close_state(&recovery, &ignored);

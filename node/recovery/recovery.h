@@ -17,8 +17,8 @@
 
 enum recovery_end {
     RECOVERY_DONE,
-    RECOVERY_TOLD,  /* nothing was created, because the operator has not confirmed */
-    RECOVERY_FAILED /* the error says why */
+    RECOVERY_UNCONFIRMED, /* nothing was created, because the operator has not confirmed */
+    RECOVERY_FAILED       /* the error says why */
 };
 
 /* Runs the recovery, and prints a report to stdout. options->force_new_cluster is the directory to

@@ -46,7 +46,7 @@ struct restore {
 
 /* ---- the target directory ---- */
 
-static bool has_room(const struct restore *restore, struct error *error)
+static bool has_disk_space(const struct restore *restore, struct error *error)
 {
     const struct file_system *files = &file_system_posix;
     uint64_t needed = restore->source.copy.description.list.bytes + STATE_WRITE_BUFFER_BYTES;
@@ -149,7 +149,7 @@ static bool build_state(struct restore *restore, struct backup_findings *finding
                         bool *may_be_base, struct error *error)
 {
     uint64_t index;
-    if (!restore_source_describe(&restore->source, error) || !has_room(restore, error) ||
+    if (!restore_source_describe(&restore->source, error) || !has_disk_space(restore, error) ||
         !copy_files(restore, error)) {
         *may_be_base = error->kind == ERROR_DAMAGED;
         return false;
@@ -161,7 +161,7 @@ static bool build_state(struct restore *restore, struct backup_findings *finding
     }
     printf("progress        verifying every record\n");
     fflush(stdout);
-    return backup_judge(&restore->source.copy, &restore->state, index, findings, error);
+    return backup_audit(&restore->source.copy, &restore->state, index, findings, error);
 }
 
 /* Builds the state, and falls back to earlier base backups if one is unusable. An earlier base
@@ -189,7 +189,7 @@ static bool build_sound_state(struct restore *restore, struct backup_findings *f
 
 /* Sets the new timeline's predecessor, purpose and ancestors. A rehearsal gets no ancestors, so
  * that no archiver mistakes it for the successor of the original timeline. */
-static bool record_descent(struct restore *restore, struct error *error)
+static bool record_ancestry(struct restore *restore, struct error *error)
 {
     const struct node_options *options = restore->options;
     const struct restore_source *source = &restore->source;
@@ -222,7 +222,7 @@ static bool start_timeline(struct restore *restore, struct error *error)
                    ledger_remove_node_registrations(ledger, error) &&
                    (!options->drop_tokens || ledger_drop_tokens(ledger, error));
     ledger_close(ledger);
-    return changed && record_descent(restore, error) &&
+    return changed && record_ancestry(restore, error) &&
            new_cluster_start_timeline(
                state, options->above_index > known_index ? options->above_index : known_index,
                &restore->timeline, error);
@@ -277,7 +277,7 @@ static void print_users(const struct restore *restore)
     }
 }
 
-static void tell_done(const struct restore *restore, const struct backup_findings *findings)
+static void print_result(const struct restore *restore, const struct backup_findings *findings)
 {
     const struct node_options *options = restore->options;
     const struct restore_source *source = &restore->source;
@@ -290,7 +290,7 @@ static void tell_done(const struct restore *restore, const struct backup_finding
     if (source->skipped_bases > 0) {
         printf("skipped_bases   %zu\n", source->skipped_bases);
     }
-    backup_tell(&source->copy, findings);
+    backup_print_summary(&source->copy, findings);
     printf("ledger_time     %s\n", new_cluster_time_text(findings->ledger_time_ms, time));
     printf("new_timeline    %016" PRIx64 "\n", restore->timeline.id);
     printf("start_index     %" PRIu64 "\n", restore->timeline.start_index);
@@ -333,7 +333,7 @@ bool restore_run(const struct node_options *options, struct error *error)
         data_directory_close(restore.directory);
     }
     if (done) {
-        tell_done(&restore, &findings);
+        print_result(&restore, &findings);
     }
     buffer_free(&restore.users.lines);
     restore_source_close(&restore.source);

@@ -18,7 +18,7 @@
 
 /* The log uses fixed-width fields where protobuf uses few bytes or none. A buffer of twice the
  * message's size plus this margin holds nearly every command without growing. */
-#define ROOM_BYTES 64
+#define ENCODING_MARGIN_BYTES 64
 
 struct admission {
     struct hot_skus *hot_skus;
@@ -48,41 +48,41 @@ struct hot_skus *admission_hot_skus(const struct admission *admission)
 /* ---- one command ---- */
 
 /* The command that is being read. */
-struct filling {
+struct decoding {
     struct admission *admission;
     const char *request; /* name of the request message; NULL until one is read */
     struct ledger_command command;
 };
 
-static bool fill(struct filling *filling, struct message_reading *reading, unsigned kind,
-                 struct bytes message)
+static bool decode(struct decoding *decoding, struct message_reading *reading, unsigned kind,
+                   struct bytes message)
 {
-    struct command_reader *reader = filling->admission->reader;
-    filling->request = command_request_name(reader, kind);
-    return command_read(reader, reading, kind, message, &filling->command);
+    struct command_reader *reader = decoding->admission->reader;
+    decoding->request = command_request_name(reader, kind);
+    return command_read(reader, reading, kind, message, &decoding->command);
 }
 
-static bool refuse_early(const struct filling *filling, unsigned since, unsigned version,
-                         struct error *error)
+static bool refuse_for_version(const struct decoding *decoding, unsigned since, unsigned version,
+                               struct error *error)
 {
     return error_refuse(error, ERROR_PRECONDITION,
                         "this %s needs ledger version %u, but the cluster is at version %u. "
                         "Upgrade all nodes, then run: holdfast cluster upgrade (a new cluster "
                         "raises its version automatically soon after it starts)",
-                        filling->request, since, version);
+                        decoding->request, since, version);
 }
 
-static void count_skus(const struct filling *filling)
+static void count_skus(const struct decoding *decoding)
 {
-    const struct ledger_command *command = &filling->command;
+    const struct ledger_command *command = &decoding->command;
     bool is_order = command->kind == LEDGER_RESERVE || command->kind == LEDGER_DEDUCT_NOW;
     for (uint32_t i = 0; is_order && i < command->line_count; i++) {
-        hot_skus_add(filling->admission->hot_skus, command->lines[i].sku);
+        hot_skus_add(decoding->admission->hot_skus, command->lines[i].sku);
     }
 }
 
 /* Replaces the command's actor with the authenticated user, if there is one. */
-static void sign(struct ledger_command *command, const struct admitted *admitted)
+static void set_actor(struct ledger_command *command, const struct admitted *admitted)
 {
     if (admitted->actor.len > 0) {
         command->actor = admitted->actor;
@@ -90,10 +90,11 @@ static void sign(struct ledger_command *command, const struct admitted *admitted
 }
 
 /* Checks a valid command against the caller's permissions, its rate limits and read-only mode. */
-static bool may_be_sent(const struct ledger_command *command, const struct admitted *admitted,
-                        struct error *error)
+static bool is_permitted(const struct ledger_command *command, const struct admitted *admitted,
+                         struct error *error)
 {
-    if (admitted->judge != NULL && !admitted->judge(admitted->judgement, command, error)) {
+    if (admitted->authorize != NULL &&
+        !admitted->authorize(admitted->authorization, command, error)) {
         return false;
     }
     if (admitted->count != NULL && command->kind != LEDGER_BATCH &&
@@ -105,9 +106,9 @@ static bool may_be_sent(const struct ledger_command *command, const struct admit
            error_refuse(error, ERROR_PRECONDITION, "%s", admitted->read_only);
 }
 
-static void encode(struct filling *filling, struct admitted *admitted)
+static void encode(struct decoding *decoding, struct admitted *admitted)
 {
-    struct ledger_command *command = &filling->command;
+    struct ledger_command *command = &decoding->command;
     if (admitted->follower != NULL) {
         admitted->follower->take(admitted->follower, admitted->command_count, command);
     }
@@ -117,21 +118,21 @@ static void encode(struct filling *filling, struct admitted *admitted)
         command->kind != LEDGER_BATCH && !command_is_revocation(command);
 }
 
-static bool admit(struct filling *filling, struct admitted *admitted, struct error *error)
+static bool admit(struct decoding *decoding, struct admitted *admitted, struct error *error)
 {
-    struct ledger_command *command = &filling->command;
+    struct ledger_command *command = &decoding->command;
     struct ledger_command_form form;
     command->resent |= admitted->resent;
     command->authenticated = admitted->actor.len > 0 && command->request_id.len > 0 &&
                              admitted->ledger_version >= LEDGER_VERSION_REQUEST_OWNERS;
-    sign(command, admitted);
+    set_actor(command, admitted);
     if (!ledger_command_check(command, &form, error) && form.verdict != LEDGER_OVERFLOW) {
         return false; /* an overflow is admitted, because the ledger reports it as a verdict */
     }
     if (form.since > admitted->ledger_version) {
-        return refuse_early(filling, form.since, admitted->ledger_version, error);
+        return refuse_for_version(decoding, form.since, admitted->ledger_version, error);
     }
-    if (!may_be_sent(command, admitted, error)) {
+    if (!is_permitted(command, admitted, error)) {
         return false;
     }
     if (command->requested_at_ms > admitted->times.after_ms &&
@@ -139,8 +140,8 @@ static bool admit(struct filling *filling, struct admitted *admitted, struct err
         !ledger_command_needs_request_id(command)) {
         command->requested_at_ms = admitted->times.replacement_ms;
     }
-    count_skus(filling);
-    encode(filling, admitted);
+    count_skus(decoding);
+    encode(decoding, admitted);
     admitted->line_count += ledger_command_weight(command);
     return true;
 }
@@ -148,16 +149,16 @@ static bool admit(struct filling *filling, struct admitted *admitted, struct err
 bool admission_command(struct admission *admission, enum ledger_command_kind kind,
                        struct bytes message, struct admitted *admitted, struct error *error)
 {
-    struct filling filling = {.admission = admission};
+    struct decoding decoding = {.admission = admission};
     struct message_reading reading = {.error = error};
-    buffer_reserve(&admitted->encoded, ROOM_BYTES + 2 * message.len);
-    return fill(&filling, &reading, kind, message) && admit(&filling, admitted, error);
+    buffer_reserve(&admitted->encoded, ENCODING_MARGIN_BYTES + 2 * message.len);
+    return decode(&decoding, &reading, kind, message) && admit(&decoding, admitted, error);
 }
 
 /* ---- Execute ---- */
 
 struct batch {
-    struct filling filling;
+    struct decoding decoding;
     struct admitted *admitted;
     size_t count;
     bool atomic;
@@ -167,9 +168,9 @@ struct batch {
 /* The visitor for the first pass over an ExecuteRequest. Counts the commands and reads the other
  * fields. This needs its own pass, because those fields may follow the commands, as when a client
  * appends `resent` to a retry. */
-static bool look_over_batch(void *context, struct message_reading *reading,
-                            const ProtobufCFieldDescriptor *field, uint64_t value,
-                            struct bytes part)
+static bool scan_batch_field(void *context, struct message_reading *reading,
+                             const ProtobufCFieldDescriptor *field, uint64_t value,
+                             struct bytes part)
 {
     struct batch *batch = context;
     if (strcmp(field->name, "commands") == 0) {
@@ -194,7 +195,7 @@ static bool take_member(void *context, struct message_reading *reading,
                         const ProtobufCFieldDescriptor *field, uint64_t value, struct bytes part)
 {
     (void)value;
-    return fill(context, reading, field->id, part);
+    return decode(context, reading, field->id, part);
 }
 
 static bool take_command(void *context, struct message_reading *reading,
@@ -207,27 +208,27 @@ static bool take_command(void *context, struct message_reading *reading,
     if (strcmp(field->name, "commands") != 0) {
         return true;
     }
-    batch->filling.request = NULL;
-    if (!message_read(reading, field->descriptor, part, take_member, &batch->filling)) {
+    batch->decoding.request = NULL;
+    if (!message_read(reading, field->descriptor, part, take_member, &batch->decoding)) {
         return error_wrap(error, "commands[%u]", at);
     }
-    if (batch->filling.request == NULL) {
+    if (batch->decoding.request == NULL) {
         return error_set(error, "commands[%u] is empty", at);
     }
-    /* For an atomic batch, admit_whole does the full validation later. Here each command is checked
-     * and encoded as a member of the batch. */
+    /* For an atomic batch, admit_atomic does the full validation later. Here each command is
+     * checked and encoded as a member of the batch. */
     if (batch->atomic) {
-        sign(&batch->filling.command, batch->admitted);
-        if (!ledger_member_check(&batch->filling.command, error) ||
-            !may_be_sent(&batch->filling.command, batch->admitted, error)) {
+        set_actor(&batch->decoding.command, batch->admitted);
+        if (!ledger_member_check(&batch->decoding.command, error) ||
+            !is_permitted(&batch->decoding.command, batch->admitted, error)) {
             return error_wrap(error, "commands[%u]", at);
         }
-        count_skus(&batch->filling);
-        encode(&batch->filling, batch->admitted);
+        count_skus(&batch->decoding);
+        encode(&batch->decoding, batch->admitted);
         return true;
     }
-    batch->filling.command.resent |= batch->whole.resent;
-    if (!admit(&batch->filling, batch->admitted, error)) {
+    batch->decoding.command.resent |= batch->whole.resent;
+    if (!admit(&batch->decoding, batch->admitted, error)) {
         return error_wrap(error, "commands[%u]", at);
     }
     return batch->admitted->line_count <= LIMIT_LINES ||
@@ -235,14 +236,14 @@ static bool take_command(void *context, struct message_reading *reading,
 }
 
 /* Admits an atomic batch as a single LEDGER_BATCH command. */
-static bool admit_whole(struct batch *batch, struct bytes message, struct admitted *admitted,
-                        struct error *error)
+static bool admit_atomic(struct batch *batch, struct bytes message, struct admitted *admitted,
+                         struct error *error)
 {
     struct message_reading reading = {.error = error};
     struct admitted members = {.ledger_version = admitted->ledger_version,
                                .actor = admitted->actor,
-                               .judge = admitted->judge,
-                               .judgement = admitted->judgement,
+                               .authorize = admitted->authorize,
+                               .authorization = admitted->authorization,
                                .count = admitted->count,
                                .counting = admitted->counting,
                                .read_only = admitted->read_only,
@@ -256,9 +257,9 @@ static bool admit_whole(struct batch *batch, struct bytes message, struct admitt
         batch->whole.kind = LEDGER_BATCH;
         batch->whole.commands =
             (struct ledger_commands){members.command_count, buffer_bytes(&members.encoded)};
-        batch->filling.request = descriptor->short_name;
-        batch->filling.command = batch->whole;
-        good = admit(&batch->filling, admitted, error);
+        batch->decoding.request = descriptor->short_name;
+        batch->decoding.command = batch->whole;
+        good = admit(&batch->decoding, admitted, error);
     }
     buffer_free(&members.encoded);
     return good;
@@ -268,9 +269,9 @@ bool admission_execute(struct admission *admission, struct bytes message, struct
                        struct error *error)
 {
     const ProtobufCMessageDescriptor *descriptor = &holdfast__v1__execute_request__descriptor;
-    struct batch batch = {.filling = {.admission = admission}, .admitted = admitted};
+    struct batch batch = {.decoding = {.admission = admission}, .admitted = admitted};
     struct message_reading reading = {.error = error};
-    if (!message_read(&reading, descriptor, message, look_over_batch, &batch)) {
+    if (!message_read(&reading, descriptor, message, scan_batch_field, &batch)) {
         return false;
     }
     if (batch.count == 0) {
@@ -281,7 +282,7 @@ bool admission_execute(struct admission *admission, struct bytes message, struct
                          LIMIT_BATCH_COMMANDS);
     }
     if (batch.atomic) {
-        return admit_whole(&batch, message, admitted, error);
+        return admit_atomic(&batch, message, admitted, error);
     }
     if (batch.whole.request_id.len != 0 || batch.whole.requested_at_ms != 0) {
         return error_set(error, "request_id and requested_at can be set on Execute only if it is "

@@ -21,8 +21,8 @@ struct admission;
 
 /* A hook that is called for each valid command, and may set the command's trace id. `place` is the
  * command's index within the call. */
-struct command_follower {
-    void (*take)(const struct command_follower *follower, uint32_t place,
+struct command_hook {
+    void (*take)(const struct command_hook *follower, uint32_t place,
                  struct ledger_command *command);
 };
 
@@ -31,15 +31,16 @@ struct command_follower {
 struct admitted {
     /* The caller sets the members from here to `times`. */
     bool resent;             /* the call is a retry, regardless of the message's flag */
-    uint32_t turn;           /* the caller's fair-queuing key, from call_turn_of */
+    uint32_t turn;           /* the caller's fair-queuing key, from call_queue_key */
     unsigned ledger_version; /* the leader's version; commands that need a later one fail */
     /* The authenticated user, which overrides the actor in each command. If it is empty, the
      * commands keep their own actors. */
     struct bytes actor;
     /* Authorizes one command. Returns false, with an error, to reject it. NULL skips
      * authorization. */
-    bool (*judge)(void *judgement, const struct ledger_command *command, struct error *error);
-    void *judgement;
+    bool (*authorize)(void *authorization, const struct ledger_command *command,
+                      struct error *error);
+    void *authorization;
     /* Counts one command of an Execute against the caller's rate limits. Returns false, with an
      * error, to reject it. NULL skips the count. */
     bool (*count)(void *counting, enum ledger_command_kind kind, struct error *error);
@@ -47,7 +48,7 @@ struct admitted {
     /* The error message for commands that read_only_allows does not exempt. NULL unless the ledger
      * is read-only. */
     const char *read_only;
-    const struct command_follower *follower; /* NULL if tracing is off */
+    const struct command_hook *follower; /* NULL if tracing is off */
     /* A requested_at in (after_ms, until_ms] is replaced by replacement_ms. See core_request_times.
      */
     struct {

@@ -39,7 +39,7 @@ struct limit {
     uint32_t per_second;
     struct token_bucket bucket;
     uint32_t at_once; /* maximum calls in flight; 0 means unlimited */
-    uint32_t under_way;
+    uint32_t in_flight;
 };
 
 struct account {
@@ -57,7 +57,7 @@ struct call_limits {
     const struct peers *peers;
     const struct service *service;
     uv_loop_t *loop;
-    struct ledger_limit of_address;      /* the limit per address; all zero if there is none */
+    struct ledger_limit per_address;     /* the limit per address; all zero if there is none */
     size_t methods[LEDGER_CLIENT_KINDS]; /* method index for each command kind */
     struct account accounts[SETS][WAYS];
 };
@@ -80,7 +80,7 @@ static const struct caller *user_of(const struct rpc_call *call)
  * counted as another caller. A node is recognized by its certificate. While TLS is not required, it
  * is also recognized by calling from a host that has a connection to the peer port.
  */
-static const char *handed_on_for(const struct peers *peers, const struct rpc_call *call)
+static const char *forwarded_for(const struct peers *peers, const struct rpc_call *call)
 {
     const char *client = rpc_call_metadata(call, METADATA_FORWARDED);
     bool is_from_node =
@@ -91,10 +91,10 @@ static const char *handed_on_for(const struct peers *peers, const struct rpc_cal
     return is_from_node ? client : NULL;
 }
 
-uint32_t call_turn_of(const struct peers *peers, const struct rpc_call *call)
+uint32_t call_queue_key(const struct peers *peers, const struct rpc_call *call)
 {
     const struct caller *user = user_of(call);
-    const char *client = handed_on_for(peers, call);
+    const char *client = forwarded_for(peers, call);
     struct bytes who = bytes_of_string(user != NULL     ? user->name
                                        : client != NULL ? client
                                                         : rpc_call_origin(call));
@@ -154,7 +154,7 @@ static struct limit make_limit(const struct call_limits *limits, const struct ac
     };
     for (uint32_t i = 0; i < before->count; i++) {
         if (before->limits[i].method == limit.method) {
-            limit.under_way = before->limits[i].under_way;
+            limit.in_flight = before->limits[i].in_flight;
             limit.bucket.full_ns = before->limits[i].bucket.full_ns;
         }
     }
@@ -173,8 +173,7 @@ static void set_limits(const struct call_limits *limits, struct account *account
 
 /* Reloads a user's limits from the ledger if any user has changed. The previous limits stay in
  * effect while the ledger cannot be read. */
-static void learn_limits(const struct call_limits *limits, struct account *account,
-                         const char *name)
+static void load_limits(const struct call_limits *limits, struct account *account, const char *name)
 {
     const struct applier *applier = &limits->peers->core->applier;
     struct ledger_limit own[LIMIT_CALL_LIMITS] = {0};
@@ -206,15 +205,15 @@ static struct account *account_of(struct call_limits *limits, const struct rpc_c
     if (user != NULL) {
         account = find(limits, 'u', user->name, now_ms);
         if (account != NULL) {
-            learn_limits(limits, account, user->name);
+            load_limits(limits, account, user->name);
         }
         if ((account != NULL && account->count > 0) || caller_may_all(user, NEED_ADMIN)) {
             return account;
         }
     }
-    const struct ledger_limit *common = &limits->of_address;
+    const struct ledger_limit *common = &limits->per_address;
     if ((common->per_second == 0 && common->at_once == 0) ||
-        handed_on_for(limits->peers, call) != NULL) {
+        forwarded_for(limits->peers, call) != NULL) {
         return NULL;
     }
     account = find(limits, 'a', rpc_call_origin(call), now_ms);
@@ -242,7 +241,7 @@ static bool refuse(const struct call_limits *limits, const struct limit *limit, 
                      name, name[0] != '\0' ? " " : "", is_at_once ? "in flight" : "per second");
 }
 
-static bool is_about(const struct limit *limit, size_t method)
+static bool applies_to(const struct limit *limit, size_t method)
 {
     return limit->method == ALL_METHODS || limit->method == method;
 }
@@ -261,16 +260,16 @@ static uint64_t wait_of(const struct limit *limit)
 
 /* Returns true if the account's limits allow another call of `method`. Otherwise *wait_ms is the
  * delay before a retry, or 0 if the delay is unknown. */
-static bool has_room(const struct call_limits *limits, const struct account *account, size_t method,
-                     uint64_t *wait_ms, struct error *error)
+static bool is_within_limits(const struct call_limits *limits, const struct account *account,
+                             size_t method, uint64_t *wait_ms, struct error *error)
 {
     *wait_ms = 0;
     for (uint32_t i = 0; i < account->count; i++) {
         const struct limit *limit = &account->limits[i];
-        if (!is_about(limit, method)) {
+        if (!applies_to(limit, method)) {
             continue;
         }
-        if (limit->at_once != 0 && limit->under_way >= limit->at_once) {
+        if (limit->at_once != 0 && limit->in_flight >= limit->at_once) {
             return refuse(limits, limit, true, error);
         }
         *wait_ms = wait_of(limit);
@@ -285,23 +284,23 @@ bool call_limits_count_in(struct call_limits *limits, struct rpc_call *call, siz
                           struct rpc_denial *denial)
 {
     const struct service_method *about = &limits->service->about[method];
-    struct account *account = about->is_judged_late ? account_of(limits, call) : NULL;
+    struct account *account = about->may_defer_authorization ? account_of(limits, call) : NULL;
     if (account == NULL || account->count == 0) {
         return true;
     }
     uint64_t wait_ms;
     /* This mark tells the client not to combine its reads into batches. */
     rpc_call_set_metadata(call, RPC_LIMITED_MARK, "1");
-    if (!has_room(limits, account, method, &wait_ms, &denial->why)) {
+    if (!is_within_limits(limits, account, method, &wait_ms, &denial->why)) {
         denial->status = RPC_RESOURCE_EXHAUSTED;
         rpc_call_set_retry_delay(call, wait_ms);
         return false;
     }
     for (uint32_t i = 0; i < account->count; i++) {
         struct limit *limit = &account->limits[i];
-        if (is_about(limit, method)) {
+        if (applies_to(limit, method)) {
             token_bucket_take(&limit->bucket, now_ns(), CALL_BYTES);
-            limit->under_way++;
+            limit->in_flight++;
         }
     }
     account->calls++;
@@ -309,7 +308,7 @@ bool call_limits_count_in(struct call_limits *limits, struct rpc_call *call, siz
     return true;
 }
 
-/* A limit that was added after the call began has not counted the call, so `under_way` may already
+/* A limit that was added after the call began has not counted the call, so `in_flight` may already
  * be 0. */
 void call_limits_count_out(void *context, size_t method)
 {
@@ -317,8 +316,8 @@ void call_limits_count_out(void *context, size_t method)
     account->calls--;
     for (uint32_t i = 0; i < account->count; i++) {
         struct limit *limit = &account->limits[i];
-        if (is_about(limit, method) && limit->under_way > 0) {
-            limit->under_way--;
+        if (applies_to(limit, method) && limit->in_flight > 0) {
+            limit->in_flight--;
         }
     }
 }
@@ -336,7 +335,7 @@ bool call_batch_count(void *context, enum ledger_command_kind kind, struct error
     const struct account *account = batch->account;
     for (uint32_t i = 0; account != NULL && i < account->count; i++) {
         const struct limit *limit = &account->limits[i];
-        if (!is_about(limit, batch->limits->methods[kind]) || limit->per_second == 0) {
+        if (!applies_to(limit, batch->limits->methods[kind]) || limit->per_second == 0) {
             continue;
         }
         /* Check each per-method limit once, at the first command that it covers. The limit on all
@@ -376,8 +375,8 @@ struct call_limits *call_limits_new(const struct peers *peers, const struct serv
     limits->peers = peers;
     limits->service = service;
     limits->loop = loop;
-    limits->of_address.per_second = (uint32_t)options->call_rate;
-    limits->of_address.at_once = (uint32_t)options->calls_at_once;
+    limits->per_address.per_second = (uint32_t)options->call_rate;
+    limits->per_address.at_once = (uint32_t)options->calls_at_once;
     for (size_t i = 0; i < service->method_count; i++) {
         if (service->about[i].command != 0) {
             limits->methods[service->about[i].command] = i;

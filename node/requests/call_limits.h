@@ -53,6 +53,6 @@ bool call_batch_count(void *batch, enum ledger_command_kind kind, struct error *
 void call_batch_take(const struct call_batch *batch);
 
 /* Returns the key that identifies the caller for fair queuing (core/proposal.h). */
-uint32_t call_turn_of(const struct peers *peers, const struct rpc_call *call);
+uint32_t call_queue_key(const struct peers *peers, const struct rpc_call *call);
 
 #endif

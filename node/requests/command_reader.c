@@ -23,7 +23,7 @@ struct form {
 
 struct command_reader {
     struct form forms[LEDGER_CLIENT_KINDS];
-    struct ledger_command_lines room;
+    struct ledger_command_lines line_buffer;
     struct buffer grants; /* encoded grants of the current command */
     struct buffer limits;
 };
@@ -68,7 +68,7 @@ struct command_reader *command_reader_new(void)
 
 void command_reader_free(struct command_reader *reader)
 {
-    ledger_command_lines_free(&reader->room);
+    ledger_command_lines_free(&reader->line_buffer);
     buffer_free(&reader->grants);
     buffer_free(&reader->limits);
     free(reader);
@@ -82,7 +82,7 @@ const char *command_request_name(const struct command_reader *reader, unsigned k
 /* ---- fields ---- */
 
 /* The command that is being read. */
-struct filling {
+struct decoding {
     struct command_reader *reader;
     const struct form *form;
     struct ledger_command *command;
@@ -107,19 +107,21 @@ static bool take_line_field(void *context, struct message_reading *reading,
     }
 }
 
-static bool take_line(struct filling *filling, struct message_reading *reading,
+static bool take_line(struct decoding *decoding, struct message_reading *reading,
                       const ProtobufCFieldDescriptor *field, struct bytes part)
 {
-    struct ledger_command_lines *room = &filling->reader->room;
-    uint32_t count = filling->command->line_count;
-    if (count == room->capacity) {
-        room->capacity = count != 0 ? count * 2 : 16;
-        room->items = memory_realloc(room->items, room->capacity * sizeof *room->items);
+    struct ledger_command_lines *line_buffer = &decoding->reader->line_buffer;
+    uint32_t count = decoding->command->line_count;
+    if (count == line_buffer->capacity) {
+        line_buffer->capacity = count != 0 ? count * 2 : 16;
+        line_buffer->items =
+            memory_realloc(line_buffer->items, line_buffer->capacity * sizeof *line_buffer->items);
     }
-    room->items[count] = (struct ledger_line){0};
-    filling->command->lines = room->items;
-    filling->command->line_count = count + 1;
-    return message_read(reading, field->descriptor, part, take_line_field, &room->items[count]);
+    line_buffer->items[count] = (struct ledger_line){0};
+    decoding->command->lines = line_buffer->items;
+    decoding->command->line_count = count + 1;
+    return message_read(reading, field->descriptor, part, take_line_field,
+                        &line_buffer->items[count]);
 }
 
 /* The fields that Timestamp and Duration have in common. */
@@ -181,11 +183,11 @@ static bool take_grant_field(void *context, struct message_reading *reading,
     }
 }
 
-static bool take_grant(struct filling *filling, struct message_reading *reading,
+static bool take_grant(struct decoding *decoding, struct message_reading *reading,
                        const ProtobufCFieldDescriptor *field, struct bytes part)
 {
-    struct ledger_grants *grants = &filling->command->grants;
-    struct buffer *encoded = &filling->reader->grants;
+    struct ledger_grants *grants = &decoding->command->grants;
+    struct buffer *encoded = &decoding->reader->grants;
     struct ledger_grant grant = {0};
     if (grants->count == LIMIT_GRANTS) {
         return error_set(reading->error, "there are more than %d grants", LIMIT_GRANTS);
@@ -238,11 +240,11 @@ static bool check_method(struct bytes name, struct error *error)
            error_set(error, "the ledger has no method %s", text);
 }
 
-static bool take_limit(struct filling *filling, struct message_reading *reading,
+static bool take_limit(struct decoding *decoding, struct message_reading *reading,
                        const ProtobufCFieldDescriptor *field, struct bytes part)
 {
-    struct ledger_limits *limits = &filling->command->limits;
-    struct buffer *encoded = &filling->reader->limits;
+    struct ledger_limits *limits = &decoding->command->limits;
+    struct buffer *encoded = &decoding->reader->limits;
     struct ledger_limit limit = {0};
     if (limits->count == LIMIT_CALL_LIMITS) {
         return error_set(reading->error, "there are more than %d limits", LIMIT_CALL_LIMITS);
@@ -263,12 +265,12 @@ static bool take_limit(struct filling *filling, struct message_reading *reading,
 static bool take_field(void *context, struct message_reading *reading,
                        const ProtobufCFieldDescriptor *field, uint64_t value, struct bytes part)
 {
-    struct filling *filling = context;
-    const struct form *form = filling->form;
+    struct decoding *decoding = context;
+    const struct form *form = decoding->form;
     const struct ledger_field *to = &ledger_fields[form->numbers[field - form->descriptor->fields]];
-    void *member = (char *)filling->command + to->offset;
+    void *member = (char *)decoding->command + to->offset;
     if (to->has_offset != 0) {
-        *(bool *)((char *)filling->command + to->has_offset) = true;
+        *(bool *)((char *)decoding->command + to->has_offset) = true;
     }
     switch (to->type) {
     case FIELD_NONE:
@@ -303,13 +305,13 @@ static bool take_field(void *context, struct message_reading *reading,
     case FIELD_SETTING_MS:
         return command_read_moment(to, reading, field, part, member);
     case FIELD_LINES:
-        return take_line(filling, reading, field, part);
+        return take_line(decoding, reading, field, part);
     case FIELD_SOURCES:
         return take_source(member, (uint32_t)value, reading->error);
     case FIELD_GRANTS:
-        return take_grant(filling, reading, field, part);
+        return take_grant(decoding, reading, field, part);
     case FIELD_LIMITS:
-        return take_limit(filling, reading, field, part);
+        return take_limit(decoding, reading, field, part);
     case FIELD_COMMANDS:
         break; /* only batches have this field, and admission_execute builds them */
     }
@@ -319,8 +321,8 @@ static bool take_field(void *context, struct message_reading *reading,
 bool command_read(struct command_reader *reader, struct message_reading *reading, unsigned kind,
                   struct bytes message, struct ledger_command *command)
 {
-    struct filling filling = {reader, &reader->forms[kind], command};
-    assert(filling.form->descriptor != NULL);
+    struct decoding decoding = {reader, &reader->forms[kind], command};
+    assert(decoding.form->descriptor != NULL);
     *command = (struct ledger_command){.kind = (enum ledger_command_kind)kind};
-    return message_read(reading, filling.form->descriptor, message, take_field, &filling);
+    return message_read(reading, decoding.form->descriptor, message, take_field, &decoding);
 }

@@ -183,7 +183,8 @@ static void on_cancelled(void *context, struct rpc_call *call)
 
 /* Returns the traceparent to send to the leader. It is this node's span if the call is traced here,
  * and otherwise the caller's traceparent. Returns NULL if there is neither. */
-static const char *say_parent(const struct rpc_call *call, char text[TRACE_PARENT_BYTES + 1])
+static const char *outgoing_traceparent(const struct rpc_call *call,
+                                        char text[TRACE_PARENT_BYTES + 1])
 {
     struct call_trace *trace = rpc_call_trace(call);
     if (trace == NULL) {
@@ -196,7 +197,7 @@ static const char *say_parent(const struct rpc_call *call, char text[TRACE_PAREN
 
 /* Returns the caller's tracestate. Returns NULL unless the caller also sent a valid traceparent,
  * because a trace that starts on this node has no tracestate. */
-static const char *find_state(const struct rpc_call *call)
+static const char *outgoing_tracestate(const struct rpc_call *call)
 {
     const char *parent = rpc_call_metadata(call, TRACE_PARENT);
     struct trace_context context;
@@ -224,11 +225,11 @@ void forwarder_forward(struct forwarder *forwarder, struct rpc_call *call, struc
     if (rpc_call_is_retry(call)) {
         metadata[metadata_count++] = (struct rpc_metadata){RPC_PREVIOUS_ATTEMPTS, "1"};
     }
-    const char *traced = say_parent(call, parent);
+    const char *traced = outgoing_traceparent(call, parent);
     if (traced != NULL) {
         metadata[metadata_count++] = (struct rpc_metadata){TRACE_PARENT, traced};
     }
-    const char *state = find_state(call);
+    const char *state = outgoing_tracestate(call);
     if (state != NULL) {
         metadata[metadata_count++] = (struct rpc_metadata){TRACE_STATE, state};
     }

@@ -169,7 +169,7 @@ void pending_call_propose(struct requests *requests, struct rpc_call *call,
     admitted->encoded = (struct buffer){0};
     /* The caller has just checked that this node is the leader. */
     if (core_propose(requests->core, &pending->proposal)) {
-        requests_note_cancel(call, &pending->proposal.cancelled);
+        requests_flag_on_cancel(call, &pending->proposal.cancelled);
         return;
     }
     refuse_untaken(requests, call);
@@ -183,7 +183,7 @@ struct early_command {
     struct state_read read; /* must be first: the callbacks cast it to this struct */
     struct requests *requests;
     struct rpc_call *call;
-    rpc_handler go_on;
+    rpc_handler resume;
     void *context;
     struct buffer message;
 };
@@ -204,7 +204,7 @@ static bool early_answer(struct state_read *read, struct error *error)
     if (core_leads(core) && !core_is_caught_up_leader(core)) {
         peers_refuse_call(early->requests->peers, early->call, "");
     } else {
-        early->go_on(early->context, early->call, buffer_bytes(&early->message));
+        early->resume(early->context, early->call, buffer_bytes(&early->message));
     }
     early_command_free(early);
     return true;
@@ -222,18 +222,18 @@ static void early_failed(struct state_read *read, enum read_failure failure)
 }
 
 void pending_call_wait_for_latest(struct requests *requests, struct rpc_call *call,
-                                  struct bytes message, rpc_handler go_on, void *context)
+                                  struct bytes message, rpc_handler resume, void *context)
 {
     static const struct state_read_ops ops = {.answer = early_answer, .failed = early_failed};
     struct early_command *early = memory_zalloc(sizeof *early);
     *early = (struct early_command){.read = {.ops = &ops, .bytes = message.len},
                                     .requests = requests,
                                     .call = call,
-                                    .go_on = go_on,
+                                    .resume = resume,
                                     .context = context};
     buffer_append_bytes(&early->message, message);
     if (core_read(requests->core, &early->read)) {
-        requests_note_cancel(call, &early->read.cancelled);
+        requests_flag_on_cancel(call, &early->read.cancelled);
         return;
     }
     refuse_untaken(requests, call);
@@ -263,7 +263,7 @@ static void pending_read_free(struct pending_read *pending)
 
 /* Authorizes the read against the state that will answer it, because the caller's roles may have
  * changed while it waited. If access is denied, fails the call and returns false. */
-static bool may_see(struct pending_read *pending)
+static bool authorize_read(struct pending_read *pending)
 {
     struct requests *requests = pending->requests;
     const struct caller *caller;
@@ -314,7 +314,7 @@ static bool read_answer(struct state_read *read, struct error *error)
         pending_read_free(pending);
         return true;
     }
-    if (!may_see(pending)) {
+    if (!authorize_read(pending)) {
         pending_read_free(pending);
         return true;
     }
@@ -416,7 +416,7 @@ void pending_call_read(struct requests *requests, struct rpc_call *call, const s
     buffer_append_bytes(&pending->request, request);
     step_of_read(pending, "confirm");
     if (core_read(requests->core, &pending->read)) {
-        requests_note_cancel(call, &pending->read.cancelled);
+        requests_flag_on_cancel(call, &pending->read.cancelled);
         return;
     }
     refuse_untaken(requests, call);
@@ -443,8 +443,8 @@ bool pending_call_refused_for_disk(struct requests *requests, struct rpc_call *c
     return true;
 }
 
-bool pending_call_refused_unread(struct requests *requests, struct rpc_call *call,
-                                 size_t message_bytes, uint32_t turn, bool may_revoke)
+bool pending_call_shed_command(struct requests *requests, struct rpc_call *call,
+                               size_t message_bytes, uint32_t turn, bool may_revoke)
 {
     if (requests->core->is_fenced) {
         peers_refuse_call(requests->peers, call, "");
@@ -456,8 +456,7 @@ bool pending_call_refused_unread(struct requests *requests, struct rpc_call *cal
     return refused_if(call, proposer_is_full(requests->core->proposer, turn, message_bytes));
 }
 
-bool pending_call_read_refused_unread(struct requests *requests, struct rpc_call *call,
-                                      size_t message_bytes)
+bool pending_call_shed_read(struct requests *requests, struct rpc_call *call, size_t message_bytes)
 {
     return refused_if(call, reads_is_full(requests->core->reads, message_bytes));
 }

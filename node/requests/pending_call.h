@@ -20,10 +20,10 @@ enum pending_shape { PENDING_SINGLE, PENDING_BATCH };
 void pending_call_propose(struct requests *requests, struct rpc_call *call,
                           struct admitted *admitted, enum pending_shape shape);
 /* Defers a command until a newly elected leader has applied all committed entries, and then passes
- * it to `go_on`. Before that, the leader's view of the users' permissions and of read-only mode may
- * be out of date. */
+ * it to `resume`. Before that, the leader's view of the users' permissions and of read-only mode
+ * may be out of date. */
 void pending_call_wait_for_latest(struct requests *requests, struct rpc_call *call,
-                                  struct bytes message, rpc_handler go_on, void *context);
+                                  struct bytes message, rpc_handler resume, void *context);
 void pending_call_read(struct requests *requests, struct rpc_call *call, const struct query *query,
                        const struct query_freshness *freshness, struct bytes request);
 /* Fails the call and returns true if free disk space is below the reserve. */
@@ -32,9 +32,8 @@ bool pending_call_refused_for_disk(struct requests *requests, struct rpc_call *c
  * cheap. Each fails the call and returns true if the queue has no space for `message_bytes`. The
  * first is for commands, and also rejects the call if the node is fenced or low on disk space.
  * `may_revoke` skips the disk check. `turn` is the caller's fair-queuing key. */
-bool pending_call_refused_unread(struct requests *requests, struct rpc_call *call,
-                                 size_t message_bytes, uint32_t turn, bool may_revoke);
-bool pending_call_read_refused_unread(struct requests *requests, struct rpc_call *call,
-                                      size_t message_bytes);
+bool pending_call_shed_command(struct requests *requests, struct rpc_call *call,
+                               size_t message_bytes, uint32_t turn, bool may_revoke);
+bool pending_call_shed_read(struct requests *requests, struct rpc_call *call, size_t message_bytes);
 
 #endif

@@ -6,10 +6,10 @@
 
 #include <stddef.h>
 
-#define LAST_SECOND      INT64_C(253402300799) /* 9999-12-31T23:59:59Z */
-#define LONGEST_SECONDS  INT64_C(315576000000) /* 10,000 years */
-#define NANOS_PER_MS     1000000
-#define NANOS_PER_SECOND 1000000000
+#define LAST_SECOND          INT64_C(253402300799) /* 9999-12-31T23:59:59Z */
+#define MAX_DURATION_SECONDS INT64_C(315576000000) /* 10,000 years */
+#define NANOS_PER_MS         1000000
+#define NANOS_PER_SECOND     1000000000
 
 bool proto_time_from(int64_t seconds, int32_t nanos, const char *field, int64_t *ms,
                      struct error *error)
@@ -24,7 +24,7 @@ bool proto_time_from(int64_t seconds, int32_t nanos, const char *field, int64_t 
 bool proto_duration_from(int64_t seconds, int32_t nanos, const char *field, int64_t *ms,
                          struct error *error)
 {
-    if (seconds < 0 || seconds > LONGEST_SECONDS || nanos < 0 || nanos >= NANOS_PER_SECOND) {
+    if (seconds < 0 || seconds > MAX_DURATION_SECONDS || nanos < 0 || nanos >= NANOS_PER_SECOND) {
         return error_set(error, "%s is not a duration of 0 to 10,000 years", field);
     }
     *ms = seconds * 1000 + nanos / NANOS_PER_MS;

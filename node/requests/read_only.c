@@ -10,9 +10,9 @@
 
 #include "fatal.h"
 
-#define HOW_IT_ENDS "holdfast settings read_only=no"
+#define DISABLE_COMMAND "holdfast settings read_only=no"
 
-static void tell_who(const struct settings_record *record, struct error *why)
+static void describe_read_only(const struct settings_record *record, struct error *why)
 {
     char since[32];
     struct tm utc;
@@ -22,7 +22,7 @@ static void tell_who(const struct settings_record *record, struct error *why)
     strftime(since, sizeof since, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&seconds, &utc));
     error_set(why,
               "the ledger has been read-only since %s, set by %.*s%s%.*s%s. To allow writes, "
-              "run: " HOW_IT_ENDS,
+              "run: " DISABLE_COMMAND,
               since, actor.len > 0 ? bytes_shown_len(actor, 100) : (int)strlen("an unknown user"),
               actor.len > 0 ? (const char *)actor.data : "an unknown user",
               reason.len > 0 ? " (" : "", bytes_shown_len(reason, 150),
@@ -44,9 +44,9 @@ bool read_only_is_on(struct core *core, struct error *why)
     }
     if (applier_is_busy(applier) || /* the state cannot be read while an entry is applied */
         !node_has_read(core, ledger_get_settings(applier->ledger, &record, &error), &error)) {
-        error_set(why, "the ledger is read-only. To allow writes, run: " HOW_IT_ENDS);
+        error_set(why, "the ledger is read-only. To allow writes, run: " DISABLE_COMMAND);
         return true;
     }
-    tell_who(&record, why);
+    describe_read_only(&record, why);
     return true;
 }

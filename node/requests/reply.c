@@ -181,9 +181,9 @@ Holdfast__V1__TransferOnItsWay *reply_transfer(struct arena *arena, struct bytes
     message->reason = copy_text(arena, transfer->reason);
     message->closed_at = timestamp(arena, transfer->closed_ms);
     message->total = NEW_MESSAGE(arena, transfer_progress);
-    size_t room = with_lines ? transfer->line_count : 0;
-    message->lines = must_alloc(arena, room * sizeof *message->lines);
-    message->progress = must_alloc(arena, room * sizeof *message->progress);
+    size_t capacity = with_lines ? transfer->line_count : 0;
+    message->lines = must_alloc(arena, capacity * sizeof *message->lines);
+    message->progress = must_alloc(arena, capacity * sizeof *message->progress);
     for (uint32_t i = 0; i < transfer->line_count; i++) {
         message->line_count += transfer->lines[i].quantity > 0;
         add_progress(message->total, &transfer->lines[i]);

@@ -34,7 +34,7 @@ static void set_flag(void *flag, struct rpc_call *call)
     *(bool *)flag = true;
 }
 
-void requests_note_cancel(struct rpc_call *call, bool *cancelled)
+void requests_flag_on_cancel(struct rpc_call *call, bool *cancelled)
 {
     rpc_call_set_cancelled(call, set_flag, cancelled);
 }

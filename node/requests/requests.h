@@ -26,6 +26,6 @@ void *requests_decode(struct requests *requests, struct rpc_call *call,
                       const ProtobufCMessageDescriptor *descriptor, struct bytes message);
 void requests_reply(struct rpc_call *call, const ProtobufCMessage *response);
 /* Arranges for *cancelled to be set if the client cancels the call. */
-void requests_note_cancel(struct rpc_call *call, bool *cancelled);
+void requests_flag_on_cancel(struct rpc_call *call, bool *cancelled);
 
 #endif

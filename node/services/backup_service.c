@@ -28,7 +28,7 @@
 #define NAME_TEXT_BYTES 33
 
 /* Parses a backup id. Returns zero, which matches no backup, if the text is malformed. */
-static struct hash128 name_of(const char *text)
+static struct hash128 parse_backup_id(const char *text)
 {
     char high[17];
     size_t len = strlen(text);
@@ -145,7 +145,7 @@ void backup_service_begin(void *context, struct rpc_call *call, struct bytes mes
     begin->service = service;
     begin->call = call;
     if (core_read(service->requests->core, &begin->read)) {
-        requests_note_cancel(call, &begin->read.cancelled);
+        requests_flag_on_cancel(call, &begin->read.cancelled);
     } else {
         begin_failed(&begin->read, READ_UNANSWERED);
     }
@@ -177,7 +177,7 @@ static void send_part(struct backup_part *part)
 static void on_timer(uv_timer_t *timer);
 
 /* Sends the part as soon as the rate limit allows. */
-static void let_leave(struct backup_part *part)
+static void send_when_allowed(struct backup_part *part)
 {
     struct backup_service *service = part->service;
     uint64_t wait_ns = token_bucket_wait_ns(part->service->bucket, uv_hrtime());
@@ -195,14 +195,14 @@ static void on_timer(uv_timer_t *timer)
 {
     struct backup_service *service =
         (struct backup_service *)(void *)((char *)timer - offsetof(struct backup_service, timer));
-    let_leave(service->waiting);
+    send_when_allowed(service->waiting);
 }
 
 static void part_ended(struct backup_wait *wait)
 {
     struct backup_part *part = (struct backup_part *)wait;
     if (wait->ok && !uv_is_closing((uv_handle_t *)&part->service->timer)) {
-        let_leave(part);
+        send_when_allowed(part);
         return;
     }
     rpc_call_fail(part->call, wait->ok ? RPC_UNAVAILABLE : RPC_INTERNAL, "backup failed: %s",
@@ -230,7 +230,7 @@ void backup_service_read(void *context, struct rpc_call *call, struct bytes mess
     part->wait.ended = part_ended;
     part->service = service;
     part->call = call;
-    if (!backups_read(backups, name_of(request->backup_id), request->file, request->offset,
+    if (!backups_read(backups, parse_backup_id(request->backup_id), request->file, request->offset,
                       LIMIT_CHECKPOINT_PART_BYTES, &part->wait, &why)) {
         refuse(call, &why);
         part_free(part);
@@ -242,7 +242,7 @@ void backup_service_read(void *context, struct rpc_call *call, struct bytes mess
 static bool skip_files(struct backups *backups, const Holdfast__V1__FinishBackupRequest *request,
                        struct error *why)
 {
-    struct hash128 name = name_of(request->backup_id);
+    struct hash128 name = parse_backup_id(request->backup_id);
     for (size_t i = 0; i < request->n_skipped; i++) {
         if (!backups_may_skip(backups, name, request->skipped[i]->file, why)) {
             return false;
@@ -266,13 +266,13 @@ void backup_service_finish(void *context, struct rpc_call *call, struct bytes me
     }
     Holdfast__V1__FinishBackupResponse response = HOLDFAST__V1__FINISH_BACKUP_RESPONSE__INIT;
     if (request->abandon) {
-        backups_abandon(service->requests->core->backups, name_of(request->backup_id));
+        backups_abandon(service->requests->core->backups, parse_backup_id(request->backup_id));
         requests_reply(call, &response.base);
         return;
     }
     if (!skip_files(service->requests->core->backups, request, &why) ||
-        !backups_finish(service->requests->core->backups, name_of(request->backup_id), &description,
-                        &why)) {
+        !backups_finish(service->requests->core->backups, parse_backup_id(request->backup_id),
+                        &description, &why)) {
         refuse(call, &why);
         return;
     }

@@ -28,7 +28,7 @@
 enum change_state {
     CHANGE_CONFIRMING, /* waiting for the linearizable read that confirms "unchanged" */
     CHANGE_PROPOSED,   /* waiting for the entry to be applied */
-    CHANGE_HANDING_OVER,
+    CHANGE_TRANSFERRING,
 };
 
 struct cluster_change {
@@ -52,9 +52,9 @@ static void change_free(struct cluster_change *change)
     free(change);
 }
 
-static void end_failed(struct cluster_change *change, enum rpc_status status, const char *words)
+static void end_failed(struct cluster_change *change, enum rpc_status status, const char *reason)
 {
-    rpc_call_fail(change->call, status, "%s", words);
+    rpc_call_fail(change->call, status, "%s", reason);
     change_free(change);
 }
 
@@ -85,7 +85,7 @@ static void print_node_hosts(const struct peers *peers, struct buffer *out)
     }
 }
 
-static void lay_out_members(struct cluster_change *change, uint64_t index, bool unchanged)
+static void encode_members_reply(struct cluster_change *change, uint64_t index, bool unchanged)
 {
     char cluster_id[CLUSTER_ID_TEXT_BYTES];
     struct cluster_members members;
@@ -105,7 +105,7 @@ static void lay_out_members(struct cluster_change *change, uint64_t index, bool 
     buffer_free(&shared);
 }
 
-static void lay_out_leader(struct cluster_change *change, bool unchanged)
+static void encode_leader_reply(struct cluster_change *change, bool unchanged)
 {
     const struct core *core = change->peers->core;
     Holdfast__V1__TransferLeadershipResponse response =
@@ -132,7 +132,7 @@ static bool change_is_pending(const struct cluster_changes *changes, const struc
            core_applied_index(core) < changes->proposed_index;
 }
 
-static bool members_are_so(const struct peers *peers, const struct replica_change *asked)
+static bool members_match(const struct peers *peers, const struct replica_change *asked)
 {
     struct replica_member members[LIMIT_NODES];
     size_t count = replica_members(peers->core->replica, members, LIMIT_NODES);
@@ -151,30 +151,30 @@ static bool members_are_so(const struct peers *peers, const struct replica_chang
     return i == count;
 }
 
-static bool is_so(const struct cluster_change *change)
+static bool is_in_effect(const struct cluster_change *change)
 {
     const struct peers *peers = change->peers;
     if (change->asked.kind == 0) {
         return core_leads(peers->core) && change->asked.id == peers->core->config.id;
     }
     return core_leads(peers->core) && !change_is_pending(change->changes, peers->core) &&
-           members_are_so(peers, &change->asked);
+           members_match(peers, &change->asked);
 }
 
 static bool on_confirmed(struct state_read *read, struct error *error)
 {
     struct cluster_change *change = (struct cluster_change *)read;
     (void)error;
-    if (!is_so(change)) {
+    if (!is_in_effect(change)) {
         end_failed(
             change, RPC_UNAVAILABLE,
             "the membership or the leader changed concurrently; nothing was changed, try again");
         return true;
     }
     if (change->asked.kind == 0) {
-        lay_out_leader(change, true);
+        encode_leader_reply(change, true);
     } else {
-        lay_out_members(change, core_applied_index(change->peers->core), true);
+        encode_members_reply(change, core_applied_index(change->peers->core), true);
     }
     end_done(change);
     return true;
@@ -201,7 +201,7 @@ static void confirm(struct cluster_change *change)
                    "too many pending requests; nothing was changed, try again later");
         return;
     }
-    requests_note_cancel(change->call, &change->confirmation.cancelled);
+    requests_flag_on_cancel(change->call, &change->confirmation.cancelled);
 }
 
 /* ---- waiting for the outcome ---- */
@@ -236,7 +236,7 @@ static void wait_for_outcome(struct cluster_change *change, enum change_state st
 
 /* Answers the call if the outcome of its proposal is known. As long as this node leads in the same
  * term, the entry at change->index is still the proposed change. */
-static void look_at_proposed(struct cluster_change *change)
+static void poll_proposal(struct cluster_change *change)
 {
     const struct core *core = change->peers->core;
     if (!core_leads(core) || core->term != change->term) {
@@ -253,44 +253,44 @@ static void look_at_proposed(struct cluster_change *change)
     end_done(change);
 }
 
-static void look_at_hand_over(struct cluster_change *change)
+static void poll_transfer(struct cluster_change *change)
 {
     const struct core *core = change->peers->core;
-    char words[160];
+    char reason[160];
     struct replica_status status;
     replica_status_get(core->replica, &status);
-    bool goes_on = core_leads(core) && status.transferring_to == 0;
-    if (core_leads(core) ? !goes_on : core->leader_id == 0) {
+    bool still_leads = core_leads(core) && status.transferring_to == 0;
+    if (core_leads(core) ? !still_leads : core->leader_id == 0) {
         return;
     }
     unlink_change(change);
-    if (goes_on) {
-        snprintf(words, sizeof words,
+    if (still_leads) {
+        snprintf(reason, sizeof reason,
                  "the leadership transfer timed out, and node %" PRIu64
                  " is still the leader: try again",
                  core->config.id);
-        end_failed(change, RPC_FAILED_PRECONDITION, words);
+        end_failed(change, RPC_FAILED_PRECONDITION, reason);
     } else if (change->asked.id != 0 && core->leader_id != change->asked.id) {
-        snprintf(words, sizeof words,
+        snprintf(reason, sizeof reason,
                  "node %" PRIu64 " was elected instead of node %" PRIu64 ": retry the transfer",
                  core->leader_id, change->asked.id);
-        end_failed(change, RPC_FAILED_PRECONDITION, words);
+        end_failed(change, RPC_FAILED_PRECONDITION, reason);
     } else {
-        lay_out_leader(change, false);
+        encode_leader_reply(change, false);
         end_done(change);
     }
 }
 
-void cluster_changes_look(struct cluster_changes *changes)
+void cluster_changes_poll(struct cluster_changes *changes)
 {
     struct cluster_change *next;
     for (struct cluster_change *change = changes->first; change != NULL; change = next) {
         next = change->next;
         assert(change->state != CHANGE_CONFIRMING);
         if (change->state == CHANGE_PROPOSED) {
-            look_at_proposed(change);
+            poll_proposal(change);
         } else {
-            look_at_hand_over(change);
+            poll_transfer(change);
         }
     }
 }
@@ -319,7 +319,7 @@ static struct cluster_change *change_new(struct cluster_changes *changes, struct
 
 /* Returns true if this node can accept a change. It must be an unfenced leader that has applied the
  * first entry of its term and is not transferring leadership. */
-static bool may_judge(const struct peers *peers)
+static bool can_accept_change(const struct peers *peers)
 {
     struct replica_status status;
     replica_status_get(peers->core->replica, &status);
@@ -350,7 +350,7 @@ static void propose(struct cluster_change *change)
                                 : change->asked.kind == REPLICA_PROMOTE   ? "promote"
                                                                           : "remove"),
              LOG_NUMBER("peer", change->asked.id), LOG_NUMBER("index", change->index));
-    lay_out_members(change, change->index, false);
+    encode_members_reply(change, change->index, false);
     wait_for_outcome(change, CHANGE_PROPOSED);
 }
 
@@ -364,9 +364,9 @@ void cluster_change_members(struct cluster_changes *changes, struct rpc_call *ca
         change->address = memory_strdup(asked->address);
         change->asked.address = change->address;
     }
-    if (!may_judge(change->peers)) {
+    if (!can_accept_change(change->peers)) {
         end_not_leading(change);
-    } else if (is_so(change)) {
+    } else if (is_in_effect(change)) {
         confirm(change);
     } else if (!cluster_allows_change(change->peers, &change->asked, &why)) {
         end_failed(change, RPC_FAILED_PRECONDITION, why.text);
@@ -382,11 +382,11 @@ void cluster_change_leader(struct cluster_changes *changes, struct rpc_call *cal
     struct error error;
     bool accepted;
     change->asked.id = to;
-    if (!may_judge(change->peers)) {
+    if (!can_accept_change(change->peers)) {
         end_not_leading(change);
         return;
     }
-    if (is_so(change)) {
+    if (is_in_effect(change)) {
         confirm(change);
         return;
     }
@@ -400,5 +400,5 @@ void cluster_change_leader(struct cluster_changes *changes, struct rpc_call *cal
         end_failed(change, RPC_FAILED_PRECONDITION, why.text);
         return;
     }
-    wait_for_outcome(change, CHANGE_HANDING_OVER);
+    wait_for_outcome(change, CHANGE_TRANSFERRING);
 }

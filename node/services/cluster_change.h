@@ -41,7 +41,7 @@ void cluster_change_members(struct cluster_changes *changes, struct rpc_call *ca
 void cluster_change_leader(struct cluster_changes *changes, struct rpc_call *call, uint64_t to);
 
 /* Answers the calls whose outcome is known. Call it at the end of each event-loop iteration. */
-void cluster_changes_look(struct cluster_changes *changes);
+void cluster_changes_poll(struct cluster_changes *changes);
 /* Fails all waiting calls with UNKNOWN. Call it when the node stops. */
 void cluster_changes_abandon(struct cluster_changes *changes);
 

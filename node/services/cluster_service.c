@@ -105,7 +105,7 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     struct error refuses = {0};
     disk_watch_free_bytes(peers->core->disk_watch,
                           &response.disk_free_bytes); /* stays 0 until it is measured */
-    (void)(peers_exclude_us(peers, &refuses) ||
+    (void)(peers_is_cut_off(peers, &refuses) ||
            disk_watch_refuses(peers->core->disk_watch, &refuses));
     response.disk_reserve_bytes = peers->options->disk_reserve_bytes;
     response.refuses = refuses.text;

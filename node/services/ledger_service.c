@@ -26,19 +26,19 @@
 
 static void refuse_leaderless(const struct requests *requests, struct rpc_call *call)
 {
-    char words[256];
-    if (!peers_describe_outsider(requests->peers, words, sizeof words)) {
-        snprintf(words, sizeof words,
+    char reason[256];
+    if (!peers_describe_non_member(requests->peers, reason, sizeof reason)) {
+        snprintf(reason, sizeof reason,
                  "no leader is known: the cluster has no quorum, or an election is in progress; "
                  "nothing was executed, try again");
     }
-    rpc_call_fail(call, RPC_UNAVAILABLE, "%s", words);
+    rpc_call_fail(call, RPC_UNAVAILABLE, "%s", reason);
 }
 
 /* Forwards a call to the leader. Fails the call instead if that is impossible, or if it has already
  * been forwarded once. */
-static void pass_on(struct requests *requests, struct rpc_call *call, struct bytes message,
-                    bool is_read)
+static void forward_to_leader(struct requests *requests, struct rpc_call *call,
+                              struct bytes message, bool is_read)
 {
     const char *leader = forwarder_leader(requests->peers->forwarder);
     if (leader == NULL) {
@@ -63,20 +63,21 @@ static void pass_on(struct requests *requests, struct rpc_call *call, struct byt
 }
 
 /* If this node is not the leader, forwards or fails the command and returns true. */
-static bool passed_on(struct requests *requests, struct rpc_call *call, struct bytes message)
+static bool forward_unless_leader(struct requests *requests, struct rpc_call *call,
+                                  struct bytes message)
 {
     if (core_leads(requests->core)) {
         return false;
     }
-    pass_on(requests, call, message, false);
+    forward_to_leader(requests, call, message, false);
     return true;
 }
 
 /* Fails a call that admission rejected. A failed precondition is reported as UNAVAILABLE while the
  * leader is not serving yet, because the ledger version may be about to rise. A new leader may
  * still have to apply its log, or to raise the version of a new cluster. */
-static void refuse_form(const struct requests *requests, struct rpc_call *call,
-                        const struct error *why)
+static void refuse_unadmitted(const struct requests *requests, struct rpc_call *call,
+                              const struct error *why)
 {
     if (why->kind != ERROR_PRECONDITION) {
         rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", why->text);
@@ -97,12 +98,12 @@ static void take_commands(struct ledger_service *service, struct rpc_call *call,
                           struct bytes message, admit_function admit, enum pending_shape shape)
 {
     struct requests *requests = service->requests;
-    struct access_authorization judgement = {.access = requests->access};
+    struct access_authorization authorization = {.access = requests->access};
     if (fence_is_set(&requests->peers->fence)) {
         refuse_leaderless(requests, call);
         return;
     }
-    if (passed_on(requests, call, message)) {
+    if (forward_unless_leader(requests, call, message)) {
         return;
     }
     if (!core_is_caught_up_leader(requests->core)) {
@@ -111,13 +112,13 @@ static void take_commands(struct ledger_service *service, struct rpc_call *call,
             shape == PENDING_BATCH ? ledger_service_execute : ledger_service_command, service);
         return;
     }
-    if (!access_caller(requests->access, call, &judgement.caller)) {
+    if (!access_caller(requests->access, call, &authorization.caller)) {
         return;
     }
-    uint32_t turn = call_turn_of(requests->peers, call);
+    uint32_t turn = call_queue_key(requests->peers, call);
     enum ledger_command_kind kind = service_method_of(service->methods, call)->command;
     bool may_revoke = shape == PENDING_BATCH || command_may_be_revocation(kind);
-    if (pending_call_refused_unread(requests, call, message.len, turn, may_revoke)) {
+    if (pending_call_shed_command(requests, call, message.len, turn, may_revoke)) {
         return;
     }
     struct call_batch counting = call_batch_of(service->limits, call);
@@ -139,13 +140,13 @@ static void take_commands(struct ledger_service *service, struct rpc_call *call,
         admitted.count = call_batch_count;
         admitted.counting = &counting;
     }
-    if (judgement.caller != NULL) {
-        admitted.actor = bytes_of_string(judgement.caller->name);
-        admitted.judge = access_authorize_command;
-        admitted.judgement = &judgement;
+    if (authorization.caller != NULL) {
+        admitted.actor = bytes_of_string(authorization.caller->name);
+        admitted.authorize = access_authorize_command;
+        admitted.authorization = &authorization;
     }
     if (admit(service->admission, kind, message, &admitted, &error)) {
-        if (judgement.has_admin_command && shape == PENDING_BATCH) {
+        if (authorization.has_admin_command && shape == PENDING_BATCH) {
             access_audit_batch(requests->access, call);
         }
         if (!admitted.needs_disk_reserve || !pending_call_refused_for_disk(requests, call)) {
@@ -156,10 +157,10 @@ static void take_commands(struct ledger_service *service, struct rpc_call *call,
         rpc_call_set_retry_delay(call, counting.wait_ms);
         rpc_call_set_not_overload(call);
         rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "%s", error.text);
-    } else if (judgement.status != RPC_OK) {
-        access_refuse(requests->access, call, judgement.status, &error);
+    } else if (authorization.status != RPC_OK) {
+        access_refuse(requests->access, call, authorization.status, &error);
     } else {
-        refuse_form(requests, call, &error);
+        refuse_unadmitted(requests, call, &error);
     }
     buffer_free(&admitted.encoded);
 }
@@ -189,25 +190,25 @@ void ledger_service_read(void *context, struct rpc_call *call, struct bytes mess
     struct query_freshness freshness;
     struct error error;
     if (access_is_undecided(requests->access, call) && !core_leads(requests->core)) {
-        pass_on(requests, call, message, true);
+        forward_to_leader(requests, call, message, true);
         return;
     }
     const struct caller *caller;
     if (!access_caller(requests->access, call, &caller) ||
-        pending_call_read_refused_unread(requests, call, message.len)) {
+        pending_call_shed_read(requests, call, message.len)) {
         return;
     }
     if (!query_check(query, &requests->arena, message, &freshness, &error)) {
         rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
     } else if (!core_has_usable_state(requests->core) && !core_leads(requests->core)) {
-        pass_on(requests, call, message, true);
+        forward_to_leader(requests, call, message, true);
     } else if (freshness.consistency == READ_STALE) {
         pending_call_read(requests, call, query, &freshness, message);
     } else if (!core_knows_leader(requests->core) || fence_is_set(&requests->peers->fence)) {
         refuse_leaderless(requests, call);
     } else if (!core_leads(requests->core) && core_is_behind(requests->core) &&
                forwarder_leader(requests->peers->forwarder) != NULL) {
-        pass_on(requests, call, message, true);
+        forward_to_leader(requests, call, message, true);
     } else {
         pending_call_read(requests, call, query, &freshness, message);
     }
@@ -221,7 +222,7 @@ void ledger_service_identify(void *context, struct rpc_call *call, struct bytes 
     const struct caller *caller;
     struct error error;
     if (access_is_undecided(requests->access, call) && !core_leads(requests->core)) {
-        pass_on(requests, call, message, true);
+        forward_to_leader(requests, call, message, true);
         return;
     }
     if (!access_caller(requests->access, call, &caller)) {

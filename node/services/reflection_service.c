@@ -12,29 +12,29 @@
 
 #include "handlers.h"
 
-struct asker {
+struct stream {
     const struct reflection *reflection;
     struct buffer answer; /* the response that is waiting for buffer space */
     bool has_end;         /* the client has sent its last request */
 };
 
-static void leave(struct asker *asker, struct rpc_call *call)
+static void end_stream(struct stream *stream, struct rpc_call *call)
 {
-    buffer_free(&asker->answer);
-    free(asker);
+    buffer_free(&stream->answer);
+    free(stream);
     rpc_call_end(call);
 }
 
 /* Sends the pending response, and then asks for the next request or ends the stream. If the send
  * buffer is full, on_ready tries again later. */
-static void send_answer(struct asker *asker, struct rpc_call *call)
+static void send_answer(struct stream *stream, struct rpc_call *call)
 {
-    if (!rpc_call_send(call, buffer_bytes(&asker->answer))) {
+    if (!rpc_call_send(call, buffer_bytes(&stream->answer))) {
         return;
     }
-    buffer_free(&asker->answer);
-    if (asker->has_end) {
-        leave(asker, call);
+    buffer_free(&stream->answer);
+    if (stream->has_end) {
+        end_stream(stream, call);
     } else {
         rpc_call_want(call, 1);
     }
@@ -42,49 +42,49 @@ static void send_answer(struct asker *asker, struct rpc_call *call)
 
 static void on_ready(void *context, struct rpc_call *call)
 {
-    struct asker *asker = context;
-    if (asker->answer.len != 0) {
-        send_answer(asker, call);
+    struct stream *stream = context;
+    if (stream->answer.len != 0) {
+        send_answer(stream, call);
     }
 }
 
-static void on_question(void *context, struct rpc_call *call, struct bytes message)
+static void on_request(void *context, struct rpc_call *call, struct bytes message)
 {
-    struct asker *asker = context;
+    struct stream *stream = context;
     struct error error;
-    if (reflection_answer(asker->reflection, message, &asker->answer, &error)) {
-        send_answer(asker, call);
+    if (reflection_answer(stream->reflection, message, &stream->answer, &error)) {
+        send_answer(stream, call);
         return;
     }
-    buffer_free(&asker->answer);
-    free(asker);
+    buffer_free(&stream->answer);
+    free(stream);
     rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
 }
 
 static void on_end(void *context, struct rpc_call *call)
 {
-    struct asker *asker = context;
-    asker->has_end = true;
-    if (asker->answer.len == 0) {
-        leave(asker, call);
+    struct stream *stream = context;
+    stream->has_end = true;
+    if (stream->answer.len == 0) {
+        end_stream(stream, call);
     }
 }
 
 static void on_cancelled(void *context, struct rpc_call *call)
 {
-    leave(context, call);
+    end_stream(context, call);
 }
 
 void reflection_service_begin(void *context, struct rpc_call *call, struct bytes message)
 {
-    (void)message; /* the requests arrive through on_question */
-    struct asker *asker = memory_zalloc(sizeof *asker);
-    if (!rpc_call_stream(call, on_ready, asker)) {
-        free(asker);
+    (void)message; /* the requests arrive through on_request */
+    struct stream *stream = memory_zalloc(sizeof *stream);
+    if (!rpc_call_stream(call, on_ready, stream)) {
+        free(stream);
         return;
     }
-    asker->reflection = context;
-    rpc_call_set_cancelled(call, on_cancelled, asker);
-    rpc_call_receive(call, on_question, on_end, asker);
+    stream->reflection = context;
+    rpc_call_set_cancelled(call, on_cancelled, stream);
+    rpc_call_receive(call, on_request, on_end, stream);
     rpc_call_want(call, 1);
 }

@@ -69,7 +69,7 @@ static enum ledger_command_kind command_of(const ProtobufCMessageDescriptor *req
 static void describe_ledger(const ProtobufCMessageDescriptor *request, struct service_method *about,
                             struct rpc_method *out)
 {
-    about->is_judged_late = true;
+    about->may_defer_authorization = true;
     about->command = command_of(request);
     about->query = query_of(request);
     out->reads = about->query != NULL;

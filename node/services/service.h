@@ -22,7 +22,7 @@ struct service_method {
     enum access_need need;            /* the permission that the caller needs */
     /* True if authorization may be deferred, either to the leader or until this node's state is up
      * to date. */
-    bool is_judged_late;
+    bool may_defer_authorization;
 };
 
 struct service {

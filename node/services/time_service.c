@@ -59,8 +59,8 @@ static bool propose(struct confirm_call *confirm, int64_t expected_ms)
 {
     struct core *core = confirm->requests->core;
     struct error why;
-    if (pending_call_refused_unread(confirm->requests, confirm->call, confirm->proposal.data.len, 0,
-                                    false)) {
+    if (pending_call_shed_command(confirm->requests, confirm->call, confirm->proposal.data.len, 0,
+                                  false)) {
         return false;
     }
     if (!core_confirm_time(core, expected_ms, &confirm->change, &why)) {
@@ -68,7 +68,7 @@ static bool propose(struct confirm_call *confirm, int64_t expected_ms)
         return false;
     }
     bool taken = core_propose(core, &confirm->proposal);
-    assert(taken); /* pending_call_refused_unread has checked every reason for a refusal */
+    assert(taken); /* pending_call_shed_command has checked every reason for a refusal */
     (void)taken;
     return true;
 }

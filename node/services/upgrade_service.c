@@ -82,14 +82,14 @@ static void propose(struct requests *requests, struct rpc_call *call, unsigned v
     raise->requests = requests;
     raise->call = call;
     core_fill_raise_version(&raise->proposal, version);
-    if (pending_call_refused_unread(requests, call, raise->proposal.data.len, 0, false)) {
+    if (pending_call_shed_command(requests, call, raise->proposal.data.len, 0, false)) {
         buffer_free(&raise->proposal.data);
         free(raise);
         return;
     }
     bool taken = core_propose(requests->core, &raise->proposal);
     assert(taken); /* this node leads, and the other reasons for a refusal were just checked */
-    requests_note_cancel(call, &raise->proposal.cancelled);
+    requests_flag_on_cancel(call, &raise->proposal.cancelled);
 }
 
 /* Returns the default target version, which is the highest that all members support. If that is

@@ -189,7 +189,7 @@ static bool has_own_trace(const struct call_trace *trace, struct bytes parent,
             memcmp(trace->context.trace_id, caller->trace_id, TRACE_ID_BYTES) != 0);
 }
 
-static void take_command(const struct command_follower *follower, uint32_t place,
+static void take_command(const struct command_hook *follower, uint32_t place,
                          struct ledger_command *command)
 {
     const struct command_trace_hook *following = (const struct command_trace_hook *)follower;

@@ -50,7 +50,7 @@ void call_trace_parent(const struct call_trace *trace, char out[TRACE_PARENT_BYT
 /* The hook that admission calls for each command while tracing is on. In a traced call, a command
  * without a trace_id gets the call's trace id, which the history then records. */
 struct command_trace_hook {
-    struct command_follower follower; /* must be the first member */
+    struct command_hook follower; /* must be the first member */
     struct call_traces *traces;
     struct rpc_call *call;
     bool is_single; /* the call consists of exactly one command */

@@ -183,7 +183,7 @@ static void write_disk(const struct metrics *metrics, struct metrics_text *text)
                  metrics->peers->options->disk_reserve_bytes);
     metric_gauge(text, "holdfast_refuses_commands",
                  "1 if this node rejects commands, or would as leader. Status reports the reason.",
-                 peers_exclude_us(metrics->peers, &why) ||
+                 peers_is_cut_off(metrics->peers, &why) ||
                      disk_watch_refuses(core->disk_watch, &why));
     metric_gauge(text, "holdfast_split_brain",
                  "1 if this node is in contact with another running cluster of the same history.",

@@ -257,7 +257,7 @@ void watch_service_begin(void *context, struct rpc_call *call, struct bytes mess
         .ahead_ms = ahead_ms,
     };
     if (!requests->core->is_fenced && core_read(requests->core, &watch->read)) {
-        requests_note_cancel(call, &watch->read.cancelled);
+        requests_flag_on_cancel(call, &watch->read.cancelled);
     } else {
         begin_failed(&watch->read, READ_UNANSWERED);
     }

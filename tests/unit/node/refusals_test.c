@@ -21,14 +21,14 @@ static void test_a_majority_of_the_voters(void **state)
     (void)state;
     struct refusals refusals = {0};
     assert_true(majority_is_left(&refusals));
-    refusals_note(&refusals, 2, members, MEMBERS);
-    refusals_note(&refusals, 2, members, MEMBERS);
-    refusals_note(&refusals, 4, members, MEMBERS);
-    refusals_note(&refusals, 77, members, MEMBERS);
+    refusals_add(&refusals, 2, members, MEMBERS);
+    refusals_add(&refusals, 2, members, MEMBERS);
+    refusals_add(&refusals, 4, members, MEMBERS);
+    refusals_add(&refusals, 77, members, MEMBERS);
     assert_true(majority_is_left(&refusals));
-    refusals_note(&refusals, 3, members, MEMBERS);
+    refusals_add(&refusals, 3, members, MEMBERS);
     assert_false(majority_is_left(&refusals));
-    refusals_forget(&refusals, 2);
+    refusals_remove(&refusals, 2);
     assert_true(majority_is_left(&refusals));
     assert_int_equal(refusals.count, 3);
 }
@@ -37,7 +37,7 @@ static void test_without_members_nobody_counts(void **state)
 {
     (void)state;
     struct refusals refusals = {0};
-    refusals_note(&refusals, 1, NULL, 0);
+    refusals_add(&refusals, 1, NULL, 0);
     assert_true(refusals_leave_majority(&refusals, NULL, 0));
 }
 
@@ -46,13 +46,13 @@ static void test_who_is_no_member_makes_room(void **state)
 {
     (void)state;
     struct refusals refusals = {0};
-    refusals_note(&refusals, 1, members, MEMBERS);
+    refusals_add(&refusals, 1, members, MEMBERS);
     for (uint64_t id = 100; id < 100 + 3 * LIMIT_PEERS_KNOWN; id++) {
-        refusals_note(&refusals, id, members, MEMBERS);
+        refusals_add(&refusals, id, members, MEMBERS);
     }
     assert_int_equal(refusals.count, LIMIT_PEERS_KNOWN);
     assert_true(majority_is_left(&refusals));
-    refusals_note(&refusals, 2, members, MEMBERS);
+    refusals_add(&refusals, 2, members, MEMBERS);
     assert_false(majority_is_left(&refusals));
 }
 
