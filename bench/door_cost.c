@@ -10,10 +10,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "door.h"
+#include "authenticator.h"
+#include "caller_cache.h"
 #include "holdfast/v1/ledger.pb-c.h"
 #include "rpc/client.h"
-#include "visitors.h"
 
 #define MESSAGE_BYTES 100
 #define PATIENCE_MS   600000 /* valgrind takes its time */
@@ -23,7 +23,7 @@ struct bench {
     struct rpc_server *server;
     struct rpc_client *client;
     hf_client *cluster;
-    struct door *door;
+    struct authenticator *authenticator;
     long left;
     long received;
     uint8_t message[MESSAGE_BYTES];
@@ -42,7 +42,7 @@ static void on_identify(void *context, struct rpc_call *call, struct bytes messa
 static void on_echo(void *context, struct rpc_call *call, struct bytes message)
 {
     const struct bench *bench = context;
-    door_enter(bench->door, call, message);
+    authenticator_dispatch(bench->authenticator, call, message);
 }
 
 static void enter(void *context, struct rpc_call *call, hf_client *client, struct bytes message)
@@ -61,7 +61,7 @@ static bool admit(void *context, struct rpc_call *call, const struct rpc_request
                   struct rpc_denial *denial)
 {
     const struct bench *bench = context;
-    return errand->method == 0 || door_admit(bench->door, call, errand, denial);
+    return errand->method == 0 || authenticator_admit(bench->authenticator, call, errand, denial);
 }
 
 /* ---- calls ---- */
@@ -69,7 +69,7 @@ static bool admit(void *context, struct rpc_call *call, const struct rpc_request
 static void on_server_closed(void *context)
 {
     const struct bench *bench = context;
-    door_close(bench->door, pass_change, NULL);
+    authenticator_close(bench->authenticator, pass_change, NULL);
     hf_client_close(bench->cluster);
 }
 
@@ -124,7 +124,7 @@ int main(int argc, char **argv)
                                                                .method_count = 2,
                                                                .context = &bench,
                                                                .admit = admit,
-                                                               .let_go = visitor_let_go},
+                                                               .let_go = cached_caller_release},
                                    &error);
     must(bench.server, error.text);
     snprintf(address, sizeof address, "127.0.0.1:%u", rpc_server_port(bench.server));
@@ -133,7 +133,7 @@ int main(int argc, char **argv)
     options.endpoints = address;
     bench.cluster = hf_client_open(&options);
     must(bench.cluster, hf_last_error());
-    bench.door = door_open(&(struct door_config){
+    bench.authenticator = authenticator_open(&(struct authenticator_config){
         .loop = &bench.loop, .client = bench.cluster, .enter = enter, .changed = pass_change});
     bench.client = rpc_client_open(
         &bench.loop,

@@ -46,7 +46,7 @@ bool cluster_token_open(struct cluster_token *token, hf_client *client, const ch
     return good;
 }
 
-void cluster_token_look(struct cluster_token *token, uint64_t now_ms)
+void cluster_token_refresh(struct cluster_token *token, uint64_t now_ms)
 {
     struct buffer text = {0};
     struct error why;

@@ -31,6 +31,6 @@ bool cluster_token_open(struct cluster_token *token, hf_client *client, const ch
                         struct error *error);
 /* Reloads the token if its file has changed. Call this periodically. If the new token cannot be
  * loaded, a warning is logged and the previous token stays in use. */
-void cluster_token_look(struct cluster_token *token, uint64_t now_ms);
+void cluster_token_refresh(struct cluster_token *token, uint64_t now_ms);
 
 #endif

@@ -14,30 +14,30 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "authenticator.h"
 #include "base/bytes.h"
 #include "base/limits.h"
 #include "base/listening.h"
 #include "base/metrics_text.h"
+#include "caller_cache.h"
 #include "cluster_token.h"
 #include "daemon/log.h"
 #include "daemon/log_file.h"
 #include "daemon/process_metrics.h"
 #include "daemon/server_certificate.h"
-#include "door.h"
+#include "gateway_tls.h"
 #include "jobs.h"
 #include "json_needs.h"
 #include "methods.h"
-#include "own_tls.h"
 #include "rpc/call_times.h"
 #include "services.h"
 #include "traces.h"
-#include "visitors.h"
 
 /* The SKU that the health probe reads. It does not have to exist. */
 #define PROBE_SKU "holdfast-gateway"
 
-enum cluster_state { CLUSTER_UNSEEN, CLUSTER_ANSWERS, CLUSTER_IS_SILENT };
-enum gateway_state { GATEWAY_RUNS, GATEWAY_DRAINS, GATEWAY_CLOSES, GATEWAY_CLOSED };
+enum cluster_state { CLUSTER_UNKNOWN, CLUSTER_REACHABLE, CLUSTER_UNREACHABLE };
+enum gateway_state { GATEWAY_RUNNING, GATEWAY_DRAINING, GATEWAY_CLOSING, GATEWAY_CLOSED };
 
 struct gateway {
     int64_t started_ms; /* Unix time */
@@ -47,7 +47,7 @@ struct gateway {
     int64_t warned_day;      /* day of the last warning about the certificate's expiry */
     hf_client *client;
     struct cluster_token token;
-    struct door *door; /* NULL if access control is off */
+    struct authenticator *authenticator; /* NULL if access control is off */
     struct jobs jobs;
     struct queues *queues; /* NULL if there is no broker, or its threads have exited */
     struct job_method *methods;
@@ -57,9 +57,9 @@ struct gateway {
     uv_timer_t timer; /* starts each probe; during shutdown, the drain timeout */
     uv_async_t probed;
     bool is_probing;
-    _Atomic bool answers;
-    struct error silence;    /* why the probe failed; set before `probed` is signaled */
-    enum cluster_state told; /* the state that was last logged */
+    _Atomic bool is_reachable;
+    struct error probe_error;        /* why the probe failed; set before `probed` is signaled */
+    enum cluster_state logged_state; /* the state that was last logged */
     /* Shutdown */
     enum gateway_state state;
     bool server_closed;
@@ -80,8 +80,8 @@ static void enter(void *context, struct rpc_call *call, hf_client *client, struc
 static void on_call(void *context, struct rpc_call *call, struct bytes message)
 {
     struct gateway *gateway = context;
-    if (gateway->door != NULL) {
-        door_enter(gateway->door, call, message);
+    if (gateway->authenticator != NULL) {
+        authenticator_dispatch(gateway->authenticator, call, message);
     } else {
         enter(gateway, call, gateway->client, message);
     }
@@ -91,15 +91,15 @@ static bool admit(void *context, struct rpc_call *call, const struct rpc_request
                   struct rpc_denial *denial)
 {
     const struct gateway *gateway = context;
-    return door_admit(gateway->door, call, errand, denial);
+    return authenticator_admit(gateway->authenticator, call, errand, denial);
 }
 
 static void on_refused(void *context, const struct rpc_call *call, enum rpc_status status,
                        const char *why)
 {
     const struct gateway *gateway = context;
-    if (gateway->door != NULL) {
-        door_note_refusal(gateway->door, call, status, why);
+    if (gateway->authenticator != NULL) {
+        authenticator_audit_denial(gateway->authenticator, call, status, why);
     }
 }
 
@@ -117,28 +117,28 @@ static void set_serving(struct gateway *gateway, bool serving)
 static void on_stocks(void *user, hf_stock_list *list)
 {
     struct gateway *gateway = user;
-    gateway->answers = list->verdict == HF_OK;
-    error_set(&gateway->silence, "%s", list->message);
+    gateway->is_reachable = list->verdict == HF_OK;
+    error_set(&gateway->probe_error, "%s", list->message);
     hf_free(list);
     uv_async_send(&gateway->probed);
 }
 
 /* Logs a message whenever the cluster becomes reachable or unreachable. */
-static void tell_of_cluster(struct gateway *gateway)
+static void log_cluster_state(struct gateway *gateway)
 {
-    enum cluster_state state = gateway->answers ? CLUSTER_ANSWERS : CLUSTER_IS_SILENT;
-    if (state == gateway->told) {
+    enum cluster_state state = gateway->is_reachable ? CLUSTER_REACHABLE : CLUSTER_UNREACHABLE;
+    if (state == gateway->logged_state) {
         return;
     }
-    gateway->told = state;
-    if (state == CLUSTER_ANSWERS) {
+    gateway->logged_state = state;
+    if (state == CLUSTER_REACHABLE) {
         log_info("cluster", LOG_TEXT("message", "the cluster is reachable"));
     } else {
         log_warning("cluster",
                     LOG_TEXT("message",
                              "the cluster is not responding. Check that a majority of its nodes "
                              "are running and that --endpoints lists their client addresses"),
-                    LOG_TEXT("reason", gateway->silence.text));
+                    LOG_TEXT("reason", gateway->probe_error.text));
     }
 }
 
@@ -146,9 +146,9 @@ static void on_probed(uv_async_t *probed)
 {
     struct gateway *gateway = probed->data;
     gateway->is_probing = false;
-    if (gateway->state == GATEWAY_RUNS) {
-        set_serving(gateway, gateway->answers);
-        tell_of_cluster(gateway);
+    if (gateway->state == GATEWAY_RUNNING) {
+        set_serving(gateway, gateway->is_reachable);
+        log_cluster_state(gateway);
     }
 }
 
@@ -157,14 +157,14 @@ static void on_probed(uv_async_t *probed)
 static void on_probe_due(uv_timer_t *timer)
 {
     struct gateway *gateway = timer->data;
-    cluster_token_look(&gateway->token, uv_now(gateway->loop));
+    cluster_token_refresh(&gateway->token, uv_now(gateway->loop));
     const hf_stock_key key = {PROBE_SKU, 0};
     const hf_call_options options = {.timeout_ms = GATEWAY_PROBE_MS};
     if (gateway->tls != NULL) {
         (void)certificate_poll(gateway->tls, uv_now(gateway->loop), &gateway->warned_day);
     }
-    if (gateway->door != NULL) {
-        door_look(gateway->door);
+    if (gateway->authenticator != NULL) {
+        authenticator_tick(gateway->authenticator);
     }
     if (!gateway->is_probing) {
         gateway->is_probing =
@@ -220,13 +220,13 @@ static void make_metrics(void *context, struct buffer *out)
     metric_number(&text, 1);
     process_write_metrics(&text, gateway->started_ms);
     metric_gauge(&text, "holdfast_gateway_cluster_answers",
-                 "1 if the cluster is responding to this gateway.", gateway->answers);
+                 "1 if the cluster is responding to this gateway.", gateway->is_reachable);
     call_times_write_metrics(gateway->call_times, NULL, &text);
     tracer_write_metrics(gateway->tracer, &text);
     rpc_server_write_metrics(gateway->server, &text);
-    own_tls_tell(gateway->tls, &text);
+    gateway_tls_write_metrics(gateway->tls, &text);
     if (gateway->queues != NULL) {
-        queues_tell(gateway->queues, &text);
+        queues_write_metrics(gateway->queues, &text);
     }
     metrics_text_end(&text);
 }
@@ -272,19 +272,20 @@ static void on_jobs_closed(uv_handle_t *handle)
     free_when_closed(jobs->owner.context);
 }
 
-static void look_for_end(void *context)
+static void finish_stop_if_idle(void *context)
 {
     struct gateway *gateway = context;
-    if (gateway->state != GATEWAY_CLOSES || !gateway->server_closed || gateway->jobs.count > 0 ||
-        gateway->queues != NULL || (gateway->door != NULL && !door_is_idle(gateway->door))) {
+    if (gateway->state != GATEWAY_CLOSING || !gateway->server_closed || gateway->jobs.count > 0 ||
+        gateway->queues != NULL ||
+        (gateway->authenticator != NULL && !authenticator_is_idle(gateway->authenticator))) {
         return;
     }
     gateway->state = GATEWAY_CLOSED;
     gateway->handles = 4;
     /* Close the callers' delegated clients before their parent, gateway->client. */
-    if (gateway->door != NULL) {
+    if (gateway->authenticator != NULL) {
         gateway->handles++;
-        door_close(gateway->door, free_when_closed, gateway);
+        authenticator_close(gateway->authenticator, free_when_closed, gateway);
     }
     hf_client_close(gateway->client); /* at most a health probe is still in flight */
     uv_close((uv_handle_t *)&gateway->timer, on_handle_closed);
@@ -297,20 +298,20 @@ static void on_server_closed(void *context)
 {
     struct gateway *gateway = context;
     gateway->server_closed = true;
-    look_for_end(gateway);
+    finish_stop_if_idle(gateway);
 }
 
 static void on_queues_stopped(void *context)
 {
     struct gateway *gateway = context;
     gateway->queues = NULL;
-    look_for_end(gateway);
+    finish_stop_if_idle(gateway);
 }
 
 static void close_server(struct gateway *gateway)
 {
-    if (gateway->state == GATEWAY_DRAINS) {
-        gateway->state = GATEWAY_CLOSES;
+    if (gateway->state == GATEWAY_DRAINING) {
+        gateway->state = GATEWAY_CLOSING;
         uv_timer_stop(&gateway->timer);
         rpc_server_close(gateway->server, on_server_closed, gateway);
     }
@@ -330,12 +331,12 @@ void gateway_stop(struct gateway *gateway, void (*stopped)(void *context), void 
 {
     gateway->stopped = stopped;
     gateway->context = context;
-    if (gateway->state != GATEWAY_RUNS) {
+    if (gateway->state != GATEWAY_RUNNING) {
         close_server(gateway);
         return;
     }
     log_info("stopping", LOG_NUMBER("calls", gateway->jobs.count));
-    gateway->state = GATEWAY_DRAINS;
+    gateway->state = GATEWAY_DRAINING;
     if (gateway->queues != NULL) {
         queues_stop(gateway->queues);
     }
@@ -375,7 +376,7 @@ static struct rpc_server *open_server(struct gateway *gateway,
         .tls_only = options->tls == GATEWAY_TLS_REQUIRE,
         .context = gateway,
         .admit = options->access ? admit : NULL,
-        .let_go = visitor_let_go,
+        .let_go = cached_caller_release,
         .on_notice = on_notice,
         .on_outcome = on_outcome,
         .follower = &follower,
@@ -387,15 +388,16 @@ static struct rpc_server *open_server(struct gateway *gateway,
     return server;
 }
 
-static struct door_config door_of(struct gateway *gateway, const struct gateway_options *options)
+static struct authenticator_config authenticator_config_of(struct gateway *gateway,
+                                                           const struct gateway_options *options)
 {
-    return (struct door_config){
+    return (struct authenticator_config){
         .loop = gateway->loop,
         .client = gateway->client,
         .tokens = options->client_tokens,
         .audit_log = options->audit_log,
         .enter = enter,
-        .changed = look_for_end,
+        .changed = finish_stop_if_idle,
         .context = gateway,
     };
 }
@@ -405,16 +407,16 @@ bool gateway_check(const struct gateway_options *options, struct error *error)
     struct tls_context *tls = NULL;
     hf_client *client = cluster_client_open(options, error);
     hf_client_close(client);
-    bool has_tls = client != NULL && own_tls_open(options, &tls, error);
+    bool has_tls = client != NULL && gateway_tls_open(options, &tls, error);
     tls_context_free(tls);
-    return has_tls && door_check(options->client_tokens, options->audit_log, error) &&
+    return has_tls && authenticator_check(options->client_tokens, options->audit_log, error) &&
            listening_check(options->address, error) &&
            (options->log_file == NULL || log_file_check(options->log_file, error));
 }
 
-void gateway_settle(struct gateway *gateway, const struct gateway_options *options)
+void gateway_apply_options(struct gateway *gateway, const struct gateway_options *options)
 {
-    if (gateway->state != GATEWAY_RUNS) {
+    if (gateway->state != GATEWAY_RUNNING) {
         return;
     }
     rpc_server_set_host_names(gateway->server, options->host_names);
@@ -435,8 +437,8 @@ struct gateway *gateway_start(uv_loop_t *loop, const struct gateway_options *opt
     struct gateway *gateway = memory_zalloc(sizeof *gateway);
     gateway->loop = loop;
     gateway->started_ms = wall_ms();
-    gateway->client = own_tls_open(options, &gateway->tls, error) &&
-                              door_check(options->client_tokens, options->audit_log, error)
+    gateway->client = gateway_tls_open(options, &gateway->tls, error) &&
+                              authenticator_check(options->client_tokens, options->audit_log, error)
                           ? cluster_client_open(options, error)
                           : NULL;
     gateway->server =
@@ -450,13 +452,13 @@ struct gateway *gateway_start(uv_loop_t *loop, const struct gateway_options *opt
         return NULL;
     }
     if (options->access) {
-        const struct door_config door = door_of(gateway, options);
-        gateway->door = door_open(&door);
+        const struct authenticator_config authenticator = authenticator_config_of(gateway, options);
+        gateway->authenticator = authenticator_open(&authenticator);
     }
     gateway->tracer = tracer_open(loop, "holdfast-gateway", options->address);
-    gateway_settle(gateway, options);
+    gateway_apply_options(gateway, options);
     jobs_open(&gateway->jobs, &(struct jobs_owner){.loop = loop,
-                                                   .changed = look_for_end,
+                                                   .changed = finish_stop_if_idle,
                                                    .refused = on_refused,
                                                    .context = gateway});
     gateway->timer.data = gateway;

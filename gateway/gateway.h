@@ -27,7 +27,7 @@ uint16_t gateway_port(const struct gateway *gateway);
 bool gateway_check(const struct gateway_options *options, struct error *error);
 
 /* Applies the options that can change at run time. Does nothing once the gateway is stopping. */
-void gateway_settle(struct gateway *gateway, const struct gateway_options *options);
+void gateway_apply_options(struct gateway *gateway, const struct gateway_options *options);
 
 /* Reads the options again and applies those that can change at run time. `options` holds the
  * options in use and is updated. `argc` and `argv` are the process's original arguments. Defined in

@@ -5,8 +5,8 @@
  * A handler works in one of two ways:
  * - A non-blocking handler runs on the event-loop thread and calls job_send or job_read. Its
  *   `answer` callback runs on libholdfast's thread, so the callback must not block either.
- * - A blocking handler, whose method has `asks` set, runs in the thread pool. It may make any
- *   number of blocking libholdfast calls.
+ * - A blocking handler, whose method has `is_blocking` set, runs in the thread pool. It may make
+ * any number of blocking libholdfast calls.
  *
  * Every job must be completed exactly once, with job_reply, job_fail, job_refuse or one of their
  * variants. The job owns its input and all memory from job_alloc until it is completed.
@@ -28,8 +28,8 @@ typedef void (*job_answer)(struct job *job, const hf_results *results);
 struct service_method {
     const char *name; /* as in the .proto file */
     void (*handler)(struct job *job, const void *input);
-    bool asks;  /* the handler makes blocking calls, so it runs in the thread pool */
-    bool reads; /* the method is read-only */
+    bool is_blocking; /* the handler makes blocking calls, so it runs in the thread pool */
+    bool reads;       /* the method is read-only */
 };
 
 struct service {
@@ -74,11 +74,11 @@ const hf_call_options *job_options(struct job *job);
  * - Otherwise, if `step` is not NULL, the request id is derived from `step`, the order id and the
  *   lines. An identical call within a day then gets the original result.
  * - Otherwise no request id is set, and a second call counts as a new request. */
-void job_identify(struct job *job, hf_command *command, const char *step);
+void job_set_request_id(struct job *job, hf_command *command, const char *step);
 
 /* Applies the call's occurred-at header, if any, to the request. job_send does this itself. Fails
  * the job and returns false if the header is invalid or does not apply to the command. */
-bool job_date(struct job *job, hf_request *request);
+bool job_apply_occurred_at(struct job *job, hf_request *request);
 
 /* ---- completing the job ---- */
 

@@ -3,7 +3,7 @@
  *
  * jobs_begin decodes the request and runs the handler, either directly or in the thread pool. The
  * thread that completes the job also encodes the reply. On the event-loop thread, on_wake then
- * passes the reply to the server; for a blocking job, end_asking does.
+ * passes the reply to the server; for a blocking job, end_blocking does.
  *
  * jobs_begin rejects a call if its request is malformed, or if there are too many blocking jobs.
  */
@@ -18,7 +18,7 @@
 #include "base/hash.h"
 #include "base/limits.h"
 #include "event_time.h"
-#include "message_texts.h"
+#include "message_strings.h"
 #include "traces.h"
 
 struct memory {
@@ -36,16 +36,16 @@ struct job {
     struct memory *memory;
     hf_call_options options;
     char trace_parent[TRACE_PARENT_BYTES + 1]; /* traceparent for the job's commands, or "" */
-    uint64_t ends_ms;                          /* deadline of the call, on uv_hrtime's clock */
+    uint64_t deadline_at_ms;                   /* deadline of the call, on uv_hrtime's clock */
     job_answer answer;
     job_stocks stocks;
-    uv_work_t asking;
+    uv_work_t blocking;
     /* The outcome */
     bool is_answered;
     enum rpc_status status;
     int http_status; /* 0 for the default */
     struct buffer reply;
-    struct error words;
+    struct error failure;
 };
 
 /* ---- functions for handlers ---- */
@@ -87,7 +87,7 @@ char *job_text(struct job *job, const char *format, ...)
 
 hf_client *job_client(struct job *job)
 {
-    assert(job->method->method->asks);
+    assert(job->method->method->is_blocking);
     return job->client;
 }
 
@@ -101,7 +101,8 @@ static uint64_t clock_ms(void)
 const hf_call_options *job_options(struct job *job)
 {
     uint64_t now_ms = clock_ms();
-    job->options.timeout_ms = job->ends_ms > now_ms ? (uint32_t)(job->ends_ms - now_ms) : 1;
+    job->options.timeout_ms =
+        job->deadline_at_ms > now_ms ? (uint32_t)(job->deadline_at_ms - now_ms) : 1;
     return &job->options;
 }
 
@@ -121,7 +122,7 @@ static struct hash128 hash_lines(const hf_command *command, struct hash128 hash)
     return hash;
 }
 
-void job_identify(struct job *job, hf_command *command, const char *step)
+void job_set_request_id(struct job *job, hf_command *command, const char *step)
 {
     const char *key = job_key(job);
     command->trace_id = job->trace_parent[0] != '\0' ? job->trace_parent : NULL;
@@ -150,10 +151,10 @@ static void deliver(struct job *job)
         rpc_call_reply_take(job->call, &job->reply);
     } else {
         if (job->status == RPC_PERMISSION_DENIED || job->status == RPC_UNAUTHENTICATED) {
-            jobs->owner.refused(jobs->owner.context, job->call, job->status, job->words.text);
+            jobs->owner.refused(jobs->owner.context, job->call, job->status, job->failure.text);
         }
         rpc_call_set_not_overload(job->call); /* the nodes count their own overload errors */
-        rpc_call_fail(job->call, job->status, "%s", job->words.text);
+        rpc_call_fail(job->call, job->status, "%s", job->failure.text);
     }
     buffer_free(&job->reply);
     protobuf_c_message_free_unpacked(job->input, NULL);
@@ -182,13 +183,13 @@ static void on_wake(uv_async_t *wake)
 }
 
 /* Marks the job as completed and queues it for the event loop. A blocking job is not queued,
- * because end_asking delivers it once its handler has returned. */
+ * because end_blocking delivers it once its handler has returned. */
 static void finish(struct job *job)
 {
     struct jobs *jobs = job->jobs;
     assert(!job->is_answered);
     job->is_answered = true;
-    if (job->method->method->asks) {
+    if (job->method->method->is_blocking) {
         return;
     }
     uv_mutex_lock(&jobs->lock);
@@ -227,7 +228,7 @@ void job_fail(struct job *job, enum rpc_status status, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
-    vsnprintf(job->words.text, sizeof job->words.text, format, arguments);
+    vsnprintf(job->failure.text, sizeof job->failure.text, format, arguments);
     va_end(arguments);
     job->status = status;
     finish(job);
@@ -244,7 +245,7 @@ static void on_results(void *user, hf_results *results)
 
 /* Fails the job and returns true if `sku` is empty. The ledger would refuse it too, but its message
  * says "SKU", a term that the shop's requests do not use. */
-static bool refuse_nameless(struct job *job, const char *sku)
+static bool refuse_empty_sku(struct job *job, const char *sku)
 {
     bool is_nameless = sku != NULL && *sku == '\0';
     if (is_nameless) {
@@ -254,16 +255,16 @@ static bool refuse_nameless(struct job *job, const char *sku)
     return is_nameless;
 }
 
-static bool refuse_nameless_lines(struct job *job, const hf_command *command)
+static bool refuse_empty_skus(struct job *job, const hf_command *command)
 {
-    bool refused = refuse_nameless(job, command->sku);
+    bool refused = refuse_empty_sku(job, command->sku);
     for (size_t i = 0; !refused && i < command->line_count; i++) {
-        refused = refuse_nameless(job, command->lines[i].sku);
+        refused = refuse_empty_sku(job, command->lines[i].sku);
     }
     return refused;
 }
 
-bool job_date(struct job *job, hf_request *request)
+bool job_apply_occurred_at(struct job *job, hf_request *request)
 {
     const char *text = rpc_call_metadata(job->call, "occurred-at");
     struct error error;
@@ -284,14 +285,14 @@ bool job_date(struct job *job, hf_request *request)
 
 void job_send(struct job *job, const hf_request *requests, size_t count, job_answer answer)
 {
-    assert(!job->method->method->asks);
+    assert(!job->method->method->is_blocking);
     hf_request *sent = job_alloc(job, count * sizeof *sent);
     for (size_t i = 0; i < count; i++) {
         sent[i] = requests[i];
         if (job->trace_parent[0] != '\0') {
             sent[i].command.trace_id = job->trace_parent;
         }
-        if (refuse_nameless_lines(job, &sent[i].command) || !job_date(job, &sent[i])) {
+        if (refuse_empty_skus(job, &sent[i].command) || !job_apply_occurred_at(job, &sent[i])) {
             return;
         }
     }
@@ -315,9 +316,9 @@ static void on_stocks(void *user, hf_stock_list *list)
 
 void job_read(struct job *job, const hf_stock_key *keys, size_t count, job_stocks answer)
 {
-    assert(!job->method->method->asks);
+    assert(!job->method->method->is_blocking);
     for (size_t i = 0; i < count; i++) {
-        if (refuse_nameless(job, keys[i].sku)) {
+        if (refuse_empty_sku(job, keys[i].sku)) {
             return;
         }
     }
@@ -331,34 +332,34 @@ void job_read(struct job *job, const hf_stock_key *keys, size_t count, job_stock
 /* ---- starting jobs ---- */
 
 /* Returns the caller's deadline, capped at GATEWAY_CALL_TIMEOUT_MS from now. */
-static uint64_t end_of(const struct rpc_call *call)
+static uint64_t deadline_of(const struct rpc_call *call)
 {
     uint64_t latest_ms = clock_ms() + GATEWAY_CALL_TIMEOUT_MS;
     uint64_t deadline_ms = rpc_call_deadline_ms(call);
     return deadline_ms < latest_ms ? deadline_ms : latest_ms;
 }
 
-static void run_asking(uv_work_t *work)
+static void run_blocking(uv_work_t *work)
 {
     struct job *job = work->data;
     job->method->method->handler(job, job->input);
     assert(job->is_answered);
 }
 
-static void end_asking(uv_work_t *work, int status)
+static void end_blocking(uv_work_t *work, int status)
 {
     struct job *job = work->data;
     (void)status; /* the work is never canceled */
-    job->jobs->asking--;
+    job->jobs->blocking--;
     deliver(job);
 }
 
-static void begin_asking(struct job *job)
+static void begin_blocking(struct job *job)
 {
     struct jobs *jobs = job->jobs;
-    jobs->asking++;
-    job->asking.data = job;
-    int status = uv_queue_work(jobs->owner.loop, &job->asking, run_asking, end_asking);
+    jobs->blocking++;
+    job->blocking.data = job;
+    int status = uv_queue_work(jobs->owner.loop, &job->blocking, run_blocking, end_blocking);
     assert(status == 0);
     (void)status;
 }
@@ -366,7 +367,7 @@ static void begin_asking(struct job *job)
 void jobs_begin(struct jobs *jobs, struct rpc_call *call, const struct job_method *method,
                 hf_client *client, struct bytes message)
 {
-    if (method->method->asks && jobs->asking >= LIMIT_GATEWAY_POOL_CALLS) {
+    if (method->method->is_blocking && jobs->blocking >= LIMIT_GATEWAY_POOL_CALLS) {
         rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED,
                       "too many queries in progress (limit: %d). Try again later",
                       LIMIT_GATEWAY_POOL_CALLS);
@@ -379,7 +380,7 @@ void jobs_begin(struct jobs *jobs, struct rpc_call *call, const struct job_metho
                       method->input->name);
         return;
     }
-    const ProtobufCFieldDescriptor *cut = message_find_cut_text(method->input, message);
+    const ProtobufCFieldDescriptor *cut = message_find_nul_string(method->input, message);
     if (cut != NULL) {
         protobuf_c_message_free_unpacked(input, NULL);
         rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s contains a NUL character", cut->name);
@@ -392,10 +393,10 @@ void jobs_begin(struct jobs *jobs, struct rpc_call *call, const struct job_metho
     (void)traces_parent(call, job->trace_parent);
     job->method = method;
     job->input = input;
-    job->ends_ms = end_of(call);
+    job->deadline_at_ms = deadline_of(call);
     jobs->count++;
-    if (method->method->asks) {
-        begin_asking(job);
+    if (method->method->is_blocking) {
+        begin_blocking(job);
     } else {
         method->method->handler(job, input);
     }

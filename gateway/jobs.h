@@ -32,7 +32,7 @@ struct jobs {
     struct job *last_answered;
     /* Used only on the event-loop thread */
     size_t count;
-    size_t asking;
+    size_t blocking;
 };
 
 /* A service method with its RPC path and its request type. */

@@ -32,7 +32,7 @@ static void on_stopped(void *context)
     signals_close(&daemon->signals);
 }
 
-static void on_ending(void *context)
+static void on_stop_signal(void *context)
 {
     struct daemon *daemon = context;
     service_manager_notify(SERVICE_STOPPING);
@@ -60,14 +60,14 @@ static int check(struct gateway_options *options)
 
 static void warn_if_open(const struct gateway_options *options)
 {
-    const char *words = NULL;
+    const char *warning = NULL;
     if (!options->access && options->client_ca == NULL) {
-        words = "access control is off: any client that can reach this gateway can change stock. "
-                "Use --access on (docs/operating/gateways.md, \"Access control\")";
+        warning = "access control is off: any client that can reach this gateway can change stock. "
+                  "Use --access on (docs/operating/gateways.md, \"Access control\")";
     } else if (options->access && options->tls != GATEWAY_TLS_REQUIRE) {
-        words = "tokens may be sent unencrypted. Use --tls require";
+        warning = "tokens may be sent unencrypted. Use --tls require";
     }
-    exposure_warn(options->address, words);
+    exposure_warn(options->address, warning);
 }
 
 static void run(struct gateway_options *options, int argc, char **argv)
@@ -76,7 +76,7 @@ static void run(struct gateway_options *options, int argc, char **argv)
     uv_loop_t loop;
     struct daemon daemon = {.options = options, .argc = argc, .argv = argv};
     if (uv_loop_init(&loop) != 0 ||
-        !signals_watch(&daemon.signals, &loop, on_ending, on_reload, &daemon)) {
+        !signals_watch(&daemon.signals, &loop, on_stop_signal, on_reload, &daemon)) {
         log_fatal("start", "cannot initialize the event loop");
     }
     daemon.gateway = gateway_start(&loop, options, &error);

@@ -28,15 +28,15 @@ gateway_proto_dep = declare_dependency(link_with: gateway_proto_lib, sources: ga
   include_directories: include_directories('.', is_system: true), dependencies: proto_dep)
 
 gateway_lib = static_library('gateway',
-  'cluster_token.c', 'door.c', 'event_time.c', 'gateway.c', 'jobs.c', 'json_needs.c', 'message_texts.c', 'methods.c', 'options.c', 'own_tls.c', 'refusals.c', 'reload.c', 'services.c',
-  'shop_history.c', 'shop_lines.c', 'shop_orders.c', 'shop_stocks.c', 'shop_values.c', 'traces.c', 'visitors.c',
+  'cluster_token.c', 'authenticator.c', 'event_time.c', 'gateway.c', 'jobs.c', 'json_needs.c', 'message_strings.c', 'methods.c', 'options.c', 'gateway_tls.c', 'refusals.c', 'reload.c', 'services.c',
+  'shop_history.c', 'shop_lines.c', 'shop_orders.c', 'shop_stocks.c', 'shop_values.c', 'traces.c', 'caller_cache.c',
   'services/goods_service.c',
   'services/inventory_changes.c', 'services/inventory_history.c', 'services/inventory_orders.c', 'services/inventory_service.c',
   'services/inventory_stocks.c', 'services/inventory_warehouses.c',
   'services/product_service.c',
   'services/shelf_lists.c', 'services/shelf_orders.c', 'services/shelf_service.c',
   'services/stock_rollback.c', 'services/stock_service.c',
-  'queue/amqp.c', 'queue/amqp_address.c', 'queue/amqp_declare.c', 'queue/amqp_reply.c', 'queue/amqp_socket.c', 'queue/broker.c', 'queue/broker_url.c', 'queue/event_reader.c', 'queue/event_rows.c', 'queue/feed.c', 'queue/intake.c', 'queue/kafka.c', 'queue/kafka_address.c', 'queue/kafka_login.c', 'queue/kafka_topics.c', 'queue/news.c', 'queue/queues.c',
+  'queue/amqp.c', 'queue/amqp_address.c', 'queue/amqp_declare.c', 'queue/amqp_reply.c', 'queue/amqp_socket.c', 'queue/broker.c', 'queue/broker_url.c', 'queue/event_reader.c', 'queue/event_rows.c', 'queue/feed.c', 'queue/intake.c', 'queue/kafka.c', 'queue/kafka_address.c', 'queue/kafka_login.c', 'queue/kafka_topics.c', 'queue/outgoing.c', 'queue/queues.c',
   'queue/rocketmq/rocketmq.c', 'queue/rocketmq/rocketmq_group.c', 'queue/rocketmq/rocketmq_link.c', 'queue/rocketmq/rocketmq_message.c', 'queue/rocketmq/rocketmq_publish.c', 'queue/rocketmq/rocketmq_route.c',
   'queue/rocketmq/rocketmq_topics.c',
   include_directories: '.',

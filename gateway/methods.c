@@ -32,9 +32,9 @@ static size_t count_methods(void)
 
 struct rpc_method *methods_make(rpc_handler handler, struct job_method **about, size_t *count)
 {
-    size_t most = count_methods();
-    struct rpc_method *methods = memory_zalloc(most * sizeof *methods);
-    *about = memory_zalloc(most * sizeof **about);
+    size_t capacity = count_methods();
+    struct rpc_method *methods = memory_zalloc(capacity * sizeof *methods);
+    *about = memory_zalloc(capacity * sizeof **about);
     *count = 0;
     for (size_t i = 0; i < service_count; i++) {
         const ProtobufCServiceDescriptor *descriptor = services[i]->descriptor;
@@ -58,11 +58,11 @@ struct rpc_method *methods_make(rpc_handler handler, struct job_method **about, 
 
 struct rpc_route *methods_make_routes(size_t *count)
 {
-    size_t room = 0;
+    size_t route_capacity = 0;
     for (size_t i = 0; i < service_count; i++) {
-        room += services[i]->route_count;
+        route_capacity += services[i]->route_count;
     }
-    struct rpc_route *routes = memory_zalloc(room * sizeof *routes);
+    struct rpc_route *routes = memory_zalloc(route_capacity * sizeof *routes);
     *count = 0;
     for (size_t i = 0; i < service_count; i++) {
         for (size_t k = 0; k < services[i]->route_count; k++) {

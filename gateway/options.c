@@ -348,7 +348,7 @@ static bool take_queues(struct queue_options *queues, struct raw_options *raw_op
     queues->events_exchange = raw_options_copy(raw_options, OPTION_EVENTS_FROM);
     queues->exchange = memory_strdup(raw_options->value[OPTION_PUBLISH_TO]);
     queues->events_queue = own_queue(queues->exchange, "events");
-    queues->buried_queue = own_queue(queues->exchange, "unreadable");
+    queues->dead_letter_queue = own_queue(queues->exchange, "unreadable");
     queues->position_queue = own_queue(queues->exchange, "position");
     if (url != NULL) {
         queues->broker = broker_address_parse(url, error);
@@ -415,7 +415,7 @@ void gateway_options_free(struct gateway_options *options)
     free(options->queues.events_exchange);
     free(options->queues.exchange);
     free(options->queues.events_queue);
-    free(options->queues.buried_queue);
+    free(options->queues.dead_letter_queue);
     free(options->queues.position_queue);
     event_rows_free(&options->queues.events);
     *options = (struct gateway_options){0};

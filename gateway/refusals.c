@@ -43,7 +43,7 @@ void job_refuse(struct job *job, hf_verdict verdict, const char *message)
 
 /* Returns the error message for a result. The ledger's message for a pending adjustment is
  * replaced, because it mentions ledger settings that the shop's services do not know. */
-static const char *words_of(const hf_result *result, bool conflicts)
+static const char *message_of(const hf_result *result, bool conflicts)
 {
     return result->verdict == HF_AWAITS_APPROVAL
                ? "the adjustment is pending: a change of this size requires approval by a second "
@@ -55,16 +55,16 @@ static const char *words_of(const hf_result *result, bool conflicts)
 /* For HF_ORDER_CONFLICT, `available` in a failed line is the quantity in the existing order. */
 void job_refuse_result(struct job *job, const hf_result *result)
 {
-    struct buffer words = {0};
+    struct buffer text = {0};
     bool conflicts = result->verdict == HF_ORDER_CONFLICT && result->failed_line_count > 0;
-    buffer_printf(&words, "%s", words_of(result, conflicts));
+    buffer_printf(&text, "%s", message_of(result, conflicts));
     for (size_t i = 0; i < result->failed_line_count; i++) {
         const hf_failed_line *line = &result->failed_lines[i];
-        buffer_printf(&words, "%s%s: %lld wanted, %lld %s", i == 0 ? ": " : "; ", line->sku,
+        buffer_printf(&text, "%s%s: %lld wanted, %lld %s", i == 0 ? ": " : "; ", line->sku,
                       (long long)line->requested, (long long)line->available,
                       conflicts ? "in the order" : "available");
     }
-    buffer_append(&words, "", 1);
-    job_refuse(job, result->verdict, (const char *)words.data);
-    buffer_free(&words);
+    buffer_append(&text, "", 1);
+    job_refuse(job, result->verdict, (const char *)text.data);
+    buffer_free(&text);
 }

@@ -6,7 +6,7 @@
 #include "daemon/log_file.h"
 #include "gateway.h"
 
-static void take_text(char **to, char **from)
+static void swap_text(char **to, char **from)
 {
     char *old = *to;
     *to = *from;
@@ -19,13 +19,13 @@ void gateway_reload(struct gateway *gateway, struct gateway_options *options, in
     struct error error;
     if (gateway_options_read(&fresh, argc, argv, &error) == OPTIONS_RUN &&
         log_file_open(fresh.log_file, &error)) {
-        take_text(&options->log_file, &fresh.log_file);
-        take_text(&options->host_names, &fresh.host_names);
-        take_text(&options->trace_to, &fresh.trace_to);
+        swap_text(&options->log_file, &fresh.log_file);
+        swap_text(&options->host_names, &fresh.host_names);
+        swap_text(&options->trace_to, &fresh.trace_to);
         options->trace_sample = fresh.trace_sample;
         options->log_level = fresh.log_level;
         log_configure(options->log_level, 0);
-        gateway_settle(gateway, options);
+        gateway_apply_options(gateway, options);
         reload_report(&options->raw_options, &fresh.raw_options, &fresh.doubts);
     } else {
         reload_refuse(options->log_file, &error);

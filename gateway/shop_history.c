@@ -99,7 +99,7 @@ static bool walk(struct job *job, const hf_history_filter *filter, size_t skip, 
     return verdict == HF_OK;
 }
 
-bool shop_history_read(struct job *job, const struct shop_history_question *question,
+bool shop_history_read(struct job *job, const struct shop_history_query *question,
                        struct shop_history *history)
 {
     int64_t page = question->page > 0 ? question->page : 1;

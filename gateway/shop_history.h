@@ -8,10 +8,10 @@
 #include "job.h"
 #include "shop_values.h"
 
-struct shop_history_question {
+struct shop_history_query {
     const char *sku;
     int32_t page;      /* starts at 1; 0 is treated as 1 */
-    int32_t page_size; /* 0 means SHOP_PAGE_ROWS; capped at SHOP_PAGE_MOST_ROWS */
+    int32_t page_size; /* 0 means SHOP_PAGE_ROWS; capped at SHOP_PAGE_MAX_ROWS */
     int64_t since_ms;  /* 0 for no lower bound */
     int64_t until_ms;
 };
@@ -19,9 +19,9 @@ struct shop_history_question {
 struct shop_history {
     int64_t total; /* number of matching changes on all pages */
     size_t count;
-    const hf_history_row *rows[SHOP_PAGE_MOST_ROWS];        /* newest first */
-    const hf_v1_history_row *messages[SHOP_PAGE_MOST_ROWS]; /* the same rows, with all fields */
-    hf_history *parts[SHOP_PAGE_MOST_ROWS + 1];             /* private: owns the rows */
+    const hf_history_row *rows[SHOP_PAGE_MAX_ROWS];        /* newest first */
+    const hf_v1_history_row *messages[SHOP_PAGE_MAX_ROWS]; /* the same rows, with all fields */
+    hf_history *parts[SHOP_PAGE_MAX_ROWS + 1];             /* private: owns the rows */
     size_t part_count;
 };
 
@@ -34,7 +34,7 @@ int64_t shop_change_id(const hf_history_row *row);
 
 /* Reads one page of the history. For blocking handlers only. On error, fails the job and returns
  * false. */
-bool shop_history_read(struct job *job, const struct shop_history_question *question,
+bool shop_history_read(struct job *job, const struct shop_history_query *question,
                        struct shop_history *history);
 void shop_history_free(struct shop_history *history);
 

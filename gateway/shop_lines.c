@@ -15,7 +15,7 @@ void shop_line_reserve(struct job *job, const struct shop_line *line, int64_t tt
     request.command.line_count = 1;
     request.command.ttl_ms = ttl_ms;
     request.command.add_lines = true;
-    job_identify(job, &request.command, NULL);
+    job_set_request_id(job, &request.command, NULL);
     job_send(job, &request, 1, answer);
 }
 
@@ -47,9 +47,9 @@ bool shop_line_check(struct job *job, const struct shop_line *line)
  * may still deserve to succeed, because the line may have been reserved or its stock corrected
  * since. shop_line_close therefore retries a replayed refusal under a new request id. This is the
  * maximum number of ids that it tries. */
-#define MOST_REFUSALS 16
+#define MAX_ATTEMPTS 16
 
-static bool is_refused_as_before(const hf_result *result)
+static bool is_replayed_refusal(const hf_result *result)
 {
     return result->verdict > 0 && result->verdict != HF_OK && result->replayed;
 }
@@ -65,24 +65,24 @@ static hf_verdict send_line(struct job *job, hf_request request, const struct sh
     if (line->sku[0] != '\0') {
         request.command.lines = &one;
         request.command.line_count = 1;
-        job_identify(job, &request.command,
-                     refusals == 0 ? step : job_text(job, "%s-%d", step, refusals));
+        job_set_request_id(job, &request.command,
+                           refusals == 0 ? step : job_text(job, "%s-%d", step, refusals));
     } else {
-        job_identify(job, &request.command, NULL);
+        job_set_request_id(job, &request.command, NULL);
     }
     return hf_call_request(job_client(job), &request, job_options(job), result);
 }
 
 bool shop_line_close(struct job *job, hf_command_kind kind, const struct shop_line *line)
 {
-    bool may_go_on = line->sku[0] != '\0' && job_key(job) == NULL;
+    bool may_retry = line->sku[0] != '\0' && job_key(job) == NULL;
     hf_request request = HF_REQUEST(kind);
     hf_result *result;
-    if (!job_date(job, &request)) {
+    if (!job_apply_occurred_at(job, &request)) {
         return false;
     }
     hf_verdict verdict = send_line(job, request, line, 0, &result);
-    for (int i = 1; may_go_on && i < MOST_REFUSALS && is_refused_as_before(result); i++) {
+    for (int i = 1; may_retry && i < MAX_ATTEMPTS && is_replayed_refusal(result); i++) {
         hf_free(result);
         verdict = send_line(job, request, line, i, &result);
     }

@@ -8,7 +8,7 @@ void shop_sell(struct job *job, const char *order_id, const hf_line *lines, size
     request.command.order_id = order_id;
     request.command.lines = lines;
     request.command.line_count = count;
-    job_identify(job, &request.command, "sell");
+    job_set_request_id(job, &request.command, "sell");
     job_send(job, &request, 1, answer);
 }
 
@@ -25,7 +25,7 @@ void shop_mark_paid(struct job *job, const char *order_id)
 {
     hf_request request = HF_REQUEST(HF_CONFIRM);
     request.command.order_id = order_id;
-    job_identify(job, &request.command, NULL);
+    job_set_request_id(job, &request.command, NULL);
     job_send(job, &request, 1, on_marked_paid);
 }
 

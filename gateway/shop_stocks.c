@@ -27,7 +27,7 @@ void shop_set_stock(struct job *job, hf_stock_key key, int64_t on_hand, const ch
     request.command.warehouse = key.warehouse;
     request.command.quantity = on_hand;
     request.command.actor = shop_actor(operator_name);
-    job_identify(job, &request.command, NULL);
+    job_set_request_id(job, &request.command, NULL);
     job_send(job, &request, 1, answer);
 }
 

@@ -28,15 +28,13 @@ int32_t shop_int32(int64_t value)
 
 int64_t shop_page_size(int32_t wanted)
 {
-    return wanted <= 0                    ? SHOP_PAGE_ROWS
-           : wanted < SHOP_PAGE_MOST_ROWS ? wanted
-                                          : SHOP_PAGE_MOST_ROWS;
+    return wanted <= 0 ? SHOP_PAGE_ROWS : wanted < SHOP_PAGE_MAX_ROWS ? wanted : SHOP_PAGE_MAX_ROWS;
 }
 
 int64_t shop_ms(int64_t seconds)
 {
-    const int64_t most = INT64_MAX / 2000;
-    return 1000 * (seconds > most ? most : seconds < -most ? -most : seconds);
+    const int64_t max = INT64_MAX / 2000;
+    return 1000 * (seconds > max ? max : seconds < -max ? -max : seconds);
 }
 
 Google__Protobuf__Timestamp *shop_time(Google__Protobuf__Timestamp *time, int64_t ms)

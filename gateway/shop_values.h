@@ -16,8 +16,8 @@ int32_t shop_int32(int64_t value);
 
 /* The default and maximum number of rows in a page. shop_page_size applies both to the size that a
  * caller has requested. */
-#define SHOP_PAGE_ROWS      20
-#define SHOP_PAGE_MOST_ROWS 100
+#define SHOP_PAGE_ROWS     20
+#define SHOP_PAGE_MAX_ROWS 100
 int64_t shop_page_size(int32_t wanted);
 
 /* Converts seconds to milliseconds. To avoid overflow, values beyond about 146 million years are

@@ -11,7 +11,7 @@
 
 struct traced_call {
     struct trace_context context;
-    uint8_t above[TRACE_SPAN_BYTES];
+    uint8_t parent_span[TRACE_SPAN_BYTES];
     char trace_id[TRACE_ID_TEXT_BYTES + 1];
     const char *path;
     uint64_t began_ns;
@@ -23,7 +23,7 @@ void *traces_begin(struct tracer *tracer, const struct rpc_call *call)
     struct traced_call found;
     const char *parent = rpc_call_metadata(call, TRACE_PARENT);
     if (!tracer_begin(tracer, bytes_of_string(parent != NULL ? parent : ""), &found.context,
-                      found.above)) {
+                      found.parent_span)) {
         return NULL;
     }
     struct traced_call *trace = memory_alloc(sizeof *trace);
@@ -51,7 +51,7 @@ void traces_end(struct tracer *tracer, void *trace)
                                                  {"rpc.grpc.status_code", NULL, traced->status}};
     const struct trace_span span = {
         .context = traced->context,
-        .parent = memcmp(traced->above, none, sizeof none) != 0 ? traced->above : NULL,
+        .parent = memcmp(traced->parent_span, none, sizeof none) != 0 ? traced->parent_span : NULL,
         .name = traced->path + 1,
         .kind = TRACE_SERVER,
         .began_ns = traced->began_ns + offset_ns,

@@ -23,9 +23,9 @@
 #include "base/limits.h"
 #include "broker_protocol.h"
 
-#define CHANNEL          1
-#define SHORT_TEXT_BYTES 255         /* AMQP's maximum length for names and routing keys */
-#define USUAL_EXCHANGE   "amq.topic" /* exists on every RabbitMQ broker */
+#define CHANNEL                 1
+#define SHORT_TEXT_BYTES        255         /* AMQP's maximum length for names and routing keys */
+#define DEFAULT_EVENTS_EXCHANGE "amq.topic" /* exists on every RabbitMQ broker */
 
 /* A received message, with the properties that must be preserved if it is dead-lettered. */
 struct amqp_message {
@@ -40,7 +40,7 @@ struct amqp {
     amqp_connection_state_t connection;
     bool is_connected;
     bool was_idle;
-    time_t stayed_at; /* time of the last heartbeat, on the monotonic clock */
+    time_t heartbeat_at; /* time of the last heartbeat, on the monotonic clock */
     /* Deliveries that have arrived but that broker_receive has not returned yet */
     struct broker_message *first;
     struct broker_message *last;
@@ -253,10 +253,10 @@ static bool publish(struct amqp *broker, const struct broker_post *post,
 {
     properties->_flags |= AMQP_BASIC_DELIVERY_MODE_FLAG;
     properties->delivery_mode = AMQP_DELIVERY_PERSISTENT;
-    bool must_arrive = *post->exchange == '\0';
+    bool is_mandatory = *post->exchange == '\0';
     amqp_bytes_t body = {post->body.len, (void *)(uintptr_t)post->body.data};
     int status = amqp_basic_publish(broker->connection, CHANNEL, text(post->exchange),
-                                    short_text(post->key), must_arrive, false, properties, body);
+                                    short_text(post->key), is_mandatory, false, properties, body);
     buffer_append(&broker->unconfirmed, "\1", 1);
     broker->open_count++;
     return status == AMQP_STATUS_OK || amqp_fail(error, "cannot publish a message", status);
@@ -289,16 +289,16 @@ static bool is_header(const amqp_table_entry_t *entry, const char *name)
 /* Returns true if the properties fit in a single header frame, which has 20 bytes of overhead. */
 static bool fits_frame(amqp_basic_properties_t *properties)
 {
-    amqp_bytes_t room = amqp_bytes_malloc(AMQP_DEFAULT_FRAME_SIZE - 20);
-    bool fits = amqp_encode_properties(AMQP_BASIC_CLASS, properties, room) >= 0;
-    amqp_bytes_free(room);
+    amqp_bytes_t scratch = amqp_bytes_malloc(AMQP_DEFAULT_FRAME_SIZE - 20);
+    bool fits = amqp_encode_properties(AMQP_BASIC_CLASS, properties, scratch) >= 0;
+    amqp_bytes_free(scratch);
     return fits;
 }
 
 /* Dead-letters a message. Its original headers are kept, unless they would not fit in a frame
  * together with the reason. */
-static bool bury(struct broker *connection, const struct broker_message *message, const char *queue,
-                 const char *why, struct error *error)
+static bool dead_letter(struct broker *connection, const struct broker_message *message,
+                        const char *queue, const char *why, struct error *error)
 {
     struct amqp *broker = (struct amqp *)connection;
     const struct amqp_message *whole = (const struct amqp_message *)message;
@@ -307,12 +307,12 @@ static bool bury(struct broker *connection, const struct broker_message *message
     amqp_table_entry_t *entries =
         memory_alloc(((size_t)whole->headers.num_entries + 2) * sizeof *entries);
     int count = 0;
-    entries[count++] = header(BURIED_REASON, why);
-    entries[count++] = header(BURIED_KEY, message->key);
+    entries[count++] = header(DEAD_LETTER_REASON, why);
+    entries[count++] = header(DEAD_LETTER_KEY, message->key);
     const int own_count = count;
     for (int i = 0; i < whole->headers.num_entries; i++) {
         const amqp_table_entry_t *entry = &whole->headers.entries[i];
-        if (!is_header(entry, BURIED_REASON) && !is_header(entry, BURIED_KEY)) {
+        if (!is_header(entry, DEAD_LETTER_REASON) && !is_header(entry, DEAD_LETTER_KEY)) {
             entries[count++] = *entry;
         }
     }
@@ -353,15 +353,15 @@ static bool acknowledge(struct broker *connection, uint64_t number, struct error
     return status == AMQP_STATUS_OK || amqp_fail(error, "cannot acknowledge messages", status);
 }
 
-static bool stay(struct broker *connection, struct error *error)
+static bool keep_alive(struct broker *connection, struct error *error)
 {
     struct amqp *broker = (struct amqp *)connection;
     struct timespec now;
     clock_gettime(CLOCK_MONOTONIC, &now);
-    if (now.tv_sec - broker->stayed_at < BROKER_HEARTBEAT_S / 3) {
+    if (now.tv_sec - broker->heartbeat_at < BROKER_HEARTBEAT_S / 3) {
         return true;
     }
-    broker->stayed_at = now.tv_sec;
+    broker->heartbeat_at = now.tv_sec;
     const amqp_frame_t heartbeat = {.frame_type = AMQP_FRAME_HEARTBEAT, .channel = 0};
     int status = amqp_send_frame(broker->connection, &heartbeat);
     return status == AMQP_STATUS_OK || amqp_fail(error, "connection lost", status);
@@ -372,7 +372,7 @@ static bool stay(struct broker *connection, struct error *error)
 static bool connect_to(struct amqp *broker, const struct broker_address *address,
                        struct error *error)
 {
-    const struct timeval patience = {BROKER_TIMEOUT_MS / 1000, 0};
+    const struct timeval timeout = {BROKER_TIMEOUT_MS / 1000, 0};
     if (!amqp_socket_connect(broker->connection, address, error)) {
         return false;
     }
@@ -382,7 +382,7 @@ static bool connect_to(struct amqp *broker, const struct broker_address *address
     setsockopt(amqp_get_sockfd(broker->connection), IPPROTO_TCP, TCP_USER_TIMEOUT, &gone_ms,
                sizeof gone_ms);
     broker->is_connected = true;
-    amqp_set_rpc_timeout(broker->connection, &patience);
+    amqp_set_rpc_timeout(broker->connection, &timeout);
     return amqp_check_reply(error, "the broker refused the login",
                             amqp_login(broker->connection, address->vhost, 0,
                                        AMQP_DEFAULT_FRAME_SIZE, BROKER_HEARTBEAT_S,
@@ -402,30 +402,31 @@ static bool consume(struct amqp *broker, const char *queue, struct error *error)
     return amqp_check_last(broker->connection, "queue", queue, error);
 }
 
-static bool make_own(struct amqp *broker, const struct broker_use *use, struct error *error)
+static bool declare_own(struct amqp *broker, const struct broker_use *use, struct error *error)
 {
     amqp_connection_state_t connection = broker->connection;
     bool is_idle;
     return amqp_declare_begin(connection, error) &&
            (use->exchange == NULL || amqp_ensure_exchange(connection, use->exchange, error)) &&
-           (use->kept_queue == NULL ||
-            amqp_ensure_queue(connection, use->kept_queue, false, &is_idle, error)) &&
+           (use->publish_queue == NULL ||
+            amqp_ensure_queue(connection, use->publish_queue, false, &is_idle, error)) &&
            (use->queue == NULL ||
             amqp_ensure_queue(connection, use->queue, true, &broker->was_idle, error));
 }
 
 static bool begin_use(struct amqp *broker, const struct broker_use *use, struct error *error)
 {
-    bool good = make_own(broker, use, error);
+    bool good = declare_own(broker, use, error);
     for (size_t i = 0; good && i < use->binding_count; i++) {
         const struct broker_binding *binding = &use->bindings[i];
-        const char *exchange = binding->exchange != NULL ? binding->exchange : USUAL_EXCHANGE;
+        const char *exchange =
+            binding->exchange != NULL ? binding->exchange : DEFAULT_EVENTS_EXCHANGE;
         amqp_queue_bind(broker->connection, CHANNEL, text(use->queue), text(exchange),
                         text(binding->key), amqp_empty_table);
         good = amqp_check_last(broker->connection, "exchange", exchange, error);
     }
-    if (good && use->ahead > 0) {
-        amqp_basic_qos(broker->connection, CHANNEL, 0, use->ahead, false);
+    if (good && use->prefetch > 0) {
+        amqp_basic_qos(broker->connection, CHANNEL, 0, use->prefetch, false);
         good = amqp_check_last(broker->connection, "channel", "1", error);
     }
     good = good && (use->queue == NULL || consume(broker, use->queue, error));
@@ -496,8 +497,8 @@ const struct broker_protocol amqp_protocol = {
     .close = close_amqp,
     .receive = receive,
     .publish = publish_post,
-    .bury = bury,
+    .dead_letter = dead_letter,
     .confirm = confirm,
     .acknowledge = acknowledge,
-    .stay = stay,
+    .keep_alive = keep_alive,
 };

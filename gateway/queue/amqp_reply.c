@@ -11,13 +11,13 @@ bool amqp_fail(struct error *error, const char *what, int status)
 /* Uses the reply text that the broker sends when it closes a channel or a connection. */
 bool amqp_fail_closed(struct error *error, const char *what, const amqp_method_t *method)
 {
-    amqp_bytes_t words = amqp_cstring_bytes("the broker closed the connection");
+    amqp_bytes_t reason = amqp_cstring_bytes("the broker closed the connection");
     if (method->id == AMQP_CHANNEL_CLOSE_METHOD) {
-        words = ((const amqp_channel_close_t *)method->decoded)->reply_text;
+        reason = ((const amqp_channel_close_t *)method->decoded)->reply_text;
     } else if (method->id == AMQP_CONNECTION_CLOSE_METHOD) {
-        words = ((const amqp_connection_close_t *)method->decoded)->reply_text;
+        reason = ((const amqp_connection_close_t *)method->decoded)->reply_text;
     }
-    return error_set(error, "%s: %.*s", what, (int)words.len, (const char *)words.bytes);
+    return error_set(error, "%s: %.*s", what, (int)reason.len, (const char *)reason.bytes);
 }
 
 bool amqp_check_reply(struct error *error, const char *what, amqp_rpc_reply_t reply)

@@ -54,13 +54,13 @@ static amqp_socket_t *new_plain_socket(amqp_connection_state_t connection)
 bool amqp_socket_connect(amqp_connection_state_t connection, const struct broker_address *address,
                          struct error *error)
 {
-    const struct timeval patience = {BROKER_TIMEOUT_MS / 1000, 0};
+    const struct timeval timeout = {BROKER_TIMEOUT_MS / 1000, 0};
     amqp_socket_t *socket = address->has_tls ? new_tls_socket(connection, address, error)
                                              : new_plain_socket(connection);
     if (socket == NULL) {
         return false;
     }
-    int status = amqp_socket_open_noblock(socket, address->host, address->port, &patience);
+    int status = amqp_socket_open_noblock(socket, address->host, address->port, &timeout);
     switch (status) {
     case AMQP_STATUS_OK:
         return true;

@@ -112,10 +112,10 @@ bool broker_publish(struct broker *broker, const struct broker_post *post, struc
     return broker->protocol->publish(broker, post, error);
 }
 
-bool broker_bury(struct broker *broker, const struct broker_message *message, const char *queue,
-                 const char *why, struct error *error)
+bool broker_dead_letter(struct broker *broker, const struct broker_message *message,
+                        const char *queue, const char *why, struct error *error)
 {
-    return broker->protocol->bury(broker, message, queue, why, error);
+    return broker->protocol->dead_letter(broker, message, queue, why, error);
 }
 
 enum broker_outcome broker_confirm(struct broker *broker, int timeout_ms, struct error *error)
@@ -128,7 +128,7 @@ bool broker_acknowledge(struct broker *broker, uint64_t number, struct error *er
     return broker->protocol->acknowledge(broker, number, error);
 }
 
-bool broker_stay(struct broker *broker, struct error *error)
+bool broker_keep_alive(struct broker *broker, struct error *error)
 {
-    return broker->protocol->stay(broker, error);
+    return broker->protocol->keep_alive(broker, error);
 }

@@ -65,8 +65,8 @@ struct broker_use {
     size_t binding_count;
     const char *const *queues; /* the shop's queues to consume from as well */
     size_t queue_count;
-    const char *kept_queue; /* a queue of the gateway to publish to but not consume, or NULL */
-    uint16_t ahead;         /* prefetch count: unacknowledged messages per queue; 0 for no limit */
+    const char *publish_queue; /* a queue of the gateway to publish to but not consume, or NULL */
+    uint16_t prefetch; /* prefetch count: unacknowledged messages per queue; 0 for no limit */
     /* Optional. Called, possibly repeatedly, for each of the shop's topics that the user may not
      * read. The other topics are still consumed. If all are denied, the connection fails. */
     void (*on_denied)(void *context, const char *topic);
@@ -137,8 +137,8 @@ struct broker_post {
 bool broker_publish(struct broker *broker, const struct broker_post *post, struct error *error);
 /* Publishes a copy of a received message to an existing dead-letter queue, with `why` in a
  * header. */
-bool broker_bury(struct broker *broker, const struct broker_message *message, const char *queue,
-                 const char *why, struct error *error);
+bool broker_dead_letter(struct broker *broker, const struct broker_message *message,
+                        const char *queue, const char *why, struct error *error);
 /* Waits for publisher confirms. Returns BROKER_DONE once all published messages are stored. Returns
  * BROKER_NOTHING if some are still pending after timeout_ms; call it again in that case. */
 enum broker_outcome broker_confirm(struct broker *broker, int timeout_ms, struct error *error);
@@ -148,6 +148,6 @@ bool broker_acknowledge(struct broker *broker, uint64_t number, struct error *er
 
 /* Keeps the connection alive. Call this during periods of several seconds without a call to
  * broker_receive or broker_confirm. */
-bool broker_stay(struct broker *broker, struct error *error);
+bool broker_keep_alive(struct broker *broker, struct error *error);
 
 #endif

@@ -23,11 +23,11 @@ struct broker_protocol {
     enum broker_outcome (*receive)(struct broker *broker, int timeout_ms,
                                    struct broker_message **out, struct error *error);
     bool (*publish)(struct broker *broker, const struct broker_post *post, struct error *error);
-    bool (*bury)(struct broker *broker, const struct broker_message *message, const char *queue,
-                 const char *why, struct error *error);
+    bool (*dead_letter)(struct broker *broker, const struct broker_message *message,
+                        const char *queue, const char *why, struct error *error);
     enum broker_outcome (*confirm)(struct broker *broker, int timeout_ms, struct error *error);
     bool (*acknowledge)(struct broker *broker, uint64_t number, struct error *error);
-    bool (*stay)(struct broker *broker, struct error *error);
+    bool (*keep_alive)(struct broker *broker, struct error *error);
 };
 
 /* The first member of each protocol's connection struct. */
@@ -36,8 +36,8 @@ struct broker {
 };
 
 /* Headers added to a dead-lettered message: the reason, and the original routing key or topic. */
-#define BURIED_REASON "x-holdfast-reason"
-#define BURIED_KEY    "x-holdfast-routing-key"
+#define DEAD_LETTER_REASON "x-holdfast-reason"
+#define DEAD_LETTER_KEY    "x-holdfast-routing-key"
 
 /* Error format for a user that may read none of the shop's topics. Its argument is one topic's
  * name. */

@@ -40,7 +40,7 @@ char *broker_url_decode(struct bytes text)
     return decoded;
 }
 
-struct bytes broker_url_cut(struct bytes text, char mark, struct bytes *rest)
+struct bytes broker_url_split(struct bytes text, char mark, struct bytes *rest)
 {
     const uint8_t *found = text.len > 0 ? memchr(text.data, mark, text.len) : NULL;
     size_t len = found != NULL ? (size_t)(found - text.data) : text.len;
@@ -56,7 +56,7 @@ static bool take_hosts(struct broker_address *address, struct bytes hosts, const
     struct bytes rest = hosts;
     bool is_good = hosts.len > 0;
     while (is_good && rest.len > 0) {
-        struct bytes host = broker_url_cut(rest, ',', &rest);
+        struct bytes host = broker_url_split(rest, ',', &rest);
         struct address parsed;
         struct buffer text = {0};
         bool has_port = host.len > 0 && memchr(host.data, ':', host.len) != NULL &&
@@ -79,7 +79,7 @@ bool broker_url_parse(struct broker_address *address, const char *url, const cha
 {
     struct bytes rest = bytes_of_string(strstr(url, "://") + 3);
     struct bytes settings;
-    struct bytes place = broker_url_cut(broker_url_cut(rest, '?', &settings), '/', &rest);
+    struct bytes place = broker_url_split(broker_url_split(rest, '?', &settings), '/', &rest);
     /* Split at the last @. A host name cannot contain one, so an earlier @ is an unescaped part of
      * the password. */
     const uint8_t *end = place.len > 0 ? memrchr(place.data, '@', place.len) : NULL;
@@ -87,7 +87,7 @@ bool broker_url_parse(struct broker_address *address, const char *url, const cha
     size_t past = end != NULL ? login.len + 1 : 0;
     struct bytes hosts = bytes_of(place.data + past, place.len - past);
     struct bytes password;
-    address->user = broker_url_decode(broker_url_cut(login, ':', &password));
+    address->user = broker_url_decode(broker_url_split(login, ':', &password));
     address->password = broker_url_decode(password);
     address->settings = settings.len > 0 ? memory_strdup((const char *)settings.data) : NULL;
     /* An @ among the properties suggests an unescaped ? in the password. Reject the URL here.

@@ -19,7 +19,7 @@ char *broker_url_decode(struct bytes text);
 
 /* Splits `text` at the first `mark`. Returns the part before it, and stores the part after it in
  * *rest. If there is no mark, returns all of `text` and makes *rest empty. */
-struct bytes broker_url_cut(struct bytes text, char mark, struct bytes *rest);
+struct bytes broker_url_split(struct bytes text, char mark, struct bytes *rest);
 
 /* Sets an error that shows the expected URL syntax, and returns false. The error does not quote the
  * URL, which may contain a password. */

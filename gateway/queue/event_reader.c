@@ -17,10 +17,10 @@
 #include "base/limits.h"
 #include "event_time.h"
 
-#define NAMES_MOST 8
+#define MAX_NAMES 8
 
 /* The default JSON keys for each field, in order of preference. */
-static const char *const usual_names[EVENT_FIELDS][NAMES_MOST] = {
+static const char *const default_names[EVENT_FIELDS][MAX_NAMES] = {
     [EVENT_ORDER] = {"order_id", "order_sn", "order_no", "order_number", "lock_key"},
     [EVENT_LINES] = {"items", "lines", "order_items", "goods_info", "skus", "products", "goods",
                      "detail"},
@@ -55,14 +55,15 @@ static json_t *member(const json_t *object, const char *const *names, size_t cou
 
 static json_t *field(const struct event *event, const json_t *object, enum event_field which)
 {
-    const char *told = event->row->fields[which];
-    return told != NULL ? member(object, &told, 1) : member(object, usual_names[which], NAMES_MOST);
+    const char *configured = event->row->fields[which];
+    return configured != NULL ? member(object, &configured, 1)
+                              : member(object, default_names[which], MAX_NAMES);
 }
 
 static const char *name_of(const struct event *event, enum event_field which)
 {
-    const char *told = event->row->fields[which];
-    return told != NULL ? told : usual_names[which][0];
+    const char *configured = event->row->fields[which];
+    return configured != NULL ? configured : default_names[which][0];
 }
 
 /* Returns an id as a string. An integer is converted to decimal. Returns "" if the value is missing
@@ -79,7 +80,7 @@ static const char *id_text(struct event *event, const json_t *value)
 
 /* ---- the event and its envelope ---- */
 
-static const char *told_name(const json_t *root)
+static const char *embedded_name(const json_t *root)
 {
     const json_t *name = member(root, event_names, sizeof event_names / sizeof *event_names);
     return json_is_string(name) ? json_string_value(name) : "";
@@ -88,7 +89,7 @@ static const char *told_name(const json_t *root)
 static const struct event_row *find_row(const struct event_rows *rows,
                                         const struct event_source *source, const json_t *root)
 {
-    const char *candidates[] = {told_name(root), source->type, source->key};
+    const char *candidates[] = {embedded_name(root), source->type, source->key};
     const struct event_row *row = NULL;
     for (size_t i = 0; row == NULL && i < sizeof candidates / sizeof *candidates; i++) {
         row = *candidates[i] != '\0' ? event_rows_find(rows, candidates[i]) : NULL;
@@ -98,7 +99,7 @@ static const struct event_row *find_row(const struct event_rows *rows,
 
 static bool refuse_name(const struct event_source *source, const json_t *root, struct error *error)
 {
-    const char *name = told_name(root);
+    const char *name = embedded_name(root);
     return error_set(error, "unknown event '%.100s'. Map it to an action in the --events file",
                      *name != '\0' ? name : source->key);
 }
@@ -255,7 +256,7 @@ static struct hash128 hash_lines(const struct event *event)
 
 /* Sets the request id, such as "OrderCreated:order-17" or "inventory_lock:order-17:EVENT_ID". An id
  * that is too long is replaced by its hash. */
-static void identify(struct event *event, const char *event_id, int64_t time_ms)
+static void set_request_id(struct event *event, const char *event_id, int64_t time_ms)
 {
     struct buffer id = {0};
     buffer_printf(&id, "%s:%s", event->row->name, event->subject);
@@ -351,7 +352,7 @@ static bool take_request(struct event *event, const struct event_source *source,
             "the event has neither %s nor %s, so a duplicate cannot be told from a new event",
             name_of(event, EVENT_ID), name_of(event, EVENT_TIME));
     }
-    identify(event, id, time_ms);
+    set_request_id(event, id, time_ms);
     return !action->is_on_stock || take_stock_level(event, data, time_ms, error);
 }
 

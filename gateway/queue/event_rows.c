@@ -87,15 +87,15 @@ static struct event_row *find_name(const struct event_rows *rows, const char *na
     return NULL;
 }
 
-static bool is_told(const char *told, const char *name)
+static bool is_configured(const char *configured, const char *name)
 {
-    return told != NULL && strcmp(told, name) == 0;
+    return configured != NULL && strcmp(configured, name) == 0;
 }
 
 const struct event_row *event_rows_find(const struct event_rows *rows, const char *name)
 {
     for (size_t i = 0; i < rows->count; i++) {
-        if (is_told(rows->items[i].key, name) || is_told(rows->items[i].queue, name)) {
+        if (is_configured(rows->items[i].key, name) || is_configured(rows->items[i].queue, name)) {
             return &rows->items[i];
         }
     }
@@ -171,13 +171,13 @@ static void put_defaults(struct event_rows *rows)
 
 static bool refuse_action(const char *name, struct error *error)
 {
-    struct buffer words = {0};
+    struct buffer action_list = {0};
     for (size_t i = 0; i < ACTIONS; i++) {
-        buffer_printf(&words, "%s%s", i == 0 ? "" : ", ", actions[i].name);
+        buffer_printf(&action_list, "%s%s", i == 0 ? "" : ", ", actions[i].name);
     }
-    error_set(error, "unknown action '%s'. Use one of: %.*s", name, (int)words.len,
-              (const char *)words.data);
-    buffer_free(&words);
+    error_set(error, "unknown action '%s'. Use one of: %.*s", name, (int)action_list.len,
+              (const char *)action_list.data);
+    buffer_free(&action_list);
     return false;
 }
 
@@ -215,7 +215,7 @@ static bool check_options(const struct event_row *row, struct error *error)
 }
 
 /* Parses one option, such as "key=order.paid". */
-static bool take_word(struct event_row *row, char *word, struct error *error)
+static bool take_option(struct event_row *row, char *word, struct error *error)
 {
     char *value = strchr(word, '=');
     char **place = NULL;
@@ -250,7 +250,7 @@ static bool check_name(const struct event_rows *rows, const char *name, struct e
     if (event_names_equal(name, "")) {
         return error_set(error, "the event name is missing. Example: OrderPaid = deduct");
     }
-    return known == NULL || !known->is_told ||
+    return known == NULL || !known->is_configured ||
            error_set(error, "event %s is already defined on an earlier line", known->name);
 }
 
@@ -262,13 +262,13 @@ static bool take_row(struct event_rows *rows, const char *name, char *value, str
         return false;
     }
     struct event_row *row = put_row(rows, name);
-    row->is_told = true;
+    row->is_configured = true;
     row->action = find_action(action != NULL ? action : "");
     if (row->action == NULL) {
         return refuse_action(action != NULL ? action : "", error);
     }
     for (char *word; (word = strtok_r(NULL, " \t", &rest)) != NULL;) {
-        if (!take_word(row, word, error)) {
+        if (!take_option(row, word, error)) {
             return false;
         }
     }

@@ -49,7 +49,7 @@ struct event_row {
     char *as;                   /* default condition for events that have none, or NULL */
     bool net_of_confirmed;
     bool net_of_unsellable;
-    bool is_told; /* the row comes from the --events file */
+    bool is_configured; /* the row comes from the --events file */
 };
 
 struct event_rows {

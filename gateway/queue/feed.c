@@ -27,7 +27,7 @@
 
 #include "base/limits.h"
 #include "daemon/log.h"
-#include "news.h"
+#include "outgoing.h"
 #include "worker.h"
 
 #define POSITION_TYPE "position"
@@ -52,7 +52,7 @@ struct feed {
     bool is_after_gap;     /* `position` is unusable, so watch from the oldest change */
     bool is_served;        /* a node answered the last read of the watch */
     bool is_announced;     /* "publishing changes" was logged */
-    struct news news;
+    struct outgoing outgoing;
 };
 
 /* ---- the position ---- */
@@ -104,7 +104,7 @@ static bool wait_for_position(struct feed *feed, struct error *error)
     enum broker_outcome outcome;
     while ((outcome = broker_receive(feed->broker, BROKER_POLL_MS, &message, error)) ==
            BROKER_NOTHING) {
-        if (worker_is_ending(feed->worker)) {
+        if (worker_is_stopping(feed->worker)) {
             return false;
         }
         if (broker_expires_deliveries(feed->broker) && worker_now_ms() - probed_ms >= PROBE_MS) {
@@ -150,7 +150,7 @@ static bool read_to_end(struct feed *feed, uint64_t *number, struct error *error
             *number = strcmp(message->id, mark) == 0 ? message->number : 0;
             received_ms = worker_now_ms();
             broker_message_free(message);
-        } else if (worker_is_ending(feed->worker) ||
+        } else if (worker_is_stopping(feed->worker) ||
                    worker_now_ms() - received_ms > MARK_TIMEOUT_MS) {
             return error_set(error, "a message sent to %s was not delivered", feed->use.queue);
         }
@@ -168,8 +168,8 @@ static bool report_gap(struct feed *feed, const char *why, struct error *error)
               LOG_TEXT("next", "publishing continues from the oldest retained change"));
     worker_gap(feed->worker);
     feed->is_after_gap = true;
-    news_of_gap(&feed->news, why, options->cloud_events);
-    const struct broker_post post = news_post(&feed->news, options->exchange);
+    outgoing_from_gap(&feed->outgoing, why, options->cloud_events);
+    const struct broker_post post = outgoing_post(&feed->outgoing, options->exchange);
     return broker_publish(feed->broker, &post, error) &&
            worker_confirm(feed->worker, feed->broker, NULL, error);
 }
@@ -237,7 +237,7 @@ static bool is_position(const struct broker_message *message, const char *positi
 /* Acknowledges old positions. Once a confirmed position has been delivered back, all messages
  * before it are obsolete. Checking only the newest position is not enough: under steady load, it
  * has always been superseded by the time it is delivered. So `awaited` is checked as well. */
-static bool let_go_of_old(struct feed *feed, struct error *error)
+static bool acknowledge_old_positions(struct feed *feed, struct error *error)
 {
     struct broker_message *message;
     enum broker_outcome outcome;
@@ -276,24 +276,24 @@ static bool open_watch(struct feed *feed, struct error *error)
 static bool take_event(struct feed *feed, const hf_event *event, struct error *error)
 {
     bool is_first = (*feed->position == '\0' || feed->is_after_gap) && feed->reached.len == 0;
-    if (!news_is_change(event) && (!is_first || *event->position == '\0')) {
+    if (!outgoing_is_change(event) && (!is_first || *event->position == '\0')) {
         return true;
     }
     buffer_clear(&feed->reached);
     buffer_append(&feed->reached, event->position, strlen(event->position) + 1);
-    if (!news_is_change(event)) {
+    if (!outgoing_is_change(event)) {
         return true;
     }
     const struct queue_options *options = feed->worker->options;
-    news_of_change(&feed->news, event, options->cloud_events);
-    const struct broker_post post = news_post(&feed->news, options->exchange);
+    outgoing_from_change(&feed->outgoing, event, options->cloud_events);
+    const struct broker_post post = outgoing_post(&feed->outgoing, options->exchange);
     feed->published++;
     return broker_publish(feed->broker, &post, error);
 }
 
 /* Reopens the watch after its stream has ended. Reports a gap if the stream cannot resume from the
  * position, and pauses first after any other error. */
-static bool begin_anew(struct feed *feed, const hf_event *event, struct error *error)
+static bool restart_watch(struct feed *feed, const hf_event *event, struct error *error)
 {
     bool is_useless = event->verdict == HF_OUT_OF_RANGE || event->verdict == HF_INVALID_ARGUMENT;
     if (is_useless) {
@@ -314,11 +314,11 @@ static bool publish_changes(struct feed *feed, struct error *error)
         hf_event *event;
         hf_verdict verdict = hf_watch_next(feed->watch, i == 0 ? BROKER_POLL_MS : 1, &event);
         feed->is_served = verdict == HF_OK;
-        has_more = verdict == HF_OK && news_is_change(event);
+        has_more = verdict == HF_OK && outgoing_is_change(event);
         if (verdict == HF_OK) {
             goes_on = take_event(feed, event, error);
         } else if (verdict != HF_UNREACHABLE) {
-            goes_on = begin_anew(feed, event, error);
+            goes_on = restart_watch(feed, event, error);
         }
         hf_free(event);
     }
@@ -335,7 +335,7 @@ static bool is_renewal_due(const struct feed *feed)
 
 /* Publishes the position that was reached, or republishes the last one if renewal is due. Then
  * waits for the broker to confirm everything. */
-static bool keep_position(struct feed *feed, struct error *error)
+static bool store_position(struct feed *feed, struct error *error)
 {
     if (feed->reached.len == 0 && !is_renewal_due(feed)) {
         return true;
@@ -390,8 +390,8 @@ static bool announce(struct feed *feed, struct error *error)
 
 static bool work(struct feed *feed, struct error *error)
 {
-    if (!publish_changes(feed, error) || !keep_position(feed, error) ||
-        !let_go_of_old(feed, error)) {
+    if (!publish_changes(feed, error) || !store_position(feed, error) ||
+        !acknowledge_old_positions(feed, error)) {
         return false;
     }
     if (!feed->is_served || *feed->position == '\0' || feed->is_after_gap) {
@@ -405,7 +405,7 @@ bool feed_serve(struct worker *worker, struct error *error)
 {
     struct feed feed = {.worker = worker};
     bool goes_on = open_broker(&feed, error) && take_over(&feed, error) && open_watch(&feed, error);
-    while (goes_on && !worker_is_ending(worker)) {
+    while (goes_on && !worker_is_stopping(worker)) {
         goes_on = work(&feed, error);
     }
     hf_watch_close(feed.watch);
@@ -413,6 +413,6 @@ bool feed_serve(struct worker *worker, struct error *error)
     free(feed.position);
     free(feed.awaited);
     buffer_free(&feed.reached);
-    news_free(&feed.news);
-    return goes_on || worker_is_ending(worker);
+    outgoing_free(&feed.outgoing);
+    return goes_on || worker_is_stopping(worker);
 }

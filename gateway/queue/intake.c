@@ -27,7 +27,7 @@
 
 #include "base/limits.h"
 #include "daemon/log.h"
-#include "news.h"
+#include "outgoing.h"
 #include "worker.h"
 
 struct intake {
@@ -42,10 +42,10 @@ struct intake {
     hf_request requests[EVENT_BATCH];
     const struct broker_message *sources[EVENT_BATCH]; /* the message of each event */
     size_t event_count;
-    size_t buried_count; /* number of dead-lettered messages in the batch */
-    struct error buried; /* the reason for the first of them */
-    struct news news;
-    bool told_waiting;
+    size_t dead_letter_count;        /* number of dead-lettered messages in the batch */
+    struct error dead_letter_reason; /* the reason for the first of them */
+    struct outgoing outgoing;
+    bool logged_waiting;
 };
 
 /* ---- connections ---- */
@@ -74,7 +74,7 @@ static bool open_source(struct intake *intake, struct error *error)
     struct broker_use use = {.queue = options->events_queue,
                              .bindings = bindings,
                              .queues = queues,
-                             .ahead = 2 * EVENT_BATCH,
+                             .prefetch = 2 * EVENT_BATCH,
                              .on_denied = on_denied,
                              .context = intake->worker};
     for (size_t i = 0; i < options->events.count; i++) {
@@ -95,7 +95,7 @@ static bool open_target(struct intake *intake, struct error *error)
     const struct queue_options *options = intake->worker->options;
     const struct broker_use use = {.exchange = options->exchange,
                                    .stream = BROKER_ANSWERS,
-                                   .kept_queue = options->buried_queue};
+                                   .publish_queue = options->dead_letter_queue};
     intake->target = broker_open(options->broker, &use, error);
     return intake->target != NULL;
 }
@@ -108,15 +108,15 @@ static void clear_events(struct intake *intake)
         event_free(&intake->events[i]);
     }
     intake->event_count = 0;
-    intake->buried_count = 0;
+    intake->dead_letter_count = 0;
 }
 
 static void clear_batch(struct intake *intake)
 {
-    if (intake->buried_count > 0) {
-        log_warning("events can't be read", LOG_NUMBER("count", intake->buried_count),
-                    LOG_TEXT("queue", intake->worker->options->buried_queue),
-                    LOG_TEXT("message", intake->buried.text));
+    if (intake->dead_letter_count > 0) {
+        log_warning("events can't be read", LOG_NUMBER("count", intake->dead_letter_count),
+                    LOG_TEXT("queue", intake->worker->options->dead_letter_queue),
+                    LOG_TEXT("message", intake->dead_letter_reason.text));
     }
     clear_events(intake);
     for (size_t i = 0; i < intake->message_count; i++) {
@@ -144,13 +144,14 @@ static bool take_messages(struct intake *intake, struct error *error)
     return outcome != BROKER_LOST;
 }
 
-static bool bury(struct intake *intake, const struct broker_message *message, const char *why,
-                 struct error *error)
+static bool dead_letter(struct intake *intake, const struct broker_message *message,
+                        const char *why, struct error *error)
 {
-    if (intake->buried_count++ == 0) {
-        error_set(&intake->buried, "%s: %s", message->key, why);
+    if (intake->dead_letter_count++ == 0) {
+        error_set(&intake->dead_letter_reason, "%s: %s", message->key, why);
     }
-    return broker_bury(intake->target, message, intake->worker->options->buried_queue, why, error);
+    return broker_dead_letter(intake->target, message, intake->worker->options->dead_letter_queue,
+                              why, error);
 }
 
 static bool read_events(struct intake *intake, struct error *error)
@@ -162,7 +163,7 @@ static bool read_events(struct intake *intake, struct error *error)
         struct event *event = &intake->events[intake->event_count];
         struct error why;
         if (!event_read(event, rows, &source, buffer_bytes(&message->body), &why)) {
-            if (!bury(intake, message, why.text, error)) {
+            if (!dead_letter(intake, message, why.text, error)) {
                 return false;
             }
         } else if (event->row->action->kind == 0) {
@@ -192,9 +193,9 @@ static bool publish_results(struct intake *intake, size_t first, const hf_result
 {
     const struct queue_options *options = intake->worker->options;
     for (size_t i = 0; i < results->count; i++) {
-        if (news_of_result(&intake->news, &intake->events[first + i], &results->items[i],
-                           options->cloud_events)) {
-            const struct broker_post post = news_post(&intake->news, options->exchange);
+        if (outgoing_from_result(&intake->outgoing, &intake->events[first + i], &results->items[i],
+                                 options->cloud_events)) {
+            const struct broker_post post = outgoing_post(&intake->outgoing, options->exchange);
             if (!broker_publish(intake->target, &post, error)) {
                 return false;
             }
@@ -207,40 +208,41 @@ static bool publish_results(struct intake *intake, size_t first, const hf_result
  * Keeps both broker connections alive meanwhile. */
 static bool wait_for_cluster(struct intake *intake, const hf_results *results, struct error *error)
 {
-    if (!intake->told_waiting) {
+    if (!intake->logged_waiting) {
         log_warning("events wait for the cluster", LOG_TEXT("message", results->items[0].message));
     }
-    intake->told_waiting = true;
+    intake->logged_waiting = true;
     worker_pause(intake->worker, BROKER_POLL_MS);
-    return broker_stay(intake->source, error) && broker_stay(intake->target, error);
+    return broker_keep_alive(intake->source, error) && broker_keep_alive(intake->target, error);
 }
 
 static void end_waiting(struct intake *intake)
 {
-    if (intake->told_waiting) {
+    if (intake->logged_waiting) {
         log_info("the cluster takes events again", LOG_NUMBER("events", intake->event_count));
     }
-    intake->told_waiting = false;
+    intake->logged_waiting = false;
 }
 
-static bool settle(struct intake *intake, size_t first, size_t count, struct error *error);
+static bool execute_range(struct intake *intake, size_t first, size_t count, struct error *error);
 
 /* Handles a range of requests that was rejected as invalid, because one request is malformed or the
  * range is too large. Executes each half separately, and dead-letters a single request that is
  * still invalid. */
-static bool settle_apart(struct intake *intake, size_t first, size_t count, const char *why,
-                         struct error *error)
+static bool execute_halves(struct intake *intake, size_t first, size_t count, const char *why,
+                           struct error *error)
 {
     if (count == 1) {
-        return bury(intake, intake->sources[first], why, error);
+        return dead_letter(intake, intake->sources[first], why, error);
     }
     size_t half = count / 2;
-    return settle(intake, first, half, error) && settle(intake, first + half, count - half, error);
+    return execute_range(intake, first, half, error) &&
+           execute_range(intake, first + half, count - half, error);
 }
 
 /* Executes `count` requests, starting at `first`, and publishes their results. Retries until the
  * cluster answers. Returns false if a broker connection is lost or the gateway is stopping. */
-static bool settle(struct intake *intake, size_t first, size_t count, struct error *error)
+static bool execute_range(struct intake *intake, size_t first, size_t count, struct error *error)
 {
     const hf_call_options options = {.timeout_ms = EVENT_CALL_TIMEOUT_MS};
     bool is_done = count == 0;
@@ -250,14 +252,15 @@ static bool settle(struct intake *intake, size_t first, size_t count, struct err
         hf_verdict verdict = hf_execute_requests(intake->worker->client, &intake->requests[first],
                                                  count, &options, &results);
         if (verdict == HF_INVALID_ARGUMENT) {
-            goes_on = settle_apart(intake, first, count, results->items[0].message, error);
+            goes_on = execute_halves(intake, first, count, results->items[0].message, error);
             is_done = true;
         } else if (is_answered(results)) {
             end_waiting(intake);
             goes_on = publish_results(intake, first, results, error);
             is_done = true;
         } else {
-            goes_on = wait_for_cluster(intake, results, error) && !worker_is_ending(intake->worker);
+            goes_on =
+                wait_for_cluster(intake, results, error) && !worker_is_stopping(intake->worker);
         }
         hf_free(results);
     }
@@ -268,7 +271,7 @@ static bool settle(struct intake *intake, size_t first, size_t count, struct err
 
 static bool try_batch(struct intake *intake, struct error *error)
 {
-    return read_events(intake, error) && settle(intake, 0, intake->event_count, error) &&
+    return read_events(intake, error) && execute_range(intake, 0, intake->event_count, error) &&
            worker_confirm(intake->worker, intake->target, intake->source, error);
 }
 
@@ -279,14 +282,14 @@ static bool process_batch(struct intake *intake, struct error *error)
     bool has_failed = false;
     while (!try_batch(intake, error)) {
         clear_events(intake);
-        if (worker_is_ending(intake->worker)) {
+        if (worker_is_stopping(intake->worker)) {
             return false;
         }
         has_failed = true;
         worker_back_off(intake->worker, error);
         broker_close(intake->target);
         intake->target = NULL;
-        if (worker_is_ending(intake->worker) || !broker_stay(intake->source, error) ||
+        if (worker_is_stopping(intake->worker) || !broker_keep_alive(intake->source, error) ||
             !open_target(intake, error)) {
             return false;
         }
@@ -303,14 +306,14 @@ static bool work(struct intake *intake, struct error *error)
         return false;
     }
     if (intake->message_count == 0) {
-        return broker_stay(intake->target, error);
+        return broker_keep_alive(intake->target, error);
     }
     if (!process_batch(intake, error) ||
         !broker_acknowledge(intake->source, intake->messages[intake->message_count - 1]->number,
                             error)) {
         return false;
     }
-    worker_count(intake->worker, intake->message_count, intake->buried_count);
+    worker_count(intake->worker, intake->message_count, intake->dead_letter_count);
     return true;
 }
 
@@ -324,7 +327,7 @@ bool intake_serve(struct worker *worker, struct error *error)
         log_info("ready for events", LOG_TEXT("queue", worker->options->events_queue),
                  LOG_TEXT("broker", worker->options->broker->text));
     }
-    while (goes_on && !worker_is_ending(worker)) {
+    while (goes_on && !worker_is_stopping(worker)) {
         goes_on = work(intake, error);
         clear_batch(intake);
         if (goes_on) {
@@ -333,7 +336,7 @@ bool intake_serve(struct worker *worker, struct error *error)
     }
     broker_close(intake->source);
     broker_close(intake->target);
-    news_free(&intake->news);
+    outgoing_free(&intake->outgoing);
     free(intake);
-    return goes_on || worker_is_ending(worker);
+    return goes_on || worker_is_stopping(worker);
 }

@@ -37,9 +37,9 @@
 
 /* Size limits for a dead-lettered message, chosen so that every broker accepts it. A longer body is
  * truncated, and larger headers are dropped. */
-#define BURIED_BYTES        900000
-#define BURIED_HEADER_BYTES 50000
-#define BURIED_FROM         "x-holdfast-from"
+#define DEAD_LETTER_BYTES        900000
+#define DEAD_LETTER_HEADER_BYTES 50000
+#define DEAD_LETTER_FROM         "x-holdfast-from"
 
 struct kafka_message {
     struct broker_message message;
@@ -49,7 +49,7 @@ struct kafka_message {
 };
 
 /* The location of a message that was received but not yet acknowledged. */
-struct place {
+struct pending_offset {
     uint64_t number;
     int64_t offset;
     int32_t partition;
@@ -61,11 +61,11 @@ struct kafka {
     rd_kafka_t *producer;                    /* NULL if the connection does not publish */
     rd_kafka_t *consumer;                    /* NULL if the connection does not consume */
     rd_kafka_topic_partition_list_t *topics; /* the subscribed topics */
-    struct buffer places;                    /* array of struct place, in order of receipt */
+    struct buffer pending_offsets; /* array of struct pending_offset, in order of receipt */
     uint64_t taken;
     size_t unconfirmed;
     uint64_t waits_since_ms; /* start of the current wait for a delivery report, or 0 */
-    bool is_alone;           /* the queue must have only one consumer */
+    bool is_exclusive;       /* the queue must have only one consumer */
     bool was_idle;
     bool is_lost;
     bool is_login_refused;
@@ -77,7 +77,7 @@ struct kafka {
 
 /* ---- librdkafka callbacks ---- */
 
-static bool lose(struct kafka *kafka, const char *what, const char *why)
+static bool mark_lost(struct kafka *kafka, const char *what, const char *why)
 {
     if (!kafka->is_lost) {
         error_set(&kafka->why, "%s: %s", what, why);
@@ -112,7 +112,7 @@ static void on_error(rd_kafka_t *handle, int status, const char *why, void *opaq
         kafka->is_login_refused = true;
         break;
     case RD_KAFKA_RESP_ERR__FATAL:
-        lose(kafka, rd_kafka_err2str((rd_kafka_resp_err_t)status), why);
+        mark_lost(kafka, rd_kafka_err2str((rd_kafka_resp_err_t)status), why);
         break;
     default:
         break;
@@ -126,21 +126,23 @@ static void on_stored(rd_kafka_t *handle, const rd_kafka_message_t *message, voi
     kafka->unconfirmed--;
     kafka->waits_since_ms = 0;
     if (message->err != 0) {
-        lose(kafka, "Kafka could not store a message", rd_kafka_err2str(message->err));
+        mark_lost(kafka, "Kafka could not store a message", rd_kafka_err2str(message->err));
     }
 }
 
 /* Starts each newly assigned partition after its last unacknowledged message. Those messages must
  * not be delivered twice on this connection, because acknowledging the first copy would commit an
  * offset beyond the second. */
-static void go_on_after_taken(const struct kafka *kafka, rd_kafka_topic_partition_list_t *given)
+static void seek_past_received(const struct kafka *kafka, rd_kafka_topic_partition_list_t *given)
 {
-    const struct place *places = (const struct place *)(const void *)kafka->places.data;
-    for (size_t i = 0; i < kafka->places.len / sizeof *places; i++) {
+    const struct pending_offset *pending_offsets =
+        (const struct pending_offset *)(const void *)kafka->pending_offsets.data;
+    for (size_t i = 0; i < kafka->pending_offsets.len / sizeof *pending_offsets; i++) {
         rd_kafka_topic_partition_t *found = rd_kafka_topic_partition_list_find(
-            given, kafka->topics->elems[places[i].topic].topic, places[i].partition);
+            given, kafka->topics->elems[pending_offsets[i].topic].topic,
+            pending_offsets[i].partition);
         if (found != NULL) {
-            found->offset = places[i].offset + 1;
+            found->offset = pending_offsets[i].offset + 1;
         }
     }
 }
@@ -152,15 +154,15 @@ static void on_rebalance(rd_kafka_t *consumer, rd_kafka_resp_err_t what,
 {
     struct kafka *kafka = opaque;
     bool is_given = what == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS;
-    bool is_others = is_given ? partitions->cnt == 0 : rd_kafka_assignment_lost(consumer) != 0;
+    bool is_taken_over = is_given ? partitions->cnt == 0 : rd_kafka_assignment_lost(consumer) != 0;
     if (is_given) {
-        go_on_after_taken(kafka, partitions);
+        seek_past_received(kafka, partitions);
     }
     rd_kafka_resp_err_t status = rd_kafka_assign(consumer, is_given ? partitions : NULL);
     if (status != 0) {
-        lose(kafka, "cannot assign partitions", rd_kafka_err2str(status));
-    } else if (kafka->is_alone && kafka->taken > 0 && is_others) {
-        lose(kafka, "partition assignment lost", "another gateway may be consuming now");
+        mark_lost(kafka, "cannot assign partitions", rd_kafka_err2str(status));
+    } else if (kafka->is_exclusive && kafka->taken > 0 && is_taken_over) {
+        mark_lost(kafka, "partition assignment lost", "another gateway may be consuming now");
     }
 }
 
@@ -219,12 +221,12 @@ static struct broker_message *take(struct kafka *kafka, rd_kafka_message_t *mess
     whole->message.id = header_text(whole->headers, ids);
     buffer_append(&whole->message.body, message->payload, message->len);
 
-    struct place place = {kafka->taken, message->offset, message->partition, 0};
-    while (strcmp(kafka->topics->elems[place.topic].topic, topic) != 0) {
-        place.topic++;
-        assert(place.topic < kafka->topics->cnt);
+    struct pending_offset pending_offset = {kafka->taken, message->offset, message->partition, 0};
+    while (strcmp(kafka->topics->elems[pending_offset.topic].topic, topic) != 0) {
+        pending_offset.topic++;
+        assert(pending_offset.topic < kafka->topics->cnt);
     }
-    buffer_append(&kafka->places, &place, sizeof place);
+    buffer_append(&kafka->pending_offsets, &pending_offset, sizeof pending_offset);
     return &whole->message;
 }
 
@@ -254,7 +256,7 @@ static bool take_denial(struct kafka *kafka, const char *topic, struct error *er
 
 /* Returns true if a consumer error is harmless. A missing topic may be created later, and a
  * consumer that exceeded the poll interval rejoins the group. */
-static bool goes_on_after(rd_kafka_resp_err_t status)
+static bool is_harmless(rd_kafka_resp_err_t status)
 {
     return status == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART ||
            status == RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC ||
@@ -277,8 +279,8 @@ static enum broker_outcome receive(struct broker *broker, int timeout_ms,
     } else if (message != NULL && message->rkt != NULL &&
                message->err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED) {
         kafka->is_lost |= !take_denial(kafka, rd_kafka_topic_name(message->rkt), &kafka->why);
-    } else if (message != NULL && !goes_on_after(message->err)) {
-        lose(kafka, "cannot read messages", rd_kafka_message_errstr(message));
+    } else if (message != NULL && !is_harmless(message->err)) {
+        mark_lost(kafka, "cannot read messages", rd_kafka_message_errstr(message));
     }
     if (message != NULL) {
         rd_kafka_message_destroy(message);
@@ -293,7 +295,7 @@ static enum broker_outcome receive(struct broker *broker, int timeout_ms,
 /* Returns true if a commit failed because the partitions are being, or have been, reassigned. This
  * is harmless: their new owner receives the messages again, and the ledger recognizes them as
  * duplicates. */
-static bool is_others_now(rd_kafka_resp_err_t status)
+static bool is_reassigned(rd_kafka_resp_err_t status)
 {
     return status == RD_KAFKA_RESP_ERR_ILLEGAL_GENERATION ||
            status == RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID ||
@@ -304,25 +306,26 @@ static bool is_others_now(rd_kafka_resp_err_t status)
 static bool acknowledge(struct broker *broker, uint64_t number, struct error *error)
 {
     struct kafka *kafka = (struct kafka *)broker;
-    const struct place *places = (const struct place *)(const void *)kafka->places.data;
-    const size_t count = kafka->places.len / sizeof *places;
+    const struct pending_offset *pending_offsets =
+        (const struct pending_offset *)(const void *)kafka->pending_offsets.data;
+    const size_t count = kafka->pending_offsets.len / sizeof *pending_offsets;
     size_t done = 0;
     rd_kafka_topic_partition_list_t *reached = rd_kafka_topic_partition_list_new(8);
-    for (; done < count && places[done].number <= number; done++) {
-        const struct place *place = &places[done];
-        const char *topic = kafka->topics->elems[place->topic].topic;
+    for (; done < count && pending_offsets[done].number <= number; done++) {
+        const struct pending_offset *pending_offset = &pending_offsets[done];
+        const char *topic = kafka->topics->elems[pending_offset->topic].topic;
         rd_kafka_topic_partition_t *found =
-            rd_kafka_topic_partition_list_find(reached, topic, place->partition);
+            rd_kafka_topic_partition_list_find(reached, topic, pending_offset->partition);
         if (found == NULL) {
-            found = rd_kafka_topic_partition_list_add(reached, topic, place->partition);
+            found = rd_kafka_topic_partition_list_add(reached, topic, pending_offset->partition);
         }
-        found->offset = place->offset + 1;
+        found->offset = pending_offset->offset + 1;
     }
     rd_kafka_resp_err_t status = done > 0 ? kafka_commit(kafka->consumer, reached) : 0;
     rd_kafka_topic_partition_list_destroy(reached);
-    kafka->places.len = (count - done) * sizeof *places;
-    memmove(kafka->places.data, &places[done], kafka->places.len);
-    return status == 0 || is_others_now(status) ||
+    kafka->pending_offsets.len = (count - done) * sizeof *pending_offsets;
+    memmove(kafka->pending_offsets.data, &pending_offsets[done], kafka->pending_offsets.len);
+    return status == 0 || is_reassigned(status) ||
            error_set(error, "cannot acknowledge messages: %s", rd_kafka_err2str(status));
 }
 
@@ -336,8 +339,8 @@ static enum broker_outcome confirm(struct broker *broker, int timeout_ms, struct
         kafka->waits_since_ms = kafka->waits_since_ms != 0 ? kafka->waits_since_ms : now_ms;
         rd_kafka_flush(kafka->producer, timeout_ms);
         if (kafka->waits_since_ms != 0 && now_ms - kafka->waits_since_ms > BROKER_TIMEOUT_MS) {
-            lose(kafka, "timed out waiting for Kafka to acknowledge messages",
-                 "check that the gateway's topics have leaders and enough in-sync replicas");
+            mark_lost(kafka, "timed out waiting for Kafka to acknowledge messages",
+                      "check that the gateway's topics have leaders and enough in-sync replicas");
         }
     }
     if (kafka->is_lost) {
@@ -412,14 +415,14 @@ static size_t headers_size(const rd_kafka_headers_t *headers)
     return sum;
 }
 
-/* Dead-letters a message, with its body truncated to BURIED_BYTES. The BURIED_FROM header gives the
- * topic, partition and offset of the original. */
-static bool bury(struct broker *broker, const struct broker_message *message, const char *queue,
-                 const char *why, struct error *error)
+/* Dead-letters a message, with its body truncated to DEAD_LETTER_BYTES. The DEAD_LETTER_FROM header
+ * gives the topic, partition and offset of the original. */
+static bool dead_letter(struct broker *broker, const struct broker_message *message,
+                        const char *queue, const char *why, struct error *error)
 {
     const struct kafka_message *whole = (const struct kafka_message *)message;
     bool has_headers =
-        whole->headers != NULL && headers_size(whole->headers) <= BURIED_HEADER_BYTES;
+        whole->headers != NULL && headers_size(whole->headers) <= DEAD_LETTER_HEADER_BYTES;
     rd_kafka_headers_t *headers =
         has_headers ? rd_kafka_headers_copy(whole->headers) : rd_kafka_headers_new(3);
     struct bytes body = buffer_bytes(&message->body);
@@ -427,20 +430,20 @@ static bool bury(struct broker *broker, const struct broker_message *message, co
     buffer_printf(&from, "%s/%d/%lld", message->key, (int)whole->partition,
                   (long long)whole->offset);
     buffer_append(&from, "", 1);
-    rd_kafka_header_remove(headers, BURIED_REASON);
-    rd_kafka_header_remove(headers, BURIED_KEY);
-    rd_kafka_header_remove(headers, BURIED_FROM);
-    add_header(headers, BURIED_REASON, why);
-    add_header(headers, BURIED_KEY, message->key);
-    add_header(headers, BURIED_FROM, (const char *)from.data);
+    rd_kafka_header_remove(headers, DEAD_LETTER_REASON);
+    rd_kafka_header_remove(headers, DEAD_LETTER_KEY);
+    rd_kafka_header_remove(headers, DEAD_LETTER_FROM);
+    add_header(headers, DEAD_LETTER_REASON, why);
+    add_header(headers, DEAD_LETTER_KEY, message->key);
+    add_header(headers, DEAD_LETTER_FROM, (const char *)from.data);
     buffer_free(&from);
-    body.len = body.len > BURIED_BYTES ? BURIED_BYTES : body.len;
+    body.len = body.len > DEAD_LETTER_BYTES ? DEAD_LETTER_BYTES : body.len;
     return produce((struct kafka *)broker, queue, bytes_of_string(message->key), body, headers,
                    error);
 }
 
 /* Only polls for errors, because librdkafka's own threads keep the connection alive. */
-static bool stay(struct broker *broker, struct error *error)
+static bool keep_alive(struct broker *broker, struct error *error)
 {
     struct kafka *kafka = (struct kafka *)broker;
     if (kafka->producer != NULL) {
@@ -461,7 +464,7 @@ static void *leave_and_free(void *context)
     if (kafka->topics != NULL) {
         rd_kafka_topic_partition_list_destroy(kafka->topics);
     }
-    buffer_free(&kafka->places);
+    buffer_free(&kafka->pending_offsets);
     buffer_free(&kafka->name);
     free(kafka);
     return NULL;
@@ -539,7 +542,7 @@ static bool open_producer(struct kafka *kafka, const struct broker_address *addr
                                           {"partitioner", "murmur2_random"}, /* as in Java */
                                           {NULL, NULL}};
     kafka->producer = new_handle(kafka, address, RD_KAFKA_PRODUCER, properties, error);
-    return kafka->producer != NULL && kafka_topics_make(kafka->producer, use, error);
+    return kafka->producer != NULL && kafka_topics_create(kafka->producer, use, error);
 }
 
 /* Checks access to each topic, before the group is initialized. A topic that becomes readable later
@@ -566,21 +569,21 @@ static bool open_consumer(struct kafka *kafka, const struct broker_address *addr
     clock_gettime(CLOCK_REALTIME, &now);
     snprintf(name, sizeof name, "holdfast-gateway-%lld%03ld", (long long)now.tv_sec,
              now.tv_nsec / 1000000);
-    kafka->is_alone = kafka_queue_is_topic(use);
+    kafka->is_exclusive = kafka_queue_is_topic(use);
     const struct property properties[] = {{"group.id", use->queue},
                                           {"enable.auto.commit", "false"},
                                           {"auto.offset.reset", "earliest"},
                                           {"partition.assignment.strategy", "range"},
                                           {"session.timeout.ms", "6000"},
                                           {"topic.metadata.refresh.interval.ms", "10000"},
-                                          {kafka->is_alone ? "client.id" : NULL, name},
+                                          {kafka->is_exclusive ? "client.id" : NULL, name},
                                           {NULL, NULL}};
     kafka->consumer = new_handle(kafka, address, RD_KAFKA_CONSUMER, properties, error);
     if (kafka->consumer == NULL) {
         return false;
     }
     rd_kafka_poll_set_consumer(kafka->consumer);
-    kafka->topics = kafka_topics_read(use);
+    kafka->topics = kafka_subscribed_topics(use);
     for (int i = 0; i < kafka->topics->cnt; i++) {
         if (*kafka->topics->elems[i].topic == '^') { /* librdkafka would treat it as a regex */
             return error_set(error,
@@ -589,8 +592,8 @@ static bool open_consumer(struct kafka *kafka, const struct broker_address *addr
                              kafka->topics->elems[i].topic);
         }
     }
-    if (!kafka_topics_make(kafka->consumer, use, error) || !check_access(kafka, error) ||
-        !kafka_group_begin(kafka->consumer, use, &kafka->was_idle, error)) {
+    if (!kafka_topics_create(kafka->consumer, use, error) || !check_access(kafka, error) ||
+        !kafka_group_init(kafka->consumer, use, &kafka->was_idle, error)) {
         return false;
     }
     rd_kafka_resp_err_t status = rd_kafka_subscribe(kafka->consumer, kafka->topics);
@@ -626,7 +629,7 @@ static struct broker *open_kafka(const struct broker_address *address, const str
     kafka->broker.protocol = &kafka_protocol;
     kafka->on_denied = use->on_denied;
     kafka->context = use->context;
-    bool publishes = use->exchange != NULL || use->kept_queue != NULL;
+    bool publishes = use->exchange != NULL || use->publish_queue != NULL;
     if ((!publishes || open_producer(kafka, address, use, error)) &&
         (use->queue == NULL || open_consumer(kafka, address, use, error))) {
         return &kafka->broker;
@@ -660,8 +663,8 @@ const struct broker_protocol kafka_protocol = {
     .close = close_kafka,
     .receive = receive,
     .publish = publish,
-    .bury = bury,
+    .dead_letter = dead_letter,
     .confirm = confirm,
     .acknowledge = acknowledge,
-    .stay = stay,
+    .keep_alive = keep_alive,
 };

@@ -29,8 +29,8 @@ bool kafka_conf_set(rd_kafka_conf_t *conf, const char *name, const char *value, 
            error_set(error, "invalid Kafka property %s: %s", name, why);
 }
 
-static bool set_if_told(rd_kafka_conf_t *conf, const char *name, const char *value,
-                        struct error *error)
+static bool set_if_given(rd_kafka_conf_t *conf, const char *name, const char *value,
+                         struct error *error)
 {
     return value == NULL || kafka_conf_set(conf, name, value, error);
 }
@@ -43,9 +43,9 @@ static bool set_login(rd_kafka_conf_t *conf, const struct broker_address *addres
                            : has_user       ? "sasl_plaintext"
                                             : "plaintext";
     return kafka_conf_set(conf, "security.protocol", protocol, error) &&
-           set_if_told(conf, "ssl.ca.location", address->tls.authorities, error) &&
-           set_if_told(conf, "ssl.certificate.location", address->tls.certificate, error) &&
-           set_if_told(conf, "ssl.key.location", address->tls.key, error) &&
+           set_if_given(conf, "ssl.ca.location", address->tls.authorities, error) &&
+           set_if_given(conf, "ssl.certificate.location", address->tls.certificate, error) &&
+           set_if_given(conf, "ssl.key.location", address->tls.key, error) &&
            (!has_user || (kafka_conf_set(conf, "sasl.mechanism", "PLAIN", error) &&
                           kafka_conf_set(conf, "sasl.username", address->user, error) &&
                           kafka_conf_set(conf, "sasl.password", address->password, error)));
@@ -58,7 +58,7 @@ static bool set_all(rd_kafka_conf_t *conf, const char *settings, struct error *e
     bool is_good = true;
     while (is_good && rest.len > 0) {
         struct bytes value;
-        struct bytes name = broker_url_cut(broker_url_cut(rest, '&', &rest), '=', &value);
+        struct bytes name = broker_url_split(broker_url_split(rest, '&', &rest), '=', &value);
         char *decoded_name = broker_url_decode(name);
         char *decoded = broker_url_decode(value);
         is_good = decoded_name != NULL && decoded != NULL

@@ -135,7 +135,7 @@ static bool read_all(BIO *bio, uint8_t *data, size_t len)
 /* Sends SaslHandshake v1 or SaslAuthenticate v0, each of which has a single field. Returns the
  * reply's error code, or -1 if there is no valid reply. Stores the reply's SASL message in
  * `text`. */
-static int ask(BIO *bio, size_t api, struct bytes field, char text[REPLY_BYTES])
+static int send_request(BIO *bio, size_t api, struct bytes field, char text[REPLY_BYTES])
 {
     const size_t length_bytes = api == SASL_HANDSHAKE ? 2 : 4;
     struct buffer request = {0};
@@ -253,13 +253,13 @@ static enum login log_in(BIO *bio, const struct settings *settings)
     struct buffer first = {0};
     struct buffer final = {0};
     int code = -1;
-    if (ask(bio, SASL_HANDSHAKE, bytes_of_string(settings->mechanism), text) == 0 &&
+    if (send_request(bio, SASL_HANDSHAKE, bytes_of_string(settings->mechanism), text) == 0 &&
         append_client_first(&first, settings->user)) {
-        code = ask(bio, SASL_AUTHENTICATE, buffer_bytes(&first), text);
+        code = send_request(bio, SASL_AUTHENTICATE, buffer_bytes(&first), text);
     }
     if (code == 0) {
         code = append_client_final(&final, settings, buffer_bytes(&first), text)
-                   ? ask(bio, SASL_AUTHENTICATE, buffer_bytes(&final), text)
+                   ? send_request(bio, SASL_AUTHENTICATE, buffer_bytes(&final), text)
                    : -1;
     }
     buffer_free(&first);

@@ -10,8 +10,8 @@
 
 #include "base/limits.h"
 
-#define OWN_TOPICS   4
-#define MADE_LOOK_MS 50
+#define OWN_TOPICS     4
+#define CREATE_POLL_MS 50
 
 /* ---- topic names ---- */
 
@@ -34,7 +34,7 @@ static void read_topic(rd_kafka_topic_partition_list_t *topics, const char *name
     }
 }
 
-rd_kafka_topic_partition_list_t *kafka_topics_read(const struct broker_use *use)
+rd_kafka_topic_partition_list_t *kafka_subscribed_topics(const struct broker_use *use)
 {
     rd_kafka_topic_partition_list_t *topics = rd_kafka_topic_partition_list_new(8);
     read_topic(topics, use->queue);
@@ -53,7 +53,7 @@ rd_kafka_topic_partition_list_t *kafka_topics_read(const struct broker_use *use)
 struct wanted {
     struct buffer names[OWN_TOPICS];
     size_t count;
-    size_t kept; /* index of the compacted topic; OWN_TOPICS if there is none */
+    size_t compacted; /* index of the compacted topic; OWN_TOPICS if there is none */
 };
 
 static struct buffer *want(struct wanted *wanted)
@@ -63,16 +63,16 @@ static struct buffer *want(struct wanted *wanted)
 
 static void want_all(struct wanted *wanted, const struct broker_use *use)
 {
-    wanted->kept = OWN_TOPICS;
+    wanted->compacted = OWN_TOPICS;
     if (use->exchange != NULL) {
         kafka_stream_name(want(wanted), use->exchange, BROKER_ANSWERS);
         kafka_stream_name(want(wanted), use->exchange, BROKER_CHANGES);
     }
-    if (use->kept_queue != NULL) {
-        buffer_append(want(wanted), use->kept_queue, strlen(use->kept_queue) + 1);
+    if (use->publish_queue != NULL) {
+        buffer_append(want(wanted), use->publish_queue, strlen(use->publish_queue) + 1);
     }
     if (use->queue != NULL) {
-        wanted->kept = kafka_queue_is_topic(use) ? wanted->count : OWN_TOPICS;
+        wanted->compacted = kafka_queue_is_topic(use) ? wanted->count : OWN_TOPICS;
         buffer_append(want(wanted), use->queue, strlen(use->queue) + 1);
     }
 }
@@ -105,18 +105,18 @@ static bool find_missing(rd_kafka_t *handle, const struct wanted *wanted, bool m
     return true;
 }
 
-static rd_kafka_NewTopic_t *describe(const char *name, bool keeps_last)
+static rd_kafka_NewTopic_t *describe(const char *name, bool is_compacted)
 {
     char why[256];
     rd_kafka_NewTopic_t *topic =
-        rd_kafka_NewTopic_new(name, keeps_last ? 1 : -1, -1, why, sizeof why);
-    if (keeps_last && topic != NULL) {
+        rd_kafka_NewTopic_new(name, is_compacted ? 1 : -1, -1, why, sizeof why);
+    if (is_compacted && topic != NULL) {
         rd_kafka_NewTopic_set_config(topic, "cleanup.policy", "compact");
     }
     return topic;
 }
 
-static bool check_made(rd_kafka_event_t *event, struct error *error)
+static bool check_created(rd_kafka_event_t *event, struct error *error)
 {
     if (event == NULL) {
         return error_set(error, "no response from Kafka");
@@ -132,10 +132,10 @@ static bool check_made(rd_kafka_event_t *event, struct error *error)
     for (size_t i = 0; i < count; i++) {
         rd_kafka_resp_err_t status = rd_kafka_topic_result_error(made[i]);
         if (status != 0 && status != RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS) {
-            const char *words = rd_kafka_topic_result_error_string(made[i]);
+            const char *reason = rd_kafka_topic_result_error_string(made[i]);
             return error_set(error, "topic %s does not exist and cannot be created: %s",
                              rd_kafka_topic_result_name(made[i]),
-                             words != NULL ? words : rd_kafka_err2str(status));
+                             reason != NULL ? reason : rd_kafka_err2str(status));
         }
     }
     return true;
@@ -150,7 +150,7 @@ static bool create(rd_kafka_t *handle, rd_kafka_NewTopic_t **topics, size_t coun
     rd_kafka_AdminOptions_set_operation_timeout(options, BROKER_TIMEOUT_MS, why, sizeof why);
     rd_kafka_CreateTopics(handle, topics, count, options, answers);
     rd_kafka_event_t *event = rd_kafka_queue_poll(answers, 2 * BROKER_TIMEOUT_MS);
-    bool is_good = check_made(event, error);
+    bool is_good = check_created(event, error);
     if (event != NULL) {
         rd_kafka_event_destroy(event);
     }
@@ -159,14 +159,14 @@ static bool create(rd_kafka_t *handle, rd_kafka_NewTopic_t **topics, size_t coun
     return is_good;
 }
 
-static bool make_missing(rd_kafka_t *handle, const struct wanted *wanted,
-                         const bool missing[OWN_TOPICS], struct error *error)
+static bool create_missing(rd_kafka_t *handle, const struct wanted *wanted,
+                           const bool missing[OWN_TOPICS], struct error *error)
 {
     rd_kafka_NewTopic_t *topics[OWN_TOPICS];
     size_t count = 0;
     for (size_t i = 0; i < wanted->count; i++) {
         if (missing[i]) {
-            topics[count] = describe((const char *)wanted->names[i].data, i == wanted->kept);
+            topics[count] = describe((const char *)wanted->names[i].data, i == wanted->compacted);
             count += topics[count] != NULL;
         }
     }
@@ -178,10 +178,10 @@ static bool make_missing(rd_kafka_t *handle, const struct wanted *wanted,
 /* Waits until the new topics appear in the metadata, which takes a moment to reach all brokers. */
 static bool wait_for_all(rd_kafka_t *handle, const struct wanted *wanted, struct error *error)
 {
-    const struct timespec pause = {.tv_nsec = MADE_LOOK_MS * 1000000L};
+    const struct timespec pause = {.tv_nsec = CREATE_POLL_MS * 1000000L};
     bool missing[OWN_TOPICS];
     size_t count = 1;
-    for (int waited_ms = 0; count > 0; waited_ms += MADE_LOOK_MS) {
+    for (int waited_ms = 0; count > 0; waited_ms += CREATE_POLL_MS) {
         if (!find_missing(handle, wanted, missing, &count, error)) {
             return false;
         }
@@ -196,14 +196,14 @@ static bool wait_for_all(rd_kafka_t *handle, const struct wanted *wanted, struct
     return true;
 }
 
-bool kafka_topics_make(rd_kafka_t *handle, const struct broker_use *use, struct error *error)
+bool kafka_topics_create(rd_kafka_t *handle, const struct broker_use *use, struct error *error)
 {
     struct wanted wanted = {0};
     bool missing[OWN_TOPICS];
     size_t count = 0;
     want_all(&wanted, use);
     bool is_good = find_missing(handle, &wanted, missing, &count, error) &&
-                   (count == 0 || (make_missing(handle, &wanted, missing, error) &&
+                   (count == 0 || (create_missing(handle, &wanted, missing, error) &&
                                    wait_for_all(handle, &wanted, error)));
     for (size_t i = 0; i < wanted.count; i++) {
         buffer_free(&wanted.names[i]);
@@ -248,7 +248,7 @@ rd_kafka_resp_err_t kafka_commit(rd_kafka_t *consumer,
 
 /* Returns true if a commit failed because the group has another member, which must already have
  * initialized it. */
-static bool is_begun_by_others(rd_kafka_resp_err_t status)
+static bool has_other_member(rd_kafka_resp_err_t status)
 {
     return status == RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID ||
            status == RD_KAFKA_RESP_ERR_ILLEGAL_GENERATION ||
@@ -258,8 +258,8 @@ static bool is_begun_by_others(rd_kafka_resp_err_t status)
 /* Sets *has_begun if the group has a committed offset for its own topic. A failed query is an error
  * and never counts as "not initialized", because initializing a group again would skip all of its
  * pending events. */
-static bool ask_if_begun(rd_kafka_t *consumer, const char *own, bool *has_begun,
-                         struct error *error)
+static bool check_initialized(rd_kafka_t *consumer, const char *own, bool *has_begun,
+                              struct error *error)
 {
     rd_kafka_topic_partition_list_t *asked = rd_kafka_topic_partition_list_new(1);
     rd_kafka_topic_partition_list_add(asked, own, 0);
@@ -272,11 +272,11 @@ static bool ask_if_begun(rd_kafka_t *consumer, const char *own, bool *has_begun,
 
 /* Fetches a partition's low and high watermarks. Retries for a while, because a new partition
  * appears in the metadata shortly before its leader serves it. */
-static rd_kafka_resp_err_t ask_bounds(rd_kafka_t *consumer, const char *topic, int32_t partition,
-                                      int64_t *first, int64_t *end)
+static rd_kafka_resp_err_t fetch_watermarks(rd_kafka_t *consumer, const char *topic,
+                                            int32_t partition, int64_t *first, int64_t *end)
 {
-    const struct timespec pause = {.tv_nsec = MADE_LOOK_MS * 1000000L};
-    for (int waited_ms = 0;; waited_ms += MADE_LOOK_MS) {
+    const struct timespec pause = {.tv_nsec = CREATE_POLL_MS * 1000000L};
+    for (int waited_ms = 0;; waited_ms += CREATE_POLL_MS) {
         rd_kafka_resp_err_t status = rd_kafka_query_watermark_offsets(
             consumer, topic, partition, first, end, BROKER_TIMEOUT_MS);
         if (status != RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION ||
@@ -296,7 +296,8 @@ static bool find_ends(rd_kafka_t *consumer, rd_kafka_topic_partition_list_t *all
     for (int i = 0; i < all->cnt && status == 0; i++) {
         int64_t first = 0;
         int64_t end = 0;
-        status = ask_bounds(consumer, all->elems[i].topic, all->elems[i].partition, &first, &end);
+        status =
+            fetch_watermarks(consumer, all->elems[i].topic, all->elems[i].partition, &first, &end);
         all->elems[i].offset = is_topic && end > first ? end - 1 : end;
     }
     return status == 0 || fail(error, "cannot fetch start offsets from Kafka", status);
@@ -325,27 +326,27 @@ static bool commit_start(rd_kafka_t *consumer, const rd_kafka_topic_partition_li
         }
         rd_kafka_topic_partition_list_destroy(part);
     }
-    return status == 0 || is_begun_by_others(status);
+    return status == 0 || has_other_member(status);
 }
 
 /* Initializes the group at the current end of its topics. Another gateway may do so concurrently
  * and report that it is ready. End offsets fetched after that moment would skip new events, so the
  * group is checked again before they are committed. */
-static bool begin_at_end(rd_kafka_t *consumer, const struct broker_use *use, struct error *error)
+static bool init_at_end(rd_kafka_t *consumer, const struct broker_use *use, struct error *error)
 {
     const rd_kafka_metadata_t *present;
     rd_kafka_resp_err_t status = rd_kafka_metadata(consumer, 1, NULL, &present, BROKER_TIMEOUT_MS);
     if (status != 0) {
         return fail(error, "no response from Kafka", status);
     }
-    rd_kafka_topic_partition_list_t *topics = kafka_topics_read(use);
+    rd_kafka_topic_partition_list_t *topics = kafka_subscribed_topics(use);
     rd_kafka_topic_partition_list_t *all = partitions_of(topics, present);
     bool has_begun = false;
     bool is_good =
         (rd_kafka_topic_partition_list_find(all, use->queue, 0) != NULL ||
          error_set(error, "topic %s has not propagated to all brokers yet", use->queue)) &&
         find_ends(consumer, all, kafka_queue_is_topic(use), error) &&
-        ask_if_begun(consumer, use->queue, &has_begun, error);
+        check_initialized(consumer, use->queue, &has_begun, error);
     is_good = is_good && (has_begun || commit_start(consumer, all, use->queue, error));
     rd_kafka_topic_partition_list_destroy(all);
     rd_kafka_topic_partition_list_destroy(topics);
@@ -358,17 +359,17 @@ static bool check_empty(rd_kafka_t *consumer, const char *topic, bool *is_empty,
 {
     int64_t first = 0;
     int64_t end = 0;
-    rd_kafka_resp_err_t status = ask_bounds(consumer, topic, 0, &first, &end);
+    rd_kafka_resp_err_t status = fetch_watermarks(consumer, topic, 0, &first, &end);
     *is_empty = end == first;
     return status == 0 || fail(error, topic, status);
 }
 
-bool kafka_group_begin(rd_kafka_t *consumer, const struct broker_use *use, bool *is_empty,
-                       struct error *error)
+bool kafka_group_init(rd_kafka_t *consumer, const struct broker_use *use, bool *is_empty,
+                      struct error *error)
 {
     bool has_begun = false;
-    return ask_if_begun(consumer, use->queue, &has_begun, error) &&
-           (has_begun || begin_at_end(consumer, use, error)) &&
+    return check_initialized(consumer, use->queue, &has_begun, error) &&
+           (has_begun || init_at_end(consumer, use, error)) &&
            (!kafka_queue_is_topic(use) || check_empty(consumer, use->queue, is_empty, error));
 }
 
@@ -421,7 +422,7 @@ bool kafka_topic_was_written(rd_kafka_t *handle, const char *topic, bool *was_wr
     int64_t first = 0;
     int64_t end = 0;
     for (int i = 0; i < found->partition_cnt && status == 0 && end == 0; i++) {
-        status = ask_bounds(handle, topic, found->partitions[i].id, &first, &end);
+        status = fetch_watermarks(handle, topic, found->partitions[i].id, &first, &end);
     }
     *was_written = end > 0;
     rd_kafka_metadata_destroy(metadata);

@@ -17,11 +17,11 @@ void kafka_stream_name(struct buffer *name, const char *exchange, const char *st
 bool kafka_queue_is_topic(const struct broker_use *use);
 
 /* Creates those of the gateway's own topics that are missing. */
-bool kafka_topics_make(rd_kafka_t *handle, const struct broker_use *use, struct error *error);
+bool kafka_topics_create(rd_kafka_t *handle, const struct broker_use *use, struct error *error);
 
 /* Returns the topics that the consumer group subscribes to. The first is the group's own topic,
  * which is named use->queue. */
-rd_kafka_topic_partition_list_t *kafka_topics_read(const struct broker_use *use);
+rd_kafka_topic_partition_list_t *kafka_subscribed_topics(const struct broker_use *use);
 
 /* Sets *is_denied if the user may not describe the topic, whether or not the topic exists. */
 bool kafka_topic_is_denied(rd_kafka_t *consumer, const char *topic, bool *is_denied,
@@ -37,7 +37,7 @@ rd_kafka_resp_err_t kafka_commit(rd_kafka_t *consumer,
 /* Initializes the offsets of a new consumer group to the current end of each topic, so that the
  * shop's old orders are not executed again. Topics that appear later are read from their beginning.
  * If kafka_queue_is_topic is true, also sets *is_empty to whether that topic is empty. */
-bool kafka_group_begin(rd_kafka_t *consumer, const struct broker_use *use, bool *is_empty,
-                       struct error *error);
+bool kafka_group_init(rd_kafka_t *consumer, const struct broker_use *use, bool *is_empty,
+                      struct error *error);
 
 #endif

@@ -21,9 +21,9 @@ struct queues {
     struct worker workers[WORKERS];
     uv_mutex_t lock;
     uv_cond_t ended;
-    bool is_ending;
+    bool is_stopping;
     int running;
-    bool told_lost;
+    bool logged_outage;
     uv_async_t done; /* signaled when both threads have finished */
     void (*stopped)(void *context);
     void *context;
@@ -80,9 +80,9 @@ void worker_connected(struct worker *worker)
     uv_mutex_lock(&queues->lock);
     worker->is_connected = true;
     worker->connected_ms = worker_now_ms();
-    if (queues->told_lost && all_are_connected(queues)) {
+    if (queues->logged_outage && all_are_connected(queues)) {
         log_info("broker is back", LOG_TEXT("broker", worker->options->broker->text));
-        queues->told_lost = false;
+        queues->logged_outage = false;
     }
     uv_mutex_unlock(&queues->lock);
 }
@@ -96,13 +96,13 @@ void worker_count(struct worker *worker, uint64_t done, uint64_t unreadable)
     uv_mutex_unlock(&worker->queues->lock);
 }
 
-bool worker_is_ending(struct worker *worker)
+bool worker_is_stopping(struct worker *worker)
 {
     struct queues *queues = worker->queues;
     uv_mutex_lock(&queues->lock);
-    bool is_ending = queues->is_ending;
+    bool is_stopping = queues->is_stopping;
     uv_mutex_unlock(&queues->lock);
-    return is_ending;
+    return is_stopping;
 }
 
 void worker_pause(struct worker *worker, uint64_t ms)
@@ -110,7 +110,7 @@ void worker_pause(struct worker *worker, uint64_t ms)
     struct queues *queues = worker->queues;
     uint64_t end = uv_hrtime() + ms * 1000000;
     uv_mutex_lock(&queues->lock);
-    for (uint64_t now = uv_hrtime(); !queues->is_ending && now < end; now = uv_hrtime()) {
+    for (uint64_t now = uv_hrtime(); !queues->is_stopping && now < end; now = uv_hrtime()) {
         uv_cond_timedwait(&queues->ended, &queues->lock, end - now);
     }
     uv_mutex_unlock(&queues->lock);
@@ -123,9 +123,9 @@ bool worker_confirm(struct worker *worker, struct broker *broker, struct broker 
     int left_ms = BROKER_TIMEOUT_MS; /* counts down only during shutdown */
     do {
         outcome = broker_confirm(broker, BROKER_POLL_MS, error);
-        left_ms -= worker_is_ending(worker) ? BROKER_POLL_MS : 0;
+        left_ms -= worker_is_stopping(worker) ? BROKER_POLL_MS : 0;
     } while (outcome == BROKER_NOTHING && left_ms > 0 &&
-             (other == NULL || broker_stay(other, error)));
+             (other == NULL || broker_keep_alive(other, error)));
     return outcome == BROKER_DONE;
 }
 
@@ -142,10 +142,10 @@ void worker_back_off(struct worker *worker, const struct error *error)
     worker->is_connected = false;
     worker->is_recovering = true;
     worker->progress_ms = 0;
-    if (!queues->told_lost) {
+    if (!queues->logged_outage) {
         log_warning("waiting for the broker", LOG_TEXT("broker", broker),
                     LOG_TEXT("message", error->text));
-        queues->told_lost = true;
+        queues->logged_outage = true;
         worker->logged_ms = now_ms;
     } else if (now_ms - worker->logged_ms >= REMINDER_MS) {
         log_warning("still waiting for the broker", LOG_TEXT("broker", broker),
@@ -222,7 +222,7 @@ struct queues *queues_start(uv_loop_t *loop, const struct queue_options *options
     return queues;
 }
 
-void queues_tell(struct queues *queues, struct metrics_text *text)
+void queues_write_metrics(struct queues *queues, struct metrics_text *text)
 {
     uv_mutex_lock(&queues->lock);
     bool is_connected = all_are_connected(queues);
@@ -256,7 +256,7 @@ void queues_tell(struct queues *queues, struct metrics_text *text)
 void queues_stop(struct queues *queues)
 {
     uv_mutex_lock(&queues->lock);
-    queues->is_ending = true;
+    queues->is_stopping = true;
     uv_cond_broadcast(&queues->ended);
     uv_mutex_unlock(&queues->lock);
 }

@@ -19,8 +19,8 @@ struct queue_options {
     char *exchange;        /* exchange that the gateway publishes to */
     /* The gateway's own queues, whose names start with `exchange` */
     char *events_queue;
-    char *buried_queue;   /* dead-letter queue for unreadable events */
-    char *position_queue; /* stores the feed position */
+    char *dead_letter_queue; /* dead-letter queue for unreadable events */
+    char *position_queue;    /* stores the feed position */
     struct event_rows events;
     bool cloud_events;
 };
@@ -32,7 +32,7 @@ struct queues;
 struct queues *queues_start(uv_loop_t *loop, const struct queue_options *options, hf_client *client,
                             void (*stopped)(void *context), void *context);
 /* Writes the Prometheus metrics of both threads. */
-void queues_tell(struct queues *queues, struct metrics_text *text);
+void queues_write_metrics(struct queues *queues, struct metrics_text *text);
 /* Asks the threads to finish their current work and exit. Once they have, `queues` is freed and the
  * `stopped` callback runs on the event-loop thread. */
 void queues_stop(struct queues *queues);

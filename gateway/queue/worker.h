@@ -15,8 +15,8 @@ struct worker {
     hf_client *client;
     /* Private to queues.c */
     struct queues *queues;
-    /* Connects, and works until worker_is_ending returns true. Returns false if a connection cannot
-     * be opened or is lost. */
+    /* Connects, and works until worker_is_stopping returns true. Returns false if a connection
+     * cannot be opened or is lost. */
     bool (*serve)(struct worker *worker, struct error *error);
     uv_thread_t thread;
     bool is_connected;
@@ -44,7 +44,7 @@ void worker_back_off(struct worker *worker, const struct error *error);
 void worker_count(struct worker *worker, uint64_t done, uint64_t unreadable);
 /* Returns the time on the monotonic clock, in milliseconds. */
 uint64_t worker_now_ms(void);
-bool worker_is_ending(struct worker *worker);
+bool worker_is_stopping(struct worker *worker);
 /* Sleeps for `ms` milliseconds, or until the gateway begins to stop. */
 void worker_pause(struct worker *worker, uint64_t ms);
 /* Waits until `broker` has confirmed all published messages. Keeps the connection `other` alive

@@ -53,7 +53,7 @@ static void reback(struct job *job, const void *input)
     const SellInfo *in = input;
     hf_request request = HF_REQUEST(HF_CANCEL);
     request.command.order_id = in->ordersn;
-    job_identify(job, &request.command, "reback");
+    job_set_request_id(job, &request.command, "reback");
     job_send(job, &request, 1, shop_reply_done);
 }
 

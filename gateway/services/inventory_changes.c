@@ -71,7 +71,7 @@ static void send_change(struct job *job, const struct change *change, job_answer
     request.command.reason = change->reason;
     request.command.actor = shop_actor(change->actor);
     request.command.remark = change->remark;
-    job_identify(job, &request.command, NULL);
+    job_set_request_id(job, &request.command, NULL);
     job_send(job, &request, 1, answer);
 }
 

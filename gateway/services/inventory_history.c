@@ -43,7 +43,7 @@ void inventory_get_inventory_history(struct job *job, const void *input)
 {
     const Inventory__GetInventoryHistoryRequest *in = input;
     struct shop_history history;
-    const struct shop_history_question question = {
+    const struct shop_history_query question = {
         .sku = shop_sku(job, in->product_id),
         .page = in->page,
         .page_size = in->page_size,

@@ -34,7 +34,7 @@ static Inventory__LockFailItem **failed_items(struct job *job, const hf_result *
 
 /* Returns the message for the reply to a lock request, and sets *verdict and the HTTP status. If
  * the ledger gave no verdict, fails the job and returns NULL. */
-static char *lock_words(struct job *job, const hf_result *result, hf_verdict *verdict)
+static char *lock_message(struct job *job, const hf_result *result, hf_verdict *verdict)
 {
     *verdict = shop_order_verdict(result, HF_STATE_ACTIVE);
     if (*verdict < 0) {
@@ -51,7 +51,7 @@ static void on_inventory_locked(struct job *job, const hf_results *results)
     const hf_result *result = &results->items[0];
     Inventory__LockInventoryResponse out = INVENTORY__LOCK_INVENTORY_RESPONSE__INIT;
     hf_verdict verdict;
-    out.message = lock_words(job, result, &verdict);
+    out.message = lock_message(job, result, &verdict);
     if (out.message != NULL) {
         out.success = verdict == HF_OK;
         out.n_fail_items = result->failed_line_count;
@@ -65,7 +65,7 @@ static void on_locked(struct job *job, const hf_results *results)
     const hf_result *result = &results->items[0];
     Inventory__LockResponse out = INVENTORY__LOCK_RESPONSE__INIT;
     hf_verdict verdict;
-    out.message = lock_words(job, result, &verdict);
+    out.message = lock_message(job, result, &verdict);
     if (out.message != NULL) {
         out.success = verdict == HF_OK;
         out.n_fail_items = result->failed_line_count;
@@ -78,7 +78,7 @@ static void on_stock_locked(struct job *job, const hf_results *results)
 {
     Inventory__LockStockResponse out = INVENTORY__LOCK_STOCK_RESPONSE__INIT;
     hf_verdict verdict;
-    out.message = lock_words(job, &results->items[0], &verdict);
+    out.message = lock_message(job, &results->items[0], &verdict);
     if (out.message != NULL) {
         out.success = verdict == HF_OK;
         job_reply(job, &out);
@@ -87,7 +87,7 @@ static void on_stock_locked(struct job *job, const hf_results *results)
 
 static void send_lock(struct job *job, hf_request *request, job_answer answer)
 {
-    job_identify(job, &request->command, NULL);
+    job_set_request_id(job, &request->command, NULL);
     job_send(job, request, 1, answer);
 }
 
@@ -150,7 +150,7 @@ static void sell(struct job *job, const char *order_id)
 {
     hf_request request = HF_REQUEST(HF_DEDUCT);
     request.command.order_id = order_id;
-    job_identify(job, &request.command, NULL);
+    job_set_request_id(job, &request.command, NULL);
     job_send(job, &request, 1, on_sold);
 }
 
@@ -174,7 +174,7 @@ void inventory_mark_paid(struct job *job, const void *input)
 
 /* ---- release ---- */
 
-static void on_given_back(struct job *job, const hf_results *results)
+static void on_released(struct job *job, const hf_results *results)
 {
     const hf_result *result = &results->items[0];
     if (result->verdict != HF_OK) {
@@ -188,24 +188,24 @@ static void on_given_back(struct job *job, const hf_results *results)
     }
 }
 
-static void give_back(struct job *job, const char *order_id)
+static void release_order(struct job *job, const char *order_id)
 {
     hf_request request = HF_REQUEST(HF_RELEASE);
     request.command.order_id = order_id;
-    job_identify(job, &request.command, NULL);
-    job_send(job, &request, 1, on_given_back);
+    job_set_request_id(job, &request.command, NULL);
+    job_send(job, &request, 1, on_released);
 }
 
 void inventory_unlock_inventory(struct job *job, const void *input)
 {
     const Inventory__UnlockInventoryRequest *in = input;
-    give_back(job, in->lock_key);
+    release_order(job, in->lock_key);
 }
 
 void inventory_reback(struct job *job, const void *input)
 {
     const Inventory__SellInfo *in = input;
-    give_back(job, in->ordersn);
+    release_order(job, in->ordersn);
 }
 
 /* ---- order status ---- */

@@ -121,7 +121,7 @@ static void update_inventory(struct job *job, const void *input)
     request.command.quantity = sets || adds ? in->quantity : -(int64_t)in->quantity;
     request.command.reason = sets ? NULL : adds ? "RECEIVE" : "ADJUST";
     request.command.actor = shop_actor(NULL);
-    job_identify(job, &request.command, NULL);
+    job_set_request_id(job, &request.command, NULL);
     job_send(job, &request, 1, on_updated);
 }
 
@@ -205,7 +205,7 @@ static void fill_entry(struct job *job, const hf_history_row *from, InventoryHis
 static void get_inventory_history(struct job *job, const void *input)
 {
     const GetInventoryHistoryRequest *in = input;
-    const struct shop_history_question question = {
+    const struct shop_history_query question = {
         .sku = in->product_id, .page = in->page, .page_size = in->page_size};
     struct shop_history history;
     if (!shop_history_read(job, &question, &history)) {
@@ -230,11 +230,14 @@ static void get_inventory_history(struct job *job, const void *input)
 static const struct service_method methods[] = {
     {.name = "CheckInventory", .handler = check_inventory, .reads = true},
     {.name = "ReserveInventory", .handler = reserve_inventory},
-    {.name = "ReleaseInventory", .handler = release_inventory, .asks = true},
+    {.name = "ReleaseInventory", .handler = release_inventory, .is_blocking = true},
     {.name = "UpdateInventory", .handler = update_inventory},
-    {.name = "GetInventoryHistory", .handler = get_inventory_history, .asks = true, .reads = true},
+    {.name = "GetInventoryHistory",
+     .handler = get_inventory_history,
+     .is_blocking = true,
+     .reads = true},
     {.name = "GetInventory", .handler = get_inventory, .reads = true},
-    {.name = "ConfirmInventory", .handler = confirm_inventory, .asks = true},
+    {.name = "ConfirmInventory", .handler = confirm_inventory, .is_blocking = true},
     {.name = "MarkPaid", .handler = mark_paid},
 };
 

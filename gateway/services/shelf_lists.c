@@ -20,13 +20,15 @@ struct page {
 
 /* Determines the page from the request, which has either a page number and size, or a limit and
  * offset. Fails the job and returns false if they are invalid. */
-static bool read_page(struct job *job, struct page said, int32_t limit, int32_t offset,
+static bool read_page(struct job *job, struct page requested, int32_t limit, int32_t offset,
                       struct page *page)
 {
-    int64_t size = said.size > 0 ? said.size : limit > 0 ? limit : SHOP_PAGE_ROWS;
-    page->size = size < SHOP_PAGE_MOST_ROWS ? size : SHOP_PAGE_MOST_ROWS;
-    page->number = said.number > 0 ? said.number : offset > 0 ? offset / page->size + 1 : 1;
-    if (said.number <= 0 && offset > 0 && offset % page->size != 0) {
+    int64_t size = requested.size > 0 ? requested.size : limit > 0 ? limit : SHOP_PAGE_ROWS;
+    page->size = size < SHOP_PAGE_MAX_ROWS ? size : SHOP_PAGE_MAX_ROWS;
+    page->number = requested.number > 0 ? requested.number
+                   : offset > 0         ? offset / page->size + 1
+                                        : 1;
+    if (requested.number <= 0 && offset > 0 && offset % page->size != 0) {
         job_fail(job, RPC_INVALID_ARGUMENT, "offset is %d; it must be a multiple of limit (%lld)",
                  offset, (long long)page->size);
         return false;
@@ -169,7 +171,7 @@ void shelf_list_logs(struct job *job, const void *input)
     if (!read_page(job, (struct page){in->page, in->page_size}, in->limit, in->offset, &page)) {
         return;
     }
-    const struct shop_history_question question = {
+    const struct shop_history_query question = {
         .sku = in->product_id, .page = (int32_t)page.number, .page_size = (int32_t)page.size};
     if (!shop_history_read(job, &question, &history)) {
         return;

@@ -49,11 +49,11 @@ static void close_line(struct job *job, hf_command_kind kind)
 {
     const Shelf__CloseRequest *in = job_input(job);
     struct shop_line line = {in->order_id, in->product_id, in->quantity};
-    bool says_all = in->product_id[0] != '\0' && in->quantity == 0;
-    if (!shop_line_check(job, &line) || (says_all && !shop_line_find_quantity(job, kind, &line))) {
+    bool means_all = in->product_id[0] != '\0' && in->quantity == 0;
+    if (!shop_line_check(job, &line) || (means_all && !shop_line_find_quantity(job, kind, &line))) {
         return;
     }
-    bool is_done = says_all && line.quantity == 0;
+    bool is_done = means_all && line.quantity == 0;
     if (is_done || shop_line_close(job, kind, &line)) {
         reply_closed(job);
     }

@@ -173,7 +173,7 @@ static void create(struct job *job, const void *input)
     requests[1].command.sku = in->product_id;
     requests[1].has_low_stock_threshold = true;
     requests[1].low_stock_threshold = in->low_stock_threshold;
-    if (!job_date(job, &requests[0])) {
+    if (!job_apply_occurred_at(job, &requests[0])) {
         return;
     }
     hf_verdict verdict =
@@ -215,7 +215,7 @@ static void restock(struct job *job, const void *input)
     request.command.reason = "RECEIVE";
     request.command.remark = in->reason;
     request.command.actor = shop_actor(in->operator_);
-    job_identify(job, &request.command, NULL);
+    job_set_request_id(job, &request.command, NULL);
     job_send(job, &request, 1, on_changed);
 }
 
@@ -235,7 +235,7 @@ static void adjust(struct job *job, const void *input)
     request.command.reason = "ADJUST";
     request.command.remark = in->reason;
     request.command.actor = shop_actor(in->operator_);
-    job_identify(job, &request.command, NULL);
+    job_set_request_id(job, &request.command, NULL);
     job_send(job, &request, 1, on_changed);
 }
 
@@ -250,26 +250,29 @@ static void set_threshold(struct job *job, const void *input)
     request.command.sku = in->product_id;
     request.has_low_stock_threshold = true;
     request.low_stock_threshold = in->threshold; /* both fields of the oneof share this storage */
-    job_identify(job, &request.command, NULL);
+    job_set_request_id(job, &request.command, NULL);
     job_send(job, &request, 1, on_changed);
 }
 
 static const struct service_method methods[] = {
     {.name = "Check", .handler = check, .reads = true},
     {.name = "CheckBatch", .handler = check_batch, .reads = true},
-    {.name = "Create", .handler = create, .asks = true},
-    {.name = "List", .handler = shelf_list, .asks = true, .reads = true},
+    {.name = "Create", .handler = create, .is_blocking = true},
+    {.name = "List", .handler = shelf_list, .is_blocking = true, .reads = true},
     {.name = "Get", .handler = get, .reads = true},
-    {.name = "ListLow", .handler = shelf_list_low, .asks = true, .reads = true},
+    {.name = "ListLow", .handler = shelf_list_low, .is_blocking = true, .reads = true},
     {.name = "Restock", .handler = restock},
     {.name = "Adjust", .handler = adjust},
     {.name = "SetThreshold", .handler = set_threshold},
-    {.name = "ListLogs", .handler = shelf_list_logs, .asks = true, .reads = true},
+    {.name = "ListLogs", .handler = shelf_list_logs, .is_blocking = true, .reads = true},
     {.name = "Reserve", .handler = shelf_reserve},
-    {.name = "Release", .handler = shelf_release, .asks = true},
-    {.name = "Deduct", .handler = shelf_deduct, .asks = true},
+    {.name = "Release", .handler = shelf_release, .is_blocking = true},
+    {.name = "Deduct", .handler = shelf_deduct, .is_blocking = true},
     {.name = "MarkPaid", .handler = shelf_mark_paid},
-    {.name = "CleanupExpired", .handler = shelf_cleanup_expired, .asks = true, .reads = true},
+    {.name = "CleanupExpired",
+     .handler = shelf_cleanup_expired,
+     .is_blocking = true,
+     .reads = true},
 };
 
 #define METHOD(name) "/shelf.Inventory/" name

@@ -145,7 +145,7 @@ static bool return_lines(struct rollback *rollback, const hf_line *lines, const 
     }
     for (size_t i = 0; i < count; i++) {
         requests[i] = return_request(rollback, &lines[i]);
-        if (!job_date(job, &requests[i])) {
+        if (!job_apply_occurred_at(job, &requests[i])) {
             return false;
         }
     }

@@ -129,9 +129,9 @@ static void deduct_stock(struct job *job, const void *input)
 static const struct service_method methods[] = {
     {.name = "GetStock", .handler = get_stock, .reads = true},
     {.name = "BatchGetStock", .handler = batch_get_stock, .reads = true},
-    {.name = "CheckStock", .handler = check_stock, .asks = true, .reads = true},
+    {.name = "CheckStock", .handler = check_stock, .is_blocking = true, .reads = true},
     {.name = "DeductStock", .handler = deduct_stock},
-    {.name = "RollbackStock", .handler = stock_rollback, .asks = true},
+    {.name = "RollbackStock", .handler = stock_rollback, .is_blocking = true},
 };
 
 const struct service stock_service = {

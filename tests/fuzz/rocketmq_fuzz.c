@@ -197,14 +197,15 @@ static bool work(struct broker *broker, struct error *error)
         outcome = protocol->receive(broker, 0, &message, error);
         if (outcome == BROKER_DONE) {
             demand(message->number == ++last);
-            outcome = protocol->bury(broker, message, "k", "why", error) ? outcome : BROKER_LOST;
+            outcome =
+                protocol->dead_letter(broker, message, "k", "why", error) ? outcome : BROKER_LOST;
             message->free(message);
         }
     }
     return outcome != BROKER_LOST && protocol->publish(broker, &post, error) &&
            rocketmq_confirm_all(broker, error) &&
            (last == 0 || protocol->acknowledge(broker, last, error)) &&
-           protocol->stay(broker, error);
+           protocol->keep_alive(broker, error);
 }
 
 static void try_use(const struct broker_use *use, char *user)
@@ -227,9 +228,12 @@ static void try_use(const struct broker_use *use, char *user)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static const struct broker_binding orders = {NULL, "orders"};
-    static const struct broker_use position = {.exchange = "e", .queue = "p", .kept_queue = "k"};
-    static const struct broker_use events = {
-        .exchange = "e", .queue = "q", .kept_queue = "k", .bindings = &orders, .binding_count = 1};
+    static const struct broker_use position = {.exchange = "e", .queue = "p", .publish_queue = "k"};
+    static const struct broker_use events = {.exchange = "e",
+                                             .queue = "q",
+                                             .publish_queue = "k",
+                                             .bindings = &orders,
+                                             .binding_count = 1};
     const struct bytes mark = BYTES_LITERAL(PART_MARK);
     struct bytes rest = bytes_of(data, size);
     for (int i = 0; i < PARTS; i++) {

@@ -9,10 +9,10 @@
  * preserve order, each of a topic's queues has at most one batch in flight, and messages with the
  * same subject go to the same queue.
  *
- * There are two connections to each broker. `talk` carries synchronous requests, and `flow` carries
- * pulls and published batches. A broker closes a connection that is idle for two minutes, and a
- * crash of its machine is otherwise undetectable. So the gateway sends pings on `flow` and requires
- * a response.
+ * There are two connections to each broker. `control_link` carries synchronous requests, and
+ * `data_link` carries pulls and published batches. A broker closes a connection that is idle for
+ * two minutes, and a crash of its machine is otherwise undetectable. So the gateway sends pings on
+ * `data_link` and requires a response.
  */
 #include <poll.h>
 #include <stdio.h>
@@ -36,10 +36,10 @@ static bool take_frame(struct rocketmq *mq, size_t server, const struct rocketmq
     }
     for (size_t i = 0; i < mq->source_count; i++) {
         if (mq->sources[i].server == server && mq->sources[i].pull == frame->number) {
-            return rocketmq_take_pulled(mq, i, frame, error);
+            return rocketmq_handle_pull_response(mq, i, frame, error);
         }
     }
-    return rocketmq_take_stored(mq, server, frame, error);
+    return rocketmq_handle_send_response(mq, server, frame, error);
 }
 
 /* Sends a ping if one is due, and fails if the previous ping was not answered. `now` must be
@@ -55,19 +55,19 @@ static bool ping(struct server *server, time_t now, struct error *error)
     }
     const struct bytes beat = BYTES_LITERAL(
         "{\"clientID\":\"holdfast\",\"producerDataSet\":[{\"groupName\":\"holdfast\"}]}");
-    bool is_sent = rocketmq_link_send(server->flow, ROCKETMQ_HEARTBEAT, json_object(), beat,
+    bool is_sent = rocketmq_link_send(server->data_link, ROCKETMQ_HEARTBEAT, json_object(), beat,
                                       &server->ping, error);
     server->pinged_at = rocketmq_now_s();
     return is_sent;
 }
 
-bool rocketmq_flow(struct rocketmq *mq, int timeout_ms, struct error *error)
+bool rocketmq_poll(struct rocketmq *mq, int timeout_ms, struct error *error)
 {
     struct pollfd fds[ROCKETMQ_SERVERS];
     const size_t count = mq->server_count;
     const time_t now = rocketmq_now_s();
     for (size_t i = 0; i < count; i++) {
-        fds[i] = (struct pollfd){rocketmq_link_fd(mq->servers[i].flow), POLLIN, 0};
+        fds[i] = (struct pollfd){rocketmq_link_fd(mq->servers[i].data_link), POLLIN, 0};
     }
     poll(fds, count, timeout_ms);
     bool is_good = true;
@@ -75,7 +75,7 @@ bool rocketmq_flow(struct rocketmq *mq, int timeout_ms, struct error *error)
         enum broker_outcome outcome = BROKER_DONE;
         while (is_good && outcome == BROKER_DONE) {
             struct rocketmq_frame frame;
-            outcome = rocketmq_link_receive(mq->servers[i].flow, 0, &frame, error);
+            outcome = rocketmq_link_receive(mq->servers[i].data_link, 0, &frame, error);
             is_good = outcome != BROKER_LOST;
             if (outcome == BROKER_DONE) {
                 is_good = take_frame(mq, i, &frame, error);
@@ -87,10 +87,10 @@ bool rocketmq_flow(struct rocketmq *mq, int timeout_ms, struct error *error)
     return is_good;
 }
 
-static bool stay(struct broker *broker, struct error *error)
+static bool keep_alive(struct broker *broker, struct error *error)
 {
     struct rocketmq *mq = (struct rocketmq *)broker;
-    return (mq->group == NULL || rocketmq_stay_in_group(mq, error)) && rocketmq_flow(mq, 0, error);
+    return (mq->group == NULL || rocketmq_stay_in_group(mq, error)) && rocketmq_poll(mq, 0, error);
 }
 
 /* ---- open and close ---- */
@@ -100,8 +100,8 @@ static void close_rocketmq(struct broker *broker)
     struct rocketmq *mq = (struct rocketmq *)broker;
     rocketmq_link_close(mq->names);
     for (size_t i = 0; i < mq->server_count; i++) {
-        rocketmq_link_close(mq->servers[i].talk);
-        rocketmq_link_close(mq->servers[i].flow);
+        rocketmq_link_close(mq->servers[i].control_link);
+        rocketmq_link_close(mq->servers[i].data_link);
         free(mq->servers[i].name);
     }
     for (size_t i = 0; i < mq->topic_count; i++) {
@@ -125,7 +125,7 @@ static void close_rocketmq(struct broker *broker)
     free(mq);
 }
 
-static bool find_names(struct rocketmq *mq, struct error *error)
+static bool connect_name_server(struct rocketmq *mq, struct error *error)
 {
     char *hosts = memory_strdup(mq->address->host);
     char *rest = hosts;
@@ -149,7 +149,7 @@ static bool open_stream(struct rocketmq *mq, const struct broker_use *use, const
     char *key = rocketmq_stream_key(use->exchange, stream);
     size_t topic = rocketmq_add_topic(mq, key, false);
     free(key);
-    mq->topics[topic].tells_of_start = strcmp(stream, BROKER_CHANGES) == 0;
+    mq->topics[topic].is_changes_topic = strcmp(stream, BROKER_CHANGES) == 0;
     return rocketmq_find_own_topic(mq, topic, error);
 }
 
@@ -157,17 +157,17 @@ static bool open_written(struct rocketmq *mq, const struct broker_use *use, stru
 {
     return (use->exchange == NULL || (open_stream(mq, use, BROKER_ANSWERS, error) &&
                                       open_stream(mq, use, BROKER_CHANGES, error))) &&
-           (use->kept_queue == NULL ||
-            rocketmq_find_own_topic(mq, rocketmq_add_topic(mq, use->kept_queue, false), error));
+           (use->publish_queue == NULL ||
+            rocketmq_find_own_topic(mq, rocketmq_add_topic(mq, use->publish_queue, false), error));
 }
 
-/* Publishes the ROCKETMQ_BEGUN marker to every queue of the group's own topic, because any one of
- * its brokers may later be the only one running. */
-static bool say_begun(struct rocketmq *mq, size_t own, struct error *error)
+/* Publishes the ROCKETMQ_INIT_MARKER marker to every queue of the group's own topic, because any
+ * one of its brokers may later be the only one running. */
+static bool publish_init_marker(struct rocketmq *mq, size_t own, struct error *error)
 {
     struct buffer properties = {0};
     bool is_good = true;
-    rocketmq_property_add(&properties, "TAGS", BYTES_LITERAL(ROCKETMQ_BEGUN));
+    rocketmq_property_add(&properties, "TAGS", BYTES_LITERAL(ROCKETMQ_INIT_MARKER));
     for (size_t i = 0; i < mq->outlet_count && is_good; i++) {
         is_good =
             mq->outlets[i].topic != own || rocketmq_add_to(mq, &mq->outlets[i], BYTES_LITERAL("{}"),
@@ -181,22 +181,22 @@ static bool say_begun(struct rocketmq *mq, size_t own, struct error *error)
  * processed the older events. Another gateway may do so concurrently and report that it is ready.
  * End offsets fetched after that moment would skip new events, so the marker is checked again
  * before they are committed. */
-static bool begin_group(struct rocketmq *mq, size_t own, struct error *error)
+static bool init_group(struct rocketmq *mq, size_t own, struct error *error)
 {
-    int64_t signs = 0;
+    int64_t markers = 0;
     int64_t *ends = memory_zalloc((mq->source_count + 1) * sizeof *ends);
     bool is_good = true;
     for (size_t i = 0; i < mq->source_count && is_good; i++) {
         const struct source *source = &mq->sources[i];
-        is_good = rocketmq_ask_offset(mq, ROCKETMQ_GET_END, source->server, source->topic,
-                                      source->queue, &ends[i], error);
+        is_good = rocketmq_fetch_offset(mq, ROCKETMQ_GET_END, source->server, source->topic,
+                                        source->queue, &ends[i], error);
     }
-    is_good = is_good && rocketmq_count_messages(mq, own, &signs, error);
-    for (size_t i = 0; i < mq->source_count && is_good && signs == 0; i++) {
+    is_good = is_good && rocketmq_count_messages(mq, own, &markers, error);
+    for (size_t i = 0; i < mq->source_count && is_good && markers == 0; i++) {
         is_good = rocketmq_set_offset(mq, &mq->sources[i], ends[i], error);
     }
     free(ends);
-    return is_good && (signs > 0 || say_begun(mq, own, error));
+    return is_good && (markers > 0 || publish_init_marker(mq, own, error));
 }
 
 static bool open_read(struct rocketmq *mq, const struct broker_use *use, struct error *error)
@@ -207,7 +207,7 @@ static bool open_read(struct rocketmq *mq, const struct broker_use *use, struct 
              (unsigned long long)now.tv_sec * 1000 + (unsigned long long)now.tv_nsec / 1000000,
              (unsigned long)now.tv_nsec ^ (unsigned long)(uintptr_t)mq);
     mq->group = rocketmq_name(use->queue);
-    mq->is_alone = use->binding_count == 0 && use->queue_count == 0;
+    mq->is_exclusive = use->binding_count == 0 && use->queue_count == 0;
     const size_t own = rocketmq_add_topic(mq, use->queue, true);
     mq->group_topic = own;
     mq->topics[own].is_readable = true;
@@ -226,9 +226,9 @@ static bool open_read(struct rocketmq *mq, const struct broker_use *use, struct 
         return false;
     }
     mq->was_idle = count == 0;
-    mq->searched_at = rocketmq_now_s();
-    return rocketmq_look_for_topics(mq, error) && rocketmq_say_alive(mq, error) &&
-           (mq->is_alone || count > 0 || begin_group(mq, own, error));
+    mq->routes_refreshed_at = rocketmq_now_s();
+    return rocketmq_refresh_routes(mq, error) && rocketmq_send_heartbeats(mq, error) &&
+           (mq->is_exclusive || count > 0 || init_group(mq, own, error));
 }
 
 static struct broker *open_rocketmq(const struct broker_address *address,
@@ -239,7 +239,7 @@ static struct broker *open_rocketmq(const struct broker_address *address,
     mq->address = address;
     mq->on_denied = use->on_denied;
     mq->context = use->context;
-    if (find_names(mq, error) && open_written(mq, use, error) &&
+    if (connect_name_server(mq, error) && open_written(mq, use, error) &&
         (use->queue == NULL || open_read(mq, use, error))) {
         return &mq->broker;
     }
@@ -276,8 +276,8 @@ const struct broker_protocol rocketmq_protocol = {
     .close = close_rocketmq,
     .receive = rocketmq_receive,
     .publish = rocketmq_publish,
-    .bury = rocketmq_bury,
+    .dead_letter = rocketmq_dead_letter,
     .confirm = rocketmq_confirm,
     .acknowledge = rocketmq_acknowledge,
-    .stay = stay,
+    .keep_alive = keep_alive,
 };

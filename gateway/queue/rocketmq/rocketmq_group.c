@@ -7,17 +7,17 @@
 #include "rocketmq_parts.h"
 
 /* Long-poll timeout: how long a broker holds a pull request while the queue has no new messages. */
-#define SUSPEND_MS "10000"
-#define PULL_COUNT "256"
-#define PULL_BYTES (4u << 20) /* decompressed bytes per pull; any excess is pulled again */
-#define BEHIND_MS  20         /* minimum wait for a pull from a queue with a backlog */
-#define LOOK_S     1          /* interval between checks of the group's members */
-#define TOPICS_S   10         /* interval between checks for new topics and queues */
+#define SUSPEND_MS     "10000"
+#define PULL_COUNT     "256"
+#define PULL_BYTES     (4u << 20) /* decompressed bytes per pull; any excess is pulled again */
+#define BEHIND_MS      20         /* minimum wait for a pull from a queue with a backlog */
+#define MEMBER_CHECK_S 1          /* interval between checks of the group's members */
+#define TOPICS_S       10         /* interval between checks for new topics and queues */
 /* Interval between group heartbeats. A broker removes a member after 120 seconds without one.
  * Heartbeats are kept rare because a broker may process one after its connection has closed, and
  * the dead member then stays in the group for those 120 seconds. */
 #define HEARTBEAT_S 40
-#define LOST        "lost" /* a deliberately invalid feed position; see begin_only */
+#define LOST        "lost" /* a deliberately invalid feed position; see begin_position_queue */
 
 static const struct bytes nothing;
 
@@ -45,16 +45,16 @@ static char *copy_text(struct bytes text)
     return copy;
 }
 
-static void line_up(struct rocketmq *mq, size_t source, struct rocketmq_stored *stored)
+static void enqueue_message(struct rocketmq *mq, size_t source, struct rocketmq_stored *stored)
 {
     const struct source *from = &mq->sources[source];
     struct bytes tag = rocketmq_property(stored->properties, "TAGS");
     struct bytes id = rocketmq_property(stored->properties, "id");
-    bool is_sign = bytes_equal(tag, BYTES_LITERAL(ROCKETMQ_BEGUN));
-    mq->taken += !is_sign;
+    bool is_marker = bytes_equal(tag, BYTES_LITERAL(ROCKETMQ_INIT_MARKER));
+    mq->taken += !is_marker;
     struct place place = {mq->taken, source, stored->offset + 1};
     buffer_append(&mq->places, &place, sizeof place);
-    if (is_sign) {
+    if (is_marker) {
         buffer_free(&stored->body);
         return;
     }
@@ -77,8 +77,8 @@ static void line_up(struct rocketmq *mq, size_t source, struct rocketmq_stored *
     mq->last = message;
 }
 
-bool rocketmq_take_pulled(struct rocketmq *mq, size_t source, const struct rocketmq_frame *frame,
-                          struct error *error)
+bool rocketmq_handle_pull_response(struct rocketmq *mq, size_t source,
+                                   const struct rocketmq_frame *frame, struct error *error)
 {
     struct source *from = &mq->sources[source];
     struct bytes rest = buffer_bytes(&frame->body);
@@ -98,7 +98,7 @@ bool rocketmq_take_pulled(struct rocketmq *mq, size_t source, const struct rocke
         if (bytes >= PULL_BYTES && rest.len > 0) {
             next = stored.offset + 1;
         }
-        line_up(mq, source, &stored);
+        enqueue_message(mq, source, &stored);
     }
     from->next = next >= 0 ? next : from->next;
     from->is_behind =
@@ -126,15 +126,15 @@ static char *write_heartbeat(const struct rocketmq *mq)
     return text;
 }
 
-bool rocketmq_say_alive(struct rocketmq *mq, struct error *error)
+bool rocketmq_send_heartbeats(struct rocketmq *mq, struct error *error)
 {
     char *text = write_heartbeat(mq);
     bool is_good = true;
-    mq->said_at = rocketmq_now_s();
+    mq->heartbeat_at = rocketmq_now_s();
     for (size_t i = 0; i < mq->server_count && is_good; i++) {
         struct rocketmq_frame answer;
-        is_good = rocketmq_link_ask(mq->servers[i].talk, ROCKETMQ_HEARTBEAT, json_object(),
-                                    bytes_of_string(text), 0, &answer, error);
+        is_good = rocketmq_link_call(mq->servers[i].control_link, ROCKETMQ_HEARTBEAT, json_object(),
+                                     bytes_of_string(text), 0, &answer, error);
         if (is_good) {
             rocketmq_frame_free(&answer);
         }
@@ -144,29 +144,31 @@ bool rocketmq_say_alive(struct rocketmq *mq, struct error *error)
 }
 
 /* Discards any responses to earlier heartbeats, and sends a new heartbeat without waiting. */
-static bool send_heartbeat(struct rocketmq_link *talk, const char *text, struct error *error)
+static bool send_heartbeat(struct rocketmq_link *control_link, const char *text,
+                           struct error *error)
 {
     struct rocketmq_frame frame;
     enum broker_outcome outcome;
     int32_t number;
-    while ((outcome = rocketmq_link_receive(talk, 0, &frame, error)) == BROKER_DONE) {
+    while ((outcome = rocketmq_link_receive(control_link, 0, &frame, error)) == BROKER_DONE) {
         rocketmq_frame_free(&frame);
     }
-    return outcome == BROKER_NOTHING && rocketmq_link_send(talk, ROCKETMQ_HEARTBEAT, json_object(),
-                                                           bytes_of_string(text), &number, error);
+    return outcome == BROKER_NOTHING &&
+           rocketmq_link_send(control_link, ROCKETMQ_HEARTBEAT, json_object(),
+                              bytes_of_string(text), &number, error);
 }
 
 bool rocketmq_stay_in_group(struct rocketmq *mq, struct error *error)
 {
     time_t now = rocketmq_now_s();
-    if (now - mq->said_at < HEARTBEAT_S) {
+    if (now - mq->heartbeat_at < HEARTBEAT_S) {
         return true;
     }
-    mq->said_at = now;
+    mq->heartbeat_at = now;
     char *text = write_heartbeat(mq);
     bool is_good = true;
     for (size_t i = 0; i < mq->server_count && is_good; i++) {
-        is_good = send_heartbeat(mq->servers[i].talk, text, error);
+        is_good = send_heartbeat(mq->servers[i].control_link, text, error);
     }
     free(text);
     return is_good;
@@ -177,22 +179,22 @@ bool rocketmq_stay_in_group(struct rocketmq *mq, struct error *error)
  * read from its beginning. */
 static bool begin_source(struct rocketmq *mq, struct source *source, struct error *error)
 {
-    int64_t kept;
+    int64_t committed;
     int64_t begin;
-    if (!rocketmq_ask_offset(mq, ROCKETMQ_GET_OFFSET, source->server, source->topic, source->queue,
-                             &kept, error) ||
-        !rocketmq_ask_offset(mq, ROCKETMQ_GET_BEGIN, source->server, source->topic, source->queue,
-                             &begin, error)) {
+    if (!rocketmq_fetch_offset(mq, ROCKETMQ_GET_OFFSET, source->server, source->topic,
+                               source->queue, &committed, error) ||
+        !rocketmq_fetch_offset(mq, ROCKETMQ_GET_BEGIN, source->server, source->topic, source->queue,
+                               &begin, error)) {
         return false;
     }
-    source->next = kept > begin ? kept : begin;
+    source->next = committed > begin ? committed : begin;
     return true;
 }
 
 /* Starts consuming the position queue. Once written, that queue should always hold an
  * unacknowledged message, but brokers delete old messages. If that has happened, this publishes the
  * invalid position LOST, which makes the feed report a gap. */
-static bool begin_only(struct rocketmq *mq, struct error *error)
+static bool begin_position_queue(struct rocketmq *mq, struct error *error)
 {
     struct source *only = &mq->sources[0];
     const struct broker_post lost = {.exchange = "",
@@ -210,34 +212,34 @@ static bool begin_only(struct rocketmq *mq, struct error *error)
 /* Checks whether this gateway is the group's oldest member on `server`, and so the active consumer.
  * Client ids begin with the connection time, so the oldest sorts first. Offsets are fetched only
  * after becoming active, because other gateways may advance them until then. */
-static bool look_who_is_first(struct rocketmq *mq, struct server *server, struct error *error)
+static bool check_active_member(struct rocketmq *mq, struct server *server, struct error *error)
 {
     struct rocketmq_frame answer;
     json_t *fields = json_pack("{s:s}", "consumerGroup", mq->group);
-    if (!rocketmq_link_ask(server->talk, ROCKETMQ_GET_MEMBERS, fields, nothing, 0, &answer,
-                           error)) {
+    if (!rocketmq_link_call(server->control_link, ROCKETMQ_GET_MEMBERS, fields, nothing, 0, &answer,
+                            error)) {
         return false;
     }
-    json_t *told = json_loadb((const char *)answer.body.data, answer.body.len, 0, NULL);
+    json_t *parsed = json_loadb((const char *)answer.body.data, answer.body.len, 0, NULL);
     bool is_first = true;
     bool is_member = false;
     size_t i;
     json_t *member;
-    json_array_foreach(json_object_get(told, "consumerIdList"), i, member)
+    json_array_foreach(json_object_get(parsed, "consumerIdList"), i, member)
     {
         int order = json_is_string(member) ? strcmp(json_string_value(member), mq->client) : 1;
         is_first &= order >= 0;
         is_member |= order == 0;
     }
-    json_decref(told);
+    json_decref(parsed);
     rocketmq_frame_free(&answer);
-    bool was_ours = server->is_ours;
-    server->is_ours = is_first && is_member;
-    if (was_ours && !server->is_ours) {
+    bool was_ours = server->is_active;
+    server->is_active = is_first && is_member;
+    if (was_ours && !server->is_active) {
         return error_set(error, "queue lock lost; another gateway may be consuming now");
     }
-    return was_ours || !server->is_ours || !mq->is_alone ||
-           server != &mq->servers[mq->sources[0].server] || begin_only(mq, error);
+    return was_ours || !server->is_active || !mq->is_exclusive ||
+           server != &mq->servers[mq->sources[0].server] || begin_position_queue(mq, error);
 }
 
 static bool pull(struct rocketmq *mq, struct source *source, struct error *error)
@@ -251,33 +253,33 @@ static bool pull(struct rocketmq *mq, struct source *source, struct error *error
                                rocketmq_text_of(source->next), "maxMsgNums", PULL_COUNT, "sysFlag",
                                "6", "commitOffset", "0", "suspendTimeoutMillis", SUSPEND_MS,
                                "subscription", "*", "subVersion", "1", "expressionType", "TAG");
-    return rocketmq_link_send(mq->servers[source->server].flow, ROCKETMQ_PULL, fields, nothing,
+    return rocketmq_link_send(mq->servers[source->server].data_link, ROCKETMQ_PULL, fields, nothing,
                               &source->pull, error);
 }
 
 /* Does the consumer's periodic work: discovers topics, sends heartbeats and checks which member is
  * active. Then sends pull requests to the brokers on which this gateway is active. */
-static bool keep_up(struct rocketmq *mq, struct error *error)
+static bool maintain_consumer(struct rocketmq *mq, struct error *error)
 {
     time_t now = rocketmq_now_s();
     bool is_good = true;
     const size_t servers = mq->server_count;
-    if (now - mq->searched_at >= TOPICS_S) {
-        mq->searched_at = now;
-        is_good = rocketmq_look_for_topics(mq, error);
+    if (now - mq->routes_refreshed_at >= TOPICS_S) {
+        mq->routes_refreshed_at = now;
+        is_good = rocketmq_refresh_routes(mq, error);
     }
-    if (is_good && (now - mq->said_at >= HEARTBEAT_S || mq->server_count > servers)) {
-        is_good = rocketmq_say_alive(mq, error);
+    if (is_good && (now - mq->heartbeat_at >= HEARTBEAT_S || mq->server_count > servers)) {
+        is_good = rocketmq_send_heartbeats(mq, error);
     }
-    if (is_good && now - mq->looked_at >= LOOK_S) {
-        mq->looked_at = now;
+    if (is_good && now - mq->members_checked_at >= MEMBER_CHECK_S) {
+        mq->members_checked_at = now;
         for (size_t i = 0; i < mq->server_count && is_good; i++) {
-            is_good = look_who_is_first(mq, &mq->servers[i], error);
+            is_good = check_active_member(mq, &mq->servers[i], error);
         }
     }
     for (size_t i = 0; i < mq->source_count && is_good; i++) {
         struct source *source = &mq->sources[i];
-        if (mq->servers[source->server].is_ours && source->pull == 0) {
+        if (mq->servers[source->server].is_active && source->pull == 0) {
             is_good = pull(mq, source, error);
         }
     }
@@ -300,8 +302,8 @@ enum broker_outcome rocketmq_receive(struct broker *broker, int timeout_ms,
                                      struct broker_message **out, struct error *error)
 {
     struct rocketmq *mq = (struct rocketmq *)broker;
-    if (mq->first == NULL &&
-        (!keep_up(mq, error) || !rocketmq_flow(mq, time_to_wait(mq, timeout_ms), error))) {
+    if (mq->first == NULL && (!maintain_consumer(mq, error) ||
+                              !rocketmq_poll(mq, time_to_wait(mq, timeout_ms), error))) {
         return BROKER_LOST;
     }
     if (mq->first == NULL) {

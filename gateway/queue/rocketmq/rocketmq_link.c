@@ -59,12 +59,12 @@ static bool fail(const struct rocketmq_link *link, const char *what, struct erro
 
 static int connect_to(const struct addrinfo *place)
 {
-    const struct timeval patience = {BROKER_TIMEOUT_MS / 1000, 0};
+    const struct timeval timeout = {BROKER_TIMEOUT_MS / 1000, 0};
     const int on = 1;
     int fd = socket(place->ai_family, place->ai_socktype | SOCK_CLOEXEC, place->ai_protocol);
     if (fd >= 0) {
         /* The send timeout also applies to connect(). */
-        setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
+        setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
         setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
         if (connect(fd, place->ai_addr, place->ai_addrlen) != 0) {
             int why = errno;
@@ -280,9 +280,9 @@ enum broker_outcome rocketmq_link_receive(struct rocketmq_link *link, int timeou
     return outcome;
 }
 
-bool rocketmq_link_ask(struct rocketmq_link *link, enum rocketmq_code code, json_t *fields,
-                       struct bytes body, enum rocketmq_answer expected,
-                       struct rocketmq_frame *answer, struct error *error)
+bool rocketmq_link_call(struct rocketmq_link *link, enum rocketmq_code code, json_t *fields,
+                        struct bytes body, enum rocketmq_answer expected,
+                        struct rocketmq_frame *answer, struct error *error)
 {
     int32_t number;
     if (!rocketmq_link_send(link, code, fields, body, &number, error)) {

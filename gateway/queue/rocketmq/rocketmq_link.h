@@ -18,7 +18,7 @@ enum rocketmq_code {
     ROCKETMQ_PULL = 11,
     ROCKETMQ_GET_OFFSET = 14,
     ROCKETMQ_SET_OFFSET = 15,
-    ROCKETMQ_MAKE_TOPIC = 17,
+    ROCKETMQ_CREATE_TOPIC = 17,
     ROCKETMQ_GET_END = 30,
     ROCKETMQ_GET_BEGIN = 31,
     ROCKETMQ_HEARTBEAT = 34,
@@ -31,9 +31,9 @@ enum rocketmq_code {
 
 /* Response codes. */
 enum rocketmq_answer {
-    ROCKETMQ_ANY_ANSWER = -1, /* not a real code; see rocketmq_link_ask */
+    ROCKETMQ_ANY_ANSWER = -1, /* not a real code; see rocketmq_link_call */
     ROCKETMQ_DONE = 0,
-    ROCKETMQ_NO_COPY = 11, /* stored, but no replica is available */
+    ROCKETMQ_NO_REPLICA = 11, /* stored, but no replica is available */
     ROCKETMQ_NO_PERMISSION = 16,
     ROCKETMQ_NO_TOPIC = 17,
     ROCKETMQ_NO_MESSAGE = 19,
@@ -75,8 +75,8 @@ enum broker_outcome rocketmq_link_receive(struct rocketmq_link *link, int timeou
 /* Sends a request and waits for its response. Other frames are discarded, so do not use this on a
  * link where other responses are needed. A response code other than ROCKETMQ_DONE or `expected` is
  * an error. Pass 0 to accept only ROCKETMQ_DONE, or ROCKETMQ_ANY_ANSWER to accept any code. */
-bool rocketmq_link_ask(struct rocketmq_link *link, enum rocketmq_code code, json_t *fields,
-                       struct bytes body, enum rocketmq_answer expected,
-                       struct rocketmq_frame *answer, struct error *error);
+bool rocketmq_link_call(struct rocketmq_link *link, enum rocketmq_code code, json_t *fields,
+                        struct bytes body, enum rocketmq_answer expected,
+                        struct rocketmq_frame *answer, struct error *error);
 
 #endif

@@ -11,8 +11,8 @@
 #include <zlib.h>
 
 #define COMPRESSED       0x1
-#define BORN_BY_IPV6     0x10
-#define STORED_BY_IPV6   0x20
+#define BORN_HOST_IPV6   0x10
+#define STORE_HOST_IPV6  0x20
 #define COMPRESSION_KIND 0x700
 #define KIND_ZLIB        0x300
 #define BODY_BYTES       (4u << 20) /* maximum size of a decompressed body */
@@ -49,15 +49,15 @@ static uint64_t take_number(struct reader *reader, size_t len)
 static void unpack(struct bytes packed, uint32_t flags, struct buffer *body)
 {
     uint32_t kind = flags & COMPRESSION_KIND;
-    struct buffer room = {0};
+    struct buffer scratch = {0};
     uLongf len = BODY_BYTES;
     if ((flags & COMPRESSED) != 0 && (kind == 0 || kind == KIND_ZLIB) &&
-        uncompress(buffer_reserve(&room, len), &len, packed.data, packed.len) == Z_OK) {
-        buffer_append(body, room.data, len);
+        uncompress(buffer_reserve(&scratch, len), &len, packed.data, packed.len) == Z_OK) {
+        buffer_append(body, scratch.data, len);
     } else {
         buffer_append_bytes(body, packed);
     }
-    buffer_free(&room);
+    buffer_free(&scratch);
 }
 
 bool rocketmq_message_take(struct bytes *rest, struct rocketmq_stored *stored, struct error *error)
@@ -69,8 +69,8 @@ bool rocketmq_message_take(struct bytes *rest, struct rocketmq_stored *stored, s
     int64_t offset = (int64_t)take_number(&reader, 8);
     take(&reader, 8);
     uint32_t flags = (uint32_t)take_number(&reader, 4);
-    take(&reader, 8 + ((flags & BORN_BY_IPV6) != 0 ? 20 : 8));
-    take(&reader, 8 + ((flags & STORED_BY_IPV6) != 0 ? 20 : 8));
+    take(&reader, 8 + ((flags & BORN_HOST_IPV6) != 0 ? 20 : 8));
+    take(&reader, 8 + ((flags & STORE_HOST_IPV6) != 0 ? 20 : 8));
     take(&reader, 4 + 8);
     struct bytes body = take(&reader, take_number(&reader, 4));
     struct bytes topic = take(&reader, take_number(&reader, 1));

@@ -12,15 +12,15 @@
 #include "rocketmq_route.h"
 
 /* Tag of the marker message that records that a consumer group has been initialized. */
-#define ROCKETMQ_BEGUN "holdfast-begun"
+#define ROCKETMQ_INIT_MARKER "holdfast-begun"
 
 /* A broker and the two connections to it. */
 struct server {
-    char *name;                 /* "host:port" */
-    struct rocketmq_link *talk; /* for synchronous requests */
-    struct rocketmq_link *flow; /* for pulls, published batches and pings */
-    bool is_ours;               /* this gateway is the active consumer on this broker */
-    int32_t ping;               /* request number of the outstanding ping, or 0 */
+    char *name;                         /* "host:port" */
+    struct rocketmq_link *control_link; /* for synchronous requests */
+    struct rocketmq_link *data_link;    /* for pulls, published batches and pings */
+    bool is_active;                     /* this gateway is the active consumer on this broker */
+    int32_t ping;                       /* request number of the outstanding ping, or 0 */
     time_t pinged_at;
 };
 
@@ -41,7 +41,7 @@ struct outlet {
     int queue;
     struct buffer batch; /* encoded messages that were not sent yet */
     size_t waiting;      /* number of messages in `batch` */
-    size_t under_way;    /* number of messages sent but not yet confirmed */
+    size_t in_flight;    /* number of messages sent but not yet confirmed */
     int32_t sent;        /* request number of the batch in flight */
 };
 
@@ -49,8 +49,8 @@ struct topic {
     char *name;
     char *key; /* the name used in broker.h, before rocketmq_name is applied */
     bool is_read;
-    bool is_readable;    /* the user is known to have read access */
-    bool tells_of_start; /* the changes topic, whose messages show that the feed has begun */
+    bool is_readable;      /* the user is known to have read access */
+    bool is_changes_topic; /* the changes topic, whose messages show that the feed has begun */
 };
 
 /* The location of a message that was received but not yet acknowledged. */
@@ -82,12 +82,12 @@ struct rocketmq {
     size_t group_topic; /* index in `topics` of the topic named after the group */
     void (*on_denied)(void *context, const char *topic);
     void *context;
-    char client[40]; /* client id in the consumer group */
-    bool is_alone;   /* the group reads a single topic with a single queue */
+    char client[40];   /* client id in the consumer group */
+    bool is_exclusive; /* the group reads a single topic with a single queue */
     bool was_idle;
-    time_t looked_at;             /* time of the last check of the group's members */
-    time_t said_at;               /* time of the last group heartbeat */
-    time_t searched_at;           /* time of the last route refresh */
+    time_t members_checked_at;    /* time of the last check of the group's members */
+    time_t heartbeat_at;          /* time of the last group heartbeat */
+    time_t routes_refreshed_at;   /* time of the last route refresh */
     struct broker_message *first; /* messages pulled but not yet returned to the caller */
     struct broker_message *last;
     uint64_t taken;       /* number of messages pulled */
@@ -105,8 +105,8 @@ char *rocketmq_text_of(int64_t number);
 size_t rocketmq_add_topic(struct rocketmq *mq, const char *key, bool is_read);
 /* Fetches a queue's first, end or committed offset, depending on `code`. Sets *offset to -1 if
  * there is no such offset. */
-bool rocketmq_ask_offset(struct rocketmq *mq, enum rocketmq_code code, size_t server, size_t topic,
-                         int queue, int64_t *offset, struct error *error);
+bool rocketmq_fetch_offset(struct rocketmq *mq, enum rocketmq_code code, size_t server,
+                           size_t topic, int queue, int64_t *offset, struct error *error);
 bool rocketmq_set_offset(struct rocketmq *mq, const struct source *source, int64_t offset,
                          struct error *error);
 /* Counts the messages ever written to one of the gateway's topics, on the brokers that are
@@ -119,18 +119,18 @@ bool rocketmq_has_published(struct rocketmq *mq, bool *has_published, struct err
  * Call this once per topic, before publishing to it. */
 bool rocketmq_find_own_topic(struct rocketmq *mq, size_t topic, struct error *error);
 /* Refreshes the routes of all consumed topics, and adds any new queues to `sources`. */
-bool rocketmq_look_for_topics(struct rocketmq *mq, struct error *error);
+bool rocketmq_refresh_routes(struct rocketmq *mq, struct error *error);
 
 /* ---- rocketmq_group.c: consuming ---- */
 
 void rocketmq_free_message(struct broker_message *message);
 /* Handles the response to a pull request for this source. */
-bool rocketmq_take_pulled(struct rocketmq *mq, size_t source, const struct rocketmq_frame *frame,
-                          struct error *error);
+bool rocketmq_handle_pull_response(struct rocketmq *mq, size_t source,
+                                   const struct rocketmq_frame *frame, struct error *error);
 /* Sends the group heartbeat to every broker, and waits for the responses. */
-bool rocketmq_say_alive(struct rocketmq *mq, struct error *error);
-/* Sends the group heartbeat if it is due. Unlike rocketmq_say_alive, this does not wait for the
- * responses. */
+bool rocketmq_send_heartbeats(struct rocketmq *mq, struct error *error);
+/* Sends the group heartbeat if it is due. Unlike rocketmq_send_heartbeats, this does not wait for
+ * the responses. */
 bool rocketmq_stay_in_group(struct rocketmq *mq, struct error *error);
 enum broker_outcome rocketmq_receive(struct broker *broker, int timeout_ms,
                                      struct broker_message **out, struct error *error);
@@ -139,21 +139,22 @@ bool rocketmq_acknowledge(struct broker *broker, uint64_t number, struct error *
 /* ---- rocketmq_publish.c: publishing ---- */
 
 /* Handles the response to a published batch. */
-bool rocketmq_take_stored(struct rocketmq *mq, size_t server, const struct rocketmq_frame *frame,
-                          struct error *error);
+bool rocketmq_handle_send_response(struct rocketmq *mq, size_t server,
+                                   const struct rocketmq_frame *frame, struct error *error);
 enum broker_outcome rocketmq_confirm(struct broker *broker, int timeout_ms, struct error *error);
 bool rocketmq_confirm_all(struct broker *broker, struct error *error);
 bool rocketmq_add_to(struct rocketmq *mq, struct outlet *outlet, struct bytes body,
                      struct bytes properties, struct error *error);
 char *rocketmq_stream_key(const char *exchange, const char *stream);
 bool rocketmq_publish(struct broker *broker, const struct broker_post *post, struct error *error);
-bool rocketmq_bury(struct broker *broker, const struct broker_message *message, const char *queue,
-                   const char *why, struct error *error);
+bool rocketmq_dead_letter(struct broker *broker, const struct broker_message *message,
+                          const char *queue, const char *why, struct error *error);
 
 /* ---- rocketmq.c ---- */
 
-/* Waits up to timeout_ms for frames on the `flow` links, and passes all responses that have arrived
- * to rocketmq_take_pulled or rocketmq_take_stored. Also sends any pings that are due. */
-bool rocketmq_flow(struct rocketmq *mq, int timeout_ms, struct error *error);
+/* Waits up to timeout_ms for frames on the `data_link` links, and passes all responses that have
+ * arrived to rocketmq_handle_pull_response or rocketmq_handle_send_response. Also sends any pings
+ * that are due. */
+bool rocketmq_poll(struct rocketmq *mq, int timeout_ms, struct error *error);
 
 #endif

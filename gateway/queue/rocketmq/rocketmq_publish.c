@@ -7,12 +7,12 @@
 #include "base/limits.h"
 #include "rocketmq_parts.h"
 
-#define BATCH_BYTES (1u << 20)
-#define BURIED_FROM "x-holdfast-from"
+#define BATCH_BYTES      (1u << 20)
+#define DEAD_LETTER_FROM "x-holdfast-from"
 /* Size limits for a dead-lettered message, which leave space for the data that the broker adds. A
  * longer body is truncated, and larger properties are dropped. */
-#define BURIED_BYTES          900000
-#define BURIED_PROPERTY_BYTES 28000
+#define DEAD_LETTER_BYTES          900000
+#define DEAD_LETTER_PROPERTY_BYTES 28000
 
 static bool send_batch(struct rocketmq *mq, struct outlet *outlet, struct error *error)
 {
@@ -23,22 +23,22 @@ static bool send_batch(struct rocketmq *mq, struct outlet *outlet, struct error 
                                "4", "e", rocketmq_text_of(outlet->queue), "f", "0", "g",
                                rocketmq_text_of(now.tv_sec * 1000), "h", "0", "i", "", "j", "0",
                                "k", "false", "m", "true");
-    bool is_sent = rocketmq_link_send(mq->servers[outlet->server].flow, ROCKETMQ_SEND_BATCH, fields,
-                                      buffer_bytes(&outlet->batch), &outlet->sent, error);
-    outlet->under_way = outlet->waiting;
+    bool is_sent = rocketmq_link_send(mq->servers[outlet->server].data_link, ROCKETMQ_SEND_BATCH,
+                                      fields, buffer_bytes(&outlet->batch), &outlet->sent, error);
+    outlet->in_flight = outlet->waiting;
     outlet->waiting = 0;
     buffer_clear(&outlet->batch);
     return is_sent;
 }
 
-bool rocketmq_take_stored(struct rocketmq *mq, size_t server, const struct rocketmq_frame *frame,
-                          struct error *error)
+bool rocketmq_handle_send_response(struct rocketmq *mq, size_t server,
+                                   const struct rocketmq_frame *frame, struct error *error)
 {
     for (size_t i = 0; i < mq->outlet_count; i++) {
         struct outlet *outlet = &mq->outlets[i];
-        if (outlet->server == server && outlet->under_way > 0 && outlet->sent == frame->number) {
-            outlet->under_way = 0;
-            return frame->code == ROCKETMQ_DONE || frame->code == ROCKETMQ_NO_COPY ||
+        if (outlet->server == server && outlet->in_flight > 0 && outlet->sent == frame->number) {
+            outlet->in_flight = 0;
+            return frame->code == ROCKETMQ_DONE || frame->code == ROCKETMQ_NO_REPLICA ||
                    error_set(error, "RocketMQ could not store messages in topic %s: %s",
                              mq->topics[outlet->topic].name, frame->remark);
         }
@@ -50,16 +50,16 @@ enum broker_outcome rocketmq_confirm(struct broker *broker, int timeout_ms, stru
 {
     struct rocketmq *mq = (struct rocketmq *)broker;
     size_t open = 0;
-    for (int turn = 0; turn < 2; turn++) {
+    for (int pass = 0; pass < 2; pass++) {
         open = 0;
         for (size_t i = 0; i < mq->outlet_count; i++) {
             struct outlet *outlet = &mq->outlets[i];
-            if (outlet->under_way == 0 && outlet->waiting > 0 && !send_batch(mq, outlet, error)) {
+            if (outlet->in_flight == 0 && outlet->waiting > 0 && !send_batch(mq, outlet, error)) {
                 return BROKER_LOST;
             }
-            open += outlet->under_way;
+            open += outlet->in_flight;
         }
-        if (open > 0 && turn == 0 && !rocketmq_flow(mq, timeout_ms, error)) {
+        if (open > 0 && pass == 0 && !rocketmq_poll(mq, timeout_ms, error)) {
             return BROKER_LOST;
         }
     }
@@ -142,24 +142,24 @@ bool rocketmq_publish(struct broker *broker, const struct broker_post *post, str
     return is_good;
 }
 
-/* Dead-letters a message, with its body truncated to BURIED_BYTES. The gateway's properties are
- * appended after the original ones, because the last property of a given name wins. Brokers
+/* Dead-letters a message, with its body truncated to DEAD_LETTER_BYTES. The gateway's properties
+ * are appended after the original ones, because the last property of a given name wins. Brokers
  * overwrite the properties that they set themselves. */
-bool rocketmq_bury(struct broker *broker, const struct broker_message *message, const char *queue,
-                   const char *why, struct error *error)
+bool rocketmq_dead_letter(struct broker *broker, const struct broker_message *message,
+                          const char *queue, const char *why, struct error *error)
 {
     const struct rocketmq_message *whole = (const struct rocketmq_message *)message;
     const struct bytes theirs = buffer_bytes(&whole->properties);
     struct bytes body = buffer_bytes(&message->body);
     struct buffer properties = {0};
-    if (theirs.len > 0 && theirs.len <= BURIED_PROPERTY_BYTES) {
+    if (theirs.len > 0 && theirs.len <= DEAD_LETTER_PROPERTY_BYTES) {
         buffer_append_bytes(&properties, theirs);
         buffer_append(&properties, "\2", theirs.data[theirs.len - 1] != 2);
     }
-    rocketmq_property_add(&properties, BURIED_REASON, bytes_of_string(why));
-    rocketmq_property_add(&properties, BURIED_KEY, bytes_of_string(message->key));
-    rocketmq_property_add(&properties, BURIED_FROM, buffer_bytes(&whole->from));
-    body.len = body.len > BURIED_BYTES ? BURIED_BYTES : body.len;
+    rocketmq_property_add(&properties, DEAD_LETTER_REASON, bytes_of_string(why));
+    rocketmq_property_add(&properties, DEAD_LETTER_KEY, bytes_of_string(message->key));
+    rocketmq_property_add(&properties, DEAD_LETTER_FROM, buffer_bytes(&whole->from));
+    body.len = body.len > DEAD_LETTER_BYTES ? DEAD_LETTER_BYTES : body.len;
     bool is_good =
         add((struct rocketmq *)broker, queue, message->key, body, buffer_bytes(&properties), error);
     buffer_free(&properties);

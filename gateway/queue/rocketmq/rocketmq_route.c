@@ -9,7 +9,7 @@
 #include <stdlib.h>
 
 #define QUEUES_EACH 8
-#define MOST_QUEUES 1024 /* per topic and broker */
+#define MAX_QUEUES  1024 /* per topic and broker */
 #define MAY_WRITE   2    /* bits in a topic's permissions */
 #define MAY_READ    4
 #define MASTER      "0" /* the master's id among a broker's replicas */
@@ -39,16 +39,16 @@ void rocketmq_route_free(struct rocketmq_route *route)
 
 /* Inserts a broker into the route, sorted by name. Name servers list brokers in any order, but all
  * gateways must choose the same queue for a given key. */
-static void add_place(struct rocketmq_route *route, const char *broker, const char *server,
-                      int read_queues, int write_queues)
+static void add_route_entry(struct rocketmq_route *route, const char *broker, const char *server,
+                            int read_queues, int write_queues)
 {
     route->items = memory_realloc(route->items, (route->count + 1) * sizeof *route->items);
     size_t at = route->count++;
     for (; at > 0 && strcmp(route->items[at - 1].broker, broker) > 0; at--) {
         route->items[at] = route->items[at - 1];
     }
-    route->items[at] = (struct rocketmq_place){memory_strdup(server), memory_strdup(broker),
-                                               read_queues, write_queues};
+    route->items[at] = (struct rocketmq_route_entry){memory_strdup(server), memory_strdup(broker),
+                                                     read_queues, write_queues};
 }
 
 /* Parses a name server's JSON after quoting its numeric keys, so that {0:"a"} becomes {"0":"a"}. */
@@ -102,7 +102,7 @@ static int count_queues(const json_t *queues, const char *name, int permission)
 {
     json_int_t count = json_integer_value(json_object_get(queues, name));
     bool is_allowed = (json_integer_value(json_object_get(queues, "perm")) & permission) != 0;
-    if (count < 0 || count > MOST_QUEUES) {
+    if (count < 0 || count > MAX_QUEUES) {
         return -1;
     }
     return is_allowed ? (int)count : 0;
@@ -110,22 +110,22 @@ static int count_queues(const json_t *queues, const char *name, int permission)
 
 bool rocketmq_route_read(struct bytes answer, struct rocketmq_route *route)
 {
-    json_t *told = read_json(answer);
-    const json_t *all = json_object_get(told, "queueDatas");
+    json_t *parsed = read_json(answer);
+    const json_t *all = json_object_get(parsed, "queueDatas");
     bool is_good = json_is_array(all) && json_array_size(all) <= ROCKETMQ_SERVERS;
     *route = (struct rocketmq_route){0};
     for (size_t i = 0; i < json_array_size(all) && is_good; i++) {
         const json_t *queues = json_array_get(all, i);
         const char *broker = json_string_value(json_object_get(queues, "brokerName"));
-        const char *server = server_of(json_object_get(told, "brokerDatas"), broker);
+        const char *server = server_of(json_object_get(parsed, "brokerDatas"), broker);
         int read_queues = count_queues(queues, "readQueueNums", MAY_READ);
         int write_queues = count_queues(queues, "writeQueueNums", MAY_WRITE);
         is_good = read_queues >= 0 && write_queues >= 0;
         if (is_good && server != NULL) {
-            add_place(route, broker, server, read_queues, write_queues);
+            add_route_entry(route, broker, server, read_queues, write_queues);
         }
     }
-    json_decref(told);
+    json_decref(parsed);
     if (!is_good) {
         rocketmq_route_free(route);
     }
@@ -138,8 +138,8 @@ bool rocketmq_route_find(struct rocketmq_link *names, const char *topic,
     struct rocketmq_frame answer;
     json_t *fields = json_pack("{s:s, s:s}", "topic", topic, "acceptStandardJsonOnly", "true");
     *route = (struct rocketmq_route){0};
-    if (!rocketmq_link_ask(names, ROCKETMQ_GET_ROUTE, fields, nothing, ROCKETMQ_NO_TOPIC, &answer,
-                           error)) {
+    if (!rocketmq_link_call(names, ROCKETMQ_GET_ROUTE, fields, nothing, ROCKETMQ_NO_TOPIC, &answer,
+                            error)) {
         return error_wrap(error, "cannot fetch the route of topic %s from the name server", topic);
     }
     bool is_good =
@@ -148,13 +148,13 @@ bool rocketmq_route_find(struct rocketmq_link *names, const char *topic,
     return is_good || error_set(error,
                                 "%s returned a route for topic %s that is invalid or too large "
                                 "(limits: %d brokers, %d queues per broker)",
-                                rocketmq_link_server(names), topic, ROCKETMQ_SERVERS, MOST_QUEUES);
+                                rocketmq_link_server(names), topic, ROCKETMQ_SERVERS, MAX_QUEUES);
 }
 
 /* ---- creating the gateway's topics ---- */
 
-static bool make_at(const struct broker_address *address, const char *server, const char *topic,
-                    int count, struct error *error)
+static bool create_on_broker(const struct broker_address *address, const char *server,
+                             const char *topic, int count, struct error *error)
 {
     char queues[12];
     snprintf(queues, sizeof queues, "%d", count);
@@ -167,7 +167,8 @@ static bool make_at(const struct broker_address *address, const char *server, co
     bool is_made = false;
     if (link == NULL) {
         json_decref(fields);
-    } else if (rocketmq_link_ask(link, ROCKETMQ_MAKE_TOPIC, fields, nothing, 0, &answer, error)) {
+    } else if (rocketmq_link_call(link, ROCKETMQ_CREATE_TOPIC, fields, nothing, 0, &answer,
+                                  error)) {
         rocketmq_frame_free(&answer);
         is_made = true;
     }
@@ -175,29 +176,29 @@ static bool make_at(const struct broker_address *address, const char *server, co
     return is_made || error_wrap(error, "topic %s does not exist and cannot be created", topic);
 }
 
-bool rocketmq_topic_make(struct rocketmq_link *names, const struct broker_address *address,
-                         const char *topic, bool has_one_queue, struct rocketmq_route *route,
-                         struct error *error)
+bool rocketmq_topic_create(struct rocketmq_link *names, const struct broker_address *address,
+                           const char *topic, bool has_one_queue, struct rocketmq_route *route,
+                           struct error *error)
 {
     struct rocketmq_frame answer;
-    if (!rocketmq_link_ask(names, ROCKETMQ_GET_CLUSTER, json_object(), nothing, 0, &answer,
-                           error)) {
+    if (!rocketmq_link_call(names, ROCKETMQ_GET_CLUSTER, json_object(), nothing, 0, &answer,
+                            error)) {
         return false;
     }
-    json_t *told = read_json(buffer_bytes(&answer.body));
+    json_t *parsed = read_json(buffer_bytes(&answer.body));
     const char *name;
     json_t *broker;
     bool is_good = true;
-    json_object_foreach(json_object_get(told, "brokerAddrTable"), name, broker)
+    json_object_foreach(json_object_get(parsed, "brokerAddrTable"), name, broker)
     {
         const char *server = master_of(broker);
         if (server != NULL && is_good && (route->count == 0 || !has_one_queue)) {
             int queues = has_one_queue ? 1 : QUEUES_EACH;
-            is_good = make_at(address, server, topic, queues, error);
-            add_place(route, name, server, queues, queues);
+            is_good = create_on_broker(address, server, topic, queues, error);
+            add_route_entry(route, name, server, queues, queues);
         }
     }
-    json_decref(told);
+    json_decref(parsed);
     rocketmq_frame_free(&answer);
     return is_good && (route->count > 0 || error_set(error, "no RocketMQ broker is available"));
 }

@@ -10,7 +10,7 @@
 #define ROCKETMQ_SERVERS 64
 
 /* A master broker that hosts a topic, and the number of the topic's queues on it. */
-struct rocketmq_place {
+struct rocketmq_route_entry {
     char *server; /* "host:port" */
     char *broker; /* broker name, which stays the same when a replica takes over */
     int read_queues;
@@ -18,8 +18,8 @@ struct rocketmq_place {
 };
 
 struct rocketmq_route {
-    struct rocketmq_place *items; /* sorted by broker name */
-    size_t count;                 /* 0 if no running broker has the topic */
+    struct rocketmq_route_entry *items; /* sorted by broker name */
+    size_t count;                       /* 0 if no running broker has the topic */
 };
 
 void rocketmq_route_free(struct rocketmq_route *route);
@@ -35,8 +35,8 @@ bool rocketmq_route_find(struct rocketmq_link *names, const char *topic,
 
 /* Creates a topic and fills in its route. With `has_one_queue`, the topic gets a single queue on
  * one broker. Otherwise it gets several queues on every broker. */
-bool rocketmq_topic_make(struct rocketmq_link *names, const struct broker_address *address,
-                         const char *topic, bool has_one_queue, struct rocketmq_route *route,
-                         struct error *error);
+bool rocketmq_topic_create(struct rocketmq_link *names, const struct broker_address *address,
+                           const char *topic, bool has_one_queue, struct rocketmq_route *route,
+                           struct error *error);
 
 #endif

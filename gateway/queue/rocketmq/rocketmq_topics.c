@@ -19,8 +19,8 @@ time_t rocketmq_now_s(void)
 char *rocketmq_text_of(int64_t number)
 {
     static _Thread_local char texts[4][24];
-    static _Thread_local unsigned turn;
-    char *text = texts[turn++ % 4];
+    static _Thread_local unsigned next_slot;
+    char *text = texts[next_slot++ % 4];
     snprintf(text, sizeof texts[0], "%lld", (long long)number);
     return text;
 }
@@ -41,11 +41,12 @@ static size_t find_server(struct rocketmq *mq, const char *name, struct error *e
         return SIZE_MAX;
     }
     struct server server = {.name = memory_strdup(name), .pinged_at = rocketmq_now_s()};
-    server.talk = rocketmq_link_open(name, mq->address, error);
-    server.flow = server.talk != NULL ? rocketmq_link_open(name, mq->address, error) : NULL;
+    server.control_link = rocketmq_link_open(name, mq->address, error);
+    server.data_link =
+        server.control_link != NULL ? rocketmq_link_open(name, mq->address, error) : NULL;
     mq->servers = memory_realloc(mq->servers, (mq->server_count + 1) * sizeof server);
     mq->servers[mq->server_count++] = server;
-    return server.flow != NULL ? mq->server_count - 1 : SIZE_MAX;
+    return server.data_link != NULL ? mq->server_count - 1 : SIZE_MAX;
 }
 
 /* ---- topics ---- */
@@ -66,8 +67,8 @@ size_t rocketmq_add_topic(struct rocketmq *mq, const char *key, bool is_read)
     return mq->topic_count - 1;
 }
 
-bool rocketmq_ask_offset(struct rocketmq *mq, enum rocketmq_code code, size_t server, size_t topic,
-                         int queue, int64_t *offset, struct error *error)
+bool rocketmq_fetch_offset(struct rocketmq *mq, enum rocketmq_code code, size_t server,
+                           size_t topic, int queue, int64_t *offset, struct error *error)
 {
     struct rocketmq_frame answer;
     json_t *fields = json_pack("{s:s, s:s}", "topic", mq->topics[topic].name, "queueId",
@@ -75,8 +76,8 @@ bool rocketmq_ask_offset(struct rocketmq *mq, enum rocketmq_code code, size_t se
     if (mq->group != NULL) {
         json_object_set_new(fields, "consumerGroup", json_string(mq->group));
     }
-    if (!rocketmq_link_ask(mq->servers[server].talk, code, fields, nothing, ROCKETMQ_NO_OFFSET,
-                           &answer, error)) {
+    if (!rocketmq_link_call(mq->servers[server].control_link, code, fields, nothing,
+                            ROCKETMQ_NO_OFFSET, &answer, error)) {
         return false;
     }
     *offset = answer.code == ROCKETMQ_DONE ? rocketmq_frame_number(&answer, "offset") : -1;
@@ -91,8 +92,8 @@ bool rocketmq_set_offset(struct rocketmq *mq, const struct source *source, int64
     json_t *fields = json_pack(
         "{s:s, s:s, s:s, s:s}", "consumerGroup", mq->group, "topic", mq->topics[source->topic].name,
         "queueId", rocketmq_text_of(source->queue), "commitOffset", rocketmq_text_of(offset));
-    if (!rocketmq_link_ask(mq->servers[source->server].talk, ROCKETMQ_SET_OFFSET, fields, nothing,
-                           0, &answer, error)) {
+    if (!rocketmq_link_call(mq->servers[source->server].control_link, ROCKETMQ_SET_OFFSET, fields,
+                            nothing, 0, &answer, error)) {
         return false;
     }
     rocketmq_frame_free(&answer);
@@ -105,8 +106,8 @@ bool rocketmq_count_messages(struct rocketmq *mq, size_t topic, int64_t *count, 
     for (size_t i = 0; i < mq->outlet_count; i++) {
         const struct outlet *outlet = &mq->outlets[i];
         int64_t end = 0;
-        if (outlet->topic == topic && !rocketmq_ask_offset(mq, ROCKETMQ_GET_END, outlet->server,
-                                                           topic, outlet->queue, &end, error)) {
+        if (outlet->topic == topic && !rocketmq_fetch_offset(mq, ROCKETMQ_GET_END, outlet->server,
+                                                             topic, outlet->queue, &end, error)) {
             return false;
         }
         if (end < 0 || end > INT64_MAX - *count) {
@@ -147,7 +148,7 @@ static bool take_route(struct rocketmq *mq, size_t topic, const struct rocketmq_
                        bool is_written, struct error *error)
 {
     for (size_t i = 0; i < route->count; i++) {
-        const struct rocketmq_place *place = &route->items[i];
+        const struct rocketmq_route_entry *place = &route->items[i];
         size_t server = find_server(mq, place->server, error);
         if (server == SIZE_MAX) {
             return false;
@@ -162,7 +163,7 @@ bool rocketmq_has_published(struct rocketmq *mq, bool *has_published, struct err
 {
     int64_t published = 0;
     for (size_t i = 0; i < mq->topic_count && published == 0; i++) {
-        if (mq->topics[i].tells_of_start && !rocketmq_count_messages(mq, i, &published, error)) {
+        if (mq->topics[i].is_changes_topic && !rocketmq_count_messages(mq, i, &published, error)) {
             return false;
         }
     }
@@ -191,13 +192,13 @@ bool rocketmq_find_own_topic(struct rocketmq *mq, size_t topic, struct error *er
 {
     struct rocketmq_route route;
     const char *name = mq->topics[topic].name;
-    const bool has_one_queue = mq->is_alone && mq->topics[topic].is_read;
+    const bool has_one_queue = mq->is_exclusive && mq->topics[topic].is_read;
     const size_t outlets = mq->outlet_count;
     bool is_good =
         rocketmq_route_find(mq->names, name, &route, error) &&
         (route.count > 0 ||
          ((!has_one_queue || check_is_first_start(mq, topic, error)) &&
-          rocketmq_topic_make(mq->names, mq->address, name, has_one_queue, &route, error))) &&
+          rocketmq_topic_create(mq->names, mq->address, name, has_one_queue, &route, error))) &&
         take_route(mq, topic, &route, true, error);
     rocketmq_route_free(&route);
     if (is_good && has_one_queue && (mq->outlet_count != outlets + 1 || mq->source_count != 1)) {
@@ -218,10 +219,10 @@ static bool check_access(struct rocketmq *mq, struct topic *topic, const char *s
     struct rocketmq_frame answer;
     const size_t server = find_server(mq, server_name, error);
     if (server == SIZE_MAX ||
-        !rocketmq_link_ask(mq->servers[server].talk, ROCKETMQ_GET_OFFSET,
-                           json_pack("{s:s, s:s, s:s}", "topic", topic->name, "queueId", "0",
-                                     "consumerGroup", mq->group),
-                           nothing, ROCKETMQ_ANY_ANSWER, &answer, error)) {
+        !rocketmq_link_call(mq->servers[server].control_link, ROCKETMQ_GET_OFFSET,
+                            json_pack("{s:s, s:s, s:s}", "topic", topic->name, "queueId", "0",
+                                      "consumerGroup", mq->group),
+                            nothing, ROCKETMQ_ANY_ANSWER, &answer, error)) {
         return false;
     }
     topic->is_readable =
@@ -235,12 +236,12 @@ static bool check_access(struct rocketmq *mq, struct topic *topic, const char *s
 
 /* A route changes when a topic gets more queues or more brokers, or when one of its brokers comes
  * back. */
-bool rocketmq_look_for_topics(struct rocketmq *mq, struct error *error)
+bool rocketmq_refresh_routes(struct rocketmq *mq, struct error *error)
 {
     bool is_good = true;
     const char *denied = NULL;
     size_t others = 0; /* number of the shop's topics that are readable or do not exist yet */
-    for (size_t i = 0; i < mq->topic_count && is_good && !mq->is_alone; i++) {
+    for (size_t i = 0; i < mq->topic_count && is_good && !mq->is_exclusive; i++) {
         struct topic *topic = &mq->topics[i];
         struct rocketmq_route route;
         if (!topic->is_read) {

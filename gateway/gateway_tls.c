@@ -1,12 +1,13 @@
 /*
- * own_tls.c - loads the gateway's server certificate and key, and the CA for client certificates.
+ * gateway_tls.c - loads the gateway's server certificate and key, and the CA for client
+ * certificates.
  */
-#include "own_tls.h"
+#include "gateway_tls.h"
 
 #include "daemon/server_certificate.h"
 
-bool own_tls_open(const struct gateway_options *options, struct tls_context **tls,
-                  struct error *error)
+bool gateway_tls_open(const struct gateway_options *options, struct tls_context **tls,
+                      struct error *error)
 {
     const struct tls_config config = {
         .is_server = true,
@@ -27,7 +28,7 @@ bool own_tls_open(const struct gateway_options *options, struct tls_context **tl
     return true;
 }
 
-void own_tls_tell(const struct tls_context *tls, struct metrics_text *text)
+void gateway_tls_write_metrics(const struct tls_context *tls, struct metrics_text *text)
 {
     const struct certificate_file files[] = {
         {"server-cert", tls, TLS_FILE_CERTIFICATE},

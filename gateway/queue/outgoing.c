@@ -1,8 +1,8 @@
 /*
- * news.c - builds the JSON of outgoing messages. Encoding cannot fail, because all strings come
+ * outgoing.c - builds the JSON of outgoing messages. Encoding cannot fail, because all strings come
  * from the ledger or from parsed JSON, and so are valid UTF-8.
  */
-#include "news.h"
+#include "outgoing.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -29,20 +29,20 @@ static json_t *time_value(int64_t time_ms)
 
 /* Wraps `data` in the envelope and serializes it. Takes ownership of `data`. The time is omitted if
  * time_ms is 0. */
-static void write_body(struct news *news, const char *subject, int64_t time_ms, json_t *data,
-                       bool cloud_events)
+static void write_body(struct outgoing *outgoing, const char *subject, int64_t time_ms,
+                       json_t *data, bool cloud_events)
 {
     json_t *root = json_object();
-    const char *id = (const char *)news->id.data;
-    set_text(&news->subject, subject);
+    const char *id = (const char *)outgoing->id.data;
+    set_text(&outgoing->subject, subject);
     if (cloud_events) {
         json_object_set_new(root, "specversion", json_string("1.0"));
-        json_object_set_new(root, "type", json_string(news->type));
+        json_object_set_new(root, "type", json_string(outgoing->type));
         json_object_set_new(root, "source", json_string("/holdfast"));
         json_object_set_new(root, "subject", json_string(subject));
         json_object_set_new(root, "datacontenttype", json_string("application/json"));
     } else {
-        json_object_set_new(root, "event", json_string(news->type));
+        json_object_set_new(root, "event", json_string(outgoing->type));
     }
     json_object_set_new(root, "id", json_string(id));
     if (time_ms != 0) {
@@ -50,36 +50,36 @@ static void write_body(struct news *news, const char *subject, int64_t time_ms, 
     }
     json_object_set_new(root, "data", data);
     char *text = json_dumps(root, JSON_COMPACT);
-    buffer_clear(&news->body);
-    buffer_append(&news->body, text, strlen(text));
+    buffer_clear(&outgoing->body);
+    buffer_append(&outgoing->body, text, strlen(text));
     free(text);
     json_decref(root);
-    news->content_type = cloud_events ? "application/cloudevents+json" : "application/json";
+    outgoing->content_type = cloud_events ? "application/cloudevents+json" : "application/json";
 }
 
-struct broker_post news_post(const struct news *news, const char *exchange)
+struct broker_post outgoing_post(const struct outgoing *outgoing, const char *exchange)
 {
     return (struct broker_post){.exchange = exchange,
-                                .key = (const char *)news->key.data,
-                                .stream = news->stream,
-                                .subject = (const char *)news->subject.data,
-                                .type = news->type,
-                                .id = (const char *)news->id.data,
-                                .content_type = news->content_type,
-                                .body = buffer_bytes(&news->body)};
+                                .key = (const char *)outgoing->key.data,
+                                .stream = outgoing->stream,
+                                .subject = (const char *)outgoing->subject.data,
+                                .type = outgoing->type,
+                                .id = (const char *)outgoing->id.data,
+                                .content_type = outgoing->content_type,
+                                .body = buffer_bytes(&outgoing->body)};
 }
 
-void news_free(struct news *news)
+void outgoing_free(struct outgoing *outgoing)
 {
-    buffer_free(&news->key);
-    buffer_free(&news->subject);
-    buffer_free(&news->id);
-    buffer_free(&news->body);
+    buffer_free(&outgoing->key);
+    buffer_free(&outgoing->subject);
+    buffer_free(&outgoing->id);
+    buffer_free(&outgoing->body);
 }
 
 /* ---- results of events ---- */
 
-static json_t *asked_lines(const hf_command *command)
+static json_t *requested_lines(const hf_command *command)
 {
     json_t *lines = json_array();
     for (size_t i = 0; i < command->line_count; i++) {
@@ -105,14 +105,14 @@ static json_t *failed_lines(const hf_result *result)
     return lines;
 }
 
-bool news_of_result(struct news *news, const struct event *event, const hf_result *result,
-                    bool cloud_events)
+bool outgoing_from_result(struct outgoing *outgoing, const struct event *event,
+                          const hf_result *result, bool cloud_events)
 {
     const struct event_action *action = event->row->action;
     const hf_command *command = &event->request.command;
     bool is_done = result->verdict == HF_OK;
-    news->type = is_done ? action->done : action->failed;
-    if (news->type == NULL) {
+    outgoing->type = is_done ? action->done : action->failed;
+    if (outgoing->type == NULL) {
         return false;
     }
     json_t *data = json_pack("{s:s, s:s}", action->is_on_stock ? "sku" : "order_id", event->subject,
@@ -129,12 +129,13 @@ bool news_of_result(struct news *news, const struct event *event, const hf_resul
         json_object_set_new(data, "message", json_string(result->message));
     }
     if (command->line_count > 0 || !is_done) {
-        json_object_set_new(data, "lines", is_done ? asked_lines(command) : failed_lines(result));
+        json_object_set_new(data, "lines",
+                            is_done ? requested_lines(command) : failed_lines(result));
     }
-    news->stream = BROKER_ANSWERS;
-    set_text(&news->key, news->type);
-    set_text(&news->id, command->request_id);
-    write_body(news, event->subject, 0, data, cloud_events);
+    outgoing->stream = BROKER_ANSWERS;
+    set_text(&outgoing->key, outgoing->type);
+    set_text(&outgoing->id, command->request_id);
+    write_body(outgoing, event->subject, 0, data, cloud_events);
     return true;
 }
 
@@ -154,7 +155,7 @@ static void put_text(json_t *data, const char *name, const char *text)
 }
 
 /* Adds the fields that apply only to certain kinds of change. */
-static void put_particulars(json_t *data, hf_history_op op, const hf_history_details *details)
+static void put_details(json_t *data, hf_history_op op, const hf_history_details *details)
 {
     if (op == HF_OP_LOW_STOCK || op == HF_OP_RECOVERED) {
         put_number(data, "available", details->available);
@@ -207,7 +208,8 @@ static void put_units(json_t *data, const hf_v1_history_row *row)
 
 /* Builds the message for a warehouse change. It includes the standard keys of a stock change, for
  * consumers that read those keys without checking the type. */
-static void news_of_warehouse(struct news *news, const hf_event *event, bool cloud_events)
+static void outgoing_from_warehouse(struct outgoing *outgoing, const hf_event *event,
+                                    bool cloud_events)
 {
     const hf_v1_warehouse_change *change = hf_event_message(event)->warehouse_change;
     const char *op =
@@ -221,18 +223,18 @@ static void news_of_warehouse(struct news *news, const hf_event *event, bool clo
     put_text(data, "reason", change->reason);
     put_text(data, "remark", change->remark);
     snprintf(subject, sizeof subject, "warehouse %u", event->warehouse);
-    news->stream = BROKER_CHANGES;
-    news->type = "WarehouseChanged";
-    buffer_clear(&news->key);
-    buffer_printf(&news->key, "warehouse.%s.%u", op, event->warehouse);
-    buffer_append(&news->key, "", 1);
-    set_text(&news->id, event->position);
-    write_body(news, subject, change->time_ms, data, cloud_events);
+    outgoing->stream = BROKER_CHANGES;
+    outgoing->type = "WarehouseChanged";
+    buffer_clear(&outgoing->key);
+    buffer_printf(&outgoing->key, "warehouse.%s.%u", op, event->warehouse);
+    buffer_append(&outgoing->key, "", 1);
+    set_text(&outgoing->id, event->position);
+    write_body(outgoing, subject, change->time_ms, data, cloud_events);
 }
 
 /* A gap message also includes the standard keys of a stock change. Its log_index is 0, so consumers
  * that skip old log indexes ignore it. */
-void news_of_gap(struct news *news, const char *reason, bool cloud_events)
+void outgoing_from_gap(struct outgoing *outgoing, const char *reason, bool cloud_events)
 {
     struct timespec now;
     clock_gettime(CLOCK_REALTIME, &now);
@@ -246,24 +248,24 @@ void news_of_gap(struct news *news, const char *reason, bool cloud_events)
     json_object_set_new(data, "message",
                         message != NULL ? message : json_string("invalid position"));
     snprintf(id, sizeof id, "gap-%lld", (long long)now_ms);
-    news->stream = BROKER_CHANGES;
-    news->type = "ChangeFeedGap";
-    set_text(&news->key, "feed.GAP");
-    set_text(&news->id, id);
-    write_body(news, "feed", now_ms, data, cloud_events);
+    outgoing->stream = BROKER_CHANGES;
+    outgoing->type = "ChangeFeedGap";
+    set_text(&outgoing->key, "feed.GAP");
+    set_text(&outgoing->id, id);
+    write_body(outgoing, "feed", now_ms, data, cloud_events);
 }
 
-bool news_is_change(const hf_event *event)
+bool outgoing_is_change(const hf_event *event)
 {
     const hf_v1_watch_event *whole = hf_event_message(event);
     return whole != NULL && (whole->change != NULL || whole->warehouse_change != NULL);
 }
 
-void news_of_change(struct news *news, const hf_event *event, bool cloud_events)
+void outgoing_from_change(struct outgoing *outgoing, const hf_event *event, bool cloud_events)
 {
     const hf_history_row *row = event->change;
     if (row == NULL) {
-        news_of_warehouse(news, event, cloud_events);
+        outgoing_from_warehouse(outgoing, event, cloud_events);
         return;
     }
     const char *op = hf_history_op_name(row->op);
@@ -275,7 +277,7 @@ void news_of_change(struct news *news, const hf_event *event, bool cloud_events)
     put_number(data, "on_hand_after", row->on_hand_after);
     put_number(data, "reserved_change", row->reserved_change);
     put_number(data, "reserved_after", row->reserved_after);
-    put_particulars(data, row->op, &event->details);
+    put_details(data, row->op, &event->details);
     put_units(data, hf_event_message(event)->change);
     put_text(data, "order_id", row->order_id);
     put_text(data, "actor", row->actor);
@@ -285,11 +287,11 @@ void news_of_change(struct news *news, const hf_event *event, bool cloud_events)
     put_text(data, "trace_id", row->trace_id);
     put_number(data, "log_index", (int64_t)row->log_index);
     put_number(data, "sub", row->sub);
-    news->stream = BROKER_CHANGES;
-    news->type = NEWS_CHANGED;
-    buffer_clear(&news->key);
-    buffer_printf(&news->key, "change.%s.%s", op, event->sku);
-    buffer_append(&news->key, "", 1);
-    set_text(&news->id, event->position);
-    write_body(news, event->sku, row->time_ms, data, cloud_events);
+    outgoing->stream = BROKER_CHANGES;
+    outgoing->type = OUTGOING_STOCK_CHANGED;
+    buffer_clear(&outgoing->key);
+    buffer_printf(&outgoing->key, "change.%s.%s", op, event->sku);
+    buffer_append(&outgoing->key, "", 1);
+    set_text(&outgoing->id, event->position);
+    write_body(outgoing, event->sku, row->time_ms, data, cloud_events);
 }

@@ -1,8 +1,8 @@
 /*
- * message_texts.c - detects NUL characters in string fields. Few messages contain any zero byte, so
- * a quick scan for one usually makes parsing unnecessary.
+ * message_strings.c - detects NUL characters in string fields. Few messages contain any zero byte,
+ * so a quick scan for one usually makes parsing unnecessary.
  */
-#include "message_texts.h"
+#include "message_strings.h"
 
 #include "wire_fields.h"
 
@@ -11,8 +11,8 @@ static bool has_nul(struct bytes bytes)
     return bytes.len > 0 && memchr(bytes.data, 0, bytes.len) != NULL;
 }
 
-const ProtobufCFieldDescriptor *message_find_cut_text(const ProtobufCMessageDescriptor *type,
-                                                      struct bytes message)
+const ProtobufCFieldDescriptor *message_find_nul_string(const ProtobufCMessageDescriptor *type,
+                                                        struct bytes message)
 {
     struct wire_record record;
     const ProtobufCFieldDescriptor *found = NULL;
@@ -28,7 +28,7 @@ const ProtobufCFieldDescriptor *message_find_cut_text(const ProtobufCMessageDesc
         if (field->type == PROTOBUF_C_TYPE_STRING && has_nul(record.part)) {
             found = field;
         } else if (field->type == PROTOBUF_C_TYPE_MESSAGE) {
-            found = message_find_cut_text(field->descriptor, record.part);
+            found = message_find_nul_string(field->descriptor, record.part);
         }
     }
     return found;

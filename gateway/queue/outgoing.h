@@ -1,0 +1,43 @@
+/*
+ * outgoing.h - builds the messages that the gateway publishes: the results of events, and the
+ * ledger's changes. Each is JSON, either in the envelope {"event", "id", "time", "data"} or in
+ * CloudEvents 1.0 format.
+ *
+ * A result or change that is published more than once has the same id each time.
+ */
+#ifndef GATEWAY_QUEUE_OUTGOING_H
+#define GATEWAY_QUEUE_OUTGOING_H
+
+#include "broker.h"
+#include "event_reader.h"
+
+#define OUTGOING_STOCK_CHANGED "StockChanged"
+
+struct outgoing {
+    struct buffer key; /* NUL-terminated, as are `subject` and `id` */
+    struct buffer subject;
+    struct buffer id;
+    struct buffer body;
+    const char *stream;
+    const char *type;
+    const char *content_type;
+};
+
+/* Builds the message for an event's result. Returns false if the action publishes nothing for this
+ * result. */
+bool outgoing_from_result(struct outgoing *outgoing, const struct event *event,
+                          const hf_result *result, bool cloud_events);
+/* Returns true if the watch event is a change to a stock level or a warehouse. Only such events may
+ * be passed to outgoing_from_change. */
+bool outgoing_is_change(const hf_event *event);
+void outgoing_from_change(struct outgoing *outgoing, const hf_event *event, bool cloud_events);
+/* Builds a message that tells consumers to reload, because changes are missing from the feed or
+ * were lost in a restore. */
+void outgoing_from_gap(struct outgoing *outgoing, const char *reason, bool cloud_events);
+
+/* Returns the argument for broker_publish. It points into `outgoing` and `exchange`, which must
+ * outlive it. */
+struct broker_post outgoing_post(const struct outgoing *outgoing, const char *exchange);
+void outgoing_free(struct outgoing *outgoing);
+
+#endif
