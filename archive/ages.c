@@ -11,35 +11,36 @@
 #include "names.h"
 
 /* Once the table is full, new names stay at age 0 until pruning frees some entries. */
-#define MAX_SIGHTINGS (1u << 20)
+#define MAX_AGE_RECORDS (1u << 20)
 
-struct sighting {
+struct age_record {
     uint64_t key;
     int64_t seen_ms;
     bool is_used;
 };
 
-static int compare_sightings(const void *left, const void *right)
+static int compare_age_records(const void *left, const void *right)
 {
-    return compare_u64(((const struct sighting *)left)->key, ((const struct sighting *)right)->key);
+    return compare_u64(((const struct age_record *)left)->key,
+                       ((const struct age_record *)right)->key);
 }
 
-static void add(struct archive_ages *ages, struct sighting sighting)
+static void add(struct archive_ages *ages, struct age_record age_record)
 {
-    if (ages->count < MAX_SIGHTINGS) {
-        ages->items = array_grow(ages->items, ages->count, sizeof sighting);
-        ages->items[ages->count++] = sighting;
+    if (ages->count < MAX_AGE_RECORDS) {
+        ages->items = array_grow(ages->items, ages->count, sizeof age_record);
+        ages->items[ages->count++] = age_record;
     }
 }
 
 /* Sorts the items and removes duplicates. Also removes unused items, unless `keeps_unused` is
  * set. */
-static void settle(struct archive_ages *ages, bool keeps_unused)
+static void sort_and_deduplicate(struct archive_ages *ages, bool keeps_unused)
 {
     size_t kept = 0;
-    array_sort(ages->items, ages->count, sizeof *ages->items, compare_sightings);
+    array_sort(ages->items, ages->count, sizeof *ages->items, compare_age_records);
     for (size_t i = 0; i < ages->count; i++) {
-        const struct sighting item = ages->items[i];
+        const struct age_record item = ages->items[i];
         if ((keeps_unused || item.is_used) &&
             (kept == 0 || ages->items[kept - 1].key != item.key)) {
             ages->items[kept++] = item;
@@ -51,17 +52,17 @@ static void settle(struct archive_ages *ages, bool keeps_unused)
 void archive_ages_advance(struct archive_ages *ages, int64_t elapsed_ms)
 {
     assert(elapsed_ms >= 0);
-    settle(ages, true);
+    sort_and_deduplicate(ages, true);
     ages->clock_ms += elapsed_ms;
 }
 
 int64_t archive_age_of(struct archive_ages *ages, const char *name)
 {
-    const struct sighting now = {hash64_of(bytes_of_string(name)), ages->clock_ms, true};
-    struct sighting *found =
+    const struct age_record now = {hash64_of(bytes_of_string(name)), ages->clock_ms, true};
+    struct age_record *found =
         ages->sorted_count == 0
             ? NULL
-            : bsearch(&now, ages->items, ages->sorted_count, sizeof now, compare_sightings);
+            : bsearch(&now, ages->items, ages->sorted_count, sizeof now, compare_age_records);
     if (found == NULL) {
         add(ages, now);
         return 0;
@@ -72,7 +73,7 @@ int64_t archive_age_of(struct archive_ages *ages, const char *name)
 
 void archive_ages_sweep(struct archive_ages *ages)
 {
-    settle(ages, false);
+    sort_and_deduplicate(ages, false);
     for (size_t i = 0; i < ages->count; i++) {
         ages->items[i].is_used = false;
     }
@@ -98,13 +99,13 @@ static void decode(struct bytes content, int64_t clock_ms, struct archive_ages *
     archive_ages_free(ages);
     ages->clock_ms = clock_ms;
     while (reader_left(&in) >= 2 * sizeof(uint64_t)) {
-        struct sighting sighting = {.key = read_u64(&in)};
-        sighting.seen_ms = read_i64(&in);
-        if (sighting.seen_ms >= 0 && sighting.seen_ms <= clock_ms) {
-            add(ages, sighting);
+        struct age_record age_record = {.key = read_u64(&in)};
+        age_record.seen_ms = read_i64(&in);
+        if (age_record.seen_ms >= 0 && age_record.seen_ms <= clock_ms) {
+            add(ages, age_record);
         }
     }
-    settle(ages, true);
+    sort_and_deduplicate(ages, true);
 }
 
 static bool load_if_later(void *context, const struct archive_object *object, struct error *error)
@@ -152,7 +153,7 @@ bool archive_ages_store(struct archive_store *store, uint64_t timeline, uint64_t
     object_name folder;
     struct buffer content = {0};
     struct tables tables = {store, ages, name_of_ages(timeline, ages->clock_ms, writer, name)};
-    settle(ages, true);
+    sort_and_deduplicate(ages, true);
     for (size_t i = 0; i < ages->count; i++) {
         write_u64(&content, ages->items[i].key);
         write_i64(&content, ages->items[i].seen_ms);

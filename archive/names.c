@@ -29,17 +29,17 @@ static const char *format(const char *pattern, const uint64_t *numbers, object_n
 {
     size_t len = 0;
     for (; *pattern != '\0'; pattern++) {
-        size_t room = ARCHIVE_NAME_BYTES - len;
+        size_t capacity = ARCHIVE_NAME_BYTES - len;
         int added;
         if (*pattern == 'X') {
-            added = snprintf(name + len, room, "%016" PRIx64, *numbers++);
+            added = snprintf(name + len, capacity, "%016" PRIx64, *numbers++);
         } else if (*pattern == 'I' || *pattern == 'D') {
-            added = snprintf(name + len, room, "%0*" PRIu64, *pattern == 'I' ? INDEX_DIGITS : 1,
+            added = snprintf(name + len, capacity, "%0*" PRIu64, *pattern == 'I' ? INDEX_DIGITS : 1,
                              *numbers++);
         } else {
-            added = snprintf(name + len, room, "%c", *pattern);
+            added = snprintf(name + len, capacity, "%c", *pattern);
         }
-        assert(added > 0 && (size_t)added < room);
+        assert(added > 0 && (size_t)added < capacity);
         len += (size_t)added;
     }
     return name;

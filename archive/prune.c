@@ -24,7 +24,7 @@
 #define UNFINISHED_KEPT_MS DAY_MS
 /* How long a superseded timeline must go without writes before it is pruned. The period is long
  * because an idle cluster writes only base backups, by default one a day. */
-#define SUPERSEDED_QUIET_MS (7 * DAY_MS)
+#define SUPERSEDED_IDLE_MS (7 * DAY_MS)
 
 struct pruning {
     struct archive_store *store;
@@ -91,7 +91,7 @@ const struct archive_base *archive_latest_base(const struct archive_timeline *ti
 }
 
 /* Returns the time since a segment or a base backup was last added to the timeline. */
-static int64_t quiet_ms(struct archive_ages *ages, const struct archive_timeline *timeline)
+static int64_t idle_ms(struct archive_ages *ages, const struct archive_timeline *timeline)
 {
     object_name end;
     snprintf(end, sizeof end, "end of %016" PRIx64 " at %" PRIu64, timeline->id,
@@ -114,15 +114,15 @@ static bool may_prune(const struct pruning *pruning, const struct archive_timeli
     }
     const struct archive_timeline *own =
         archive_catalog_find(pruning->catalog, retention->timeline);
-    int64_t quiet = quiet_ms(retention->ages, timeline);
-    if (own == NULL || own->is_abandoned || quiet < retention->keep_ms) {
+    int64_t idle = idle_ms(retention->ages, timeline);
+    if (own == NULL || own->is_abandoned || idle < retention->keep_ms) {
         return false;
     }
     if (timeline->is_abandoned) {
         return retention->keep_ms != 0;
     }
     return timeline->sequence != 0 && timeline->sequence < own->sequence &&
-           !archive_has_diverged(pruning->catalog) && quiet >= SUPERSEDED_QUIET_MS;
+           !archive_has_diverged(pruning->catalog) && idle >= SUPERSEDED_IDLE_MS;
 }
 
 /* Returns the point for a trial restore of `base`. It is the end of the following segment, which
@@ -255,7 +255,7 @@ static bool remove_base(struct pruning *pruning, uint64_t timeline, const struct
  * duplicates, and can be removed once it is old enough and has been verified. */
 struct cover {
     const struct archive_segment *segment;
-    bool is_judged;
+    bool is_checked;
     bool replaces_parts;
 };
 
@@ -267,12 +267,12 @@ static bool ignore_entry(void *context, const struct archive_entry *entry, struc
     return true;
 }
 
-static bool judge_cover(struct pruning *pruning, uint64_t timeline, struct cover *cover,
+static bool check_cover(struct pruning *pruning, uint64_t timeline, struct cover *cover,
                         struct error *error)
 {
     object_name name;
     struct archive_link previous;
-    cover->is_judged = true;
+    cover->is_checked = true;
     if (age_of(pruning->retention, name_of_segment(timeline, cover->segment, name),
                cover->segment->last_ms) <= MERGED_PARTS_KEPT_MS) {
         return true;
@@ -298,7 +298,7 @@ static bool prune_segments(struct pruning *pruning, const struct archive_timelin
         if (segment->last_index >= kept_from) {
             if (cover.segment == NULL || cover.segment->last_index < segment->last_index) {
                 cover = (struct cover){.segment = segment};
-            } else if (!cover.is_judged && !judge_cover(pruning, timeline->id, &cover, error)) {
+            } else if (!cover.is_checked && !check_cover(pruning, timeline->id, &cover, error)) {
                 return false;
             }
             if (!cover.replaces_parts) {

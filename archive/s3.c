@@ -14,13 +14,13 @@
 #include "s3_config.h"
 #include "s3_xml.h"
 
-#define CONNECT_SECONDS  10L
-#define STALL_SECONDS    30L /* abort a transfer that stays below 1 KiB/s for this long */
-#define ATTEMPTS         4
-#define FIRST_PAUSE_MS   100L /* doubles with each attempt */
-#define MAX_PAUSE_MS     5000L
-#define PATIENT_ATTEMPTS 128 /* with extended retries; the pauses total ten minutes */
-#define REPORT_EVERY     6   /* extended retries report one failure in this many */
+#define CONNECT_SECONDS   10L
+#define STALL_SECONDS     30L /* abort a transfer that stays below 1 KiB/s for this long */
+#define ATTEMPTS          4
+#define FIRST_PAUSE_MS    100L /* doubles with each attempt */
+#define MAX_PAUSE_MS      5000L
+#define EXTENDED_ATTEMPTS 128 /* with extended retries; the pauses total ten minutes */
+#define REPORT_EVERY      6   /* extended retries report one failure in this many */
 
 enum {
     HTTP_UNAUTHORIZED = 401,
@@ -40,7 +40,7 @@ struct s3 {
     CURL *handle; /* reused, to keep the connection open */
     struct s3_config config;
     bool lacks_conditional_put;
-    bool has_answered;  /* a response has arrived, so the address is correct */
+    bool has_responded; /* a response has arrived, so the address is correct */
     bool has_succeeded; /* a request has succeeded, so the credentials were valid */
 };
 
@@ -198,7 +198,7 @@ static void attempt(struct archive_store *store, struct request *request)
     }
     s3->curl->reset(s3->handle);
     s3->curl->list_free(headers);
-    s3->has_answered |= request->code == CURLE_OK || request->code == CURLE_PARTIAL_FILE;
+    s3->has_responded |= request->code == CURLE_OK || request->code == CURLE_PARTIAL_FILE;
     s3->has_succeeded |= has_succeeded(request);
     if (request->code == CURLE_OK && !has_succeeded(request)) {
         (void)s3_xml_parse(buffer_bytes(&request->response), &request->document, NULL, NULL,
@@ -273,10 +273,10 @@ static bool check_response(const struct archive_store *store, const struct reque
 
 /* Returns true if the request gets extended retries (see archive_store_retry_reads). If the
  * endpoint has never responded, its address is probably wrong, so only a timeout qualifies. */
-static bool is_patient(const struct archive_store *store, const struct request *request)
+static bool uses_extended_retries(const struct archive_store *store, const struct request *request)
 {
     return store->report_retry != NULL && strcmp(request->method, "GET") == 0 &&
-           (store->s3->has_answered || request->code == CURLE_OPERATION_TIMEDOUT);
+           (store->s3->has_responded || request->code == CURLE_OPERATION_TIMEDOUT);
 }
 
 /* Returns true if the request may succeed once the credentials file is updated. Credentials can
@@ -291,8 +291,8 @@ static bool should_retry(const struct archive_store *store, const struct request
                          unsigned attempts)
 {
     const struct s3 *s3 = store->s3;
-    if (is_patient(store, request)) {
-        unsigned limit = s3->config.max_attempts != 0 ? s3->config.max_attempts : PATIENT_ATTEMPTS;
+    if (uses_extended_retries(store, request)) {
+        unsigned limit = s3->config.max_attempts != 0 ? s3->config.max_attempts : EXTENDED_ATTEMPTS;
         return attempts < limit && (is_transient(request) || awaits_credentials(s3, request));
     }
     /* Do not retry a timeout, because the caller has already waited a long time. */
@@ -327,7 +327,7 @@ static bool perform(struct archive_store *store, struct request *request, struct
         if (is_cancelled(store) || !should_retry(store, request, attempts)) {
             return check_response(store, request, error);
         }
-        if (is_patient(store, request) && attempts % REPORT_EVERY == 1 &&
+        if (uses_extended_retries(store, request) && attempts % REPORT_EVERY == 1 &&
             !check_response(store, request, &failure)) {
             store->report_retry(store->retry_context, failure.text);
         }

@@ -37,8 +37,8 @@ static void on_start(void *context, const char *element, const char **attributes
 static void on_text(void *context, const char *text, int len)
 {
     struct parsing *parsing = context;
-    size_t room = sizeof parsing->text - 1 - parsing->text_len;
-    size_t taken = (size_t)len < room ? (size_t)len : room;
+    size_t capacity = sizeof parsing->text - 1 - parsing->text_len;
+    size_t taken = (size_t)len < capacity ? (size_t)len : capacity;
     memcpy(parsing->text + parsing->text_len, text, taken);
     parsing->text_len += taken;
 }

@@ -16,7 +16,7 @@
 /* The table of ages. A zero-initialized table is empty. */
 struct archive_ages {
     int64_t clock_ms; /* the total time that archivers have measured */
-    struct sighting *items;
+    struct age_record *items;
     size_t count;
     size_t sorted_count; /* items beyond this count were added since the last sort */
 };

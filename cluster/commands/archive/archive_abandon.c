@@ -25,12 +25,12 @@ static void print_result(struct verb *verb, const struct archive_catalog *catalo
 {
     char id[TIMELINE_TEXT_BYTES];
     char current[TIMELINE_TEXT_BYTES] = "";
-    struct error doubt;
+    struct error reason;
     timeline_text(timeline_id, id);
-    if (archive_require_default(catalog, &doubt)) {
+    if (archive_require_default(catalog, &reason)) {
         timeline_text(archive_current_timeline(catalog)->id, current);
     } else {
-        verb_note(verb, "warning: %s", doubt.text);
+        verb_note(verb, "warning: %s", reason.text);
     }
     if (verb->output == OUTPUT_JSON) {
         PRINT_JSON(put_result, id, current);

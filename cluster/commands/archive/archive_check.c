@@ -80,7 +80,7 @@ static void put_result(struct json *json, const struct check *check, const char 
     json_field_uint(json, "bytes", check->findings.bytes_read);
     json_field_bool(json, "restored", !trial.is_skipped);
     json_field_uint(json, "problems", check->findings.damage_count);
-    json_field_text(json, "digest", trial.facts.digest);
+    json_field_text(json, "digest", trial.summary.digest);
     json_object_end(json);
 }
 

@@ -17,7 +17,7 @@ int64_t archiver_now_ms(void)
     return (int64_t)(clock_now_ns() / 1000000);
 }
 
-void archiver_look(struct archiver *archiver, struct archiver_state *state)
+void archiver_copy_state(struct archiver *archiver, struct archiver_state *state)
 {
     pthread_mutex_lock(&archiver->lock);
     *state = archiver->state;

@@ -114,7 +114,7 @@ struct archiver {
 
 int64_t archiver_now_ms(void); /* reads the monotonic clock */
 /* Copies the shared state into `state`, under the lock. */
-void archiver_look(struct archiver *archiver, struct archiver_state *state);
+void archiver_copy_state(struct archiver *archiver, struct archiver_state *state);
 /* Takes the lock and returns the shared state for modification. Call archiver_unlock afterwards. */
 struct archiver_state *archiver_lock(struct archiver *archiver);
 /* Recomputes the durable index from the modified state, and releases the lock. */

@@ -11,15 +11,15 @@
 
 #include "base/metrics_text.h"
 
-#define REQUEST_BYTES 8192
-#define PATIENCE_MS   2000
+#define REQUEST_BYTES      8192
+#define REQUEST_TIMEOUT_MS 2000
 
 static void write_metrics(struct archiver *archiver, struct buffer *out)
 {
     static const char *const tasks[TASKS] = {"log", "base_backup", "prune"};
     struct archiver_state state;
     struct metrics_text text = metrics_text_begin(out);
-    archiver_look(archiver, &state);
+    archiver_copy_state(archiver, &state);
     metric_gauge_ms(&text, "holdfast_archive_lag_seconds",
                     "Everything that was committed this long ago can be restored.",
                     archiver_now_ms() - state.durable_complete_ms);
@@ -84,7 +84,7 @@ static bool read_request(int fd, char request[REQUEST_BYTES], int64_t until_ms)
     return true;
 }
 
-static bool asks_for(const char *request, const char *start)
+static bool request_matches(const char *request, const char *start)
 {
     size_t len = strlen(start);
     return strncmp(request, start, len) == 0 && (request[len] == ' ' || request[len] == '?');
@@ -94,9 +94,9 @@ static void respond(struct archiver *archiver, const char *request, struct buffe
 {
     struct buffer body = {0};
     const char *status = "200 OK";
-    if (asks_for(request, "GET /metrics")) {
+    if (request_matches(request, "GET /metrics")) {
         write_metrics(archiver, &body);
-    } else if (asks_for(request, "GET /healthz")) {
+    } else if (request_matches(request, "GET /healthz")) {
         buffer_printf(&body, "ok\n");
     } else {
         status = "404 Not Found";
@@ -114,7 +114,7 @@ void archiver_metrics_serve(struct archiver *archiver, int listener)
 {
     char request[REQUEST_BYTES] = "";
     struct buffer response = {0};
-    int64_t until_ms = archiver_now_ms() + PATIENCE_MS;
+    int64_t until_ms = archiver_now_ms() + REQUEST_TIMEOUT_MS;
     int fd = accept4(listener, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
     if (fd < 0) {
         return;

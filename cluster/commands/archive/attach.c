@@ -10,18 +10,18 @@
 #include "archive/divergence.h"
 #include "archive/maintain.h"
 
-struct question {
+struct log_query {
     hf_client *client;
     const char *endpoint;
     hf_log *log;
 };
 
-static void ask(void *item)
+static void query_node(void *item)
 {
-    struct question *question = item;
+    struct log_query *log_query = item;
     const hf_call_options options = {.timeout_ms = NODE_TIMEOUT_MS};
     hf_verdict verdict =
-        hf_read_log(question->client, question->endpoint, 0, NULL, &options, &question->log);
+        hf_read_log(log_query->client, log_query->endpoint, 0, NULL, &options, &log_query->log);
     (void)verdict; /* the reply contains the verdict too */
 }
 
@@ -46,11 +46,11 @@ static struct identity identity_of(const struct archive_timeline *timeline)
 }
 
 static bool is_acceptable(const struct archiver *archiver, const struct archive_catalog *catalog,
-                          const struct question *question, struct error *error)
+                          const struct log_query *log_query, struct error *error)
 {
-    const hf_log *log = question->log;
+    const hf_log *log = log_query->log;
     if (log->verdict != HF_OK) {
-        node_call_failed(question->endpoint, log->verdict, log->message, error);
+        node_call_failed(log_query->endpoint, log->verdict, log->message, error);
         return false;
     }
     const struct archive_timeline *timeline =
@@ -58,35 +58,35 @@ static bool is_acceptable(const struct archiver *archiver, const struct archive_
     if (timeline != NULL && timeline->sequence != 0) {
         const struct identity identity = identity_of(timeline);
         return !is_other_cluster(&identity, timeline->last_index + 1, log) ||
-               refuse_other_cluster(archiver, question->endpoint, log, true, error);
+               refuse_other_cluster(archiver, log_query->endpoint, log, true, error);
     }
     /* A node that has just joined does not know the cluster's predecessor until it has applied its
      * first entries. */
     if (log->registration_count == 0) {
         return error_set(error, "%s: the cluster has not elected its first leader yet",
-                         question->endpoint);
+                         log_query->endpoint);
     }
     bool is_related = catalog->timeline_count == 0 || timeline != NULL;
     for (size_t i = 0; i < catalog->timeline_count; i++) {
         is_related |= descends_from(log, catalog->timelines[i].id);
     }
-    return is_related || refuse_other_cluster(archiver, question->endpoint, log, false, error);
+    return is_related || refuse_other_cluster(archiver, log_query->endpoint, log, false, error);
 }
 
 /* Returns the reply of the acceptable node with the highest applied index, or NULL if no node is
  * acceptable. This prefers a restored cluster, which has higher indexes than its predecessor. */
 static const hf_log *choose_node(const struct archiver *archiver,
                                  const struct archive_catalog *catalog,
-                                 const struct question *questions, struct error *error)
+                                 const struct log_query *queries, struct error *error)
 {
     const hf_log *best = NULL;
     size_t denied = 0;
     *error = (struct error){0};
     for (size_t i = 0; i < archiver->endpoints.count; i++) {
-        const hf_log *log = questions[i].log;
+        const hf_log *log = queries[i].log;
         struct error why;
         denied += log->verdict == HF_DENIED;
-        if (is_acceptable(archiver, catalog, &questions[i], &why)) {
+        if (is_acceptable(archiver, catalog, &queries[i], &why)) {
             best = best == NULL || log->applied_index > best->applied_index ? log : best;
         } else if (error->kind != ERROR_PRECONDITION) {
             *error = why;
@@ -193,7 +193,7 @@ static bool attach_to(struct archiver *archiver, const struct archive_catalog *c
 
 bool attach(struct archiver *archiver, struct attachment *attachment, struct error *error)
 {
-    struct question questions[LIMIT_CLIENT_GIVEN_ENDPOINTS];
+    struct log_query queries[LIMIT_CLIENT_GIVEN_ENDPOINTS];
     struct archive_catalog catalog = {0};
     size_t count = archiver->endpoints.count;
     if (!archive_create(archiver->log_store, error) ||
@@ -202,13 +202,13 @@ bool attach(struct archiver *archiver, struct attachment *attachment, struct err
         return false;
     }
     for (size_t i = 0; i < count; i++) {
-        questions[i] = (struct question){archiver->verb->client, archiver->endpoints.each[i], NULL};
+        queries[i] = (struct log_query){archiver->verb->client, archiver->endpoints.each[i], NULL};
     }
-    nodes_ask_each(ask, questions, count, sizeof *questions);
-    const hf_log *log = choose_node(archiver, &catalog, questions, error);
+    nodes_ask_each(query_node, queries, count, sizeof *queries);
+    const hf_log *log = choose_node(archiver, &catalog, queries, error);
     bool attached = log != NULL && attach_to(archiver, &catalog, log, attachment, error);
     for (size_t i = 0; i < count; i++) {
-        hf_free(questions[i].log);
+        hf_free(queries[i].log);
     }
     archive_catalog_free(&catalog);
     return attached;

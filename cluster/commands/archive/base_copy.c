@@ -202,7 +202,7 @@ static void mark_shared_files(struct copying *copying, bool is_verified)
 
 /* Clears the identities of unverified files in the previous manifest, so that the next attempt
  * copies those files from the node instead of sharing them. */
-static void disown_damaged_files(const struct copying *copying)
+static void stop_sharing_damaged_files(const struct copying *copying)
 {
     struct archive_manifest *previous = copying->copy->previous;
     for (size_t i = 0; i < copying->manifest.file_count; i++) {
@@ -237,7 +237,7 @@ static bool verify(struct copying *copying, struct error *error)
         return error_wrap(error, "the base backup from node %" PRIu64 " was discarded",
                           copy->base.node_id);
     }
-    disown_damaged_files(copying);
+    stop_sharing_damaged_files(copying);
     for (size_t i = 0; i < copying->skipped_count; i++) {
         copying->has_shared_damage |=
             !copying->manifest.files[copying->skipped[i].file].is_verified;

@@ -26,7 +26,7 @@
 #define TRIAL_RETRY_MS   (INT64_C(60) * 60 * 1000)
 /* How long to retry the node of the previous base backup before trying other nodes. It is worth
  * waiting for, because only its files can be shared with that backup. */
-#define SAME_NODE_PATIENCE_MS 90000
+#define SAME_NODE_WAIT_MS 90000
 
 struct bases {
     struct archiver *archiver;
@@ -106,12 +106,12 @@ static void note_divergence(const struct bases *bases, const struct archive_time
 {
     struct archiver *archiver = bases->archiver;
     const struct archive_timeline *current = archive_current_timeline(&bases->catalog);
-    struct error doubt;
-    bool has_diverged = !archive_require_default(&bases->catalog, &doubt);
+    struct error reason;
+    bool has_diverged = !archive_require_default(&bases->catalog, &reason);
     if (!has_diverged && current != timeline) {
         has_diverged = true;
         error_set(
-            &doubt,
+            &reason,
             "a restore uses the %s timeline %016" PRIx64 " by default, not this cluster's. If "
             "this cluster is the one in service, run: holdfast archive abandon %s %016" PRIx64 "%s",
             current > timeline ? "later" : "earlier", current->id,
@@ -121,7 +121,7 @@ static void note_divergence(const struct bases *bases, const struct archive_time
     }
     if (has_diverged != bases->state.has_diverged) {
         verb_note(archiver->verb, "%s%s", has_diverged ? "warning: " : "",
-                  has_diverged ? doubt.text : "a restore uses this cluster's timeline again");
+                  has_diverged ? reason.text : "a restore uses this cluster's timeline again");
     }
     archiver_lock(archiver)->has_diverged = has_diverged;
     archiver_unlock(archiver);
@@ -260,9 +260,9 @@ static void note_base(struct bases *bases, const struct base_copy *copy)
 static bool take_base(struct bases *bases, struct error *error)
 {
     const struct sources *sources = &bases->state.sources;
-    bool is_patient = archiver_has_base(&bases->state) &&
-                      (bases->failing_since_ms == 0 ||
-                       archiver_now_ms() - bases->failing_since_ms < SAME_NODE_PATIENCE_MS);
+    bool waits_for_same_node = archiver_has_base(&bases->state) &&
+                               (bases->failing_since_ms == 0 ||
+                                archiver_now_ms() - bases->failing_since_ms < SAME_NODE_WAIT_MS);
     error_set(error, "no node is reachable");
     for (size_t i = 0; i < 2 * sources->count && !atomic_load(&bases->archiver->is_stopping); i++) {
         const struct source *source = &sources->items[i % sources->count];
@@ -283,7 +283,7 @@ static bool take_base(struct bases *bases, struct error *error)
         if (copy.has_damaged_source) {
             archiver_found_damage(bases->archiver, error,
                                   "to find and repair the damage, run: holdfast cluster verify");
-        } else if (copy.has_store_failed || (is_same && is_patient)) {
+        } else if (copy.has_store_failed || (is_same && waits_for_same_node)) {
             break;
         }
     }
@@ -376,7 +376,7 @@ void *bases_run(void *argument)
     while (archiver_sleep_until(archiver, next_ms)) {
         struct error error;
         next_ms = archiver_now_ms() + POLL_MS;
-        archiver_look(archiver, &bases.state);
+        archiver_copy_state(archiver, &bases.state);
         bool is_ready = state->is_following && state->run_first_index != 0 &&
                         state->sources.items[0].node_id != 0;
         if (!is_ready || (!is_base_due(archiver, state) && archiver_now_ms() < review_ms)) {

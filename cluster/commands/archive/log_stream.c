@@ -26,11 +26,11 @@
 /* A node whose state is older than this is cut off from the leader, or far behind. */
 #define STALE_MS 3000
 /* How long to wait for an unreachable node that may still have entries that the others trimmed. */
-#define GAP_PATIENCE_MS 10000
-#define RETRY_MS        500
-#define REATTACH_MS     2000
-#define BUSY_ATTEMPTS   20
-#define BUSY_PAUSE_MS   25
+#define GAP_WAIT_MS   10000
+#define RETRY_MS      500
+#define REATTACH_MS   2000
+#define BUSY_ATTEMPTS 20
+#define BUSY_PAUSE_MS 25
 
 _Static_assert(FULL_BATCH_BYTES + LIMIT_REPLY_BYTES < ARCHIVE_SEGMENT_BYTES, "a batch must fit");
 
@@ -221,7 +221,7 @@ static bool has_lost_entries(struct stream *stream, bool have_all_answered)
         stream->trimmed_since_ms = archiver_now_ms();
     }
     return stream->batch.count == 0 && stream->batch.last.index != 0 &&
-           (have_all_answered || archiver_now_ms() - stream->trimmed_since_ms >= GAP_PATIENCE_MS);
+           (have_all_answered || archiver_now_ms() - stream->trimmed_since_ms >= GAP_WAIT_MS);
 }
 
 static bool read_from_any(struct stream *stream, struct error *error)
@@ -229,7 +229,7 @@ static bool read_from_any(struct stream *stream, struct error *error)
     struct archiver_state state;
     char tried[sizeof stream->source];
     unsigned seen = 0; /* bit mask of the outcomes seen */
-    archiver_look(stream->archiver, &state);
+    archiver_copy_state(stream->archiver, &state);
     memcpy(tried, stream->source, sizeof tried);
     for (size_t i = 0; i <= state.sources.count; i++) {
         const char *endpoint = i == 0 ? tried : state.sources.items[i - 1].endpoint;
@@ -410,7 +410,7 @@ static bool copy_once(struct stream *stream, struct error *error)
     if (stream->batch.count > 0 && !store_batch(stream, error)) {
         return false;
     }
-    archiver_look(stream->archiver, &state);
+    archiver_copy_state(stream->archiver, &state);
     if (stream->attachment.identity.timeline == 0) {
         if (!reattach(stream, error)) {
             return false;

@@ -22,7 +22,7 @@ struct probe {
     bool is_denied;
 };
 
-static void ask(void *item)
+static void probe_node(void *item)
 {
     struct probe *probe = item;
     const hf_call_options options = {.timeout_ms = NODE_TIMEOUT_MS};
@@ -83,7 +83,7 @@ static int rank_of(const struct source *source)
     return source->node_id == 0 ? 2 : source->is_leader;
 }
 
-static void learn(struct archiver_state *state, struct probe *probes, size_t count)
+static void update_sources(struct archiver_state *state, struct probe *probes, size_t count)
 {
     const hf_status *authority = NULL;
     state->has_successor = false;
@@ -118,10 +118,10 @@ static void learn(struct archiver_state *state, struct probe *probes, size_t cou
     }
 }
 
-static void ask_all(struct archiver *archiver, struct probe *probes)
+static void probe_all(struct archiver *archiver, struct probe *probes)
 {
     struct archiver_state before;
-    archiver_look(archiver, &before);
+    archiver_copy_state(archiver, &before);
     size_t count = before.sources.count;
     for (size_t i = 0; i < count; i++) {
         probes[i] = (struct probe){
@@ -129,8 +129,8 @@ static void ask_all(struct archiver *archiver, struct probe *probes)
             .source = before.sources.items[i],
             .hold = {archiver_reader_id(archiver, &before.identity), before.run_last_index}};
     }
-    nodes_ask_each(ask, probes, count, sizeof *probes);
-    learn(archiver_lock(archiver), probes, count);
+    nodes_ask_each(probe_node, probes, count, sizeof *probes);
+    update_sources(archiver_lock(archiver), probes, count);
     archiver_unlock(archiver);
     bool is_denied = false;
     for (size_t i = 0; i < count; i++) {
@@ -148,7 +148,7 @@ void *sources_run(void *argument)
     struct archiver *archiver = argument;
     struct probe *probes = memory_alloc(NODES_MOST * sizeof *probes);
     do {
-        ask_all(archiver, probes);
+        probe_all(archiver, probes);
     } while (archiver_sleep_until(archiver, archiver_now_ms() + ROUND_MS));
     free(probes);
     return NULL;

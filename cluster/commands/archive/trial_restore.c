@@ -117,7 +117,7 @@ bool trial_restore_is_possible(const struct trial_restore *trial, struct error *
     return trial->is_skipped || find_program(trial, program, error);
 }
 
-static void outlast_signal(int number)
+static void ignore_signal(int number)
 {
     (void)number;
 }
@@ -136,8 +136,8 @@ static bool restore_into(struct trial_restore *trial, const struct archive_point
         "--data", directory,   "--id",      "1",          "--peer-address", "127.0.0.1:7071", NULL};
     /* Ctrl-C also reaches holdfastd. This process must survive it, to remove the copy of the
      * ledger. */
-    void (*before)(int) = signal(SIGINT, outlast_signal);
-    bool restored = backup_run_holdfastd(argv, trial->cancelled, &trial->facts, error);
+    void (*before)(int) = signal(SIGINT, ignore_signal);
+    bool restored = backup_run_holdfastd(argv, trial->cancelled, &trial->summary, error);
     signal(SIGINT, before);
     return restored;
 }
@@ -160,7 +160,7 @@ bool trial_restore_run(struct trial_restore *trial, const struct archive_point *
 bool trial_restore_used_base(const struct trial_restore *trial, const struct archive_point *point,
                              struct error *error)
 {
-    return trial->facts.skipped_bases == 0 ||
+    return trial->summary.skipped_bases == 0 ||
            error_refuse(error, ERROR_DAMAGED,
                         "the base backup at index %" PRIu64 " of timeline %016" PRIx64
                         " cannot be restored, although an earlier one can. It came from node "

@@ -20,7 +20,7 @@ struct trial_restore {
 
     struct verb *verb;            /* the subcommand, whose first operand is the archive */
     const atomic_bool *cancelled; /* may be NULL */
-    struct backup_facts facts;    /* the result of the last restore */
+    struct backup_facts summary;  /* the result of the last restore */
 };
 
 #define TRIAL_RESTORE_OPTIONS(trial, skip_help)                                                    \
