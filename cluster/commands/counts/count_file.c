@@ -145,7 +145,7 @@ static bool read_file(struct run *run)
     if (file == NULL) {
         return verb_fail(run->file->verb, EXIT_CODE_USAGE, "%s", error.text);
     }
-    import_tell_columns(&run->import, file, NULL);
+    import_report_columns(&run->import, file, NULL);
     bool good = import_read_rows(&run->import, file, take_row, run, &bad);
     if (good) {
         locations_report(run->import.locations);
@@ -198,7 +198,7 @@ static bool check_count(struct run *run)
 
 /* ---- sending ---- */
 
-static int by_moment(const void *left, const void *right)
+static int compare_by_time(const void *left, const void *right)
 {
     const struct row *a = left;
     const struct row *b = right;
@@ -219,7 +219,7 @@ static bool joins_last(const struct run *run, size_t row)
 static void make_parts(struct run *run)
 {
     if (run->row_count > 1) {
-        qsort(run->rows, run->row_count, sizeof *run->rows, by_moment);
+        qsort(run->rows, run->row_count, sizeof *run->rows, compare_by_time);
     }
     run->lines = memory_zalloc((run->row_count + 1) * sizeof *run->lines);
     run->parts = memory_zalloc((run->row_count + 1) * sizeof *run->parts);
@@ -234,10 +234,10 @@ static void make_parts(struct run *run)
     }
 }
 
-static struct hash128 make(void *user, struct turn turn, hf_request *request)
+static struct hash128 make(void *user, struct attempt attempt, hf_request *request)
 {
     struct run *run = user;
-    const struct part *part = &run->parts[turn.item];
+    const struct part *part = &run->parts[attempt.item];
     const struct counted_file *file = run->file;
     request->command = *file->command;
     request->command.kind = HF_SUBMIT_COUNT;
@@ -247,15 +247,15 @@ static struct hash128 make(void *user, struct turn turn, hf_request *request)
     request->counted_at_ms = run->rows[part->first].counted_at_ms;
     request->add = file->add;
     const int64_t how[] = {request->counted_at_ms, file->add, (int64_t)part->count};
-    struct hash128 meaning =
+    struct hash128 content_hash =
         hash128_of_pair(bytes_of_string(file->count_id), bytes_of(how, sizeof how));
     for (size_t i = part->first; i < part->first + part->count; i++) {
         const hf_line *line = &run->lines[i];
-        meaning =
-            hash128_add(meaning, hash128_of_pair(bytes_of_string(line->sku),
-                                                 bytes_of(&line->quantity, sizeof line->quantity)));
+        content_hash = hash128_add(
+            content_hash, hash128_of_pair(bytes_of_string(line->sku),
+                                          bytes_of(&line->quantity, sizeof line->quantity)));
     }
-    return meaning;
+    return content_hash;
 }
 
 /* Records a line as refused and removes it from its part. The part's last line takes its place. */
@@ -263,8 +263,8 @@ static void drop_line(struct run *run, struct part *part, size_t at, const char 
 {
     struct buffer name = {0};
     append_name(&name, bytes_of_string(run->lines[at].sku));
-    import_complain(&run->import, &run->refused, run->rows[at].line, "%.*s%s", (int)name.len,
-                    (const char *)name.data, why);
+    import_add_error(&run->import, &run->refused, run->rows[at].line, "%.*s%s", (int)name.len,
+                     (const char *)name.data, why);
     buffer_free(&name);
     size_t last = part->first + --part->count;
     run->lines[at] = run->lines[last];
@@ -320,10 +320,10 @@ static bool drop_moved(struct run *run)
     return answered;
 }
 
-static bool settle(void *user, struct turn turn, const hf_result *result)
+static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
 {
     struct run *run = user;
-    struct part *part = &run->parts[turn.item];
+    struct part *part = &run->parts[attempt.item];
     if (result->verdict == HF_OK) {
         run->submitted += part->count;
         if (change_has_note(result)) {
@@ -334,17 +334,17 @@ static bool settle(void *user, struct turn turn, const hf_result *result)
         }
         return true;
     }
-    if (is_old_refusal(turn, result)) {
+    if (is_replayed_refusal(attempt, result)) {
         return false;
     }
     if (result->failed_line_count > 0) {
         drop_failed(run, part, result);
         return part->count == 0;
     }
-    import_complain(&run->import, &run->refused, run->rows[part->first].line,
-                    "%zu %s refused: %s: %s", part->count,
-                    readable_words(part->count, "SKU was", "SKUs were"),
-                    hf_verdict_name(result->verdict), result->message);
+    import_add_error(&run->import, &run->refused, run->rows[part->first].line,
+                     "%zu %s refused: %s: %s", part->count,
+                     readable_words(part->count, "SKU was", "SKUs were"),
+                     hf_verdict_name(result->verdict), result->message);
     return true;
 }
 
@@ -355,13 +355,13 @@ static bool send_parts(struct run *run)
                                     .what = readable_words(run->part_count, "part", "parts"),
                                     .user = run,
                                     .make = make,
-                                    .settle = settle};
+                                    .handle_result = handle_result};
     return sending.count == 0 || sending_run(&sending);
 }
 
 /* ---- the submission ---- */
 
-static void tell(struct run *run)
+static void print_summary(struct run *run)
 {
     struct verb *verb = run->file->verb;
     char count[READABLE_BYTES];
@@ -393,7 +393,7 @@ void count_file_submit(const struct counted_file *file)
     if (read_file(&run) && verb_connect(file->verb) && check_count(&run)) {
         make_parts(&run);
         if (drop_moved(&run) && send_parts(&run)) {
-            tell(&run);
+            print_summary(&run);
         }
     }
     complaints_free(&run.refused);

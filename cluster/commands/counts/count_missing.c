@@ -6,7 +6,7 @@
 #include "cli/pages.h"
 
 /* The page limit, which usually keeps the scan under a second. */
-#define MOST_PAGES 100
+#define PAGES_MAX 100
 
 hf_verdict count_missing(struct verb *verb, const char *count_id, bool must_know,
                          struct missing_skus *missing, struct error *message)
@@ -21,7 +21,7 @@ hf_verdict count_missing(struct verb *verb, const char *count_id, bool must_know
         pages_take(&pages, verdict, page);
         missing->count += (int64_t)page->count;
         missing->more = pages.more;
-        pages.more = pages.more && (asked < MOST_PAGES || (must_know && missing->count == 0));
+        pages.more = pages.more && (asked < PAGES_MAX || (must_know && missing->count == 0));
         error_set(message, "%s", page->message);
     }
     return verdict;

@@ -136,7 +136,7 @@ static void print_line(struct table *table, const void *page, size_t at)
     table != NULL ? tabulate_counted(table, line) : PRINT_JSON(render_counted_line, line);
 }
 
-static void tell_sums(void)
+static void print_totals(void)
 {
     char different[READABLE_BYTES];
     char surplus[READABLE_BYTES];
@@ -157,7 +157,7 @@ static void run_show(struct verb *verb)
         listing_print(verb, &(struct listing){fetch_lines, line_headings, print_line, NULL});
     }
     if (verb->exit_code == EXIT_CODE_DONE && verb->output == OUTPUT_TABLE && !to_count) {
-        tell_sums();
+        print_totals();
     }
 }
 

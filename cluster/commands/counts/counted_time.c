@@ -73,9 +73,9 @@ bool counted_time_find_moved(struct verb *verb, int64_t time_ms, int64_t opened_
     int64_t to_ms = is_minute ? time_ms + MINUTE_MS - 1 : from_ms;
     to_ms = opened_ms > to_ms ? opened_ms : to_ms;
     /* The ledger refuses a time more than a minute before the opening, so that needs no check. */
-    bool is_good = from_ms >= to_ms || time_ms < opened_ms - MINUTE_MS;
+    bool skips_check = from_ms >= to_ms || time_ms < opened_ms - MINUTE_MS;
     memset(moved, 0, count * sizeof *moved);
-    for (size_t first = 0; !is_good && first < count; first += LIMIT_PAGE_ROWS) {
+    for (size_t first = 0; !skips_check && first < count; first += LIMIT_PAGE_ROWS) {
         size_t part = count - first < LIMIT_PAGE_ROWS ? count - first : LIMIT_PAGE_ROWS;
         for (size_t i = 0; i < part; i++) {
             keys[i] = (hf_stock_key){lines[first + i].sku, warehouse};

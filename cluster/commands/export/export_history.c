@@ -12,15 +12,15 @@
 #include "cli/subcommand.h"
 #include "commands/admin/every_node.h"
 #include "export.h"
-#include "history_place.h"
+#include "history_position.h"
 #include "output/readable.h"
 
 /* Several threads fetch histories, because parallel calls take about as long as a single one. The
  * first page of each history is limited to FIRST_PAGE_ROWS, because these rows are kept in memory
  * for a whole page of stock levels, at about 300 bytes each. */
-#define ASKERS          16
+#define FETCH_THREADS   16
 #define FIRST_PAGE_ROWS 100
-_Static_assert(ASKERS <= NODES_MOST, "all of them must be asked at once");
+_Static_assert(FETCH_THREADS <= NODES_MOST, "all of them must be asked at once");
 
 static const char *const history_columns[] = {"sku",
                                               "warehouse",
@@ -67,8 +67,9 @@ static const char *const history_columns[] = {"sku",
 struct history_export {
     bool done;
     const char *after; /* the earlier export to continue from, or NULL */
-    struct history_place place;
-    int64_t gone_until_ms; /* changes after `place` were purged up to this time; 0 if none were */
+    struct history_position position;
+    int64_t
+        purged_until_ms; /* changes after `position` were purged up to this time; 0 if none were */
 };
 
 struct history_page {
@@ -88,7 +89,7 @@ static void read_history(struct export *export, struct history_page *history, ui
     hf_history *before = history->page;
     filter.sku = history->stock->sku;
     filter.warehouse = history->stock->warehouse;
-    filter.since_ms = wanted->place.time_ms;
+    filter.since_ms = wanted->position.time_ms;
     history->verdict =
         hf_find_history(export->verb->client, &filter, rows,
                         before != NULL ? before->next_page_token : "", &options, &history->page);
@@ -96,18 +97,18 @@ static void read_history(struct export *export, struct history_page *history, ui
 }
 
 /* One thread's share of a page of stock levels. */
-struct asker {
+struct fetcher {
     struct export *export;
     struct history_page *histories;
     size_t count;
 };
 
-static void ask(void *item)
+static void fetch_first_pages(void *item)
 {
-    struct asker *asker = item;
-    for (size_t i = 0; i < asker->count; i++) {
-        read_history(asker->export, &asker->histories[i], FIRST_PAGE_ROWS);
-        if (asker->histories[i].verdict < 0) {
+    struct fetcher *fetcher = item;
+    for (size_t i = 0; i < fetcher->count; i++) {
+        read_history(fetcher->export, &fetcher->histories[i], FIRST_PAGE_ROWS);
+        if (fetcher->histories[i].verdict < 0) {
             return; /* the export has failed, so do not wait for more calls */
         }
     }
@@ -118,7 +119,7 @@ static void ask(void *item)
 static bool is_wanted(const struct export *export, const hf_history_row *row)
 {
     const struct history_export *wanted = export->user;
-    return row->log_index > wanted->place.log_index && row->log_index <= export->first_index;
+    return row->log_index > wanted->position.log_index && row->log_index <= export->first_index;
 }
 
 /* Writes the availability, condition and policy columns. The first two are empty for rows from
@@ -146,8 +147,8 @@ static void write_history_page(struct export *export, const struct history_page 
 {
     struct sheet *sheet = &export->sheet;
     struct history_export *wanted = export->user;
-    if (history->page->incomplete_until_ms > wanted->place.time_ms) {
-        wanted->gone_until_ms = history->page->incomplete_until_ms;
+    if (history->page->incomplete_until_ms > wanted->position.time_ms) {
+        wanted->purged_until_ms = history->page->incomplete_until_ms;
     }
     for (size_t i = 0; i < history->page->count; i++) {
         const hf_history_row *row = &history->page->rows[i];
@@ -213,21 +214,21 @@ static bool write_histories(struct export *export, const hf_stock_list *page)
 {
     const struct history_export *wanted = export->user;
     struct history_page *histories = memory_zalloc((page->count + 1) * sizeof *histories);
-    struct asker askers[ASKERS];
+    struct fetcher fetchers[FETCH_THREADS];
     size_t count = 0;
     bool good = true;
     for (size_t i = 0; i < page->count; i++) {
-        if (page->items[i].stock.last_index > wanted->place.log_index) {
+        if (page->items[i].stock.last_index > wanted->position.log_index) {
             histories[count++].stock = &page->items[i].stock;
         }
     }
-    for (size_t i = 0; i < ASKERS; i++) {
-        size_t first = count * i / ASKERS;
-        askers[i] = (struct asker){.export = export,
-                                   .histories = histories + first,
-                                   .count = count * (i + 1) / ASKERS - first};
+    for (size_t i = 0; i < FETCH_THREADS; i++) {
+        size_t first = count * i / FETCH_THREADS;
+        fetchers[i] = (struct fetcher){.export = export,
+                                       .histories = histories + first,
+                                       .count = count * (i + 1) / FETCH_THREADS - first};
     }
-    nodes_ask_each(ask, askers, ASKERS, sizeof askers[0]);
+    nodes_ask_each(fetch_first_pages, fetchers, FETCH_THREADS, sizeof fetchers[0]);
     for (size_t i = 0; i < count; i++) {
         good = good && write_history(export, &histories[i]);
         hf_free(histories[i].page);
@@ -238,7 +239,7 @@ static bool write_histories(struct export *export, const hf_stock_list *page)
 
 /* Implements --done: records in the ledger that the history is exported up to first_index. Every
  * page was read at that index or later, so the file has all changes up to it. */
-static void tell_done(struct export *export)
+static void record_export(struct export *export)
 {
     const hf_setting_value exported = {"history_exported", (int64_t)export->first_index};
     hf_request change = HF_REQUEST(HF_CHANGE_SETTINGS);
@@ -269,7 +270,7 @@ static bool is_same_file(const struct export *export, const char *path)
            after.st_ino == file.st_ino;
 }
 
-static bool read_place(struct export *export)
+static bool read_position(struct export *export)
 {
     struct history_export *wanted = export->user;
     struct error error;
@@ -281,50 +282,52 @@ static bool read_place(struct export *export)
                          "the output would overwrite the --after file %s; choose another FILE",
                          wanted->after);
     }
-    return history_place_read(wanted->after, &wanted->place, &error) ||
+    return history_position_read(wanted->after, &wanted->position, &error) ||
            verb_fail(export->verb, EXIT_CODE_USAGE, "%s", error.text);
 }
 
 /* A spreadsheet may have dropped the seconds from the file's times. */
 #define TIME_TOLERANCE_MS 60000
 
-enum place_search { PLACE_FURTHER, PLACE_FOUND, PLACE_PURGED, PLACE_MISSING };
+enum position_search { POSITION_FURTHER, POSITION_FOUND, POSITION_PURGED, POSITION_MISSING };
 
-static enum place_search search_page(const struct history_place *place, const hf_history *page)
+static enum position_search search_page(const struct history_position *position,
+                                        const hf_history *page)
 {
     if (page->verdict != HF_OK) {
-        return PLACE_MISSING;
+        return POSITION_MISSING;
     }
-    if (page->incomplete_until_ms >= place->time_ms) {
-        return PLACE_PURGED;
+    if (page->incomplete_until_ms >= position->time_ms) {
+        return POSITION_PURGED;
     }
     for (size_t i = 0; i < page->count; i++) {
-        if (page->rows[i].log_index >= place->log_index) {
-            return page->rows[i].log_index == place->log_index ? PLACE_FOUND : PLACE_MISSING;
+        if (page->rows[i].log_index >= position->log_index) {
+            return page->rows[i].log_index == position->log_index ? POSITION_FOUND
+                                                                  : POSITION_MISSING;
         }
     }
-    return *page->next_page_token != '\0' ? PLACE_FURTHER : PLACE_MISSING;
+    return *page->next_page_token != '\0' ? POSITION_FURTHER : POSITION_MISSING;
 }
 
 /* Checks that the ledger has the last change of the --after file, which a restore may have lost.
  * Looking for the change itself also detects repeated restores, and files from other clusters.
  * Returns false after reporting a failure. */
-static bool check_place(struct export *export)
+static bool check_position(struct export *export)
 {
     const struct history_export *wanted = export->user;
-    const struct history_place *place = &wanted->place;
+    const struct history_position *position = &wanted->position;
     hf_call_options options = export->verb->reading.options;
     hf_history_filter filter = HF_HISTORY_FILTER;
     hf_history *page = NULL;
-    enum place_search search = place->log_index != 0 ? PLACE_FURTHER : PLACE_FOUND;
-    if (options.consistency == HF_STALE && options.min_log_index < place->log_index) {
-        options.min_log_index = place->log_index;
+    enum position_search search = position->log_index != 0 ? POSITION_FURTHER : POSITION_FOUND;
+    if (options.consistency == HF_STALE && options.min_log_index < position->log_index) {
+        options.min_log_index = position->log_index;
     }
-    filter.sku = place->sku[0] != '\0' ? place->sku : NULL;
-    filter.warehouse = place->warehouse;
-    filter.since_ms = place->time_ms;
-    filter.until_ms = place->time_ms + TIME_TOLERANCE_MS;
-    while (search == PLACE_FURTHER) {
+    filter.sku = position->sku[0] != '\0' ? position->sku : NULL;
+    filter.warehouse = position->warehouse;
+    filter.since_ms = position->time_ms;
+    filter.until_ms = position->time_ms + TIME_TOLERANCE_MS;
+    while (search == POSITION_FURTHER) {
         hf_history *before = page;
         hf_verdict verdict =
             VERB_CALL(export->verb, hf_find_history(export->verb->client, &filter, FIRST_PAGE_ROWS,
@@ -336,34 +339,34 @@ static bool check_place(struct export *export)
             hf_free(page);
             return false;
         }
-        search = search_page(place, page);
+        search = search_page(position, page);
     }
     hf_free(page);
-    return search != PLACE_MISSING ||
+    return search != POSITION_MISSING ||
            verb_fail(export->verb, EXIT_CODE_REFUSED,
                      "the last change in %s (log index %" PRIu64 ") is not in this ledger: it was "
                      "lost in a restore, or the file is from another cluster. Use an earlier "
                      "export with --after, or export without --after",
-                     wanted->after, place->log_index);
+                     wanted->after, position->log_index);
 }
 
 static void write_all(struct export *export)
 {
     const struct history_export *wanted = export->user;
     export->with_retired = true;
-    export->finished = wanted->done ? tell_done : NULL;
-    if (!read_place(export) || !check_place(export)) {
+    export->finished = wanted->done ? record_export : NULL;
+    if (!read_position(export) || !check_position(export)) {
         return;
     }
     export_read_stocks(export, write_histories);
     progress_clear();
-    if (wanted->after != NULL && wanted->gone_until_ms != 0) {
+    if (wanted->after != NULL && wanted->purged_until_ms != 0) {
         char time[READABLE_BYTES];
         verb_note(export->verb, "changes after %s and up to %s may be missing: they were purged",
-                  wanted->after, readable_time(wanted->gone_until_ms, time));
+                  wanted->after, readable_time(wanted->purged_until_ms, time));
     }
-    if (wanted->place.log_index != 0 &&
-        export->first_index >= wanted->place.log_index + RESTORED_LOG_GAP) {
+    if (wanted->position.log_index != 0 &&
+        export->first_index >= wanted->position.log_index + RESTORED_LOG_GAP) {
         verb_note(export->verb,
                   "the ledger was restored after the last change in %s; discard any later exports "
                   "from before the restore",

@@ -85,11 +85,11 @@ static void write_line(struct export *export, const hf_v1_order *order, size_t a
 
 static void write_page(struct export *export, const hf_order_list *page)
 {
-    const bool *closed_too = export->user;
+    const bool *include_closed = export->user;
     for (size_t i = 0; i < page->count; i++) {
         const hf_v1_order *order = hf_order_message_at(page, i);
         for (size_t k = 0; k < order->lines_count; k++) {
-            if (*closed_too || order->lines[k]->open > 0) {
+            if (*include_closed || order->lines[k]->open > 0) {
                 write_line(export, order, k, page->log_index);
             }
         }
@@ -114,11 +114,11 @@ static void write_all(struct export *export)
     }
 }
 
-static bool closed_too;
+static bool include_closed;
 
 static void run_export(struct verb *verb)
 {
-    export_run(verb, &closed_too, columns, write_all);
+    export_run(verb, &include_closed, columns, write_all);
 }
 
 const struct subcommand export_orders_subcommand = {
@@ -133,7 +133,7 @@ const struct subcommand export_orders_subcommand = {
     .examples = "holdfast export orders holds.csv\n",
     .options = OPTIONS(
         EXPORT_JSON_OPTION,
-        FLAG_OPTION("all", &closed_too, "Include closed orders and lines that hold no units")),
+        FLAG_OPTION("all", &include_closed, "Include closed orders and lines that hold no units")),
     .reads = true,
     .run = run_export,
 };

@@ -208,9 +208,9 @@ static bool take_line(struct reader *reader, const struct head *head, const stru
     row.warehouse = row.warehouse == 0 ? 1 : row.warehouse;
     row.sku = id_table_add(&reader->list->skus, sku);
     struct held_order *of = add_row(reader, head->order, head->line, head->span, row);
-    of->may_wait |= backordered > 0;
+    of->allows_backorder |= backordered > 0;
     of->is_confirmed |= is_confirmed(file);
-    of->may_be_old |= table_file_text(file, first + LINE_BACKORDERED).len > 0;
+    of->may_have_backordered |= table_file_text(file, first + LINE_BACKORDERED).len > 0;
     if (++of->row_count > ORDER_ROWS_MAX) {
         error_refuse(error, ERROR_BROKEN, "order %.*s exceeds the limit of %d rows; split it",
                      bytes_shown_len(head->order, 100), (const char *)head->order.data,
@@ -320,29 +320,29 @@ static void check_orders(const struct hold_list *list, const struct import *impo
         const struct held_order *order = &list->orders[i];
         const char *id = id_table_text(&list->ids, i);
         if (order->line_count > LIMIT_LINES) {
-            import_complain(import, complaints, order->line,
-                            "order %.100s has more than %d lines; split it", id, LIMIT_LINES);
+            import_add_error(import, complaints, order->line,
+                             "order %.100s has more than %d lines; split it", id, LIMIT_LINES);
         }
         for (size_t k = 0; k < order->line_count; k++) {
             const hf_line *line = &list->lines[order->first_line + k];
             if (line->quantity > LIMIT_QUANTITY) {
-                import_complain(import, complaints, order->line,
-                                "order %.100s: the total quantity of %.100s exceeds 2^53-1", id,
-                                line->sku);
+                import_add_error(import, complaints, order->line,
+                                 "order %.100s: the total quantity of %.100s exceeds 2^53-1", id,
+                                 line->sku);
             }
         }
     }
 }
 
-static void tell(const struct import *import, const struct table_file *file)
+static void report_layout(const struct import *import, const struct table_file *file)
 {
     bool has_times = table_file_column_name(file, HOLD_SINCE) != NULL ||
                      table_file_column_name(file, HOLD_UNTIL) != NULL;
     char now[READABLE_BYTES];
-    struct error words;
-    error_set(&words, "times without a zone are read as %s (change this with --zone)",
+    struct error note;
+    error_set(&note, "times without a zone are read as %s (change this with --zone)",
               strrchr(readable_time(import->now_ms, now), ' ') + 1);
-    import_tell_columns(import, file, has_times ? words.text : NULL);
+    import_report_columns(import, file, has_times ? note.text : NULL);
 }
 
 bool hold_list_read(struct hold_list *list, const struct import *import, struct table_file *file,
@@ -350,7 +350,7 @@ bool hold_list_read(struct hold_list *list, const struct import *import, struct 
 {
     struct reader reader = {.list = list, .import = import};
     *list = (struct hold_list){.row_count = 0};
-    tell(import, file);
+    report_layout(import, file);
     if (import_read_rows(import, file, take_row, &reader, complaints) && list->row_count > 0) {
         qsort_r(reader.rows, list->row_count, sizeof *reader.rows, compare_rows, list);
         list->lines = memory_alloc(list->row_count * sizeof *list->lines);

@@ -19,11 +19,11 @@ struct held_order {
     /* The longest duration of the rows without an expiry time, counted from the import. 0 if there
      * are no such rows. */
     int64_t ttl_ms;
-    bool is_assumed; /* true if --ttl determines the expiry of some row */
-    bool may_wait;   /* true if some row has backordered units */
+    bool is_assumed;       /* true if --ttl determines the expiry of some row */
+    bool allows_backorder; /* true if some row has backordered units */
     /* True if some row has a `backordered` value, even 0. The order may once have been a backorder,
      * so its limit is longest_hold instead of longest_ttl. */
-    bool may_be_old;
+    bool may_have_backordered;
     bool is_confirmed;    /* a confirmed order does not expire */
     bool needs_restoring; /* true if restore_holds.c must send it; only in exports */
 };

@@ -48,18 +48,18 @@ typedef bool (*row_taker)(void *user, const struct table_file *file, struct erro
 bool import_read_rows(const struct import *import, struct table_file *file, row_taker take,
                       void *user, struct complaints *complaints);
 /* Adds a message to `complaints` with the prefix "FILE: line 5: ", or "FILE: " if `line` is 0. */
-void import_complain(const struct import *import, struct complaints *complaints, uint64_t line,
-                     const char *format, ...) __attribute__((format(printf, 4, 5)));
+void import_add_error(const struct import *import, struct complaints *complaints, uint64_t line,
+                      const char *format, ...) __attribute__((format(printf, 4, 5)));
 /* Reports the file's validation errors and that nothing was changed, and sets the exit code. */
 void import_refuse_file(const struct import *import, const struct complaints *complaints);
 /* Reports the rows that the ledger refused, or would refuse in a dry run, and sets the exit code.
  * Does nothing if there are none. */
-void import_tell_refused(const struct import *import, const struct complaints *complaints);
+void import_report_refused(const struct import *import, const struct complaints *complaints);
 
 /* Prints the detected layout, the column mapping, and the columns that are not read. `more` is
  * appended to the first line, unless it is NULL. */
-void import_tell_columns(const struct import *import, const struct table_file *file,
-                         const char *more);
+void import_report_columns(const struct import *import, const struct table_file *file,
+                           const char *more);
 
 /* The layouts of each kind of file. Each array ends with NULL, and its first layout has Holdfast's
  * own column names. */

@@ -40,7 +40,7 @@ struct feed {
 };
 
 #define NOTE(feed, complaints, row, ...)                                                           \
-    stock_list_complain((feed)->list, (feed)->import, &(feed)->complaints, (row), __VA_ARGS__)
+    stock_list_add_error((feed)->list, (feed)->import, &(feed)->complaints, (row), __VA_ARGS__)
 
 static enum outcome change_of(const struct stock_row *row)
 {
@@ -70,12 +70,12 @@ static struct hash128 request_id_of(const struct feed *feed, size_t item, bool i
     return hash128_of_pair(bytes_of(parts, sizeof parts), bytes_of_string(key.sku));
 }
 
-static struct hash128 make(void *user, struct turn turn, hf_request *request)
+static struct hash128 make(void *user, struct attempt attempt, hf_request *request)
 {
     const struct feed *feed = user;
-    const struct stock_row *row = &feed->list->rows[turn.item];
-    hf_stock_key key = stock_list_key(feed->list, turn.item);
-    bool is_policy = feed->outcomes[turn.item] != OUTCOME_OPEN;
+    const struct stock_row *row = &feed->list->rows[attempt.item];
+    hf_stock_key key = stock_list_key(feed->list, attempt.item);
+    bool is_policy = feed->outcomes[attempt.item] != OUTCOME_OPEN;
     request->command = (hf_command){.kind = is_policy ? HF_SET_POLICY : HF_SET_STOCK,
                                     .sku = key.sku,
                                     .warehouse = key.warehouse,
@@ -88,7 +88,7 @@ static struct hash128 make(void *user, struct turn turn, hf_request *request)
         request->net_of_confirmed = feed->import->net_of_confirmed;
         request->net_of_unsellable = feed->import->net_of_unsellable;
     }
-    return request_id_of(feed, turn.item, is_policy);
+    return request_id_of(feed, attempt.item, is_policy);
 }
 
 /* Classifies a successful SetStock. A replayed result has no correction, so a row whose first reply
@@ -106,47 +106,48 @@ static enum outcome outcome_of(const struct stock_row *row, const hf_result *res
 }
 
 /* Handles a successful SetStock. Returns false if the row's policy still has to be sent. */
-static bool settle_level(struct feed *feed, struct turn turn, const hf_result *result)
+static bool handle_level_result(struct feed *feed, struct attempt attempt, const hf_result *result)
 {
-    const struct stock_row *row = &feed->list->rows[turn.item];
-    const hf_v1_stock *stock = turn.reply->stock;
-    enum outcome outcome = outcome_of(row, result, turn.reply);
-    feed->outcomes[turn.item] = outcome;
+    const struct stock_row *row = &feed->list->rows[attempt.item];
+    const hf_v1_stock *stock = attempt.reply->stock;
+    enum outcome outcome = outcome_of(row, result, attempt.reply);
+    feed->outcomes[attempt.item] = outcome;
     if (stock == NULL) {
-        return !import_policy_is_named(row->policy);
+        return !import_policy_is_specified(row->policy);
     }
     if (!result->replayed && stock->shortfall > 0) {
-        NOTE(feed, notes, turn.item, "is set to 0: %s", result->message);
+        NOTE(feed, notes, attempt.item, "is set to 0: %s", result->message);
     } else if (outcome != OUTCOME_UNCHANGED && stock->overcommitted > 0) {
-        NOTE(feed, notes, turn.item, "has %" PRId64 " on hand, and is overcommitted by %" PRId64,
+        NOTE(feed, notes, attempt.item, "has %" PRId64 " on hand, and is overcommitted by %" PRId64,
              stock->on_hand, stock->overcommitted);
     } else if (outcome != OUTCOME_UNCHANGED && stock->retired) {
-        NOTE(feed, notes, turn.item, "has %" PRId64 " on hand, and stays retired", stock->on_hand);
+        NOTE(feed, notes, attempt.item, "has %" PRId64 " on hand, and stays retired",
+             stock->on_hand);
     }
     return stock->retired ||
            import_policy_is_met(row->policy,
                                 import_policy_of(result->stock, hf_result_details(result)));
 }
 
-static bool settle(void *user, struct turn turn, const hf_result *result)
+static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
 {
     struct feed *feed = user;
-    enum outcome *outcome = &feed->outcomes[turn.item];
+    enum outcome *outcome = &feed->outcomes[attempt.item];
     if (result->verdict == HF_OK && *outcome == OUTCOME_OPEN) {
-        return settle_level(feed, turn, result);
+        return handle_level_result(feed, attempt, result);
     }
     if (result->verdict == HF_OK) {
         *outcome = *outcome == OUTCOME_UNCHANGED && !result->replayed ? OUTCOME_CHANGED : *outcome;
     } else if (result->verdict == HF_AWAITS_APPROVAL) { /* a retry would request approval again */
         *outcome = OUTCOME_REFUSED;
-        NOTE(feed, refused, turn.item, "is pending approval: %s", result->message);
-    } else if (is_old_refusal(turn, result)) {
+        NOTE(feed, refused, attempt.item, "is pending approval: %s", result->message);
+    } else if (is_replayed_refusal(attempt, result)) {
         return false;
     } else if (result->verdict == HF_COUNT_STALE) {
-        note_stale(feed, turn.item);
+        note_stale(feed, attempt.item);
     } else {
         *outcome = OUTCOME_REFUSED;
-        NOTE(feed, refused, turn.item, "was refused: %s: %s", hf_verdict_name(result->verdict),
+        NOTE(feed, refused, attempt.item, "was refused: %s: %s", hf_verdict_name(result->verdict),
              result->message);
     }
     return true;
@@ -164,7 +165,7 @@ static bool send_rows(struct feed *feed)
         .has_final_ids = true,
         .user = feed,
         .make = make,
-        .settle = settle,
+        .handle_result = handle_result,
     };
     return count == 0 || sending_run(&sending);
 }
@@ -173,7 +174,7 @@ static bool send_rows(struct feed *feed)
 
 /* Predicts the outcome for an existing stock level. The outcome is known only if the level has not
  * changed since the row's time. */
-static void foresee_level(struct feed *feed, size_t item, const hf_v1_stock *stock)
+static void predict_level(struct feed *feed, size_t item, const hf_v1_stock *stock)
 {
     const struct import *import = feed->import;
     const struct stock_row *row = &feed->list->rows[item];
@@ -199,12 +200,12 @@ static void foresee_level(struct feed *feed, size_t item, const hf_v1_stock *sto
     }
 }
 
-static bool foresee(void *user, size_t first, const hf_stock_list *levels)
+static bool predict_batch(void *user, size_t first, const hf_stock_list *levels)
 {
     struct feed *feed = user;
     for (size_t i = 0; i < levels->count; i++) {
         if (levels->items[i].verdict == HF_OK) {
-            foresee_level(feed, first + i, hf_stock_message_at(levels, i));
+            predict_level(feed, first + i, hf_stock_message_at(levels, i));
         } else {
             feed->outcomes[first + i] = OUTCOME_CREATED;
         }
@@ -233,7 +234,7 @@ static bool check_version(const struct import *import)
                       IMPORT_ID_VERSION, version));
 }
 
-static void tell(const struct feed *feed, size_t lines, double seconds)
+static void print_summary(const struct feed *feed, size_t lines, double seconds)
 {
     uint64_t counts[OUTCOMES] = {0};
     for (size_t i = 0; i < stock_list_count(feed->list); i++) {
@@ -299,14 +300,14 @@ void import_feed(const struct import *import, struct stock_list *list)
         return;
     }
     feed.outcomes = memory_zalloc((stock_list_count(list) + 1) * sizeof *feed.outcomes);
-    bool is_done =
-        import->dry_run ? stock_list_look_up(list, verb, NULL, foresee, &feed) : send_rows(&feed);
+    bool is_done = import->dry_run ? stock_list_look_up(list, verb, NULL, predict_batch, &feed)
+                                   : send_rows(&feed);
     complaints_print(verb, &feed.notes);
     if (is_done) {
-        tell(&feed, lines, (double)(clock_now_ns() - start_ns) / 1e9);
+        print_summary(&feed, lines, (double)(clock_now_ns() - start_ns) / 1e9);
         warn_if_unapplied(&feed, lines);
     }
-    import_tell_refused(import, &feed.refused);
+    import_report_refused(import, &feed.refused);
     if (is_done && import->zero_missing && !zeroes) {
         verb_fail(verb, EXIT_CODE_REFUSED,
                   "--zero-missing was not applied, because line %" PRIu64

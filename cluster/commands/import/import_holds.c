@@ -33,8 +33,8 @@ void refuse_hold(struct holds_import *run, size_t item, const char *format, ...)
     vsnprintf(rest.text, sizeof rest.text, format, arguments);
     va_end(arguments);
     append_name(&id, bytes_of_string(live_order_id(run, item)));
-    import_complain(run->import, &run->refused, live_order(run, item)->line, "order %.*s: %s",
-                    (int)id.len, (const char *)id.data, rest.text);
+    import_add_error(run->import, &run->refused, live_order(run, item)->line, "order %.*s: %s",
+                     (int)id.len, (const char *)id.data, rest.text);
     buffer_free(&id);
 }
 
@@ -63,35 +63,35 @@ void refuse_hold_line(struct holds_import *run, size_t item, const hf_line *line
 
 /* Returns the hash for the order's request id. It covers the order as the file describes it, but
  * not the remaining duration, which differs between runs. */
-static struct hash128 meaning_of(const struct hold_list *list, const struct held_order *order,
+static struct hash128 order_hash(const struct hold_list *list, const struct held_order *order,
                                  const char *id)
 {
     struct buffer text = {0};
     buffer_printf(&text, "%" PRId64 " %" PRId64 "%s", order->end_ms, order->ttl_ms,
-                  order->is_confirmed ? " confirmed"
-                  : order->may_wait   ? " waits"
-                                      : "");
+                  order->is_confirmed       ? " confirmed"
+                  : order->allows_backorder ? " waits"
+                                            : "");
     for (size_t i = 0; i < order->line_count; i++) {
         const hf_line *line = &list->lines[order->first_line + i];
         buffer_printf(&text, "\n%" PRId64 " %" PRIu32 " %s", line->quantity, line->warehouse,
                       line->sku);
     }
-    struct hash128 meaning = hash128_of_pair(bytes_of_string(id), buffer_bytes(&text));
+    struct hash128 content_hash = hash128_of_pair(bytes_of_string(id), buffer_bytes(&text));
     buffer_free(&text);
-    return meaning;
+    return content_hash;
 }
 
-hf_request hold_request(const struct holds_import *run, size_t item, bool may_wait)
+hf_request hold_request(const struct holds_import *run, size_t item, bool allows_backorder)
 {
     const struct held_order *order = live_order(run, item);
     hf_request request = HF_REQUEST(HF_RESERVE);
     int64_t now_ms = clock_wall_ms();
     int64_t left_ms = held_order_end_ms(order, now_ms) - now_ms;
-    if (!may_wait && left_ms > run->longest_ttl_ms) {
+    if (!allows_backorder && left_ms > run->longest_ttl_ms) {
         left_ms = run->longest_ttl_ms; /* the maximum for an order without backorders */
     }
     left_ms = left_ms > 0 ? left_ms : 1; /* the hold may have expired during the import */
-    request.allow_backorder = may_wait;
+    request.allow_backorder = allows_backorder;
     request.confirm = order->is_confirmed;
     request.command.order_id = live_order_id(run, item);
     request.command.lines = run->list.lines + order->first_line;
@@ -101,12 +101,12 @@ hf_request hold_request(const struct holds_import *run, size_t item, bool may_wa
     return request;
 }
 
-static struct hash128 make(void *user, struct turn turn, hf_request *request)
+static struct hash128 make(void *user, struct attempt attempt, hf_request *request)
 {
     struct holds_import *run = user;
-    const struct held_order *order = live_order(run, turn.item);
-    *request = hold_request(run, turn.item, order->may_wait);
-    return meaning_of(&run->list, order, request->command.order_id);
+    const struct held_order *order = live_order(run, attempt.item);
+    *request = hold_request(run, attempt.item, order->allows_backorder);
+    return order_hash(&run->list, order, request->command.order_id);
 }
 
 static void refuse(struct holds_import *run, size_t item, const hf_result *result)
@@ -138,19 +138,19 @@ static void refuse(struct holds_import *run, size_t item, const hf_result *resul
     refuse_hold(run, item, "%s: %s", hf_verdict_name(result->verdict), result->message);
 }
 
-static bool settle(void *user, struct turn turn, const hf_result *result)
+static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
 {
     struct holds_import *run = user;
-    if (is_old_refusal(turn, result)) {
+    if (is_replayed_refusal(attempt, result)) {
         return false;
     }
     bool is_obstructed = result->verdict == HF_INSUFFICIENT_STOCK ||
                          result->verdict == HF_SKU_NOT_FOUND ||
                          result->verdict == HF_WAREHOUSE_DISABLED;
     if (is_obstructed && run->list.exported != NULL) {
-        run->list.orders[run->live[turn.item]].needs_restoring = true;
+        run->list.orders[run->live[attempt.item]].needs_restoring = true;
     } else if (result->verdict != HF_OK) {
-        refuse(run, turn.item, result);
+        refuse(run, attempt.item, result);
     } else if (result->replayed && result->attempts == 1) {
         run->unchanged++;
     } else {
@@ -162,7 +162,7 @@ static bool settle(void *user, struct turn turn, const hf_result *result)
 /* Reads the settings that limit the duration of a hold, and stores the reply's log index in
  * *log_index. This is the import's first call, so it also reports an unreachable cluster. Returns
  * false after reporting a failure. */
-static bool learn_limits(struct holds_import *run, uint64_t *log_index)
+static bool read_limits(struct holds_import *run, uint64_t *log_index)
 {
     struct verb *verb = run->import->verb;
     hf_settings *settings;
@@ -189,23 +189,24 @@ static bool learn_limits(struct holds_import *run, uint64_t *log_index)
 
 /* Checks that no hold exceeds the maximum duration, before anything is changed. Returns false after
  * reporting a failure. */
-static bool check_ends(struct holds_import *run, uint64_t *log_index)
+static bool check_expiry_times(struct holds_import *run, uint64_t *log_index)
 {
     struct complaints bad = {0};
     char longest[READABLE_BYTES];
-    if (!learn_limits(run, log_index)) {
+    if (!read_limits(run, log_index)) {
         return false;
     }
     for (size_t i = 0; i < run->live_count; i++) {
         const struct held_order *order = live_order(run, i);
         int64_t now_ms = run->import->now_ms;
-        int64_t longest_ms = order->may_be_old ? run->longest_hold_ms : run->longest_ttl_ms;
+        int64_t longest_ms =
+            order->may_have_backordered ? run->longest_hold_ms : run->longest_ttl_ms;
         if (held_order_end_ms(order, now_ms) - now_ms > longest_ms) {
             amount_print((uint64_t)longest_ms, amount_ms, longest, sizeof longest);
-            import_complain(run->import, &bad, order->line,
-                            "the hold would last longer than the maximum of %s (the setting %s); "
-                            "use an earlier expiry",
-                            longest, order->may_be_old ? "longest_hold" : "longest_ttl");
+            import_add_error(run->import, &bad, order->line,
+                             "the hold would last longer than the maximum of %s (the setting %s); "
+                             "use an earlier expiry",
+                             longest, order->may_have_backordered ? "longest_hold" : "longest_ttl");
         }
     }
     bool good = bad.count == 0;
@@ -239,7 +240,7 @@ static bool send(struct holds_import *run)
         .what = readable_words(run->live_count, "order", "orders"),
         .user = run,
         .make = make,
-        .settle = settle,
+        .handle_result = handle_result,
     };
     return (sending.count == 0 || sending_run(&sending)) && restore_holds(run);
 }
@@ -247,7 +248,7 @@ static bool send(struct holds_import *run)
 /* ---- the import ---- */
 
 /* Fills `live` with the orders that have not expired, and reports the expired ones as skipped. */
-static void sort_out(struct holds_import *run)
+static void skip_expired(struct holds_import *run)
 {
     const struct import *import = run->import;
     struct complaints ended = {0};
@@ -263,16 +264,17 @@ static void sort_out(struct holds_import *run)
         struct buffer id = {0};
         run->ended++;
         append_name(&id, bytes_of_string(id_table_text(&run->list.ids, i)));
-        import_complain(import, &ended, order->line, "order %.*s skipped: its hold expired at %s%s",
-                        (int)id.len, (const char *)id.data, readable_time(end_ms, time),
-                        order->is_assumed ? "; for longer holds, use --ttl" : "");
+        import_add_error(import, &ended, order->line,
+                         "order %.*s skipped: its hold expired at %s%s", (int)id.len,
+                         (const char *)id.data, readable_time(end_ms, time),
+                         order->is_assumed ? "; for longer holds, use --ttl" : "");
         buffer_free(&id);
     }
     complaints_print(import->verb, &ended);
     complaints_free(&ended);
 }
 
-static void tell(const struct holds_import *run, double seconds)
+static void print_summary(const struct holds_import *run, double seconds)
 {
     const struct figure figures[] = {
         {"lines", (double)run->list.row_count, 0},
@@ -300,13 +302,13 @@ void import_holds(const struct import *import, struct table_file *file)
     locations_report(import->locations);
     uint64_t start_ns = clock_now_ns();
     uint64_t log_index;
-    sort_out(&run);
-    if (verb_connect(import->verb) && check_ends(&run, &log_index) &&
-        settle_known_holds(&run, log_index) &&
-        (import->dry_run ? foresee_holds(&run) : send(&run))) {
-        tell(&run, (double)(clock_now_ns() - start_ns) / 1e9);
+    skip_expired(&run);
+    if (verb_connect(import->verb) && check_expiry_times(&run, &log_index) &&
+        handle_existing_holds(&run, log_index) &&
+        (import->dry_run ? predict_holds(&run) : send(&run))) {
+        print_summary(&run, (double)(clock_now_ns() - start_ns) / 1e9);
     }
-    import_tell_refused(import, &run.refused);
+    import_report_refused(import, &run.refused);
     complaints_free(&run.refused);
     free(run.live);
     hold_list_free(&run.list);

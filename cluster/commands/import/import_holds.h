@@ -2,7 +2,7 @@
  * import_holds.h - the state and functions that the steps of importing open holds share.
  *
  * known_holds.c first handles the orders that already exist in the ledger. import_holds.c then
- * reserves the other orders. With --dry-run, foresee_holds.c predicts their outcome instead.
+ * reserves the other orders. With --dry-run, predict_holds.c predicts their outcome instead.
  */
 #ifndef CLUSTER_IMPORT_HOLDS_H
 #define CLUSTER_IMPORT_HOLDS_H
@@ -12,7 +12,7 @@
 struct holds_import {
     const struct import *import;
     struct hold_list list;
-    /* The indexes in list.orders of the orders that have not expired. settle_known_holds removes
+    /* The indexes in list.orders of the orders that have not expired. handle_existing_holds removes
      * those that need no command. An `item` parameter is an index into this array. */
     uint32_t *live;
     size_t live_count;
@@ -42,17 +42,17 @@ void refuse_hold_line(struct holds_import *run, size_t item, const hf_line *line
                       int64_t available);
 
 /* Returns a Reserve request for all of an order's lines, without a request id. */
-hf_request hold_request(const struct holds_import *run, size_t item, bool may_wait);
+hf_request hold_request(const struct holds_import *run, size_t item, bool allows_backorder);
 
 /* Reserves the orders that have `needs_restoring` set. Returns false after reporting an error. */
 bool restore_holds(struct holds_import *run);
 
 /* Looks up each order in `live`, at `log_index` or later, and removes those that need no command
  * from `live`. Does not change the ledger. Returns false after reporting a failed call. */
-bool settle_known_holds(struct holds_import *run, uint64_t log_index);
+bool handle_existing_holds(struct holds_import *run, uint64_t log_index);
 
 /* Predicts which of the orders in `live` have enough stock. Does not change the ledger. Returns
  * false after reporting a failed call. */
-bool foresee_holds(struct holds_import *run);
+bool predict_holds(struct holds_import *run);
 
 #endif

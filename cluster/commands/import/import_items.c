@@ -103,17 +103,17 @@ static bool find_existing(struct items_import *run)
     return is_read;
 }
 
-static uint32_t number_of(const struct items_import *run, struct turn turn)
+static uint32_t number_of(const struct items_import *run, struct attempt attempt)
 {
-    return ((const uint32_t *)(const void *)run->to_send.data)[turn.item];
+    return ((const uint32_t *)(const void *)run->to_send.data)[attempt.item];
 }
 
 /* Builds a PutItem. The request id includes the import's start time, so it is new in each run.
  * Repeating an import is still safe, because only items that differ are sent. */
-static struct hash128 make(void *user, struct turn turn, hf_request *request)
+static struct hash128 make(void *user, struct attempt attempt, hf_request *request)
 {
     const struct items_import *run = user;
-    uint32_t number = number_of(run, turn);
+    uint32_t number = number_of(run, attempt);
     request->command = (hf_command){
         .kind = HF_PUT_ITEM, .sku = id_table_text(&run->skus, number), .reason = IMPORT_REASON};
     request->name = row_at(run, number)->name;
@@ -122,15 +122,15 @@ static struct hash128 make(void *user, struct turn turn, hf_request *request)
                            bytes_of_string(request->command.sku));
 }
 
-static bool settle(void *user, struct turn turn, const hf_result *result)
+static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
 {
     struct items_import *run = user;
-    const struct item_row *row = row_at(run, number_of(run, turn));
+    const struct item_row *row = row_at(run, number_of(run, attempt));
     if (result->verdict == HF_OK) {
         run->counts[row->found]++;
     } else {
-        import_complain(run->import, &run->refused, row->line, "was refused: %s: %s",
-                        hf_verdict_name(result->verdict), result->message);
+        import_add_error(run->import, &run->refused, row->line, "was refused: %s: %s",
+                         hf_verdict_name(result->verdict), result->message);
     }
     return true;
 }
@@ -141,9 +141,9 @@ static void run_import(struct items_import *run)
     for (uint32_t i = 0; i < run->skus.count; i++) {
         const struct item_row *row = row_at(run, i);
         if (row->found == ITEM_OTHER && !import->overwrite) {
-            import_complain(import, &run->refused, row->line,
-                            "the item already exists with another name or barcode; to change it, "
-                            "use --overwrite");
+            import_add_error(import, &run->refused, row->line,
+                             "the item already exists with another name or barcode; to change it, "
+                             "use --overwrite");
         } else if (row->found == ITEM_SAME || import->dry_run) {
             run->counts[row->found]++;
         } else {
@@ -155,7 +155,7 @@ static void run_import(struct items_import *run)
                                     .what = "items",
                                     .user = run,
                                     .make = make,
-                                    .settle = settle};
+                                    .handle_result = handle_result};
     if (sending.count == 0 || sending_run(&sending)) {
         const struct figure figures[] = {
             {"lines", (double)run->skus.count, 0},
@@ -166,14 +166,14 @@ static void run_import(struct items_import *run)
         };
         summary_print(import->verb, figures, sizeof figures / sizeof *figures);
     }
-    import_tell_refused(import, &run->refused);
+    import_report_refused(import, &run->refused);
 }
 
 void import_items(const struct import *import, struct table_file *file)
 {
     struct items_import run = {.import = import};
     struct complaints bad = {0};
-    import_tell_columns(import, file, NULL);
+    import_report_columns(import, file, NULL);
     if (!import_read_rows(import, file, take_row, &run, &bad)) {
         import_refuse_file(import, &bad);
     } else if (verb_connect(import->verb) && (run.skus.count == 0 || find_existing(&run))) {

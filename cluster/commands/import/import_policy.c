@@ -15,13 +15,13 @@ struct import_policy import_policy_of(const hf_stock *stock, const hf_stock_deta
                                   details->backorder_limit};
 }
 
-bool import_policy_is_named(struct import_policy policy)
+bool import_policy_is_specified(struct import_policy policy)
 {
     return policy.low_stock_threshold >= 0 || policy.safety_stock >= 0 ||
            policy.backorder_limit >= 0;
 }
 
-bool import_policy_is_set(struct import_policy policy)
+bool import_policy_is_nonzero(struct import_policy policy)
 {
     return policy.low_stock_threshold > 0 || policy.safety_stock > 0 || policy.backorder_limit > 0;
 }

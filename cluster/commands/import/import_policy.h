@@ -21,9 +21,9 @@ struct import_policy {
 struct import_policy import_policy_of(const hf_stock *stock, const hf_stock_details *details);
 
 /* Returns true if the policy specifies any value, including 0. */
-bool import_policy_is_named(struct import_policy policy);
+bool import_policy_is_specified(struct import_policy policy);
 /* Returns true if any value is above 0. A new stock level starts with all values at 0. */
-bool import_policy_is_set(struct import_policy policy);
+bool import_policy_is_nonzero(struct import_policy policy);
 /* Returns true if `present` has every value that `wanted` specifies. */
 bool import_policy_is_met(struct import_policy wanted, struct import_policy present);
 

@@ -30,8 +30,9 @@
 struct run {
     const struct sending *sending;
     struct completion completion;
-    size_t next;        /* the first item that no slot has taken */
-    struct buffer back; /* a stack of struct turn: items to retry, or that did not fit in a call */
+    size_t next; /* the first item that no slot has taken */
+    struct buffer
+        requeued; /* a stack of struct attempt: items to retry, or that did not fit in a call */
     size_t settled;
     bool failed;
     hf_verdict failure_verdict;
@@ -42,33 +43,34 @@ struct run {
 struct slot {
     struct run *run;
     size_t count;
-    struct turn turns[SENDING_CALL_COMMANDS];
+    struct attempt turns[SENDING_CALL_COMMANDS];
     hf_request requests[SENDING_CALL_COMMANDS];
     char ids[SENDING_CALL_COMMANDS][ID_BYTES];
 };
 
 /* ---- filling a call ---- */
 
-static void give_back(struct run *run, struct turn turn)
+static void requeue(struct run *run, struct attempt attempt)
 {
-    buffer_append(&run->back, &turn, sizeof turn);
+    buffer_append(&run->requeued, &attempt, sizeof attempt);
 }
 
-static bool take_turn(struct run *run, struct turn *turn)
+static bool next_attempt(struct run *run, struct attempt *attempt)
 {
-    if (run->back.len > 0) {
-        run->back.len -= sizeof *turn;
-        memcpy(turn, run->back.data + run->back.len, sizeof *turn);
+    if (run->requeued.len > 0) {
+        run->requeued.len -= sizeof *attempt;
+        memcpy(attempt, run->requeued.data + run->requeued.len, sizeof *attempt);
         return true;
     }
-    *turn = (struct turn){.item = run->next, .try = 1};
+    *attempt = (struct attempt){.item = run->next, .try = 1};
     run->next += run->next < run->sending->count;
-    return turn->item < run->sending->count;
+    return attempt->item < run->sending->count;
 }
 
-static void name_request(char id[ID_BYTES], struct hash128 meaning, uint32_t try)
+static void format_request_id(char id[ID_BYTES], struct hash128 content_hash, uint32_t try)
 {
-    int len = snprintf(id, ID_BYTES, "import-%016" PRIx64 "%016" PRIx64, meaning.high, meaning.low);
+    int len = snprintf(id, ID_BYTES, "import-%016" PRIx64 "%016" PRIx64, content_hash.high,
+                       content_hash.low);
     if (try > 1) {
         snprintf(id + len, ID_BYTES - (size_t)len, "-%" PRIu32, try);
     }
@@ -76,45 +78,47 @@ static void name_request(char id[ID_BYTES], struct hash128 meaning, uint32_t try
 
 /* Mixes --request-id into the hash, so that the same file with a different --request-id is a
  * different import. */
-static struct hash128 meaning_of(const struct sending *sending, struct hash128 meaning)
+static struct hash128 mix_in_request_id(const struct sending *sending, struct hash128 content_hash)
 {
     const char *name = sending->verb->request_id;
     return name == NULL || sending->has_final_ids
-               ? meaning
-               : hash128_of_pair(bytes_of_string(name), bytes_of(&meaning, sizeof meaning));
+               ? content_hash
+               : hash128_of_pair(bytes_of_string(name),
+                                 bytes_of(&content_hash, sizeof content_hash));
 }
 
 static bool fill(struct slot *slot)
 {
     const struct sending *sending = slot->run->sending;
     struct call_room room = {0};
-    struct turn turn;
+    struct attempt attempt;
     slot->count = 0;
-    while (slot->count < SENDING_CALL_COMMANDS && take_turn(slot->run, &turn)) {
+    while (slot->count < SENDING_CALL_COMMANDS && next_attempt(slot->run, &attempt)) {
         hf_request *request = &slot->requests[slot->count];
         *request = (hf_request)HF_REQUEST(HF_SET_STOCK);
-        struct hash128 meaning = sending->make(sending->user, turn, request);
+        struct hash128 content_hash = sending->make(sending->user, attempt, request);
         hf_command_kind kind = request->command.kind;
-        if ((kind == HF_SET_STOCK || kind == HF_SET_POLICY) && !turn.lacks_import_id) {
+        if ((kind == HF_SET_STOCK || kind == HF_SET_POLICY) && !attempt.lacks_import_id) {
             request->import_id = sending->import_id;
         }
         if (sending->is_probe) {
             request->command.requested_at_ms = PROBE_TIME_MS;
         }
         if (!call_room_take(&room, &request->command, SENDING_CALL_COMMANDS)) {
-            give_back(slot->run, turn);
+            requeue(slot->run, attempt);
             break;
         }
-        name_request(slot->ids[slot->count], meaning_of(sending, meaning), turn.try);
+        format_request_id(slot->ids[slot->count], mix_in_request_id(sending, content_hash),
+                          attempt.try);
         request->command.request_id = slot->ids[slot->count];
-        slot->turns[slot->count++] = turn;
+        slot->turns[slot->count++] = attempt;
     }
     return slot->count > 0;
 }
 
 /* ---- sending a call and handling its results ---- */
 
-static void keep_failure(struct run *run, hf_verdict verdict, const char *text)
+static void record_failure(struct run *run, hf_verdict verdict, const char *text)
 {
     if (!run->failed) { /* later failures are consequences of the first */
         run->failed = true;
@@ -143,27 +147,27 @@ static void advance(struct slot *slot)
                                 on_answer, slot);
     if (rc < 0) {
         pthread_mutex_lock(&run->completion.lock);
-        keep_failure(run, (hf_verdict)rc, hf_last_error());
+        record_failure(run, (hf_verdict)rc, hf_last_error());
         completion_leave(&run->completion);
         pthread_mutex_unlock(&run->completion.lock);
     }
 }
 
-static void take_answer(struct run *run, struct turn turn, const hf_result *result)
+static void dispatch_result(struct run *run, struct attempt attempt, const hf_result *result)
 {
     const struct sending *sending = run->sending;
     if (result->verdict < 0 || result->verdict == HF_IMPORT_UNDONE) {
-        keep_failure(run, result->verdict, result->message);
+        record_failure(run, result->verdict, result->message);
     } else if (result->verdict == HF_IDEMPOTENCY_MISMATCH && sending->import_id != NULL &&
-               !turn.lacks_import_id) {
+               !attempt.lacks_import_id) {
         /* The command was first sent without an import id, by an earlier release or at an earlier
          * ledger version. Send it again in that form. */
-        turn.lacks_import_id = true;
-        give_back(run, turn);
-    } else if (sending->settle(sending->user, turn, result)) {
+        attempt.lacks_import_id = true;
+        requeue(run, attempt);
+    } else if (sending->handle_result(sending->user, attempt, result)) {
         run->settled++;
     } else {
-        give_back(run, (struct turn){.item = turn.item, .try = turn.try + 1});
+        requeue(run, (struct attempt){.item = attempt.item, .try = attempt.try + 1});
     }
 }
 
@@ -176,7 +180,7 @@ static void on_answer(void *user, hf_results *results)
     for (size_t i = 0; i < results->count; i++) {
         slot->turns[i].reply =
             run->sending->needs_replies ? hf_result_message_at(results, i) : NULL;
-        take_answer(run, slot->turns[i], &results->items[i]);
+        dispatch_result(run, slot->turns[i], &results->items[i]);
     }
     pthread_mutex_unlock(&run->completion.lock);
     hf_free(results);
@@ -207,7 +211,7 @@ bool sending_run(const struct sending *sending)
     }
     wait_for_calls(&run);
     completion_destroy(&run.completion);
-    buffer_free(&run.back);
+    buffer_free(&run.requeued);
     free(slots);
     if (!run.failed || (sending->is_probe && run.failure_verdict == HF_DENIED)) {
         return true;

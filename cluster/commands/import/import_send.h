@@ -15,15 +15,15 @@
 #include "cli/verb.h"
 
 /* One attempt to send an item. `try` counts from 1 and is part of the request id. */
-struct turn {
+struct attempt {
     size_t item;
     uint32_t try;
     bool lacks_import_id;              /* private */
-    const hf_v1_command_result *reply; /* passed to `settle` if needs_replies is set */
+    const hf_v1_command_result *reply; /* passed to `handle_result` if needs_replies is set */
 };
 /* The number of tries after which a replayed refusal is final. One command is not expected to
  * collect this many refusals in a day. */
-#define SENDING_TRIES_MOST 100
+#define SENDING_TRIES_MAX 100
 /* The maximum number of commands in a call. A node applies entries up to this size on its event
  * loop. */
 #define SENDING_CALL_COMMANDS 1000
@@ -42,17 +42,17 @@ struct sending {
     void *user;
     /* Builds the item's command, except for the request id, and returns the hash from which the id
      * is derived. The command's strings and lines must stay valid until sending_run returns. */
-    struct hash128 (*make)(void *user, struct turn turn, hf_request *request);
+    struct hash128 (*make)(void *user, struct attempt attempt, hf_request *request);
     /* Handles the result of a command. Calls never overlap. Returns true if the item is
      * finished, or false to send it again, with the same command or its next one. */
-    bool (*settle)(void *user, struct turn turn, const hf_result *result);
+    bool (*handle_result)(void *user, struct attempt attempt, const hf_result *result);
 };
 
 /* Returns true if the result is a replayed refusal, and the item should be tried again under its
  * next request id. */
-static inline bool is_old_refusal(struct turn turn, const hf_result *result)
+static inline bool is_replayed_refusal(struct attempt attempt, const hf_result *result)
 {
-    return result->verdict != HF_OK && result->replayed && turn.try < SENDING_TRIES_MOST;
+    return result->verdict != HF_OK && result->replayed && attempt.try < SENDING_TRIES_MAX;
 }
 
 /* Sends all items and waits for their results. Returns false after reporting a failure that stopped

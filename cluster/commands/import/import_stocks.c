@@ -29,9 +29,9 @@ struct stocks_import {
     enum outcome *outcomes; /* one for each row; set if the row's policy is to be sent next */
     bool *was_applied;      /* one for each row; true if an earlier run of this import applied it */
     char id_text[IMPORT_ID_BYTES];
-    const char *id;      /* NULL if the ledger version has no import ids */
-    bool knows_policies; /* true if the ledger version supports policies */
-    bool was_empty;      /* true if the ledger had no stock levels at the start */
+    const char *id;         /* NULL if the ledger version has no import ids */
+    bool supports_policies; /* true if the ledger version supports policies */
+    bool was_empty;         /* true if the ledger had no stock levels at the start */
     uint64_t created;
     uint64_t changed;
     uint64_t unchanged;
@@ -42,7 +42,7 @@ struct stocks_import {
 /* ---- messages ---- */
 
 #define NOTE(run, notes, row, ...)                                                                 \
-    stock_list_complain(&(run)->list, (run)->import, (notes), (row), __VA_ARGS__)
+    stock_list_add_error(&(run)->list, (run)->import, (notes), (row), __VA_ARGS__)
 
 static void refuse_existing(struct stocks_import *run, size_t row, const hf_stock *stock)
 {
@@ -115,47 +115,47 @@ static bool must_exist(const struct stocks_import *run, size_t item)
     return overwrites(run, item) && run->list.rows[item].version > 0 && !run->was_empty;
 }
 
-static bool is_as_new(const struct stocks_import *run, struct turn turn)
+static bool is_create_only(const struct stocks_import *run, struct attempt attempt)
 {
-    return !overwrites(run, turn.item) || (turn.try == 1 && !must_exist(run, turn.item));
+    return !overwrites(run, attempt.item) || (attempt.try == 1 && !must_exist(run, attempt.item));
 }
 
-static struct hash128 make_policy(const struct stocks_import *run, struct turn turn,
+static struct hash128 make_policy(const struct stocks_import *run, struct attempt attempt,
                                   hf_request *request)
 {
-    struct import_policy policy = run->list.rows[turn.item].policy;
-    hf_stock_key key = stock_list_key(&run->list, turn.item);
+    struct import_policy policy = run->list.rows[attempt.item].policy;
+    hf_stock_key key = stock_list_key(&run->list, attempt.item);
     request->command = (hf_command){
         .kind = HF_SET_POLICY, .sku = key.sku, .warehouse = key.warehouse, .reason = IMPORT_REASON};
     import_policy_fill(policy, request);
     const uint64_t list[] = {run->list.content.low, run->list.content.high,
                              (uint64_t)policy.low_stock_threshold, (uint64_t)policy.safety_stock,
                              (uint64_t)policy.backorder_limit};
-    const char *text = id_table_text(&run->list.keys, (uint32_t)turn.item);
+    const char *text = id_table_text(&run->list.keys, (uint32_t)attempt.item);
     return hash128_of_pair(bytes_of(list, sizeof list), bytes_of_string(text));
 }
 
-static struct hash128 make(void *user, struct turn turn, hf_request *request)
+static struct hash128 make(void *user, struct attempt attempt, hf_request *request)
 {
     struct stocks_import *run = user;
-    if (run->outcomes[turn.item] != OUTCOME_OPEN) {
-        return make_policy(run, turn, request);
+    if (run->outcomes[attempt.item] != OUTCOME_OPEN) {
+        return make_policy(run, attempt, request);
     }
-    const struct stock_row *row = &run->list.rows[turn.item];
-    hf_stock_key key = stock_list_key(&run->list, turn.item);
-    bool as_new = is_as_new(run, turn);
-    bool names_version = !as_new && row->version >= 0;
+    const struct stock_row *row = &run->list.rows[attempt.item];
+    hf_stock_key key = stock_list_key(&run->list, attempt.item);
+    bool create_only = is_create_only(run, attempt);
+    bool names_version = !create_only && row->version >= 0;
     request->command = (hf_command){
         .kind = HF_SET_STOCK,
         .sku = key.sku,
         .warehouse = key.warehouse,
         .quantity = row->on_hand,
-        .has_expected_version = as_new || names_version,
+        .has_expected_version = create_only || names_version,
         .expected_version = names_version ? (uint64_t)row->version : 0,
         .reason = IMPORT_REASON,
     };
-    const uint64_t list[] = {run->list.content.low, run->list.content.high, as_new};
-    const char *text = id_table_text(&run->list.keys, (uint32_t)turn.item);
+    const uint64_t list[] = {run->list.content.low, run->list.content.high, create_only};
+    const char *text = id_table_text(&run->list.keys, (uint32_t)attempt.item);
     return hash128_of_pair(bytes_of(list, sizeof list), bytes_of_string(text));
 }
 
@@ -186,14 +186,15 @@ static void refuse_for(struct stocks_import *run, size_t item, const hf_result *
          result->message);
 }
 
-static bool settle_policy(struct stocks_import *run, struct turn turn, const hf_result *result)
+static bool handle_policy_result(struct stocks_import *run, struct attempt attempt,
+                                 const hf_result *result)
 {
-    enum outcome outcome = run->outcomes[turn.item];
-    if (is_old_refusal(turn, result)) {
+    enum outcome outcome = run->outcomes[attempt.item];
+    if (is_replayed_refusal(attempt, result)) {
         return false;
     }
     if (result->verdict != HF_OK) {
-        refuse_for(run, turn.item, result);
+        refuse_for(run, attempt.item, result);
     } else if (outcome == OUTCOME_UNCHANGED && outcome_of(result) != OUTCOME_UNCHANGED) {
         count(run, OUTCOME_CHANGED);
     } else {
@@ -205,13 +206,14 @@ static bool settle_policy(struct stocks_import *run, struct turn turn, const hf_
 /* Handles a row whose stock level has the file's quantity. Returns false if its policy must be sent
  * next. That decision ignores the level's current policy, so that a repeated import sends the same
  * commands even if someone has changed the policy since. */
-static bool settle_stock(struct stocks_import *run, struct turn turn, enum outcome outcome)
+static bool finish_stock(struct stocks_import *run, struct attempt attempt, enum outcome outcome)
 {
-    struct import_policy policy = run->list.rows[turn.item].policy;
-    bool is_next = run->knows_policies && (is_as_new(run, turn) ? import_policy_is_set(policy)
-                                                                : import_policy_is_named(policy));
+    struct import_policy policy = run->list.rows[attempt.item].policy;
+    bool is_next = run->supports_policies &&
+                   (is_create_only(run, attempt) ? import_policy_is_nonzero(policy)
+                                                 : import_policy_is_specified(policy));
     if (is_next) {
-        run->outcomes[turn.item] = outcome;
+        run->outcomes[attempt.item] = outcome;
     } else {
         count(run, outcome);
     }
@@ -220,8 +222,8 @@ static bool settle_stock(struct stocks_import *run, struct turn turn, enum outco
 
 /* Handles a stock level that existed before the import and has the file's quantity. Refuses the row
  * if its policy or retirement differs. */
-static void settle_existing(struct stocks_import *run, size_t item, const hf_stock *stock,
-                            const hf_stock_details *details)
+static void check_existing(struct stocks_import *run, size_t item, const hf_stock *stock,
+                           const hf_stock_details *details)
 {
     struct import_policy present = import_policy_of(stock, details);
     if (details->retired != run->list.rows[item].retired) {
@@ -233,52 +235,52 @@ static void settle_existing(struct stocks_import *run, size_t item, const hf_sto
     }
 }
 
-static bool settle(void *user, struct turn turn, const hf_result *result)
+static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
 {
     struct stocks_import *run = user;
     const hf_stock *stock = result->stock;
-    bool equal = stock != NULL && stock->on_hand == run->list.rows[turn.item].on_hand;
-    if (run->outcomes[turn.item] != OUTCOME_OPEN) {
-        return settle_policy(run, turn, result);
+    bool equal = stock != NULL && stock->on_hand == run->list.rows[attempt.item].on_hand;
+    if (run->outcomes[attempt.item] != OUTCOME_OPEN) {
+        return handle_policy_result(run, attempt, result);
     }
     if (result->verdict == HF_OK) {
-        run->list.rows[turn.item].is_created = is_as_new(run, turn);
-        run->was_applied[turn.item] = result->replayed && result->attempts == 1;
-        return settle_stock(run, turn, outcome_of(result));
+        run->list.rows[attempt.item].is_created = is_create_only(run, attempt);
+        run->was_applied[attempt.item] = result->replayed && result->attempts == 1;
+        return finish_stock(run, attempt, outcome_of(result));
     }
     if (result->verdict == HF_AWAITS_APPROVAL) { /* a retry would request approval again */
-        NOTE(run, &run->refused, turn.item, "is pending approval: %s", result->message);
+        NOTE(run, &run->refused, attempt.item, "is pending approval: %s", result->message);
         return true;
     }
-    if (result->verdict == HF_ALREADY_EXISTS && overwrites(run, turn.item) && turn.try == 1) {
+    if (result->verdict == HF_ALREADY_EXISTS && overwrites(run, attempt.item) && attempt.try == 1) {
         /* Overwrite even if the quantity is equal, so that the ledger records the row as
          * applied. */
         return false;
     }
     if (equal && result->verdict == HF_VERSION_MISMATCH && !hf_result_details(result)->retired) {
-        return settle_stock(run, turn, OUTCOME_UNCHANGED);
+        return finish_stock(run, attempt, OUTCOME_UNCHANGED);
     }
     if (equal && result->verdict == HF_ALREADY_EXISTS) {
-        settle_existing(run, turn.item, stock, hf_result_details(result));
-    } else if (is_old_refusal(turn, result)) {
+        check_existing(run, attempt.item, stock, hf_result_details(result));
+    } else if (is_replayed_refusal(attempt, result)) {
         return false;
-    } else if (result->verdict == HF_ALREADY_EXISTS && !overwrites(run, turn.item) &&
+    } else if (result->verdict == HF_ALREADY_EXISTS && !overwrites(run, attempt.item) &&
                stock != NULL) {
-        refuse_existing(run, turn.item, stock);
+        refuse_existing(run, attempt.item, stock);
     } else if (result->verdict == HF_BELOW_RESERVED && stock != NULL) {
-        refuse_held(run, turn.item, stock);
+        refuse_held(run, attempt.item, stock);
     } else if (result->verdict == HF_VERSION_MISMATCH || result->verdict == HF_ALREADY_EXISTS ||
-               (result->verdict == HF_SKU_NOT_FOUND && must_exist(run, turn.item))) {
-        refuse_newer(run, turn.item, stock);
+               (result->verdict == HF_SKU_NOT_FOUND && must_exist(run, attempt.item))) {
+        refuse_newer(run, attempt.item, stock);
     } else {
-        refuse_for(run, turn.item, result);
+        refuse_for(run, attempt.item, result);
     }
     return true;
 }
 
 /* ---- dry run ---- */
 
-static void foresee_change(struct stocks_import *run, size_t item, const hf_stock *stock,
+static void predict_change(struct stocks_import *run, size_t item, const hf_stock *stock,
                            const hf_stock_details *details)
 {
     const struct stock_row *row = &run->list.rows[item];
@@ -296,8 +298,8 @@ static void foresee_change(struct stocks_import *run, size_t item, const hf_stoc
     }
 }
 
-static void foresee(struct stocks_import *run, size_t item, const hf_stock_item *found,
-                    const hf_stock_details *details)
+static void predict_row(struct stocks_import *run, size_t item, const hf_stock_item *found,
+                        const hf_stock_details *details)
 {
     const struct stock_row *row = &run->list.rows[item];
     const hf_stock *stock = &found->stock;
@@ -313,7 +315,7 @@ static void foresee(struct stocks_import *run, size_t item, const hf_stock_item 
     bool equal = stock->on_hand == row->on_hand;
     bool is_met = import_policy_is_met(row->policy, import_policy_of(stock, details));
     if (equal && !overwrites(run, item)) {
-        settle_existing(run, item, stock, details);
+        check_existing(run, item, stock, details);
     } else if (equal && is_met && !details->retired) {
         run->unchanged++;
     } else if (!overwrites(run, item)) {
@@ -324,7 +326,7 @@ static void foresee(struct stocks_import *run, size_t item, const hf_stock_item 
     } else if (!equal && stock->reserved > row->on_hand) {
         refuse_held(run, item, stock);
     } else {
-        foresee_change(run, item, stock, details);
+        predict_change(run, item, stock, details);
     }
 }
 
@@ -357,18 +359,19 @@ struct probe {
     size_t *rows;
 };
 
-static struct hash128 make_probe(void *user, struct turn turn, hf_request *request)
+static struct hash128 make_probe(void *user, struct attempt attempt, hf_request *request)
 {
     const struct probe *probe = user;
-    turn.item = probe->rows[turn.item];
-    return make(probe->run, turn, request);
+    attempt.item = probe->rows[attempt.item];
+    return make(probe->run, attempt, request);
 }
 
-static bool settle_probe(void *user, struct turn turn, const hf_result *result)
+static bool handle_probe_result(void *user, struct attempt attempt, const hf_result *result)
 {
     const struct probe *probe = user;
-    probe->run->was_applied[probe->rows[turn.item]] = result->verdict == HF_OK && result->replayed;
-    return result->verdict == HF_AWAITS_APPROVAL || !is_old_refusal(turn, result);
+    probe->run->was_applied[probe->rows[attempt.item]] =
+        result->verdict == HF_OK && result->replayed;
+    return result->verdict == HF_AWAITS_APPROVAL || !is_replayed_refusal(attempt, result);
 }
 
 static bool probe_differences(struct stocks_import *run, size_t first, const hf_stock_list *levels)
@@ -380,7 +383,7 @@ static bool probe_differences(struct stocks_import *run, size_t first, const hf_
                               .is_probe = true,
                               .user = &probe,
                               .make = make_probe,
-                              .settle = settle_probe};
+                              .handle_result = handle_probe_result};
     for (size_t i = 0; i < levels->count; i++) {
         const struct stock_row *row = &run->list.rows[first + i];
         const hf_stock *stock = &levels->items[i].stock;
@@ -396,7 +399,7 @@ static bool probe_differences(struct stocks_import *run, size_t first, const hf_
     return good;
 }
 
-static bool foresee_all(void *user, size_t first, const hf_stock_list *levels)
+static bool predict_batch(void *user, size_t first, const hf_stock_list *levels)
 {
     struct stocks_import *run = user;
     if (!probe_differences(run, first, levels)) {
@@ -406,7 +409,7 @@ static bool foresee_all(void *user, size_t first, const hf_stock_list *levels)
         if (run->was_applied[first + i]) {
             run->unchanged++;
         } else {
-            foresee(run, first + i, &levels->items[i], hf_stock_list_details(levels, i));
+            predict_row(run, first + i, &levels->items[i], hf_stock_list_details(levels, i));
         }
     }
     return note_all_applied(run, first, levels);
@@ -420,7 +423,7 @@ static bool check_version(struct stocks_import *run)
     const struct stock_row *first_set = NULL;
     for (size_t i = 0; i < stock_list_count(&run->list); i++) {
         const struct stock_row *row = &run->list.rows[i];
-        if (import_policy_is_set(row->policy) &&
+        if (import_policy_is_nonzero(row->policy) &&
             (first_set == NULL || row->line < first_set->line)) {
             first_set = row;
         }
@@ -428,8 +431,8 @@ static bool check_version(struct stocks_import *run)
     unsigned version = import_ledger_version(run->import->verb, IMPORT_ID_VERSION);
     import_id_make(run->import, run->list.content, run->id_text);
     run->id = version == 0 || version >= IMPORT_ID_VERSION ? run->id_text : NULL;
-    run->knows_policies = version == 0 || version >= IMPORT_POLICY_VERSION;
-    return run->knows_policies || first_set == NULL ||
+    run->supports_policies = version == 0 || version >= IMPORT_POLICY_VERSION;
+    return run->supports_policies || first_set == NULL ||
            verb_fail(run->import->verb, EXIT_CODE_REFUSED,
                      "%s: line %" PRIu64
                      ": low_stock_threshold, safety_stock and backorder_limit require ledger "
@@ -470,7 +473,7 @@ static bool send(struct stocks_import *run)
         .import_id = run->id,
         .user = run,
         .make = make,
-        .settle = settle,
+        .handle_result = handle_result,
     };
     return count == 0 ||
            (sending_run(&sending) && restore_conditions(run->import, &run->list, &run->refused) &&
@@ -479,7 +482,7 @@ static bool send(struct stocks_import *run)
 
 /* ---- the import ---- */
 
-static void tell(const struct stocks_import *run, double seconds)
+static void print_summary(const struct stocks_import *run, double seconds)
 {
     const struct figure figures[] = {
         {"lines", (double)stock_list_count(&run->list), 0},
@@ -511,12 +514,12 @@ void import_stocks(const struct import *import, struct table_file *file)
     uint64_t start_ns = clock_now_ns();
     run.outcomes = memory_zalloc((stock_list_count(&run.list) + 1) * sizeof *run.outcomes);
     if (verb_connect(import->verb) && begin(&run) &&
-        (import->dry_run ? stock_list_look_up(&run.list, import->verb, NULL, foresee_all, &run)
+        (import->dry_run ? stock_list_look_up(&run.list, import->verb, NULL, predict_batch, &run)
                          : send(&run))) {
-        tell(&run, (double)(clock_now_ns() - start_ns) / 1e9);
+        print_summary(&run, (double)(clock_now_ns() - start_ns) / 1e9);
     }
     complaints_print(import->verb, &run.changes);
-    import_tell_refused(import, &run.refused);
+    import_report_refused(import, &run.refused);
     complaints_free(&run.changes);
     complaints_free(&run.refused);
     free(run.outcomes);

@@ -180,8 +180,8 @@ static bool import_one(struct transfers_import *run, uint32_t number)
         run->created += verdict == HF_OK;
     }
     if (verdict > HF_OK) {
-        import_complain(run->import, &run->refused, transfer_at(run, number)->line,
-                        "transfer %.100s: %s", id, why.text);
+        import_add_error(run->import, &run->refused, transfer_at(run, number)->line,
+                         "transfer %.100s: %s", id, why.text);
     }
     return verdict > 0;
 }
@@ -204,14 +204,14 @@ static void run_import(struct transfers_import *run)
     if (good) {
         summary_print(run->import->verb, figures, sizeof figures / sizeof *figures);
     }
-    import_tell_refused(run->import, &run->refused);
+    import_report_refused(run->import, &run->refused);
 }
 
 void import_transfers(const struct import *import, struct table_file *file)
 {
     struct transfers_import run = {.import = import};
     struct complaints bad = {0};
-    import_tell_columns(import, file, NULL);
+    import_report_columns(import, file, NULL);
     if (import_read_rows(import, file, take_row, &run, &bad)) {
         run_import(&run);
     } else {

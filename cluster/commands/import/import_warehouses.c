@@ -127,10 +127,11 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
 
 /* ---- the ledger ---- */
 
-static bool is_met(const struct warehouse_row *row, const hf_warehouse *there)
+static bool is_met(const struct warehouse_row *row, const hf_warehouse *existing)
 {
-    const char *const texts[TEXTS] = {there->name, there->address, there->contact, there->kind};
-    bool met = row->enabled == there->enabled;
+    const char *const texts[TEXTS] = {existing->name, existing->address, existing->contact,
+                                      existing->kind};
+    bool met = row->enabled == existing->enabled;
     for (size_t i = 0; i < TEXTS; i++) {
         met = met && (row->texts[i] == NULL || strcmp(row->texts[i], texts[i]) == 0);
     }
@@ -159,49 +160,49 @@ static bool put(struct warehouses_import *run, const struct warehouse_row *row, 
     } else if (verdict == HF_OK) {
         ++*count;
     } else {
-        import_complain(run->import, &run->refused, row->line, "was refused: %s: %s",
-                        hf_verdict_name(verdict), result->message);
+        import_add_error(run->import, &run->refused, row->line, "was refused: %s: %s",
+                         hf_verdict_name(verdict), result->message);
     }
     hf_free(result);
     return verdict >= 0;
 }
 
-static bool settle(struct warehouses_import *run, const struct warehouse_row *row,
-                   const hf_warehouse *there)
+static bool apply_row(struct warehouses_import *run, const struct warehouse_row *row,
+                      const hf_warehouse *existing)
 {
     const struct import *import = run->import;
-    uint64_t *count = there == NULL ? &run->created : &run->changed;
-    if (there != NULL && is_met(row, there)) {
+    uint64_t *count = existing == NULL ? &run->created : &run->changed;
+    if (existing != NULL && is_met(row, existing)) {
         run->unchanged++;
         return true;
     }
-    if (there != NULL && !import->overwrite) {
-        import_complain(import, &run->refused, row->line,
-                        "warehouse %" PRIu32
-                        " already exists with different values; to change it, use --overwrite",
-                        row->warehouse);
+    if (existing != NULL && !import->overwrite) {
+        import_add_error(import, &run->refused, row->line,
+                         "warehouse %" PRIu32
+                         " already exists with different values; to change it, use --overwrite",
+                         row->warehouse);
         return true;
     }
     if (!import->dry_run) {
         return put(run, row, count);
     }
-    if (there != NULL) {
-        import_complain(import, &run->changes, row->line,
-                        "warehouse %" PRIu32 " already exists and would be changed",
-                        row->warehouse);
+    if (existing != NULL) {
+        import_add_error(import, &run->changes, row->line,
+                         "warehouse %" PRIu32 " already exists and would be changed",
+                         row->warehouse);
     }
     ++*count;
     return true;
 }
 
-static bool look_at(struct warehouses_import *run, const struct warehouse_row *row)
+static bool import_row(struct warehouses_import *run, const struct warehouse_row *row)
 {
     struct verb *verb = run->import->verb;
     hf_warehouse_list *list;
     verb_wait(verb);
     hf_verdict verdict =
         verb_waited(verb, hf_get_warehouse(verb->client, row->warehouse, NULL, &list));
-    bool good = verdict >= 0 && settle(run, row, verdict == HF_OK ? &list->items[0] : NULL);
+    bool good = verdict >= 0 && apply_row(run, row, verdict == HF_OK ? &list->items[0] : NULL);
     if (verdict < 0) {
         verb_fail_unanswered(verb, verdict, list->message, NULL);
     }
@@ -211,7 +212,7 @@ static bool look_at(struct warehouses_import *run, const struct warehouse_row *r
 
 /* ---- the import ---- */
 
-static void tell(const struct warehouses_import *run)
+static void print_summary(const struct warehouses_import *run)
 {
     const struct figure figures[] = {
         {"lines", (double)run->numbers.count, 0},   {"created", (double)run->created, 0},
@@ -225,20 +226,20 @@ static void run_import(struct warehouses_import *run)
 {
     bool good = verb_connect(run->import->verb);
     for (uint32_t i = 0; good && i < run->numbers.count; i++) {
-        good = look_at(run, &run->rows[i]);
+        good = import_row(run, &run->rows[i]);
     }
     if (good) {
-        tell(run);
+        print_summary(run);
     }
     complaints_print(run->import->verb, &run->changes);
-    import_tell_refused(run->import, &run->refused);
+    import_report_refused(run->import, &run->refused);
 }
 
 void import_warehouses(const struct import *import, struct table_file *file)
 {
     struct warehouses_import run = {.import = import};
     struct complaints bad = {0};
-    import_tell_columns(import, file, NULL);
+    import_report_columns(import, file, NULL);
     if (import_read_rows(import, file, take_row, &run, &bad)) {
         run_import(&run);
     } else {

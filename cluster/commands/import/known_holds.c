@@ -17,7 +17,14 @@
 #define SAME_END_MS INT64_C(60000)
 
 struct known {
-    enum { KNOWN_NOT, KNOWN_SAME, KNOWN_LONGER, KNOWN_BEGUN, KNOWN_OTHER, KNOWN_CLOSED } what;
+    enum {
+        KNOWN_ABSENT,
+        KNOWN_SAME,
+        KNOWN_LONGER,
+        KNOWN_PARTIAL,
+        KNOWN_DIFFERENT,
+        KNOWN_CLOSED
+    } what;
     hf_order_state state;
 };
 
@@ -51,17 +58,17 @@ static bool ends_later(const struct holds_import *run, const struct held_order *
     if (held->is_confirmed) {
         return hf_order_message(order)->confirmed_at_ms == 0;
     }
-    bool can_be_had = held->may_wait || held->end_ms - now_ms <= run->longest_ttl_ms;
-    return can_be_had && held->end_ms > order->expires_at_ms + SAME_END_MS;
+    bool is_allowed = held->allows_backorder || held->end_ms - now_ms <= run->longest_ttl_ms;
+    return is_allowed && held->end_ms > order->expires_at_ms + SAME_END_MS;
 }
 
 /* Returns true if an interrupted import created the order without some of its backordered units.
  * Records the units that each line already has in `restored`. */
-static bool is_begun(const struct holds_import *run, size_t item, const hf_order *order)
+static bool is_partly_imported(const struct holds_import *run, size_t item, const hf_order *order)
 {
     const struct held_order *held = live_order(run, item);
     size_t found = 0;
-    if (run->list.exported == NULL || !held->may_wait) {
+    if (run->list.exported == NULL || !held->allows_backorder) {
         return false;
     }
     for (size_t at = held->first_line; at < held->first_line + held->line_count; at++) {
@@ -90,11 +97,11 @@ static void note_order(void *user, size_t item, const hf_order *order)
     bool is_imported = strcmp(order->reason, IMPORT_REASON) == 0;
     known->state = order->state;
     known->what = order->state != HF_STATE_ACTIVE && (is_later || !is_imported) ? KNOWN_CLOSED
-                  : !has_same_lines(run, item, order)                           ? KNOWN_OTHER
+                  : !has_same_lines(run, item, order)                           ? KNOWN_DIFFERENT
                   : is_later                                                    ? KNOWN_LONGER
                                                                                 : KNOWN_SAME;
-    if (known->what == KNOWN_OTHER && is_imported && is_begun(run, item, order)) {
-        known->what = KNOWN_BEGUN;
+    if (known->what == KNOWN_DIFFERENT && is_imported && is_partly_imported(run, item, order)) {
+        known->what = KNOWN_PARTIAL;
     }
 }
 
@@ -105,13 +112,13 @@ static const char *id_of(const void *user, size_t item)
 }
 
 /* Returns true if the order still has to be sent. Otherwise counts it or refuses it. */
-static bool settle(struct holds_import *run, size_t item, const struct known *known)
+static bool must_send(struct holds_import *run, size_t item, const struct known *known)
 {
     switch (known->what) {
-    case KNOWN_NOT:
-    case KNOWN_BEGUN:
+    case KNOWN_ABSENT:
+    case KNOWN_PARTIAL:
         run->list.orders[run->live[item]].needs_restoring =
-            run->list.exported != NULL && live_order(run, item)->may_wait;
+            run->list.exported != NULL && live_order(run, item)->allows_backorder;
         return true;
     case KNOWN_SAME:
         run->unchanged++;
@@ -121,7 +128,7 @@ static bool settle(struct holds_import *run, size_t item, const struct known *kn
             run->held++; /* extending a hold needs no stock */
         }
         return !run->import->dry_run;
-    case KNOWN_OTHER:
+    case KNOWN_DIFFERENT:
         refuse_hold(run, item, "already exists with different lines and was not changed");
         return false;
     case KNOWN_CLOSED:
@@ -131,7 +138,7 @@ static bool settle(struct holds_import *run, size_t item, const struct known *kn
     return true;
 }
 
-bool settle_known_holds(struct holds_import *run, uint64_t log_index)
+bool handle_existing_holds(struct holds_import *run, uint64_t log_index)
 {
     struct search found = {run, memory_zalloc((run->live_count + 1) * sizeof *found.known)};
     const struct order_search search = {.verb = run->import->verb,
@@ -143,7 +150,7 @@ bool settle_known_holds(struct holds_import *run, uint64_t log_index)
     bool answered = run->live_count == 0 || order_search_run(&search);
     size_t kept = 0;
     for (size_t i = 0; answered && i < run->live_count; i++) {
-        if (settle(run, i, &found.known[i])) {
+        if (must_send(run, i, &found.known[i])) {
             run->live[kept++] = run->live[i];
         }
     }

@@ -14,7 +14,7 @@
 #include "output/readable.h"
 
 /* Reading stops after this many invalid lines. */
-#define FAULTS_MAX 1000
+#define ERRORS_MAX 1000
 /* The maximum memory for a file's rows, which are all kept in memory. */
 #define MEMORY_BYTES_MAX  (UINT64_C(4) << 30)
 #define MEMORY_CHECK_ROWS 64
@@ -46,8 +46,8 @@ static void report_names(const struct import *import, const struct table_file *f
     buffer_free(&text);
 }
 
-void import_tell_columns(const struct import *import, const struct table_file *file,
-                         const char *more)
+void import_report_columns(const struct import *import, const struct table_file *file,
+                           const char *more)
 {
     const struct table_layout *layout = table_file_layout(file);
     const char *between = ", with ";
@@ -148,8 +148,8 @@ bool import_read_rows(const struct import *import, struct table_file *file, row_
         if (import->verb->exit_code != EXIT_CODE_DONE) {
             complaints->printer = NULL; /* a call to the cluster failed; the file is not at fault */
         }
-        stop = stop || error.kind == ERROR_BROKEN || complaints->count + 1 == FAULTS_MAX;
-        if (stop && complaints->count >= COMPLAINTS_SHOWN && complaints->count + 1 < FAULTS_MAX) {
+        stop = stop || error.kind == ERROR_BROKEN || complaints->count + 1 == ERRORS_MAX;
+        if (stop && complaints->count >= COMPLAINTS_SHOWN && complaints->count + 1 < ERRORS_MAX) {
             verb_note(import->verb, "%s", error.text); /* the reason for stopping is always shown */
         }
         complaints_add(complaints, table_file_line(file), error.text);
@@ -161,8 +161,8 @@ bool import_read_rows(const struct import *import, struct table_file *file, row_
 
 /* ---- messages ---- */
 
-void import_complain(const struct import *import, struct complaints *complaints, uint64_t line,
-                     const char *format, ...)
+void import_add_error(const struct import *import, struct complaints *complaints, uint64_t line,
+                      const char *format, ...)
 {
     struct error text;
     va_list arguments;
@@ -189,7 +189,7 @@ void import_refuse_file(const struct import *import, const struct complaints *co
               readable_words(complaints->count, "line", "lines"));
 }
 
-void import_tell_refused(const struct import *import, const struct complaints *complaints)
+void import_report_refused(const struct import *import, const struct complaints *complaints)
 {
     struct verb *verb = import->verb;
     enum exit_code before = verb->exit_code;

@@ -18,9 +18,9 @@ struct pass {
     struct buffer rows; /* the size_t indexes of the rows that this step applies to */
 };
 
-static size_t row_of(const struct pass *pass, struct turn turn)
+static size_t row_of(const struct pass *pass, struct attempt attempt)
 {
-    return ((const size_t *)(const void *)pass->rows.data)[turn.item];
+    return ((const size_t *)(const void *)pass->rows.data)[attempt.item];
 }
 
 static int64_t amount_of(const struct stock_row *row, enum step step)
@@ -30,10 +30,10 @@ static int64_t amount_of(const struct stock_row *row, enum step step)
                                      : row->retired;
 }
 
-static struct hash128 make(void *user, struct turn turn, hf_request *request)
+static struct hash128 make(void *user, struct attempt attempt, hf_request *request)
 {
     const struct pass *pass = user;
-    size_t row = row_of(pass, turn);
+    size_t row = row_of(pass, attempt);
     hf_stock_key key = stock_list_key(pass->list, row);
     int64_t amount = amount_of(&pass->list->rows[row], pass->step);
     request->command = (hf_command){
@@ -45,23 +45,23 @@ static struct hash128 make(void *user, struct turn turn, hf_request *request)
             pass->step == STEP_DAMAGED ? HF_V1_CONDITION_DAMAGED : HF_V1_CONDITION_INSPECTION;
     }
 
-    const uint64_t meaning[] = {pass->list->content.low, pass->list->content.high,
-                                request->command.kind, pass->step};
-    return hash128_of_pair(bytes_of(meaning, sizeof meaning),
+    const uint64_t content_hash[] = {pass->list->content.low, pass->list->content.high,
+                                     request->command.kind, pass->step};
+    return hash128_of_pair(bytes_of(content_hash, sizeof content_hash),
                            bytes_of_string(id_table_text(&pass->list->keys, (uint32_t)row)));
 }
 
-static bool settle(void *user, struct turn turn, const hf_result *result)
+static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
 {
     struct pass *pass = user;
-    if (is_old_refusal(turn, result)) {
+    if (is_replayed_refusal(attempt, result)) {
         return false;
     }
     if (result->verdict != HF_OK) {
-        import_complain(pass->import, pass->refused, pass->list->rows[row_of(pass, turn)].line,
-                        "the stock level was created, but not %s: %s: %s",
-                        pass->step == STEP_RETIRE ? "retired" : "marked",
-                        hf_verdict_name(result->verdict), result->message);
+        import_add_error(pass->import, pass->refused, pass->list->rows[row_of(pass, attempt)].line,
+                         "the stock level was created, but not %s: %s: %s",
+                         pass->step == STEP_RETIRE ? "retired" : "marked",
+                         hf_verdict_name(result->verdict), result->message);
     }
     return true;
 }
@@ -87,7 +87,7 @@ bool restore_conditions(const struct import *import, const struct stock_list *li
                                         .what = "stock levels to mark or retire",
                                         .user = &pass,
                                         .make = make,
-                                        .settle = settle};
+                                        .handle_result = handle_result};
         good = sending.count == 0 || sending_run(&sending);
     }
     if (has_unused) {

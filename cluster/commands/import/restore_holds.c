@@ -103,8 +103,8 @@ static hf_line *add_step(struct holds_import *run, struct restoration *restorati
 
 /* Updates the lines after a batch. Their planned units become restored if the batch was applied,
  * and are discarded otherwise. */
-static void settle_plan(struct holds_import *run, const struct step *steps, size_t count,
-                        bool is_applied)
+static void update_restored(struct holds_import *run, const struct step *steps, size_t count,
+                            bool is_applied)
 {
     for (size_t i = 0; i < count; i++) {
         const struct held_order *order = live_order(run, steps[i].item);
@@ -133,7 +133,7 @@ static bool send_steps(struct holds_import *run, const struct step *steps, size_
     while (added > 0) {
         free(lines[--added]);
     }
-    settle_plan(run, steps, count, verdict == HF_OK);
+    update_restored(run, steps, count, verdict == HF_OK);
     if (verdict <= HF_OK) {
         return verdict == HF_OK;
     }

@@ -62,8 +62,8 @@ void stock_list_sort(struct stock_list *list)
     free(order);
 }
 
-void stock_list_complain(const struct stock_list *list, const struct import *import,
-                         struct complaints *complaints, size_t row, const char *format, ...)
+void stock_list_add_error(const struct stock_list *list, const struct import *import,
+                          struct complaints *complaints, size_t row, const char *format, ...)
 {
     hf_stock_key key = stock_list_key(list, row);
     struct buffer name = {0};
@@ -76,8 +76,8 @@ void stock_list_complain(const struct stock_list *list, const struct import *imp
     if (key.warehouse != 1) {
         buffer_printf(&name, " in warehouse %" PRIu32, key.warehouse);
     }
-    import_complain(import, complaints, list->rows[row].line, "%.*s %s", (int)name.len,
-                    (const char *)name.data, rest.text);
+    import_add_error(import, complaints, list->rows[row].line, "%.*s %s", (int)name.len,
+                     (const char *)name.data, rest.text);
     buffer_free(&name);
 }
 

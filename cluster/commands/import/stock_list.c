@@ -20,7 +20,7 @@
 #include "stock_layouts.h"
 
 /* The column names that mean that the quantity includes held units. */
-static const char *const whole_names[] = {
+static const char *const on_hand_names[] = {
     "on_hand",     "total_quantity",   "total_stock", "on hand (current)", "quantity_on_hand",
     "qty_on_hand", "on_hand_quantity", "on_hand_qty", "stock_on_hand",     NULL};
 
@@ -95,7 +95,7 @@ static struct hash128 hash_of_row(const struct stock_row *row, struct bytes key)
 {
     const int64_t numbers[] = {row->on_hand, row->version, row->policy.low_stock_threshold,
                                row->policy.safety_stock, row->policy.backorder_limit};
-    size_t count = import_policy_is_set(row->policy) ? 5 : 2;
+    size_t count = import_policy_is_nonzero(row->policy) ? 5 : 2;
     struct hash128 hash = hash128_of_pair(key, bytes_of(numbers, count * sizeof *numbers));
     /* A feed row also hashes its time and all policy values, because clearing a policy differs from
      * omitting it. */
@@ -409,9 +409,9 @@ static void choose_columns(struct reader *reader)
     find_locations(reader);
 }
 
-static bool is_whole(const char *name)
+static bool includes_held(const char *name)
 {
-    const char *const *whole = whole_names;
+    const char *const *whole = on_hand_names;
     while (*whole != NULL && strcmp(*whole, name) != 0) {
         whole++;
     }
@@ -425,7 +425,7 @@ static const char *quantity_name(const struct reader *reader)
 }
 
 /* Prints how the file is read and how on_hand is computed, so that the user can check it. */
-static void tell(const struct reader *reader)
+static void report_layout(const struct reader *reader)
 {
     const char *name = quantity_name(reader);
     struct buffer text = {0};
@@ -434,7 +434,7 @@ static void tell(const struct reader *reader)
     } else if (reader->adds_held) {
         buffer_printf(&text, "on_hand is %s plus %s", name,
                       table_file_column_name(reader->file, STOCK_HELD));
-    } else if (!is_whole(name) && !reader->list->is_feed &&
+    } else if (!includes_held(name) && !reader->list->is_feed &&
                &reader->layout->table != stock_layouts[0]) {
         buffer_printf(
             &text, "if %s excludes reserved units, pass the file of open holds with --held", name);
@@ -449,7 +449,7 @@ static void tell(const struct reader *reader)
                       text.len > 0 ? "; " : "", has_column ? strrchr(time, ' ') + 1 : time);
     }
     buffer_append(&text, "", 1);
-    import_tell_columns(reader->import, reader->file, text.len > 1 ? (char *)text.data : NULL);
+    import_report_columns(reader->import, reader->file, text.len > 1 ? (char *)text.data : NULL);
     buffer_free(&text);
 }
 
@@ -459,19 +459,20 @@ static bool check_header(const struct reader *reader, struct complaints *complai
     const struct table_file *file = reader->file;
     uint64_t line = table_file_line(file) > 0 ? table_file_line(file) : 1;
     if (reader->layout->refusal != NULL) {
-        import_complain(import, complaints, line, "%s", reader->layout->refusal);
+        import_add_error(import, complaints, line, "%s", reader->layout->refusal);
     } else if (table_file_position(file, STOCK_QUANTITY) == TABLE_NO_CELL) {
-        import_complain(import, complaints, line,
-                        "this looks like %s, but it has no quantities; use --map on_hand=COLUMN",
-                        reader->layout->table.name);
+        import_add_error(import, complaints, line,
+                         "this looks like %s, but it has no quantities; use --map on_hand=COLUMN",
+                         reader->layout->table.name);
     } else if ((import->net_of_confirmed || import->net_of_unsellable) && !reader->list->is_feed) {
-        import_complain(import, complaints, 0, "--net-of needs --as-of or an as_of column");
+        import_add_error(import, complaints, 0, "--net-of needs --as-of or an as_of column");
     } else if (import->net_of_confirmed && (reader->adds_held || import->held != NULL)) {
-        import_complain(import, complaints, 0,
-                        "--net-of confirmed would add held units twice; omit it, or %s",
-                        reader->adds_held ? "--ignore the column of held units" : "--held");
-    } else if (import->held != NULL && (reader->adds_held || is_whole(quantity_name(reader)))) {
-        import_complain(
+        import_add_error(import, complaints, 0,
+                         "--net-of confirmed would add held units twice; omit it, or %s",
+                         reader->adds_held ? "--ignore the column of held units" : "--held");
+    } else if (import->held != NULL &&
+               (reader->adds_held || includes_held(quantity_name(reader)))) {
+        import_add_error(
             import, complaints, line, "%s already accounts for reserved units; omit --held",
             reader->adds_held ? table_file_column_name(file, STOCK_HELD) : quantity_name(reader));
     }
@@ -510,7 +511,7 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
     if (check_header(&reader, complaints) &&
         (import->held == NULL || held_units_read(&held, import, import->held, complaints))) {
         reader.held = import->held != NULL ? &held : NULL;
-        tell(&reader);
+        report_layout(&reader);
         import_read_rows(import, file, take_row, &reader, complaints);
         if (!complaints->is_partial) {
             held_units_check(&held, complaints);

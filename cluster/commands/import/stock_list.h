@@ -65,8 +65,8 @@ bool restore_conditions(const struct import *import, const struct stock_list *li
                         struct complaints *refused);
 
 /* Adds a message to `complaints` with a prefix such as "FILE: line 5: apple in warehouse 2 ". */
-void stock_list_complain(const struct stock_list *list, const struct import *import,
-                         struct complaints *complaints, size_t row, const char *format, ...)
+void stock_list_add_error(const struct stock_list *list, const struct import *import,
+                          struct complaints *complaints, size_t row, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
 
 /* stock_list_look_up reads the rows' stock levels from the ledger in batches, and passes each batch

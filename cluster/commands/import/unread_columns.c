@@ -100,7 +100,7 @@ static size_t column_of(const struct table_file *file, const char *name)
 
 /* Returns true if the file has the column under an unambiguous name, so that no unread column can
  * be the intended one. */
-static bool is_settled(const struct table_file *file, size_t column)
+static bool is_unambiguous(const struct table_file *file, size_t column)
 {
     const char *name = table_file_column_name(file, column);
     return name != NULL && !matches(COLUMN_NAMES("item", "article", "productid", "goods*",
@@ -125,7 +125,7 @@ static void find_suspects(struct unread_columns *unread, const struct table_file
             if ((rule->kinds & 1u << layout->kind) != 0 &&
                 (!layout_is_platform(layout) || rule->also_in_exports) &&
                 !(competes &&
-                  (suspect.column == TABLE_NO_CELL || is_settled(file, suspect.column))) &&
+                  (suspect.column == TABLE_NO_CELL || is_unambiguous(file, suspect.column))) &&
                 matches(rule->patterns, names.each[position])) {
                 buffer_append(&unread->suspects, &suspect, sizeof suspect);
             }

@@ -78,23 +78,23 @@ static void take_change(const hf_v1_report_row *row)
     }
 }
 
-static struct hash128 make_command(void *user, struct turn turn, hf_request *command)
+static struct hash128 make_command(void *user, struct attempt attempt, hf_request *command)
 {
     const struct import_policy *policies = (const void *)changes.policies.data;
-    hf_stock_key key = stock_keys_at(&changes.levels, (uint32_t)turn.item);
+    hf_stock_key key = stock_keys_at(&changes.levels, (uint32_t)attempt.item);
     const int64_t parts[] = {changes.run_ms, key.warehouse};
     (void)user;
     command->command = (hf_command){.kind = HF_SET_POLICY,
                                     .sku = key.sku,
                                     .warehouse = key.warehouse,
                                     .reason = "reorder report"};
-    import_policy_fill(policies[turn.item], command);
+    import_policy_fill(policies[attempt.item], command);
     return hash128_of_pair(bytes_of(parts, sizeof parts), bytes_of_string(key.sku));
 }
 
-static bool settle(void *user, struct turn turn, const hf_result *result)
+static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
 {
-    hf_stock_key key = stock_keys_at(&changes.levels, (uint32_t)turn.item);
+    hf_stock_key key = stock_keys_at(&changes.levels, (uint32_t)attempt.item);
     (void)user;
     if (result->verdict != HF_OK && changes.refused++ == 0) {
         verb_fail(changes.verb, EXIT_CODE_REFUSED,
@@ -128,7 +128,7 @@ static void apply_changes(struct verb *verb)
                                     .what = "policies",
                                     .import_id = can_undo ? id : NULL,
                                     .make = make_command,
-                                    .settle = settle};
+                                    .handle_result = handle_result};
     if (sending_run(&sending)) {
         verb_note(verb, "changed %" PRIu64 " of %" PRIu32 " policies",
                   changes.levels.count - changes.refused, changes.levels.count);

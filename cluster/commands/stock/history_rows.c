@@ -5,16 +5,16 @@
 #include "output/render.h"
 #include "output/tabulate.h"
 
-void history_rows_begin(struct history_rows *rows, struct verb *verb, bool of_many)
+void history_rows_begin(struct history_rows *rows, struct verb *verb, bool multiple_levels)
 {
-    *rows = (struct history_rows){.verb = verb, .of_many = of_many};
-    table_begin(&rows->table, stdout, of_many ? change_headings : history_headings);
+    *rows = (struct history_rows){.verb = verb, .multiple_levels = multiple_levels};
+    table_begin(&rows->table, stdout, multiple_levels ? change_headings : history_headings);
 }
 
 void history_rows_add(struct history_rows *rows, const hf_v1_history_row *row)
 {
     if (rows->verb->output == OUTPUT_TABLE) {
-        tabulate_history_row(&rows->table, rows->of_many, row);
+        tabulate_history_row(&rows->table, rows->multiple_levels, row);
         return;
     }
     PRINT_JSON(render_history_row, row);

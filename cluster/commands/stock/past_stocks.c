@@ -29,7 +29,7 @@ static void fail_missing(struct verb *verb, const hf_past_stock *stock)
 
 /* Returns true if the stock level matches the filter. The client has to filter, because
  * ListPastStock cannot. */
-static bool is_asked_for(const hf_past_stock *stock, const hf_stock_filter *filter)
+static bool matches_filter(const hf_past_stock *stock, const hf_stock_filter *filter)
 {
     const char *prefix = filter->sku_prefix != NULL ? filter->sku_prefix : "";
     return (filter->warehouse == 0 || stock->warehouse == filter->warehouse) &&
@@ -41,7 +41,7 @@ static void print_page(struct verb *verb, const hf_past_stock_list *page,
 {
     for (size_t i = 0; i < page->count; i++) {
         const hf_past_stock *stock = &page->items[i];
-        if (filter != NULL && !is_asked_for(stock, filter)) {
+        if (filter != NULL && !matches_filter(stock, filter)) {
             continue;
         }
         if (stock->verdict != HF_OK) {

@@ -8,14 +8,14 @@
 #include "output/table.h"
 
 /* The parts of a name such as "apple@2". `sku` is empty if the name does not have that form. */
-struct reading_of_sku {
+struct sku_parts {
     struct bytes sku;
     int64_t warehouse;
 };
 
-static struct reading_of_sku take_apart(const char *text)
+static struct sku_parts split_sku(const char *text)
 {
-    struct reading_of_sku parts = {0};
+    struct sku_parts parts = {0};
     struct error ignored;
     const char *at = strrchr(text, '@');
     if (at != NULL && at[1] >= '0' && at[1] <= '9' &&
@@ -27,10 +27,10 @@ static struct reading_of_sku take_apart(const char *text)
 
 bool warehouse_seems_named(const char *sku)
 {
-    return take_apart(sku).sku.len > 0;
+    return split_sku(sku).sku.len > 0;
 }
 
-static void append_meaning(struct buffer *out, const struct reading_of_sku *parts)
+static void append_hint_prefix(struct buffer *out, const struct sku_parts *parts)
 {
     buffer_printf(out, "; for ");
     append_name(out, parts->sku);
@@ -39,18 +39,18 @@ static void append_meaning(struct buffer *out, const struct reading_of_sku *part
 
 void warehouse_append_hint(struct buffer *out, const char *sku)
 {
-    struct reading_of_sku parts = take_apart(sku);
+    struct sku_parts parts = split_sku(sku);
     if (parts.sku.len > 0) {
-        append_meaning(out, &parts);
+        append_hint_prefix(out, &parts);
         buffer_printf(out, "--warehouse %" PRId64, parts.warehouse);
     }
 }
 
 void warehouse_append_line_hint(struct buffer *out, const char *sku, int64_t quantity)
 {
-    struct reading_of_sku parts = take_apart(sku);
+    struct sku_parts parts = split_sku(sku);
     if (parts.sku.len > 0) {
-        append_meaning(out, &parts);
+        append_hint_prefix(out, &parts);
         append_name(out, parts.sku);
         buffer_printf(out, "=%" PRId64 "@%" PRId64, quantity, parts.warehouse);
     }

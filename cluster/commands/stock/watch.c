@@ -19,7 +19,7 @@
 #include "warehouse.h"
 
 /* The interval at which the loop checks for a signal. */
-#define LOOK_MS 200
+#define POLL_MS 200
 /* The highest operation number that is searched for a name. */
 #define LAST_OP 63
 
@@ -30,18 +30,19 @@ struct watch_run {
     hf_history_op ops[LIMIT_WATCHED];
     int64_t exit_after; /* the number of events to show; 0 means no limit */
     int64_t shown;
-    bool is_served; /* true while a node serves the feed; otherwise the outage began at lost_ns */
-    uint64_t lost_ns;
-    bool told_lost;
+    bool is_served; /* true while a node serves the feed; otherwise the outage began at
+                       outage_start_ns */
+    uint64_t outage_start_ns;
+    bool reported_outage;
     char *position; /* the position of the last event; "" before the first */
 };
 
-static volatile sig_atomic_t is_ended;
+static volatile sig_atomic_t is_interrupted;
 
 static void on_signal(int number)
 {
     (void)number;
-    is_ended = 1;
+    is_interrupted = 1;
 }
 
 /* ---- output ---- */
@@ -95,20 +96,20 @@ static void tabulate_switch(struct table *table, const hf_v1_watch_event *event)
 static void show(struct watch_run *run, const hf_event *event)
 {
     const hf_v1_watch_event *message = hf_event_message(event);
-    bool is_news = event->op != 0 || (message != NULL && message->warehouse_change != NULL);
+    bool is_event = event->op != 0 || (message != NULL && message->warehouse_change != NULL);
     bool has_moved = strcmp(run->position, event->position) != 0;
     if (has_moved) {
         free(run->position);
         run->position = memory_strdup(event->position);
     }
-    run->shown += is_news;
+    run->shown += is_event;
     if (run->verb->output == OUTPUT_JSON) {
-        if (is_news || has_moved) { /* a consumer can resume from a position without an event */
+        if (is_event || has_moved) { /* a consumer can resume from a position without an event */
             PRINT_JSON(render_watch_event,
-                       is_news ? message : &(hf_v1_watch_event){.position = event->position});
+                       is_event ? message : &(hf_v1_watch_event){.position = event->position});
             stdout_flush();
         }
-    } else if (is_news) {
+    } else if (is_event) {
         if (event->change != NULL) {
             tabulate_change(&run->table, event);
         } else if (event->expiring != NULL) {
@@ -125,16 +126,16 @@ static void show(struct watch_run *run, const hf_event *event)
 
 /* Handles a poll that reached no node. Returns true to keep waiting, or false after reporting that
  * no node answered within the timeout at the start. */
-static bool wait_on(struct watch_run *run, const hf_event *event)
+static bool keep_waiting(struct watch_run *run, const hf_event *event)
 {
-    uint64_t waited_ms = (clock_now_ns() - run->lost_ns) / 1000000;
+    uint64_t waited_ms = (clock_now_ns() - run->outage_start_ns) / 1000000;
     if (run->position[0] == '\0' && waited_ms >= (uint64_t)run->verb->timeout_ms) {
         verb_fail_unanswered(run->verb, event->verdict, event->message, NULL);
         return false;
     }
-    if (run->position[0] != '\0' && !run->told_lost && waited_ms >= 1000) {
+    if (run->position[0] != '\0' && !run->reported_outage && waited_ms >= 1000) {
         verb_note(run->verb, "the change feed is unavailable (%s); retrying", event->message);
-        run->told_lost = true;
+        run->reported_outage = true;
     }
     return true;
 }
@@ -143,15 +144,15 @@ static bool take(struct watch_run *run, hf_watch *watch)
 {
     hf_event *event;
     bool goes_on = true;
-    hf_verdict verdict = hf_watch_next(watch, LOOK_MS, &event);
+    hf_verdict verdict = hf_watch_next(watch, POLL_MS, &event);
     if (verdict == HF_OK) {
         run->is_served = true;
-        run->told_lost = false;
+        run->reported_outage = false;
         show(run, event);
     } else if (verdict == HF_UNREACHABLE) {
-        run->lost_ns = run->is_served ? clock_now_ns() : run->lost_ns;
+        run->outage_start_ns = run->is_served ? clock_now_ns() : run->outage_start_ns;
         run->is_served = false;
-        goes_on = wait_on(run, event);
+        goes_on = keep_waiting(run, event);
     } else {
         verb_fail_unanswered(run->verb, verdict, event->message, NULL);
         goes_on = false;
@@ -171,12 +172,12 @@ static void follow(struct watch_run *run)
     sigaction(SIGINT, &ends, NULL);
     sigaction(SIGTERM, &ends, NULL);
     run->position = memory_strdup("");
-    run->lost_ns = clock_now_ns();
+    run->outage_start_ns = clock_now_ns();
     table_begin(&run->table, stdout, headings);
     /* Rows are printed one at a time, so the column widths must be set in advance. */
     run->table.widths[1] = strlen("RECOVERED");
     run->table.widths[2] = 12;
-    while (is_ended == 0 && !ferror(stdout) && take(run, watch) &&
+    while (is_interrupted == 0 && !ferror(stdout) && take(run, watch) &&
            (run->exit_after == 0 || run->shown < run->exit_after)) {
     }
     hf_watch_close(watch);

@@ -170,7 +170,7 @@ static void assert_holds(const char *text, const char *expected)
             const hf_line *line = &list.lines[order->first_line + k];
             buffer_printf(&orders, "%s@%u=%d ", line->sku, line->warehouse, (int)line->quantity);
         }
-        buffer_printf(&orders, "%suntil %d; ", order->may_wait ? "may wait " : "",
+        buffer_printf(&orders, "%suntil %d; ", order->allows_backorder ? "may wait " : "",
                       (int)((held_order_end_ms(order, NOW_MS) - NOW_MS) / MINUTE));
     }
     buffer_append(&orders, "", 1);

@@ -1,8 +1,8 @@
 /*
- * history_place.c - see history_place.h. The whole file must be read, because its rows are sorted
- * by stock level and not by time.
+ * history_position.c - see history_position.h. The whole file must be read, because its rows are
+ * sorted by stock level and not by time.
  */
-#include "history_place.h"
+#include "history_position.h"
 
 #include <stdio.h>
 
@@ -20,7 +20,7 @@ static const struct table_column columns[] = {
     {.name = NULL},
 };
 
-static bool take_stock_level(const struct table_file *file, struct history_place *place,
+static bool take_stock_level(const struct table_file *file, struct history_position *position,
                              struct error *error)
 {
     struct bytes sku;
@@ -33,12 +33,12 @@ static bool take_stock_level(const struct table_file *file, struct history_place
         !table_file_number(file, COLUMN_WAREHOUSE, 1, UINT32_MAX, &warehouse, error)) {
         return false;
     }
-    snprintf(place->sku, sizeof place->sku, "%.*s", (int)sku.len, (const char *)sku.data);
-    place->warehouse = (uint32_t)warehouse;
+    snprintf(position->sku, sizeof position->sku, "%.*s", (int)sku.len, (const char *)sku.data);
+    position->warehouse = (uint32_t)warehouse;
     return true;
 }
 
-static bool take_row(const struct table_file *file, struct history_place *place,
+static bool take_row(const struct table_file *file, struct history_position *position,
                      struct error *error)
 {
     struct error why;
@@ -50,22 +50,22 @@ static bool take_row(const struct table_file *file, struct history_place *place,
     if (!cell_time(table_file_text(file, COLUMN_TIME), &time_ms, &why)) {
         return table_file_refuse(file, COLUMN_TIME, error, "%s", why.text);
     }
-    if ((uint64_t)log_index > place->log_index) {
-        *place = (struct history_place){.log_index = (uint64_t)log_index, .time_ms = time_ms};
-        return take_stock_level(file, place, error);
+    if ((uint64_t)log_index > position->log_index) {
+        *position = (struct history_position){.log_index = (uint64_t)log_index, .time_ms = time_ms};
+        return take_stock_level(file, position, error);
     }
     return true;
 }
 
-bool history_place_read(const char *path, struct history_place *place, struct error *error)
+bool history_position_read(const char *path, struct history_position *position, struct error *error)
 {
     const struct table_form form = {.exact_ids = true, .guarded_ids = true};
     struct table_file *file = table_file_open(path, columns, &form, error);
     enum table_outcome outcome = TABLE_FILE_FAILED;
-    *place = (struct history_place){0};
+    *position = (struct history_position){0};
     if (file != NULL) {
         while ((outcome = table_file_next(file, error)) == TABLE_FILE_ROW &&
-               take_row(file, place, error)) {
+               take_row(file, position, error)) {
         }
     }
     table_file_close(file);

@@ -1,6 +1,6 @@
 /*
- * count_verbs.c - `holdfast count open|submit|post|cancel`. The subcommands that show counts are in
- * count_show.c.
+ * count_subcommands.c - `holdfast count open|submit|post|cancel`. The subcommands that show counts
+ * are in count_show.c.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -106,7 +106,7 @@ static bool refuse_moved(struct verb *verb, const hf_line *lines, size_t count, 
 /* Checks that --counted-at is precise enough to determine each line's expected quantity
  * (counted_time.h). Returns false after reporting an error. A count that is not open passes,
  * because the ledger will refuse the command. */
-static bool is_known_time(struct verb *verb)
+static bool check_counted_time(struct verb *verb)
 {
     size_t line_count = request.command.line_count;
     if (request.counted_at_ms == 0) {
@@ -147,7 +147,7 @@ static void submit_operands(struct verb *verb)
     }
     request.command.lines = lines;
     request.command.line_count = count;
-    if (good && is_known_time(verb)) {
+    if (good && check_counted_time(verb)) {
         change_run_request(verb, &request);
     }
 }
@@ -233,7 +233,7 @@ static bool find_missing(struct verb *verb, const char *id, struct missing_skus 
 
 /* Returns true if posting may proceed. Posting without SKUs closes the count and leaves uncounted
  * stock levels unchanged, so --incomplete is required if there are any. */
-static bool may_end(struct verb *verb, bool incomplete, struct missing_skus *missing)
+static bool check_uncounted(struct verb *verb, bool incomplete, struct missing_skus *missing)
 {
     char number[READABLE_BYTES];
     if (request.command.line_count > 0) {
@@ -274,7 +274,7 @@ static bool incomplete;
 static void run_post(struct verb *verb)
 {
     struct missing_skus missing = {0};
-    if (!may_end(verb, incomplete, &missing)) {
+    if (!check_uncounted(verb, incomplete, &missing)) {
         return;
     }
     post(verb);

@@ -1,5 +1,5 @@
 /*
- * warehouse_verbs.c - `holdfast warehouse put|list`.
+ * warehouse_subcommands.c - `holdfast warehouse put|list`.
  */
 #include <stdio.h>
 

@@ -1,6 +1,6 @@
 /*
- * adjustment_verbs.c - `holdfast stock waiting|approve|reject`: manages pending adjustments, which
- * are large enough to need another person's approval.
+ * adjustment_subcommands.c - `holdfast stock waiting|approve|reject`: manages pending adjustments,
+ * which are large enough to need another person's approval.
  */
 #include <stdio.h>
 

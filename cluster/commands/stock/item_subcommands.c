@@ -1,5 +1,5 @@
 /*
- * item_verbs.c - `holdfast item put|get|search`.
+ * item_subcommands.c - `holdfast item put|get|search`.
  */
 #include "cli/subcommand.h"
 #include "output/render.h"

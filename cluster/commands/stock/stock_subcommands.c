@@ -1,5 +1,5 @@
 /*
- * stock_verbs.c - `holdfast stock set|adjust|get|list|check`.
+ * stock_subcommands.c - `holdfast stock set|adjust|get|list|check`.
  *
  * Lists are read page by page. Each page shows the ledger at the time it was read, and is never
  * older than the previous page.
@@ -37,7 +37,7 @@ static bool take_count(struct verb *verb, const char *sku, int64_t *quantity)
 
 /* Keeps a user at a terminal from creating a SKU such as "apple@2", which is usually a mistake for
  * warehouse 2 (warehouse.h). Scripts are not checked. Returns false after reporting an error. */
-static bool means_its_name(struct verb *verb, const hf_command *command)
+static bool check_new_sku(struct verb *verb, const hf_command *command)
 {
     if (command->warehouse != 0 || !warehouse_seems_named(command->sku) || !verb_is_watched(verb)) {
         return true;
@@ -78,7 +78,7 @@ static bool check_set(struct verb *verb)
     command->expected_version = (uint64_t)expected_version;
     return take_count(verb, command->sku, &command->quantity) &&
            take_net_of(verb, net_of, &request.net_of_confirmed, &request.net_of_unsellable) &&
-           means_its_name(verb, command);
+           check_new_sku(verb, command);
 }
 
 const struct subcommand stock_set_subcommand = {

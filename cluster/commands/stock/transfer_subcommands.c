@@ -1,4 +1,5 @@
-/* transfer_verbs.c - `holdfast transfer ship|receive|cancel|list`: manages goods in transit. */
+/* transfer_subcommands.c - `holdfast transfer ship|receive|cancel|list`: manages goods in transit.
+ */
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
@@ -15,18 +16,18 @@
 /* The maximum number of outstanding lines shown after a partial receipt, about one screen. */
 #define LINES_SHOWN 20
 
-static void print_lines(const hf_v1_transfer_on_its_way *transfer, size_t most)
+static void print_lines(const hf_v1_transfer_on_its_way *transfer, size_t max_lines)
 {
     struct table table;
     table_begin(&table, stdout, transfer_line_headings);
-    for (size_t i = 0; i < transfer->lines_count && i < most; i++) {
+    for (size_t i = 0; i < transfer->lines_count && i < max_lines; i++) {
         tabulate_transfer_line(&table, transfer->lines[i]);
     }
     table_end(&table);
 }
 
 /* Prints the outstanding lines of a transfer. This is only a courtesy, so errors are ignored. */
-static void print_what_is_left(struct verb *verb, const char *transfer_id)
+static void print_outstanding_lines(struct verb *verb, const char *transfer_id)
 {
     hf_transfer_list *list;
     hf_verdict verdict = VERB_CALL(verb, hf_get_transfer(verb->client, transfer_id, NULL, &list));
@@ -77,7 +78,7 @@ static void run_receive(struct verb *verb)
     change_run_request(verb, &request);
     if (request.command.line_count > 0 && verb->exit_code == EXIT_CODE_DONE &&
         verb->output == OUTPUT_TABLE && verb->collector == NULL) {
-        print_what_is_left(verb, request.transfer_id);
+        print_outstanding_lines(verb, request.transfer_id);
     }
 }
 

@@ -1,5 +1,5 @@
 /*
- * foresee_holds.c - the dry run of an import of holds. It reads the stock levels, and then
+ * predict_holds.c - the dry run of an import of holds. It reads the stock levels, and then
  * simulates the orders in sequence to find those that have enough stock.
  */
 #include <holdfast/messages.h>
@@ -15,18 +15,18 @@
 struct stocks {
     struct id_table keys;
     int64_t *available;
-    int64_t *promises; /* the units that can still be backordered */
-    int64_t *unheld;   /* for an export: sellable minus reserved units, which may be negative */
+    int64_t *backorderable; /* the units that can still be backordered */
+    int64_t *unheld; /* for an export: sellable minus reserved units, which may be negative */
 };
 
-static bool look_for_stocks(struct holds_import *run, struct stocks *stocks)
+static bool read_stock_levels(struct holds_import *run, struct stocks *stocks)
 {
     struct verb *verb = run->import->verb;
     uint32_t total = stocks->keys.count;
     hf_stock_key *keys = memory_alloc(LIMIT_QUERY_ITEMS * sizeof *keys);
     hf_verdict verdict = HF_OK;
     stocks->available = memory_zalloc((total + 1) * sizeof *stocks->available);
-    stocks->promises = memory_zalloc((total + 1) * sizeof *stocks->promises);
+    stocks->backorderable = memory_zalloc((total + 1) * sizeof *stocks->backorderable);
     stocks->unheld = memory_zalloc((total + 1) * sizeof *stocks->unheld);
     for (uint32_t first = 0; verdict == HF_OK && first < total; first += LIMIT_QUERY_ITEMS) {
         uint32_t count = total - first < LIMIT_QUERY_ITEMS ? total - first : LIMIT_QUERY_ITEMS;
@@ -40,9 +40,9 @@ static bool look_for_stocks(struct holds_import *run, struct stocks *stocks)
             const hf_stock_item *item = &list->items[i];
             const hf_stock_details *details = hf_stock_list_details(list, i);
             bool is_sold = item->verdict == HF_OK && !details->retired;
-            int64_t promises = details->backorder_limit - details->backordered;
+            int64_t backorderable = details->backorder_limit - details->backordered;
             stocks->available[first + i] = is_sold ? item->stock.available : -1;
-            stocks->promises[first + i] = is_sold && promises > 0 ? promises : 0;
+            stocks->backorderable[first + i] = is_sold && backorderable > 0 ? backorderable : 0;
             if (item->verdict == HF_OK && run->list.exported != NULL) {
                 const hf_v1_stock *stock = hf_stock_message_at(list, i);
                 stocks->unheld[first + i] = STOCK_SELLABLE(stock) - stock->reserved;
@@ -64,16 +64,16 @@ static uint32_t stock_of(struct stocks *stocks, const hf_line *line)
 }
 
 /* Simulates one order. Like the ledger, it reserves all lines or none. */
-static void foresee(struct holds_import *run, size_t item, struct stocks *stocks)
+static void predict_order(struct holds_import *run, size_t item, struct stocks *stocks)
 {
     const struct held_order *order = live_order(run, item);
     const hf_line *lines = run->list.lines + order->first_line;
     for (size_t i = 0; i < order->line_count; i++) {
         uint32_t stock = stock_of(stocks, &lines[i]);
         int64_t available = stocks->available[stock];
-        int64_t promises = order->may_wait ? stocks->promises[stock] : 0;
-        if (available < lines[i].quantity - promises) {
-            refuse_hold_line(run, item, &lines[i], available >= 0, available + promises);
+        int64_t backorderable = order->allows_backorder ? stocks->backorderable[stock] : 0;
+        if (available < lines[i].quantity - backorderable) {
+            refuse_hold_line(run, item, &lines[i], available >= 0, available + backorderable);
             return;
         }
     }
@@ -81,7 +81,7 @@ static void foresee(struct holds_import *run, size_t item, struct stocks *stocks
         uint32_t stock = stock_of(stocks, &lines[i]);
         int64_t available = stocks->available[stock] - lines[i].quantity;
         stocks->available[stock] = available > 0 ? available : 0;
-        stocks->promises[stock] += available < 0 ? available : 0;
+        stocks->backorderable[stock] += available < 0 ? available : 0;
     }
     run->held++;
 }
@@ -89,7 +89,7 @@ static void foresee(struct holds_import *run, size_t item, struct stocks *stocks
 /* Simulates one order of an export. The order is refused only if a stock level is missing, or would
  * become more overcommitted than the export says. The first pass checks the lines, and the second
  * takes their units. */
-static void foresee_exported(struct holds_import *run, size_t item, struct stocks *stocks)
+static void predict_exported_order(struct holds_import *run, size_t item, struct stocks *stocks)
 {
     const struct held_order *order = live_order(run, item);
     for (int takes = 0; takes <= 1; takes++) {
@@ -119,18 +119,18 @@ static void note_stocks(const struct holds_import *run, size_t item, struct stoc
     }
 }
 
-bool foresee_holds(struct holds_import *run)
+bool predict_holds(struct holds_import *run)
 {
     struct stocks stocks = {.available = NULL};
     for (size_t i = 0; i < run->live_count; i++) {
         note_stocks(run, i, &stocks);
     }
-    bool answered = look_for_stocks(run, &stocks);
+    bool answered = read_stock_levels(run, &stocks);
     for (size_t i = 0; answered && i < run->live_count; i++) {
-        (run->list.exported != NULL ? foresee_exported : foresee)(run, i, &stocks);
+        (run->list.exported != NULL ? predict_exported_order : predict_order)(run, i, &stocks);
     }
     free(stocks.available);
-    free(stocks.promises);
+    free(stocks.backorderable);
     free(stocks.unheld);
     id_table_free(&stocks.keys);
     return answered;
