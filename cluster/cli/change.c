@@ -11,7 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "commands/admin/user_words.h"
+#include "commands/admin/user_syntax.h"
 #include "commands/counts/count_missing.h"
 #include "commands/stock/warehouse.h"
 #include "output/readable.h"

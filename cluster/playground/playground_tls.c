@@ -41,8 +41,8 @@ static bool find(const char *directory, const char *name, char certs[PATH_MAX],
     if (snprintf(certs, PATH_MAX, "%s/certs", directory) >= PATH_MAX) {
         return error_set(error, "the directory path is too long");
     }
-    return cert_files_find(certs, CERT_AUTHORITY, authority, error) &&
-           cert_files_find(certs, name, own, error);
+    return cert_files_paths(certs, CERT_AUTHORITY, authority, error) &&
+           cert_files_paths(certs, name, own, error);
 }
 
 bool playground_tls_prepare(const char *directory, char authority[PATH_MAX], struct buffer *options,

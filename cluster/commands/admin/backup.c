@@ -6,8 +6,8 @@
  * downloads that node's backup files in parts into DIR.part, runs holdfastd to verify the copy, and
  * renames it to DIR. DIR therefore exists only if every step succeeded.
  *
- * After a lost connection, a request is retried for up to LOST_MS. If the node stays unreachable or
- * its copy is corrupt, the backup starts over with the next node.
+ * After a lost connection, a request is retried for up to RETRY_TIMEOUT_MS. If the node stays
+ * unreachable or its copy is corrupt, the backup starts over with the next node.
  *
  * Exit status:
  * - 1: no copy passed verification.
@@ -32,8 +32,8 @@
 /* The timeout of a status request, the total time for which a failed download request is retried,
  * and the pause between those retries. */
 #define STATUS_TIMEOUT_MS 5000
-#define LOST_MS           15000
-#define ASK_AGAIN_MS      200
+#define RETRY_TIMEOUT_MS  15000
+#define RETRY_PAUSE_MS    200
 
 /* The error with which a node failed to provide a backup. */
 struct refusal {
@@ -48,67 +48,68 @@ struct backup_run {
     char program[PATH_MAX];
     struct backup_directory directory;
     struct nodes nodes;
-    struct refusal refusals[NODES_MOST]; /* printed only if every node fails */
+    struct refusal refusals[NODES_MAX]; /* printed only if every node fails */
     size_t refusal_count;
-    bool has_unsound_copy;
+    bool has_corrupt_copy;
     hf_backup *backup; /* the backup on the node that was tried last */
     uint64_t bytes;
     uint64_t copied;
-    struct backup_facts facts;
+    struct backup_summary summary;
 };
 
-enum copy_end {
+enum copy_result {
     COPY_DONE,
-    COPY_NOT_HERE, /* this node failed, but another one may succeed */
-    COPY_FAILED,   /* a fatal error, which has been reported */
+    COPY_NODE_FAILED, /* this node failed, but another one may succeed */
+    COPY_FAILED,      /* a fatal error, which has been reported */
 };
 
 /* ---- copying from one node ---- */
 
-static enum copy_end fail_here(struct backup_run *run, const struct error *error)
+static enum copy_result fail_locally(struct backup_run *run, const struct error *error)
 {
     verb_fail(run->verb, EXIT_CODE_USAGE, "%s", error->text);
     return COPY_FAILED;
 }
 
-static enum copy_end fail_node(struct backup_run *run, const struct node_answer *node,
-                               hf_verdict verdict, const char *message)
+static enum copy_result fail_node(struct backup_run *run, const struct node_answer *node,
+                                  hf_verdict verdict, const char *message)
 {
     run->refusals[run->refusal_count++] =
         (struct refusal){node->endpoint, verdict, memory_strdup(message)};
-    return COPY_NOT_HERE;
+    return COPY_NODE_FAILED;
 }
 
 /* Returns true if the failure is transient, so that a retry on the same node may succeed. */
-static bool may_pass(hf_verdict verdict)
+static bool is_transient(hf_verdict verdict)
 {
     return verdict == HF_UNREACHABLE || verdict == HF_OVERLOADED || verdict == HF_OUTCOME_UNKNOWN;
 }
 
 /* A download request. It asks for part of `file`, starting at `offset`. If `is_last` is set, it
  * instead finishes the backup and asks for the description file. */
-struct question {
+struct part_request {
     bool is_last;
     uint32_t file;
     uint64_t offset;
 };
 
-/* Sends the request, and retries transient failures for up to LOST_MS. The caller must free
+/* Sends the request, and retries transient failures for up to RETRY_TIMEOUT_MS. The caller must
+ * free
  * `*part`, even after a failure. */
-static hf_verdict ask(struct backup_run *run, const char *endpoint, const struct question *question,
-                      hf_backup_part **part)
+static hf_verdict fetch_part(struct backup_run *run, const char *endpoint,
+                             const struct part_request *part_request, hf_backup_part **part)
 {
-    const struct timespec pause = {.tv_nsec = ASK_AGAIN_MS * 1000000L};
-    const hf_call_options options = {.timeout_ms = LOST_MS};
-    uint64_t until_ns = clock_now_ns() + LOST_MS * UINT64_C(1000000);
+    const struct timespec pause = {.tv_nsec = RETRY_PAUSE_MS * 1000000L};
+    const hf_call_options options = {.timeout_ms = RETRY_TIMEOUT_MS};
+    uint64_t until_ns = clock_now_ns() + RETRY_TIMEOUT_MS * UINT64_C(1000000);
     while (true) {
         hf_client *client = run->verb->client;
         const char *id = run->backup->backup_id;
-        hf_verdict verdict = question->is_last
+        hf_verdict verdict = part_request->is_last
                                  ? hf_finish_backup(client, endpoint, id, &options, part)
-                                 : hf_read_backup(client, endpoint, id, question->file,
-                                                  question->offset, &options, part);
-        if (!may_pass(verdict) || clock_now_ns() > until_ns) {
+                                 : hf_read_backup(client, endpoint, id, part_request->file,
+                                                  part_request->offset, &options, part);
+        if (!is_transient(verdict) || clock_now_ns() > until_ns) {
             return verdict;
         }
         hf_free(*part);
@@ -124,24 +125,24 @@ static void show_progress(const struct backup_run *run)
                   readable_size(run->bytes, total), run->backup->node_id);
 }
 
-static enum copy_end copy_file(struct backup_run *run, const struct node_answer *node,
-                               uint32_t file)
+static enum copy_result copy_file(struct backup_run *run, const struct node_answer *node,
+                                  uint32_t file)
 {
     const hf_backup_file *about = &run->backup->files[file];
     struct error error;
     if (!backup_directory_begin(&run->directory, about->name, &error)) {
-        return fail_here(run, &error);
+        return fail_locally(run, &error);
     }
     for (uint64_t offset = 0; offset < about->size;) {
-        const struct question question = {.file = file, .offset = offset};
+        const struct part_request part_request = {.file = file, .offset = offset};
         hf_backup_part *part;
-        hf_verdict verdict = ask(run, node->endpoint, &question, &part);
-        enum copy_end end = COPY_DONE;
+        hf_verdict verdict = fetch_part(run, node->endpoint, &part_request, &part);
+        enum copy_result end = COPY_DONE;
         if (verdict != HF_OK) {
             end = fail_node(run, node, verdict, part->message);
         } else if (!backup_directory_write(&run->directory, bytes_of(part->data, part->size),
                                            &error)) {
-            end = fail_here(run, &error);
+            end = fail_locally(run, &error);
         } else {
             offset += part->size;
             run->copied += part->size;
@@ -152,27 +153,27 @@ static enum copy_end copy_file(struct backup_run *run, const struct node_answer 
             return end;
         }
     }
-    return backup_directory_end(&run->directory, &error) ? COPY_DONE : fail_here(run, &error);
+    return backup_directory_end(&run->directory, &error) ? COPY_DONE : fail_locally(run, &error);
 }
 
-static enum copy_end copy_description(struct backup_run *run, const struct node_answer *node)
+static enum copy_result copy_description(struct backup_run *run, const struct node_answer *node)
 {
-    const struct question question = {.is_last = true};
+    const struct part_request part_request = {.is_last = true};
     struct error error;
     hf_backup_part *part;
-    enum copy_end end = COPY_DONE;
-    hf_verdict verdict = ask(run, node->endpoint, &question, &part);
+    enum copy_result end = COPY_DONE;
+    hf_verdict verdict = fetch_part(run, node->endpoint, &part_request, &part);
     if (verdict != HF_OK) {
         end = fail_node(run, node, verdict, part->message);
     } else if (!backup_directory_describe(&run->directory, bytes_of(part->data, part->size),
                                           &error)) {
-        end = fail_here(run, &error);
+        end = fail_locally(run, &error);
     }
     hf_free(part);
     return end;
 }
 
-static enum copy_end copy_from(struct backup_run *run, const struct node_answer *node)
+static enum copy_result copy_from(struct backup_run *run, const struct node_answer *node)
 {
     struct error error;
     hf_free(run->backup);
@@ -186,14 +187,14 @@ static enum copy_end copy_from(struct backup_run *run, const struct node_answer 
         return fail_node(run, node, verdict, run->backup->message);
     }
     if (!backup_directory_clear(&run->directory, &error)) {
-        return fail_here(run, &error);
+        return fail_locally(run, &error);
     }
     run->bytes = 0;
     run->copied = 0;
     for (size_t i = 0; i < run->backup->file_count; i++) {
         run->bytes += run->backup->files[i].size;
     }
-    enum copy_end end = COPY_DONE;
+    enum copy_result end = COPY_DONE;
     for (uint32_t i = 0; end == COPY_DONE && i < run->backup->file_count; i++) {
         end = copy_file(run, node, i);
     }
@@ -208,12 +209,12 @@ static enum copy_end copy_from(struct backup_run *run, const struct node_answer 
     return end;
 }
 
-static enum copy_end check_copy(struct backup_run *run)
+static enum copy_result check_copy(struct backup_run *run)
 {
     struct error error;
     struct ticker ticker = {.what = "verifying the backup"};
     ticker_begin(&ticker);
-    bool good = backup_check(run->program, run->directory.part, &run->facts, &error);
+    bool good = backup_check(run->program, run->directory.part, &run->summary, &error);
     ticker_end(&ticker);
     if (good) {
         return COPY_DONE;
@@ -224,12 +225,12 @@ static enum copy_end check_copy(struct backup_run *run)
                   error.text);
         return COPY_FAILED;
     }
-    run->has_unsound_copy = true;
+    run->has_corrupt_copy = true;
     fprintf(stderr,
             "warning: the backup from node %" PRIu64
             " is corrupt and was discarded: %s. To check that node, run: holdfast cluster verify\n",
             run->backup->node_id, error.text);
-    return COPY_NOT_HERE;
+    return COPY_NODE_FAILED;
 }
 
 /* ---- choosing a node ---- */
@@ -260,7 +261,7 @@ static int cost_of(const struct backup_run *run, const hf_status *status)
  * listed first wins. Returns NULL if no node is left. */
 static const struct node_answer *choose(struct backup_run *run, bool *was_asked)
 {
-    size_t best = NODES_MOST;
+    size_t best = NODES_MAX;
     int best_cost = 4;
     for (size_t i = 0; i < run->nodes.count; i++) {
         const struct node_answer *node = &run->nodes.items[i];
@@ -274,20 +275,20 @@ static const struct node_answer *choose(struct backup_run *run, bool *was_asked)
             best_cost = cost;
         }
     }
-    if (best == NODES_MOST) {
+    if (best == NODES_MAX) {
         return NULL;
     }
     was_asked[best] = true;
     return &run->nodes.items[best];
 }
 
-static void tell_refusals(struct backup_run *run)
+static void report_refusals(struct backup_run *run)
 {
     for (size_t i = 0; i < run->refusal_count; i++) {
         const struct refusal *refusal = &run->refusals[i];
         verb_fail_node(run->verb, refusal->endpoint, refusal->verdict, refusal->message, "");
     }
-    if (run->has_unsound_copy) {
+    if (run->has_corrupt_copy) {
         verb_fail(run->verb, EXIT_CODE_REFUSED, "no node provided a valid backup");
         run->verb->exit_code = EXIT_CODE_REFUSED; /* takes precedence over unreachable nodes */
     } else if (run->refusal_count == 0) {
@@ -300,15 +301,15 @@ static void tell_refusals(struct backup_run *run)
 
 static bool copy_from_any(struct backup_run *run)
 {
-    bool was_asked[NODES_MOST] = {false};
-    enum copy_end end = COPY_NOT_HERE;
+    bool was_asked[NODES_MAX] = {false};
+    enum copy_result end = COPY_NODE_FAILED;
     const struct node_answer *node;
-    while (end == COPY_NOT_HERE && (node = choose(run, was_asked)) != NULL) {
+    while (end == COPY_NODE_FAILED && (node = choose(run, was_asked)) != NULL) {
         end = copy_from(run, node);
         end = end == COPY_DONE ? check_copy(run) : end;
     }
-    if (end == COPY_NOT_HERE) {
-        tell_refusals(run);
+    if (end == COPY_NODE_FAILED) {
+        report_refusals(run);
     }
     while (run->refusal_count > 0) {
         free(run->refusals[--run->refusal_count].message);
@@ -318,10 +319,10 @@ static bool copy_from_any(struct backup_run *run)
 
 /* ---- the finished backup ---- */
 
-static bool keep(struct backup_run *run)
+static bool commit_backup(struct backup_run *run)
 {
     struct error error;
-    return backup_directory_keep(&run->directory, &error) ||
+    return backup_directory_commit(&run->directory, &error) ||
            verb_fail(run->verb, EXIT_CODE_USAGE, "%s", error.text);
 }
 
@@ -336,10 +337,10 @@ static void print_json(const struct backup_run *run)
     json_field_uint(&json, "log_index", run->backup->log_index);
     json_field_time(&json, "taken_at", run->backup->taken_at_ms);
     json_field_uint(&json, "bytes", run->bytes);
-    json_field_uint(&json, "stocks", run->facts.stocks);
-    json_field_uint(&json, "orders", run->facts.orders);
-    json_field_uint(&json, "history_rows", run->facts.history_rows);
-    json_field_text(&json, "digest", run->facts.digest);
+    json_field_uint(&json, "stocks", run->summary.stocks);
+    json_field_uint(&json, "orders", run->summary.orders);
+    json_field_uint(&json, "history_rows", run->summary.history_rows);
+    json_field_text(&json, "digest", run->summary.digest);
     json_object_end(&json);
     verb_print_line(&line);
     buffer_free(&line);
@@ -359,10 +360,10 @@ static void print(const struct backup_run *run)
     table_uint(&table, run->backup->node_id);
     table_uint(&table, run->backup->log_index);
     table_text(&table, readable_size(run->bytes, size));
-    table_int(&table, (int64_t)run->facts.stocks);
-    table_int(&table, (int64_t)run->facts.orders);
-    table_int(&table, (int64_t)run->facts.history_rows);
-    table_text(&table, run->facts.digest);
+    table_int(&table, (int64_t)run->summary.stocks);
+    table_int(&table, (int64_t)run->summary.orders);
+    table_int(&table, (int64_t)run->summary.history_rows);
+    table_text(&table, run->summary.digest);
     table_end(&table);
 }
 
@@ -376,7 +377,7 @@ static void run_backup(struct backup_run *run)
     }
     if (verb_connect(run->verb) && verb_split_endpoints(run->verb, &endpoints)) {
         nodes_ask(&run->nodes, run->verb->client, &endpoints, STATUS_TIMEOUT_MS);
-        if (copy_from_any(run) && keep(run)) {
+        if (copy_from_any(run) && commit_backup(run)) {
             print(run);
         }
         hf_free(run->backup);

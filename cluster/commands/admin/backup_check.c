@@ -74,23 +74,23 @@ static bool wait_for_output(FILE *output, const atomic_bool *cancelled)
     return cancelled == NULL;
 }
 
-static void read_facts(FILE *output, const atomic_bool *cancelled, struct backup_facts *facts,
-                       struct error *finding)
+static void read_summary(FILE *output, const atomic_bool *cancelled, struct backup_summary *summary,
+                         struct error *finding)
 {
     char line[1024];
     setvbuf(output, NULL, _IONBF, 0); /* poll cannot see data in a stdio buffer */
     while (wait_for_output(output, cancelled) && fgets(line, sizeof line, output) != NULL) {
         const char *value;
         if (*(value = value_of(line, "stocks")) != '\0') {
-            facts->stocks = strtoull(value, NULL, 10);
+            summary->stocks = strtoull(value, NULL, 10);
         } else if (*(value = value_of(line, "orders")) != '\0') {
-            facts->orders = strtoull(value, NULL, 10);
+            summary->orders = strtoull(value, NULL, 10);
         } else if (*(value = value_of(line, "history_rows")) != '\0') {
-            facts->history_rows = strtoull(value, NULL, 10);
+            summary->history_rows = strtoull(value, NULL, 10);
         } else if (*(value = value_of(line, "skipped_bases")) != '\0') {
-            facts->skipped_bases = strtoull(value, NULL, 10);
+            summary->skipped_bases = strtoull(value, NULL, 10);
         } else if (*(value = value_of(line, "digest")) != '\0') {
-            snprintf(facts->digest, sizeof facts->digest, "%.32s", value);
+            snprintf(summary->digest, sizeof summary->digest, "%.32s", value);
         } else if (strncmp(value = value_of(line, "sound"), "no: ", 4) == 0) {
             error_set(finding, "%s", value + 4);
         }
@@ -98,14 +98,14 @@ static void read_facts(FILE *output, const atomic_bool *cancelled, struct backup
 }
 
 bool backup_run_holdfastd(char *const *argv, const atomic_bool *cancelled,
-                          struct backup_facts *facts, struct error *error)
+                          struct backup_summary *summary, struct error *error)
 {
     const char *program = argv[0];
     struct error finding = {0};
     int ends[2];
     pid_t pid;
     int status = 0;
-    *facts = (struct backup_facts){0};
+    *summary = (struct backup_summary){0};
     if (pipe2(ends, O_CLOEXEC) != 0) {
         return error_set(error, "cannot create a pipe: %s", strerror(errno));
     }
@@ -116,14 +116,14 @@ bool backup_run_holdfastd(char *const *argv, const atomic_bool *cancelled,
         close(ends[0]);
         return started ? error_set(error, "cannot open a pipe: out of memory") : false;
     }
-    read_facts(output, cancelled, facts, &finding);
+    read_summary(output, cancelled, summary, &finding);
     if (cancelled != NULL && atomic_load(cancelled)) {
         kill(pid, SIGKILL);
     }
     fclose(output);
     while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
     }
-    if (status == 0 && facts->digest[0] != '\0') {
+    if (status == 0 && summary->digest[0] != '\0') {
         return true;
     }
     return finding.text[0] != '\0'
@@ -133,9 +133,9 @@ bool backup_run_holdfastd(char *const *argv, const atomic_bool *cancelled,
                            WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
 }
 
-bool backup_check(const char *program, const char *directory, struct backup_facts *facts,
+bool backup_check(const char *program, const char *directory, struct backup_summary *summary,
                   struct error *error)
 {
     char *const argv[] = {(char *)program, (char *)"--check-backup", (char *)directory, NULL};
-    return backup_run_holdfastd(argv, NULL, facts, error);
+    return backup_run_holdfastd(argv, NULL, summary, error);
 }

@@ -10,7 +10,7 @@
 
 #include "base/error.h"
 
-struct backup_facts {
+struct backup_summary {
     uint64_t stocks;
     uint64_t orders;
     uint64_t history_rows;
@@ -18,14 +18,14 @@ struct backup_facts {
     char digest[33];
 };
 
-/* Verifies the backup in `directory` with the holdfastd at `program`, and fills in `facts`. Returns
- * false on failure. The error's kind is ERROR_DAMAGED if the backup is corrupt. Any other kind
- * means that holdfastd produced no result. */
-bool backup_check(const char *program, const char *directory, struct backup_facts *facts,
+/* Verifies the backup in `directory` with the holdfastd at `program`, and fills in `summary`.
+ * Returns false on failure. The error's kind is ERROR_DAMAGED if the backup is corrupt. Any other
+ * kind means that holdfastd produced no result. */
+bool backup_check(const char *program, const char *directory, struct backup_summary *summary,
                   struct error *error);
 /* Like backup_check, for any holdfastd command line that prints the same summary, such as
  * --restore. Kills holdfastd once *cancelled is set. `cancelled` may be NULL. */
 bool backup_run_holdfastd(char *const *argv, const atomic_bool *cancelled,
-                          struct backup_facts *facts, struct error *error);
+                          struct backup_summary *summary, struct error *error);
 
 #endif

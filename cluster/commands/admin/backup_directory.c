@@ -77,7 +77,7 @@ bool backup_directory_clear(struct backup_directory *directory, struct error *er
 
 /* ---- open, close ---- */
 
-static bool take_place(const struct backup_directory *directory, struct error *error)
+static bool check_path_unused(const struct backup_directory *directory, struct error *error)
 {
     if (access(directory->path, F_OK) == 0) {
         return error_set(error, "%s already exists; a backup requires a new directory",
@@ -130,7 +130,7 @@ bool backup_directory_open(struct backup_directory *directory, const char *path,
     }
     *directory = (struct backup_directory){
         .path = name, .part = join(name, PART_SUFFIX, ""), .fd = -1, .state_fd = -1, .file_fd = -1};
-    bool opened = take_place(directory, error) && open_part(directory, error);
+    bool opened = check_path_unused(directory, error) && open_part(directory, error);
     if (!opened) {
         free_all(directory);
     }
@@ -218,7 +218,7 @@ static bool sync_parent(const char *path, struct error *error)
     return synced;
 }
 
-bool backup_directory_keep(struct backup_directory *directory, struct error *error)
+bool backup_directory_commit(struct backup_directory *directory, struct error *error)
 {
     if (fsync(directory->state_fd) != 0 || fsync(directory->fd) != 0) {
         return fail(error, directory->part, "sync");

@@ -27,7 +27,7 @@ struct backup_directory {
  * backup_directory_close. */
 bool backup_directory_open(struct backup_directory *directory, const char *path,
                            struct error *error);
-/* Frees the struct's resources. Also deletes DIR.part, unless backup_directory_keep has renamed
+/* Frees the struct's resources. Also deletes DIR.part, unless backup_directory_commit has renamed
  * it. */
 void backup_directory_close(struct backup_directory *directory);
 
@@ -47,6 +47,6 @@ bool backup_directory_describe(struct backup_directory *directory, struct bytes 
                                struct error *error);
 
 /* Syncs DIR.part and renames it to DIR. Call it after the backup has been verified. */
-bool backup_directory_keep(struct backup_directory *directory, struct error *error);
+bool backup_directory_commit(struct backup_directory *directory, struct error *error);
 
 #endif

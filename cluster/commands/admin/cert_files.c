@@ -13,8 +13,8 @@
 
 #define LIMIT_PEM_BYTES 65536
 
-bool cert_files_find(const char *directory, const char *name, struct cert_paths *paths,
-                     struct error *error)
+bool cert_files_paths(const char *directory, const char *name, struct cert_paths *paths,
+                      struct error *error)
 {
     int certificate =
         snprintf(paths->certificate, sizeof paths->certificate, "%s/%s.crt", directory, name);
@@ -23,7 +23,7 @@ bool cert_files_find(const char *directory, const char *name, struct cert_paths 
            error_set(error, "the directory path is too long");
 }
 
-static bool is_there(const char *path)
+static bool file_exists(const char *path)
 {
     return access(path, F_OK) == 0;
 }
@@ -51,22 +51,22 @@ static bool read_file(const char *path, struct buffer *out, struct error *error)
 bool cert_files_make_authority(const char *directory, int days, struct cert_paths *made,
                                struct error *error)
 {
-    const struct tls_certificate_spec wish = {
+    const struct tls_certificate_spec spec = {
         .holder = TLS_AUTHORITY, .name = "Holdfast CA", .days = days};
     struct tls_pair pair = {0};
     if (mkdir(directory, 0755) != 0 && errno != EEXIST) {
         return error_set(error, "cannot create %s: %s", directory, strerror(errno));
     }
-    if (!cert_files_find(directory, CERT_AUTHORITY, made, error)) {
+    if (!cert_files_paths(directory, CERT_AUTHORITY, made, error)) {
         return false;
     }
-    if (is_there(made->certificate) || is_there(made->key)) {
+    if (file_exists(made->certificate) || file_exists(made->key)) {
         return error_set(error,
                          "%s already contains a CA, which existing certificates depend on; use "
                          "another directory for a new CA",
                          directory);
     }
-    bool done = tls_issue(&wish, NULL, &pair, error) && write_pair(made, &pair, error);
+    bool done = tls_issue(&spec, NULL, &pair, error) && write_pair(made, &pair, error);
     tls_pair_free(&pair);
     return done;
 }
@@ -75,10 +75,10 @@ bool cert_files_read_authority(const char *directory, struct tls_pair *authority
                                struct error *error)
 {
     struct cert_paths paths;
-    if (!cert_files_find(directory, CERT_AUTHORITY, &paths, error)) {
+    if (!cert_files_paths(directory, CERT_AUTHORITY, &paths, error)) {
         return false;
     }
-    if (!is_there(paths.key)) {
+    if (!file_exists(paths.key)) {
         return error_set(error,
                          "%s not found; create a CA with `holdfast cert ca`, or use --dir to "
                          "select an existing one",
@@ -89,21 +89,21 @@ bool cert_files_read_authority(const char *directory, struct tls_pair *authority
 }
 
 bool cert_files_make(const char *directory, const char *name,
-                     const struct tls_certificate_spec *wish, bool replaces,
+                     const struct tls_certificate_spec *spec, bool replaces,
                      struct cert_paths *made, struct error *error)
 {
     struct tls_pair authority = {0};
     struct tls_pair pair = {0};
-    if (!cert_files_find(directory, name, made, error)) {
+    if (!cert_files_paths(directory, name, made, error)) {
         return false;
     }
-    if (strcmp(name, CERT_AUTHORITY) == 0 || (!replaces && is_there(made->certificate))) {
+    if (strcmp(name, CERT_AUTHORITY) == 0 || (!replaces && file_exists(made->certificate))) {
         return error_set(error, "%s already exists%s", made->certificate,
                          strcmp(name, CERT_AUTHORITY) == 0 ? " and belongs to the CA"
                                                            : "; to replace it, use --overwrite");
     }
     bool done = cert_files_read_authority(directory, &authority, error) &&
-                tls_issue(wish, &authority, &pair, error) && write_pair(made, &pair, error);
+                tls_issue(spec, &authority, &pair, error) && write_pair(made, &pair, error);
     tls_pair_free(&authority);
     tls_pair_free(&pair);
     return done;

@@ -21,8 +21,8 @@ struct cert_paths {
 /* The base name of the CA's files. */
 #define CERT_AUTHORITY "ca"
 /* Computes the paths of NAME.crt and NAME.key, which need not exist. Fails if they are too long. */
-bool cert_files_find(const char *directory, const char *name, struct cert_paths *paths,
-                     struct error *error);
+bool cert_files_paths(const char *directory, const char *name, struct cert_paths *paths,
+                      struct error *error);
 
 /* Creates a CA, and the directory if necessary. Fails if the directory already has a CA, because
  * replacing it would invalidate every certificate that it has signed. */
@@ -35,7 +35,7 @@ bool cert_files_read_authority(const char *directory, struct tls_pair *authority
 /* Creates NAME.crt and NAME.key, signed by the directory's CA. Fails if NAME.crt exists, unless
  * `replaces` is set. Each file is replaced atomically, the key first. */
 bool cert_files_make(const char *directory, const char *name,
-                     const struct tls_certificate_spec *wish, bool replaces,
+                     const struct tls_certificate_spec *spec, bool replaces,
                      struct cert_paths *made, struct error *error);
 
 #endif

@@ -120,8 +120,8 @@ static bool check_configuration(struct verb *verb, const struct survey *founders
 
 static bool prepare_all(struct verb *verb, struct survey *founders)
 {
-    char addresses[NODES_MOST][LIMIT_ADDRESS_BYTES + 1];
-    const char *peers[NODES_MOST];
+    char addresses[NODES_MAX][LIMIT_ADDRESS_BYTES + 1];
+    const char *peers[NODES_MAX];
     for (size_t i = 0; i < founders->count; i++) {
         snprintf(addresses[i], sizeof addresses[i], "%s", founders->nodes[i].answer->peer_address);
         peers[i] = addresses[i];

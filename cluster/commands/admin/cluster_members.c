@@ -25,20 +25,20 @@
 #include "output/render.h"
 
 /* The interval between status polls while a standby catches up. */
-#define LOOK_EVERY_MS 200
+#define POLL_INTERVAL_MS 200
 /* After this many polls, the command prints what it is waiting for. */
-#define LOOKS_IN_SILENCE 10
+#define QUIET_POLLS 10
 /* The timeout of a status request. It is short so that a hung node does not delay the poll. */
-#define LOOK_TIMEOUT_MS 1000
+#define POLL_TIMEOUT_MS 1000
 /* Only the standby itself can report that it is remote or is still applying entries. Its client
  * port may be unreachable from here, so it is promoted anyway after this many unanswered polls. */
-#define UNANSWERED_LOOKS 5
+#define UNANSWERED_POLLS 5
 /* The largest lag, in entries, at which a standby counts as caught up. It is half of the leader's
  * limit, so that the standby is still within that limit when the request arrives. */
-#define CLOSE_ENTRIES (LIMIT_PROMOTION_LAG / 2)
+#define MAX_LAG_ENTRIES (LIMIT_PROMOTION_LAG / 2)
 /* The most entries that a caught-up standby may still have to apply. The number is small because
  * one entry of an import takes tens of milliseconds to apply. */
-#define CLOSE_UNAPPLIED_ENTRIES 50
+#define MAX_UNAPPLIED_ENTRIES 50
 /* How often a refused promotion is retried. The leader may briefly refuse a standby that looks
  * ready, because the standby's data directory is not registered yet or another membership change is
  * in progress. */
@@ -73,14 +73,14 @@ void members_fail(struct verb *verb, hf_verdict verdict, const char *message)
     }
 }
 
-static bool look(struct verb *verb, struct nodes *nodes)
+static bool poll_nodes(struct verb *verb, struct nodes *nodes)
 {
     struct endpoints endpoints;
     if (!verb_split_endpoints(verb, &endpoints)) {
         return false;
     }
     uint32_t timeout_ms =
-        verb->timeout_ms < LOOK_TIMEOUT_MS ? (uint32_t)verb->timeout_ms : LOOK_TIMEOUT_MS;
+        verb->timeout_ms < POLL_TIMEOUT_MS ? (uint32_t)verb->timeout_ms : POLL_TIMEOUT_MS;
     nodes_ask(nodes, verb->client, &endpoints, timeout_ms);
     endpoints_free(&endpoints);
     return true;
@@ -168,7 +168,7 @@ enum standby { STANDBY_READY, STANDBY_BEHIND, STANDBY_SILENT, STANDBY_UNKNOWN, S
 /* Classifies the standby from the leader's status, and stores its lag in `*lacks`. Returns
  * STANDBY_UNKNOWN if no leader answered. Returns STANDBY_NONE if the node is already a voter or is
  * not a member. The leader's reply to the promotion then explains which. */
-static enum standby look_at_standby(const struct nodes *nodes, uint64_t id, uint64_t *lacks)
+static enum standby classify_standby(const struct nodes *nodes, uint64_t id, uint64_t *lag)
 {
     const hf_status *leader = nodes_leader(nodes);
     if (leader == NULL) {
@@ -178,15 +178,14 @@ static enum standby look_at_standby(const struct nodes *nodes, uint64_t id, uint
     if (member == NULL || member->role == HF_ROLE_VOTER) {
         return STANDBY_NONE;
     }
-    *lacks =
-        leader->last_index > member->match_index ? leader->last_index - member->match_index : 0;
+    *lag = leader->last_index > member->match_index ? leader->last_index - member->match_index : 0;
     if (!member->heard || !member->connected) {
         return STANDBY_SILENT;
     }
     /* If the leader's log no longer has the missing entries, the standby needs a whole snapshot,
      * however small its lag is. */
-    bool needs_state = member->match_index + 1 < leader->log_first_index;
-    bool is_close = member->match_index > 0 && *lacks <= CLOSE_ENTRIES && !needs_state;
+    bool needs_snapshot = member->match_index + 1 < leader->log_first_index;
+    bool is_close = member->match_index > 0 && *lag <= MAX_LAG_ENTRIES && !needs_snapshot;
     return is_close ? STANDBY_READY : STANDBY_BEHIND;
 }
 
@@ -209,10 +208,10 @@ static bool is_still_applying(struct applying *applying, const struct nodes *nod
         applying->unapplied = goal > own->applied_index ? goal - own->applied_index : 0;
     }
     applying->goal = committed;
-    return applying->unapplied > CLOSE_UNAPPLIED_ENTRIES;
+    return applying->unapplied > MAX_UNAPPLIED_ENTRIES;
 }
 
-static void tell_not_ready(struct verb *verb, uint64_t id, enum standby standby, uint64_t lacks)
+static void report_not_ready(struct verb *verb, uint64_t id, enum standby standby, uint64_t lag)
 {
     char entries[READABLE_BYTES];
     switch (standby) {
@@ -223,11 +222,10 @@ static void tell_not_ready(struct verb *verb, uint64_t id, enum standby standby,
                   id);
         break;
     case STANDBY_BEHIND:
-        verb_fail(verb, EXIT_CODE_REFUSED,
-                  "node %" PRIu64
-                  " is still %s %s behind; try again later, or use a longer --timeout",
-                  id, readable_number((int64_t)lacks, entries),
-                  readable_words(lacks, "entry", "entries"));
+        verb_fail(
+            verb, EXIT_CODE_REFUSED,
+            "node %" PRIu64 " is still %s %s behind; try again later, or use a longer --timeout",
+            id, readable_number((int64_t)lag, entries), readable_words(lag, "entry", "entries"));
         break;
     case STANDBY_UNKNOWN:
     case STANDBY_READY:
@@ -238,7 +236,7 @@ static void tell_not_ready(struct verb *verb, uint64_t id, enum standby standby,
 }
 
 /* Prints what the command is waiting for, because the wait can last for the whole --timeout. */
-static void tell_waiting(uint64_t id, enum standby standby)
+static void report_waiting(uint64_t id, enum standby standby)
 {
     if (standby == STANDBY_SILENT) {
         fprintf(stderr,
@@ -254,30 +252,30 @@ static void tell_waiting(uint64_t id, enum standby standby)
 
 void members_pause(void)
 {
-    const struct timespec pause = {.tv_nsec = LOOK_EVERY_MS * 1000000L};
+    const struct timespec pause = {.tv_nsec = POLL_INTERVAL_MS * 1000000L};
     nanosleep(&pause, NULL);
 }
 
 /* Polls until the standby has caught up. If the node is not a standby, returns true at once with
  * `*is_standby` false. Returns false after reporting an error, such as a timeout or a remote
  * standby. */
-static bool wait_until_close(struct verb *verb, uint64_t id, uint64_t end_ms, bool *is_standby)
+static bool wait_until_caught_up(struct verb *verb, uint64_t id, uint64_t end_ms, bool *is_standby)
 {
-    uint64_t lacks = 0;
+    uint64_t lag = 0;
     struct applying applying = {0};
     unsigned unanswered = 0;
-    for (unsigned looks = 1;; looks++) {
+    for (unsigned polls = 1;; polls++) {
         struct nodes nodes;
-        if (!look(verb, &nodes)) {
+        if (!poll_nodes(verb, &nodes)) {
             return false;
         }
-        enum standby standby = look_at_standby(&nodes, id, &lacks);
+        enum standby standby = classify_standby(&nodes, id, &lag);
         bool has_answered = nodes_status_of(&nodes, id) != NULL;
         bool is_remote = standby != STANDBY_NONE && nodes_is_remote(&nodes, id);
         if ((standby == STANDBY_READY || standby == STANDBY_BEHIND) &&
             is_still_applying(&applying, &nodes, id)) {
             standby = STANDBY_BEHIND;
-            lacks = applying.unapplied > lacks ? applying.unapplied : lacks;
+            lag = applying.unapplied > lag ? applying.unapplied : lag;
         }
         nodes_free(&nodes);
         if (is_remote) {
@@ -288,8 +286,8 @@ static bool wait_until_close(struct verb *verb, uint64_t id, uint64_t end_ms, bo
                       id);
             return false;
         }
-        if (standby == STANDBY_READY && !has_answered && ++unanswered < UNANSWERED_LOOKS &&
-            now_ms() + UINT64_C(4) * LOOK_TIMEOUT_MS <= end_ms) {
+        if (standby == STANDBY_READY && !has_answered && ++unanswered < UNANSWERED_POLLS &&
+            now_ms() + UINT64_C(4) * POLL_TIMEOUT_MS <= end_ms) {
             members_pause();
             continue;
         }
@@ -298,30 +296,30 @@ static bool wait_until_close(struct verb *verb, uint64_t id, uint64_t end_ms, bo
             *is_standby = standby == STANDBY_READY;
             return true;
         }
-        if (now_ms() + LOOK_EVERY_MS > end_ms) {
+        if (now_ms() + POLL_INTERVAL_MS > end_ms) {
             progress_clear();
-            tell_not_ready(verb, id, standby, lacks);
+            report_not_ready(verb, id, standby, lag);
             return false;
         }
         if (standby == STANDBY_BEHIND) {
             char entries[READABLE_BYTES];
             progress_line("node %" PRIu64 " is %s %s behind", id,
-                          readable_number((int64_t)lacks, entries),
-                          readable_words(lacks, "entry", "entries"));
-        } else if (looks == LOOKS_IN_SILENCE) {
-            tell_waiting(id, standby);
+                          readable_number((int64_t)lag, entries),
+                          readable_words(lag, "entry", "entries"));
+        } else if (polls == QUIET_POLLS) {
+            report_waiting(id, standby);
         }
         members_pause();
     }
 }
 
 /* Requests the promotion, prints the result or the error, and returns true. If the leader refuses
- * and `may_ask_again` is set, prints nothing and returns false, so that the caller can retry. */
-static bool promote(struct verb *verb, uint64_t id, bool may_ask_again)
+ * and `may_retry` is set, prints nothing and returns false, so that the caller can retry. */
+static bool promote(struct verb *verb, uint64_t id, bool may_retry)
 {
     hf_membership *membership;
     hf_verdict verdict = VERB_CALL(verb, hf_promote_server(verb->client, id, NULL, &membership));
-    if (verdict == HF_REFUSED && may_ask_again) {
+    if (verdict == HF_REFUSED && may_retry) {
         hf_free(membership);
         return false;
     }
@@ -341,10 +339,10 @@ void members_promote(struct verb *verb, uint64_t id)
 {
     uint64_t end_ms = now_ms() + (uint64_t)verb->timeout_ms;
     bool is_standby;
-    for (unsigned refusals = 0; wait_until_close(verb, id, end_ms, &is_standby); refusals++) {
-        bool may_ask_again =
-            is_standby && refusals < PROMOTION_REFUSALS && now_ms() + LOOK_EVERY_MS <= end_ms;
-        if (promote(verb, id, may_ask_again)) {
+    for (unsigned refusals = 0; wait_until_caught_up(verb, id, end_ms, &is_standby); refusals++) {
+        bool may_retry =
+            is_standby && refusals < PROMOTION_REFUSALS && now_ms() + POLL_INTERVAL_MS <= end_ms;
+        if (promote(verb, id, may_retry)) {
             return;
         }
         members_pause();
@@ -400,7 +398,7 @@ static void print_leader(struct verb *verb, const hf_leadership *leadership)
 static bool choose_leader(struct verb *verb, uint64_t *to)
 {
     struct nodes nodes;
-    if (!look(verb, &nodes)) {
+    if (!poll_nodes(verb, &nodes)) {
         return false;
     }
     const hf_status *leader = nodes_leader(&nodes);
@@ -440,10 +438,10 @@ const struct subcommand cluster_transfer_leader_subcommand = {
 
 /* If node `id` is the leader, transfers leadership to another voter. Returns false after reporting
  * an error. */
-static bool hand_over_from(struct verb *verb, uint64_t id)
+static bool transfer_leadership_from(struct verb *verb, uint64_t id)
 {
     struct nodes nodes;
-    if (!look(verb, &nodes)) {
+    if (!poll_nodes(verb, &nodes)) {
         return false;
     }
     const hf_status *leader = nodes_leader(&nodes);
@@ -484,12 +482,13 @@ static void print_removed(struct verb *verb, const hf_membership *membership, ui
  * is refused because the node has become the leader in the meantime. */
 static void remove_node(struct verb *verb, uint64_t id)
 {
-    for (int attempt = 1; hand_over_from(verb, id); attempt++) {
+    for (int attempt = 1; transfer_leadership_from(verb, id); attempt++) {
         hf_membership *membership;
         hf_verdict verdict = VERB_CALL(verb, hf_remove_server(verb->client, id, NULL, &membership));
         struct nodes nodes = {0};
-        bool leads = verdict == HF_REFUSED && attempt < REMOVAL_ATTEMPTS && look(verb, &nodes) &&
-                     nodes_leader(&nodes) != NULL && nodes_leader(&nodes)->node_id == id;
+        bool leads = verdict == HF_REFUSED && attempt < REMOVAL_ATTEMPTS &&
+                     poll_nodes(verb, &nodes) && nodes_leader(&nodes) != NULL &&
+                     nodes_leader(&nodes)->node_id == id;
         nodes_free(&nodes);
         if (verdict == HF_OK) {
             print_removed(verb, membership, id);

@@ -5,8 +5,8 @@
 #include <limits.h>
 #include <stdio.h>
 
+#include "bootstrap_files.h"
 #include "cli/subcommand.h"
-#include "founding.h"
 #include "output/json.h"
 #include "playground/playground_process.h"
 
@@ -19,7 +19,8 @@ struct ports {
     int64_t peer;
 };
 
-static bool take_hosts(struct verb *verb, const struct ports *ports, struct founding *founding)
+static bool take_hosts(struct verb *verb, const struct ports *ports,
+                       struct bootstrap_files *bootstrap_files)
 {
     struct error error;
     if (ports->client == ports->peer) {
@@ -27,18 +28,19 @@ static bool take_hosts(struct verb *verb, const struct ports *ports, struct foun
     }
     for (int i = 0; i < verb->arguments.operand_count; i++) {
         const char *host = verb->arguments.operands[i];
-        if (!parse_host(host, (uint16_t)ports->client, &founding->clients[i], &error) ||
-            !parse_host(host, (uint16_t)ports->peer, &founding->peers[i], &error)) {
+        if (!parse_host(host, (uint16_t)ports->client, &bootstrap_files->clients[i], &error) ||
+            !parse_host(host, (uint16_t)ports->peer, &bootstrap_files->peers[i], &error)) {
             return verb_misused(verb, error.text);
         }
         for (int before = 0; before < i; before++) {
-            if (strcasecmp(founding->clients[before].host, founding->clients[i].host) == 0) {
+            if (strcasecmp(bootstrap_files->clients[before].host,
+                           bootstrap_files->clients[i].host) == 0) {
                 return verb_fail(verb, EXIT_CODE_USAGE,
                                  "%s is listed twice; each node needs its own host", host);
             }
         }
     }
-    founding->count = (size_t)verb->arguments.operand_count;
+    bootstrap_files->count = (size_t)verb->arguments.operand_count;
     return true;
 }
 
@@ -53,16 +55,16 @@ static void append_path(struct buffer *out, const char *path)
     }
 }
 
-static void print_nodes(const struct founding *founding)
+static void print_nodes(const struct bootstrap_files *bootstrap_files)
 {
     struct buffer line = {0};
-    for (size_t i = 0; i < founding->count; i++) {
+    for (size_t i = 0; i < bootstrap_files->count; i++) {
         char name[PATH_MAX];
-        snprintf(name, sizeof name, "%s/node-%zu", founding->directory, i + 1);
+        snprintf(name, sizeof name, "%s/node-%zu", bootstrap_files->directory, i + 1);
         struct json json = json_into(&line);
         json_object_begin(&json);
         json_field_uint(&json, "node_id", i + 1);
-        json_field_text(&json, "host", founding->clients[i].host);
+        json_field_text(&json, "host", bootstrap_files->clients[i].host);
         json_field_text(&json, "directory", name);
         json_object_end(&json);
         verb_print_line(&line);
@@ -71,44 +73,44 @@ static void print_nodes(const struct founding *founding)
 }
 
 /* Prints the deployment steps as shell commands, which the user can copy or pipe into a shell. */
-static void print_commands(const struct founding *founding)
+static void print_commands(const struct bootstrap_files *bootstrap_files)
 {
     struct buffer text = {0};
     buffer_printf(
         &text, "# Install the holdfastd package on each host, then copy its files and start it:\n");
-    for (size_t i = 0; i < founding->count; i++) {
-        const struct address *node = &founding->clients[i];
+    for (size_t i = 0; i < bootstrap_files->count; i++) {
+        const struct address *node = &bootstrap_files->clients[i];
         bool bracketed = node->kind == ADDRESS_IPV6;
         buffer_printf(&text, "scp ");
-        append_path(&text, founding->directory);
+        append_path(&text, bootstrap_files->directory);
         buffer_printf(&text,
-                      "/node-%zu/* root@%s%s%s:" FOUNDING_CONFIGURATION
+                      "/node-%zu/* root@%s%s%s:" NODE_CONFIG_DIRECTORY
                       "/ && ssh root@%s systemctl enable --now holdfastd\n",
                       i + 1, bracketed ? "[" : "", node->host, bracketed ? "]" : "", node->host);
     }
     buffer_printf(&text, "# Then create the cluster, once:\n. ");
     /* Make a relative path start with "./", because the shell's `.` command searches $PATH for a
      * bare name. */
-    buffer_printf(&text, "%s", founding->directory[0] == '/' ? "" : "./");
-    append_path(&text, founding->directory);
+    buffer_printf(&text, "%s", bootstrap_files->directory[0] == '/' ? "" : "./");
+    append_path(&text, bootstrap_files->directory);
     buffer_printf(&text, "/env\nholdfast cluster init");
     verb_print_line(&text);
     buffer_free(&text);
 }
 
 static struct ports ports = {.client = DEFAULT_CLIENT_PORT, .peer = DEFAULT_PEER_PORT};
-static struct founding founding = {.directory = DEFAULT_DIRECTORY};
+static struct bootstrap_files bootstrap_files = {.directory = DEFAULT_DIRECTORY};
 
 static void run_prepare(struct verb *verb)
 {
     struct error error;
-    if (take_hosts(verb, &ports, &founding)) {
-        if (!founding_write(&founding, &error)) {
+    if (take_hosts(verb, &ports, &bootstrap_files)) {
+        if (!bootstrap_files_write(&bootstrap_files, &error)) {
             verb_fail(verb, EXIT_CODE_USAGE, "%s", error.text);
         } else if (verb->output == OUTPUT_JSON) {
-            print_nodes(&founding);
+            print_nodes(&bootstrap_files);
         } else {
-            print_commands(&founding);
+            print_commands(&bootstrap_files);
         }
     }
 }
@@ -126,7 +128,7 @@ const struct subcommand cluster_prepare_subcommand = {
                "To issue more certificates, run `holdfast cert node` or `holdfast cert client` "
                "with --dir.",
     .examples = "holdfast cluster prepare db1.example.com db2.example.com db3.example.com\n",
-    .options = OPTIONS(TEXT_OPTION("dir", &founding.directory, "DIR", PATH_MAX / 2,
+    .options = OPTIONS(TEXT_OPTION("dir", &bootstrap_files.directory, "DIR", PATH_MAX / 2,
                                    "Output directory, which must not exist"),
                        NUMBER_OPTION("client-port", &ports.client, "N", 1, UINT16_MAX,
                                      "Port for client connections"),

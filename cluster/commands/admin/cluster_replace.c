@@ -188,7 +188,7 @@ struct replacement {
     uint64_t id;
     const char *endpoint; /* the value of --node; NULL to search for the empty node */
     const hf_status *leader;
-    const hf_enrollment *of_leader;
+    const hf_enrollment *leader_enrollment;
     /* The member to replace. NULL if it is not a member, for example because an interrupted run has
      * removed it. */
     const hf_member *old;
@@ -200,7 +200,7 @@ static bool resumes(const struct replacement *replacement, const hf_enrollment *
            answer->replaces_node_id == replacement->id;
 }
 
-static bool takes_its_place(const struct replacement *replacement, const struct surveyed *node)
+static bool is_replacement(const struct replacement *replacement, const struct surveyed *node)
 {
     const hf_enrollment *answer = node->answer;
     const hf_member *old = replacement->old;
@@ -244,8 +244,8 @@ static struct surveyed *find_empty(struct verb *verb, const struct replacement *
         survey_add(survey, replacement->endpoint);
     } else {
         survey_add(survey, replacement->old != NULL ? replacement->old->client_address : "");
-        for (size_t i = 0; i < replacement->of_leader->join_count; i++) {
-            survey_add(survey, replacement->of_leader->join[i]);
+        for (size_t i = 0; i < replacement->leader_enrollment->join_count; i++) {
+            survey_add(survey, replacement->leader_enrollment->join[i]);
         }
         for (size_t i = 0; i < endpoints->count; i++) {
             survey_add(survey, endpoints->each[i]);
@@ -253,7 +253,7 @@ static struct surveyed *find_empty(struct verb *verb, const struct replacement *
     }
     survey_ask(survey, verb);
     for (size_t i = 0; i < survey->count; i++) {
-        if (takes_its_place(replacement, &survey->nodes[i])) {
+        if (is_replacement(replacement, &survey->nodes[i])) {
             return &survey->nodes[i];
         }
     }
@@ -279,13 +279,13 @@ static void replace_with(struct verb *verb, const struct replacement *replacemen
     hf_enrollment_plan plan = HF_ENROLLMENT_PLAN;
     plan.cluster_id = leader->cluster_id;
     plan.node_id = is_added(node->answer, leader) ? node->answer->node_id
-                                                  : replacement->of_leader->next_node_id;
+                                                  : replacement->leader_enrollment->next_node_id;
     plan.replaces_node_id = replacement->id;
     plan.standby =
         replacement->old != NULL ? replacement->old->role != HF_ROLE_VOTER : node->answer->standby;
     if (plan.node_id == replacement->id) {
         /* The member to replace is this same node, which was added but never started. */
-        plan.node_id = replacement->of_leader->next_node_id;
+        plan.node_id = replacement->leader_enrollment->next_node_id;
     }
     if (!check_address_free(verb, node, leader, replacement->id) ||
         !enroll_prepare(verb, node, &plan) || !remove_member(verb, replacement->id) ||
@@ -306,10 +306,10 @@ static void replace(struct verb *verb, struct replacement *replacement,
     struct survey candidates = {0};
     survey_add(&leader, nodes_endpoint_of(nodes, replacement->leader->node_id));
     survey_ask(&leader, verb);
-    replacement->of_leader = leader.nodes[0].answer;
+    replacement->leader_enrollment = leader.nodes[0].answer;
     replacement->old = member_of(replacement->leader, replacement->id);
-    if (replacement->of_leader->verdict != HF_OK) {
-        enroll_fail(verb, leader.nodes[0].endpoint, replacement->of_leader);
+    if (replacement->leader_enrollment->verdict != HF_OK) {
+        enroll_fail(verb, leader.nodes[0].endpoint, replacement->leader_enrollment);
     } else if (check_old_is_down(verb, replacement)) {
         struct surveyed *node = find_empty(verb, replacement, endpoints, &candidates);
         if (node != NULL) {

@@ -74,8 +74,8 @@ static void print_headline(const struct nodes *nodes)
 /* ---- warnings ---- */
 
 /* Reports why a node did not answer, and when it last contacted the leader. */
-static void tell_unreached(struct verb *verb, const struct nodes *nodes,
-                           const struct node_answer *answer)
+static void report_unreachable(struct verb *verb, const struct nodes *nodes,
+                               const struct node_answer *answer)
 {
     const hf_status *leader = nodes_leader(nodes);
     const hf_member *member =
@@ -97,7 +97,7 @@ static void tell_unreached(struct verb *verb, const struct nodes *nodes,
 }
 
 /* Reports a member that could not be queried because its client address is unknown. */
-static void tell_not_asked(struct verb *verb, const struct nodes *nodes, uint64_t node_id)
+static void report_unknown_address(struct verb *verb, const struct nodes *nodes, uint64_t node_id)
 {
     const hf_status *leader = nodes_leader(nodes);
     const hf_member *member = leader != NULL ? member_of(leader, node_id) : NULL;
@@ -122,7 +122,7 @@ static void warn(const struct node_answer *answer, const char *before, const cha
 
 /* Reports that the ledger is read-only. The setting applies to all nodes, so it is printed only
  * once. */
-static void tell_read_only(const struct nodes *nodes)
+static void report_read_only(const struct nodes *nodes)
 {
     const hf_status *authority = nodes_authority(nodes);
     struct buffer line = {0};
@@ -144,7 +144,7 @@ static void warn_of_damage(const struct node_answer *answer)
     }
 }
 
-static void tell_troubles(struct verb *verb, const struct nodes *nodes)
+static void report_node_problems(struct verb *verb, const struct nodes *nodes)
 {
     for (size_t i = 0; i < nodes->count; i++) {
         const struct node_answer *answer = &nodes->items[i];
@@ -159,9 +159,9 @@ static void tell_troubles(struct verb *verb, const struct nodes *nodes)
                        "holdfast export history --done FILE"
                      : "");
         } else if (answer->status != NULL) {
-            tell_unreached(verb, nodes, answer);
+            report_unreachable(verb, nodes, answer);
         } else {
-            tell_not_asked(verb, nodes, answer->node_id);
+            report_unknown_address(verb, nodes, answer->node_id);
         }
     }
 }
@@ -180,7 +180,7 @@ static void warn_of_even_voters(const struct nodes *nodes)
             standby = authority->members[i].node_id;
         }
     }
-    if (is_outsider(authority) || voters == 0 || voters % 2 != 0) {
+    if (is_non_member(authority) || voters == 0 || voters % 2 != 0) {
         return;
     }
     if (voters == 2) {
@@ -224,9 +224,9 @@ static void print_status(struct verb *verb, const struct endpoints *endpoints, s
         status_table_print(nodes);
     }
     stdout_flush();
-    tell_troubles(verb, nodes);
+    report_node_problems(verb, nodes);
     if (any) {
-        tell_read_only(nodes);
+        report_read_only(nodes);
         (void)split_brain_print(nodes, "warning: ");
         warn_of_even_voters(nodes);
         suggest_upgrade(nodes);

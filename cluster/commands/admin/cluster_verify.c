@@ -34,13 +34,13 @@
 /* The timeout of a status request, which may go to a node that is down. */
 #define STATUS_TIMEOUT_MS 5000
 /* The interval over which the growth of the leader's log is measured. */
-#define PACE_MS 100
+#define SAMPLE_MS 100
 /* The target index is ahead of the leader's log by AHEAD_ENTRIES, plus the expected growth during
  * AHEAD_MS. This gives the requests time to reach the nodes. The distance is capped, because an
  * idle leader writes at most LIMIT_AUDIT_ENTRIES empty entries to reach the index. */
-#define AHEAD_MS              500
-#define AHEAD_ENTRIES         64
-#define AHEAD_ENTRIES_AT_MOST (LIMIT_AUDIT_ENTRIES - 24)
+#define AHEAD_MS          500
+#define AHEAD_ENTRIES     64
+#define AHEAD_ENTRIES_MAX (LIMIT_AUDIT_ENTRIES - 24)
 /* Each attempt doubles the distance to the target index. */
 #define ATTEMPTS 4
 /* A call times out after ten minutes, but the node keeps verifying and is called again. This many
@@ -82,7 +82,7 @@ static uint32_t status_timeout_ms(const struct verb *verb)
 
 /* Reports each endpoint that did not answer and is not a known member. Unreachable members are
  * reported later, with the results. Returns true if any node answered. */
-static bool tell_silent_endpoints(struct verify_run *run)
+static bool report_unreachable_endpoints(struct verify_run *run)
 {
     bool answered = false;
     for (size_t i = 0; i < run->known.count; i++) {
@@ -99,12 +99,12 @@ static bool tell_silent_endpoints(struct verify_run *run)
 static bool find_members(struct verify_run *run, const struct endpoints *endpoints)
 {
     nodes_ask(&run->known, run->verb->client, endpoints, status_timeout_ms(run->verb));
-    if (!tell_silent_endpoints(run)) {
+    if (!report_unreachable_endpoints(run)) {
         return run->verb->exit_code != EXIT_CODE_USAGE && verb_fail_all_nodes(run->verb, endpoints);
     }
     const hf_status *authority = nodes_authority(&run->known);
     const hf_status *leader = nodes_leader(&run->known);
-    if (is_outsider(authority)) {
+    if (is_non_member(authority)) {
         struct buffer line = {0};
         leadership_append(&line, &run->known);
         verb_fail(run->verb, EXIT_CODE_UNREACHED, "cannot reach any member. %.*s", (int)line.len,
@@ -123,7 +123,7 @@ static bool find_members(struct verify_run *run, const struct endpoints *endpoin
 
 /* ---- choosing the target index ---- */
 
-static bool look_at_leader(const struct verify_run *run, uint64_t *last_index)
+static bool read_last_index(const struct verify_run *run, uint64_t *last_index)
 {
     const hf_call_options options = {.timeout_ms = status_timeout_ms(run->verb)};
     hf_status *status;
@@ -136,20 +136,20 @@ static bool look_at_leader(const struct verify_run *run, uint64_t *last_index)
 
 static void choose_index(struct verify_run *run, unsigned attempt)
 {
-    const struct timespec pace = {.tv_nsec = PACE_MS * 1000000L};
+    const struct timespec interval = {.tv_nsec = SAMPLE_MS * 1000000L};
     uint64_t before;
     uint64_t last;
     run->at_index = 0;
-    if (run->leader[0] == '\0' || !look_at_leader(run, &before)) {
+    if (run->leader[0] == '\0' || !read_last_index(run, &before)) {
         return;
     }
     /* If a signal shortens the sleep, the growth is underestimated. At worst, this costs another
      * attempt. */
-    nanosleep(&pace, NULL);
-    if (look_at_leader(run, &last)) {
+    nanosleep(&interval, NULL);
+    if (read_last_index(run, &last)) {
         uint64_t grown = last > before ? last - before : 0;
-        uint64_t ahead = (AHEAD_ENTRIES + grown * AHEAD_MS / PACE_MS) << attempt;
-        run->at_index = last + (ahead < AHEAD_ENTRIES_AT_MOST ? ahead : AHEAD_ENTRIES_AT_MOST);
+        uint64_t ahead = (AHEAD_ENTRIES + grown * AHEAD_MS / SAMPLE_MS) << attempt;
+        run->at_index = last + (ahead < AHEAD_ENTRIES_MAX ? ahead : AHEAD_ENTRIES_MAX);
     }
 }
 
@@ -224,11 +224,11 @@ static bool has_read_records(const struct asked_node *node)
            (node->answer->applied_index != 0 || node->answer->violation_count == 0);
 }
 
-static bool fail_node(struct asked_node *node, const char *what, const char *words)
+static bool fail_node(struct asked_node *node, const char *what, const char *detail)
 {
     node->is_wrong = true;
     return verb_fail(node->run->verb, EXIT_CODE_REFUSED, "node %" PRIu64 " (%s): %s%s", node->id,
-                     node->endpoint, what, words);
+                     node->endpoint, what, detail);
 }
 
 /* Reports the problems of a single node: its violations, and a stored digest that does not match
@@ -236,21 +236,21 @@ static bool fail_node(struct asked_node *node, const char *what, const char *wor
 static void check_node(struct asked_node *node)
 {
     const hf_verification *found = node->answer;
-    char words[200];
+    char detail[200];
     for (size_t i = 0; i < found->violation_text_count; i++) {
         fail_node(node, "violation: ", found->violations[i]);
     }
     if (strcmp(found->digest, found->recomputed_digest) != 0) {
-        snprintf(words, sizeof words,
+        snprintf(detail, sizeof detail,
                  "its stored digest is %.40s, but its records hash to %.40s: the records were "
                  "modified outside the ledger",
                  found->digest, found->recomputed_digest);
-        fail_node(node, "", words);
+        fail_node(node, "", detail);
     }
     if (!found->sound && !node->is_wrong) {
-        snprintf(words, sizeof words, "%" PRIu64 " %s", found->violation_count,
+        snprintf(detail, sizeof detail, "%" PRIu64 " %s", found->violation_count,
                  readable_words(found->violation_count, "violation", "violations"));
-        fail_node(node, "", words);
+        fail_node(node, "", detail);
     }
 }
 
@@ -299,13 +299,13 @@ static void count_alike(const struct verify_run *run, const struct asked_node *n
     }
 }
 
-static void tell_difference(struct asked_node *node, const struct asked_node *other,
-                            bool is_majority)
+static void report_difference(struct asked_node *node, const struct asked_node *other,
+                              bool is_majority)
 {
     const hf_verification *a = node->answer;
     const hf_verification *b = other->answer;
-    char words[440];
-    snprintf(words, sizeof words,
+    char detail[440];
+    snprintf(detail, sizeof detail,
              "at log index %" PRIu64 " its records (%" PRIu64 " %s, %" PRIu64 " %s, %" PRIu64
              " %s) have digest %.40s, but the records of %s (%" PRIu64 ", %" PRIu64 ", %" PRIu64
              ") have digest %.40s",
@@ -314,16 +314,16 @@ static void tell_difference(struct asked_node *node, const struct asked_node *ot
              readable_words(a->history_rows, "history row", "history rows"), a->recomputed_digest,
              is_majority ? "the majority" : "another node", b->stocks, b->orders, b->history_rows,
              b->recomputed_digest);
-    fail_node(node, "differs: ", words);
+    fail_node(node, "differs: ", detail);
 }
 
 /* Among the nodes with the same index as `node` but a different digest, returns one that has the
  * most common digest. Stores the number of nodes with that digest in `*most`. */
 static const struct asked_node *find_other(const struct verify_run *run,
-                                           const struct asked_node *node, size_t *most)
+                                           const struct asked_node *node, size_t *group_size)
 {
     const struct asked_node *other = NULL;
-    *most = 0;
+    *group_size = 0;
     for (size_t i = 0; i < run->count; i++) {
         size_t comparable;
         size_t equal;
@@ -331,8 +331,8 @@ static const struct asked_node *find_other(const struct verify_run *run,
             continue;
         }
         count_alike(run, &run->nodes[i], &comparable, &equal);
-        if (equal > *most) {
-            *most = equal;
+        if (equal > *group_size) {
+            *group_size = equal;
             other = &run->nodes[i];
         }
     }
@@ -347,16 +347,16 @@ static void compare(struct verify_run *run)
         struct asked_node *node = &run->nodes[i];
         size_t comparable;
         size_t equal;
-        size_t most;
+        size_t group_size;
         if (!has_read_records(node)) {
             continue;
         }
         count_alike(run, node, &comparable, &equal);
         node->is_checked = comparable > 1 || run->count == 1;
         if (equal * 2 <= comparable) {
-            const struct asked_node *other = find_other(run, node, &most);
+            const struct asked_node *other = find_other(run, node, &group_size);
             assert(other != NULL); /* because equal < comparable */
-            tell_difference(node, other, most * 2 > comparable);
+            report_difference(node, other, group_size * 2 > comparable);
         }
     }
 }
@@ -372,7 +372,7 @@ static const char *reason_of(const struct asked_node *node)
     return node->answer->message;
 }
 
-static void tell_silent(struct asked_node *node)
+static void report_no_answer(struct asked_node *node)
 {
     const char *reason = reason_of(node);
     const char *cause = reason;
@@ -484,7 +484,7 @@ static void print_verdict(struct verify_run *run)
     buffer_free(&line);
 }
 
-static void judge(struct verify_run *run)
+static void report_results(struct verify_run *run)
 {
     print_rows(run);
     stdout_flush();
@@ -492,7 +492,7 @@ static void judge(struct verify_run *run)
         if (has_answered(&run->nodes[i])) {
             check_node(&run->nodes[i]);
         } else {
-            tell_silent(&run->nodes[i]);
+            report_no_answer(&run->nodes[i]);
         }
     }
     compare(run);
@@ -518,7 +518,7 @@ static void verify_all(struct verb *verb, const struct endpoints *endpoints)
             nodes_ask_each(ask, run->nodes, run->count, sizeof run->nodes[0]);
         } while (attempt < ATTEMPTS && some_have_passed(run) && !has_findings(run));
         ticker_end(&run->ticker);
-        judge(run);
+        report_results(run);
     }
     for (size_t i = 0; i < run->count; i++) {
         hf_free(run->nodes[i].answer);

@@ -17,7 +17,7 @@ void survey_add(struct survey *survey, const char *endpoint)
             return;
         }
     }
-    if (endpoint[0] != '\0' && survey->count < NODES_MOST) {
+    if (endpoint[0] != '\0' && survey->count < NODES_MAX) {
         survey->nodes[survey->count++] = (struct surveyed){.endpoint = memory_strdup(endpoint)};
     }
 }

@@ -21,7 +21,7 @@ struct surveyed {
 
 /* A set of nodes and their enrollment states. */
 struct survey {
-    struct surveyed nodes[NODES_MOST];
+    struct surveyed nodes[NODES_MAX];
     size_t count;
 };
 

@@ -12,7 +12,7 @@
 
 /* ---- parallel calls ---- */
 
-struct asking {
+struct parallel_call {
     void (*ask)(void *item);
     void *item;
     pthread_t thread;
@@ -21,33 +21,34 @@ struct asking {
 
 static void *run(void *argument)
 {
-    struct asking *asking = argument;
-    asking->ask(asking->item);
+    struct parallel_call *parallel_call = argument;
+    parallel_call->ask(parallel_call->item);
     return NULL;
 }
 
 void nodes_ask_each(void (*ask)(void *item), void *items, size_t count, size_t item_bytes)
 {
-    struct asking askings[NODES_MOST];
-    assert(count <= NODES_MOST);
+    struct parallel_call calls[NODES_MAX];
+    assert(count <= NODES_MAX);
     for (size_t i = 0; i < count; i++) {
-        struct asking *asking = &askings[i];
-        *asking = (struct asking){.ask = ask, .item = (char *)items + i * item_bytes};
-        asking->has_thread = pthread_create(&asking->thread, NULL, run, asking) == 0;
+        struct parallel_call *parallel_call = &calls[i];
+        *parallel_call = (struct parallel_call){.ask = ask, .item = (char *)items + i * item_bytes};
+        parallel_call->has_thread =
+            pthread_create(&parallel_call->thread, NULL, run, parallel_call) == 0;
     }
     for (size_t i = 0; i < count; i++) {
-        if (askings[i].has_thread) {
-            int rc = pthread_join(askings[i].thread, NULL);
+        if (calls[i].has_thread) {
+            int rc = pthread_join(calls[i].thread, NULL);
             assert(rc == 0); /* the thread is joinable, and is joined only once */
         } else {
-            run(&askings[i]);
+            run(&calls[i]);
         }
     }
 }
 
 /* ---- status requests ---- */
 
-struct question {
+struct node_query {
     hf_client *client;
     struct node_answer *answer;
     uint32_t timeout_ms;
@@ -55,11 +56,11 @@ struct question {
 
 static void ask_status(void *item)
 {
-    const struct question *question = item;
-    struct node_answer *answer = question->answer;
-    const hf_call_options options = {.timeout_ms = question->timeout_ms};
-    uint64_t deadline_ns = clock_now_ns() + UINT64_C(900000) * question->timeout_ms;
-    if (hf_get_status(question->client, answer->endpoint, &options, &answer->status) == HF_OK) {
+    const struct node_query *node_query = item;
+    struct node_answer *answer = node_query->answer;
+    const hf_call_options options = {.timeout_ms = node_query->timeout_ms};
+    uint64_t deadline_ns = clock_now_ns() + UINT64_C(900000) * node_query->timeout_ms;
+    if (hf_get_status(node_query->client, answer->endpoint, &options, &answer->status) == HF_OK) {
         answer->node_id = answer->status->node_id;
     }
     answer->timed_out = clock_now_ns() >= deadline_ns;
@@ -68,44 +69,44 @@ static void ask_status(void *item)
 /* Requests the status of the nodes from position `first` on. Skips nodes without an address. */
 static void ask_from(struct nodes *nodes, size_t first, hf_client *client, uint32_t timeout_ms)
 {
-    struct question questions[NODES_MOST];
+    struct node_query queries[NODES_MAX];
     size_t count = 0;
     for (size_t i = first; i < nodes->count; i++) {
         if (nodes->items[i].endpoint[0] != '\0') {
-            questions[count++] = (struct question){client, &nodes->items[i], timeout_ms};
+            queries[count++] = (struct node_query){client, &nodes->items[i], timeout_ms};
         }
     }
-    nodes_ask_each(ask_status, questions, count, sizeof questions[0]);
+    nodes_ask_each(ask_status, queries, count, sizeof queries[0]);
 }
 
 static void ask_enrollment(void *item)
 {
-    const struct question *question = item;
-    const hf_call_options options = {.timeout_ms = question->timeout_ms};
+    const struct node_query *node_query = item;
+    const hf_call_options options = {.timeout_ms = node_query->timeout_ms};
     hf_enrollment *enrollment;
     hf_verdict verdict =
-        hf_get_enrollment(question->client, question->answer->endpoint, &options, &enrollment);
-    question->answer->is_waiting = verdict == HF_OK && enrollment->state != HF_ENROLLMENT_MEMBER;
+        hf_get_enrollment(node_query->client, node_query->answer->endpoint, &options, &enrollment);
+    node_query->answer->is_waiting = verdict == HF_OK && enrollment->state != HF_ENROLLMENT_MEMBER;
     hf_free(enrollment);
 }
 
 void nodes_find_waiting(struct nodes *nodes, hf_client *client, uint32_t timeout_ms)
 {
-    struct question questions[NODES_MOST];
+    struct node_query queries[NODES_MAX];
     size_t count = 0;
     for (size_t i = 0; i < nodes->count; i++) {
         struct node_answer *answer = &nodes->items[i];
         if (answer->status != NULL && answer->status->verdict == HF_UNREACHABLE &&
             !answer->timed_out) {
-            questions[count++] = (struct question){client, answer, timeout_ms};
+            queries[count++] = (struct node_query){client, answer, timeout_ms};
         }
     }
-    nodes_ask_each(ask_enrollment, questions, count, sizeof questions[0]);
+    nodes_ask_each(ask_enrollment, queries, count, sizeof queries[0]);
 }
 
 static void add(struct nodes *nodes, const char *endpoint, uint64_t node_id)
 {
-    assert(nodes->count < NODES_MOST);
+    assert(nodes->count < NODES_MAX);
     nodes->items[nodes->count++] =
         (struct node_answer){.endpoint = memory_strdup(endpoint), .node_id = node_id};
 }
@@ -142,7 +143,7 @@ static const char *client_address_of(const struct nodes *nodes, const hf_member 
 /* Adds an entry for each member in `authority` that has none yet. */
 static void add_members(struct nodes *nodes, const hf_status *authority)
 {
-    for (size_t i = 0; i < authority->member_count && nodes->count < NODES_MOST; i++) {
+    for (size_t i = 0; i < authority->member_count && nodes->count < NODES_MAX; i++) {
         const hf_member *member = &authority->members[i];
         struct node_answer *answer = find_member(nodes, member);
         if (answer != NULL) {
@@ -155,13 +156,13 @@ static void add_members(struct nodes *nodes, const hf_status *authority)
 
 /* Drops the entries from position `first` on whose nodes neither answered nor are current members.
  * Such an entry can come from the outdated member list of a removed node. */
-static void forget_former_members(struct nodes *nodes, size_t first)
+static void drop_former_members(struct nodes *nodes, size_t first)
 {
     const hf_status *authority = nodes_authority(nodes);
     size_t kept = first;
     for (size_t i = first; i < nodes->count; i++) {
         struct node_answer *answer = &nodes->items[i];
-        bool is_member = !is_outsider(authority) && member_of(authority, answer->node_id) != NULL;
+        bool is_member = !is_non_member(authority) && member_of(authority, answer->node_id) != NULL;
         if (node_answered(answer) || is_member) {
             nodes->items[kept++] = *answer;
         } else {
@@ -178,7 +179,7 @@ static void forget_former_members(struct nodes *nodes, size_t first)
 static void ask_members(struct nodes *nodes, size_t first, const char *cluster_id,
                         hf_client *client, uint32_t timeout_ms)
 {
-    uint64_t member_ids[NODES_MOST] = {0};
+    uint64_t member_ids[NODES_MAX] = {0};
     for (size_t i = first; i < nodes->count; i++) {
         member_ids[i] = nodes->items[i].node_id;
     }
@@ -212,7 +213,7 @@ void nodes_ask(struct nodes *nodes, hf_client *client, const struct endpoints *e
         }
     }
     if (nodes_authority(nodes) != NULL) {
-        forget_former_members(nodes, endpoints->count);
+        drop_former_members(nodes, endpoints->count);
     }
 }
 
@@ -287,14 +288,15 @@ const hf_status *nodes_leader(const struct nodes *nodes)
     return leader;
 }
 
-bool is_outsider(const hf_status *status)
+bool is_non_member(const hf_status *status)
 {
     return status->removed_index != 0 || status->member_count == 0;
 }
 
-static bool knows_more(const hf_status *a, const hf_status *b)
+static bool is_more_current(const hf_status *a, const hf_status *b)
 {
-    return is_outsider(a) == is_outsider(b) ? a->commit_index > b->commit_index : is_outsider(b);
+    return is_non_member(a) == is_non_member(b) ? a->commit_index > b->commit_index
+                                                : is_non_member(b);
 }
 
 const hf_status *nodes_authority(const struct nodes *nodes)
@@ -302,7 +304,8 @@ const hf_status *nodes_authority(const struct nodes *nodes)
     const hf_status *authority = nodes_leader(nodes);
     for (size_t i = 0; i < nodes->count && nodes_leader(nodes) == NULL; i++) {
         const struct node_answer *answer = &nodes->items[i];
-        if (node_answered(answer) && (authority == NULL || knows_more(answer->status, authority))) {
+        if (node_answered(answer) &&
+            (authority == NULL || is_more_current(answer->status, authority))) {
             authority = answer->status;
         }
     }

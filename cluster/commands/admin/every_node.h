@@ -11,7 +11,7 @@
 
 #include "cli/verb.h"
 
-#define NODES_MOST (LIMIT_CLIENT_GIVEN_ENDPOINTS + LIMIT_NODES)
+#define NODES_MAX (LIMIT_CLIENT_GIVEN_ENDPOINTS + LIMIT_NODES)
 
 struct node_answer {
     /* The node's client address. If it is unknown, this is "" and the node is not queried. */
@@ -26,7 +26,7 @@ struct node_answer {
 };
 
 struct nodes {
-    struct node_answer items[NODES_MOST]; /* the given endpoints come first, in their order */
+    struct node_answer items[NODES_MAX]; /* the given endpoints come first, in their order */
     size_t count;
 };
 
@@ -43,7 +43,7 @@ void nodes_find_waiting(struct nodes *nodes, hf_client *client, uint32_t timeout
 void nodes_free(struct nodes *nodes);
 
 /* Calls `ask` on each of the `count` items in parallel, and returns when all calls have finished.
- * `count` must not exceed NODES_MOST. Each call may modify only its own item. */
+ * `count` must not exceed NODES_MAX. Each call may modify only its own item. */
 void nodes_ask_each(void (*ask)(void *item), void *items, size_t count, size_t item_bytes);
 
 bool node_answered(const struct node_answer *answer);
@@ -56,7 +56,7 @@ bool nodes_is_remote(const struct nodes *nodes, uint64_t node_id);
 const hf_status *nodes_leader(const struct nodes *nodes);
 /* Returns true if the node was removed from its cluster or has not been added yet. Such a node does
  * not know the cluster's current state. */
-bool is_outsider(const hf_status *status);
+bool is_non_member(const hf_status *status);
 /* Returns the status with the most reliable member list, or NULL if no node answered. The first
  * choice is the leader, and the second is the member with the highest commit index. A non-member is
  * chosen only if no member answered. */

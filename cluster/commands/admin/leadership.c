@@ -39,7 +39,7 @@ void leadership_append(struct buffer *line, const struct nodes *nodes)
         bool refuses = leader->refuses[0] != '\0' || leader->read_only[0] != '\0';
         buffer_printf(line, "Node %" PRIu64 " is the leader; commands are %s", leader->node_id,
                       refuses ? "refused" : "accepted");
-    } else if (is_outsider(authority)) {
+    } else if (is_non_member(authority)) {
         buffer_printf(line, "Node %" PRIu64 " %s; query a current member instead",
                       authority->node_id,
                       authority->removed_index != 0 ? "was removed from the cluster"

@@ -107,8 +107,8 @@ static bool parse_switch(const char *name, const char *text, int64_t *value, str
 /* Parses a duration, and requires a unit unless the value is 0. Elsewhere a bare number means
  * seconds. Here the user probably means minutes or days, and the mistake would affect all
  * orders. */
-static bool parse_span(const hf_setting *setting, const char *text, int64_t *value,
-                       struct error *error)
+static bool parse_duration_setting(const hf_setting *setting, const char *text, int64_t *value,
+                                   struct error *error)
 {
     bool has_unit = text[strspn(text, "0123456789")] != '\0';
     if (!has_unit && strtoll(text, NULL, 10) != 0) {
@@ -130,7 +130,7 @@ static bool parse_value(const hf_setting *setting, const char *text, int64_t *va
         return parse_switch(setting->name, text, value, error);
     }
     if (setting->kind == HF_SETTING_DURATION
-            ? parse_span(setting, text, value, error)
+            ? parse_duration_setting(setting, text, value, error)
             : parse_number(setting->name, text, setting->least, setting->most, value, error)) {
         return true;
     }
@@ -189,8 +189,8 @@ static bool keeps_history(struct verb *verb, const hf_settings *settings,
 
 /* Reads the settings again and prints the old and new value of each changed one, so that the user
  * notices a mistake at once. This output is optional: if the read fails, nothing is printed. */
-static void tell_changes(struct verb *verb, const hf_settings *before,
-                         const hf_setting_value *changes, size_t count)
+static void print_changes(struct verb *verb, const hf_settings *before,
+                          const hf_setting_value *changes, size_t count)
 {
     hf_settings *after;
     struct buffer line = {0};
@@ -224,16 +224,17 @@ static void change_settings(struct verb *verb, const hf_settings *settings, bool
     for (size_t i = 0; good && i < count; i++) {
         good = parse_change(settings, verb->arguments.operands[i], &changes[i], &error);
     }
-    bool is_meant = true;
-    for (size_t i = 0; good && is_meant && i < count && !may_remove && verb_is_watched(verb); i++) {
-        is_meant = keeps_history(verb, settings, &changes[i]);
+    bool is_confirmed = true;
+    for (size_t i = 0; good && is_confirmed && i < count && !may_remove && verb_is_watched(verb);
+         i++) {
+        is_confirmed = keeps_history(verb, settings, &changes[i]);
     }
-    if (good && is_meant) {
+    if (good && is_confirmed) {
         request.settings = changes;
         request.setting_count = count;
         change_run_request(verb, &request);
         if (verb->exit_code == EXIT_CODE_DONE && verb->output == OUTPUT_TABLE) {
-            tell_changes(verb, settings, changes, count);
+            print_changes(verb, settings, changes, count);
         }
     } else if (!good) {
         verb_fail(verb, EXIT_CODE_USAGE, "%s", error.text);

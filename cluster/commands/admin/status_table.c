@@ -181,7 +181,7 @@ static void tabulate_row(struct table *table, const struct row *row)
 void status_table_print(const struct nodes *nodes)
 {
     const char *headings[COLUMN_COUNT + 1];
-    const struct node_answer *sorted[NODES_MOST];
+    const struct node_answer *sorted[NODES_MAX];
     struct table table;
     for (size_t i = 0; i < COLUMN_COUNT; i++) {
         headings[i] = columns[i].heading;

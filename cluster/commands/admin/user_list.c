@@ -7,7 +7,7 @@
 #include "output/readable.h"
 #include "output/render.h"
 #include "output/table.h"
-#include "user_words.h"
+#include "user_syntax.h"
 
 static const char *const headings[] = {"USER",     "ROLES",       "?LIMITS",  "?TOKENS",
                                        "+CHANGED", "+CHANGED BY", "?~REMARK", NULL};

@@ -35,7 +35,7 @@ struct source {
 
 /* The nodes to read from, in order of preference. */
 struct sources {
-    struct source items[NODES_MOST];
+    struct source items[NODES_MAX];
     size_t count;
 };
 

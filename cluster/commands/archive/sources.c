@@ -45,7 +45,7 @@ static void add(struct sources *sources, const struct source *source)
             return;
         }
     }
-    if (sources->count < NODES_MOST && source->endpoint[0] != '\0') {
+    if (sources->count < NODES_MAX && source->endpoint[0] != '\0') {
         sources->items[sources->count++] = *source;
     }
 }
@@ -98,7 +98,7 @@ static void update_sources(struct archiver_state *state, struct probe *probes, s
         if (is_ours && log->applied_index > state->cluster_index) {
             state->cluster_index = log->applied_index;
         }
-        if (is_ours && !is_outsider(probe->status) &&
+        if (is_ours && !is_non_member(probe->status) &&
             (authority == NULL || probe->status->commit_index > authority->commit_index)) {
             authority = probe->status;
         }
@@ -146,7 +146,7 @@ static void probe_all(struct archiver *archiver, struct probe *probes)
 void *sources_run(void *argument)
 {
     struct archiver *archiver = argument;
-    struct probe *probes = memory_alloc(NODES_MOST * sizeof *probes);
+    struct probe *probes = memory_alloc(NODES_MAX * sizeof *probes);
     do {
         probe_all(archiver, probes);
     } while (archiver_sleep_until(archiver, archiver_now_ms() + ROUND_MS));

@@ -18,9 +18,9 @@ struct trial_restore {
     const char *scratch;
     bool is_skipped;
 
-    struct verb *verb;            /* the subcommand, whose first operand is the archive */
-    const atomic_bool *cancelled; /* may be NULL */
-    struct backup_facts summary;  /* the result of the last restore */
+    struct verb *verb;             /* the subcommand, whose first operand is the archive */
+    const atomic_bool *cancelled;  /* may be NULL */
+    struct backup_summary summary; /* the result of the last restore */
 };
 
 #define TRIAL_RESTORE_OPTIONS(trial, skip_help)                                                    \

@@ -92,7 +92,7 @@ static bool refuse_line(struct batch *batch, const char *text)
 static bool read_command(struct batch *batch, char *line)
 {
     struct error error;
-    int verb_words;
+    int name_words;
     char where[512];
     if (!words_split(&batch->words, line, &error)) {
         return refuse_line(batch, error.text);
@@ -103,20 +103,20 @@ static bool read_command(struct batch *batch, char *line)
         words++;
         count--;
     }
-    const struct subcommand *entry = verbs_find(count, words, &verb_words);
+    const struct subcommand *entry = verbs_find(count, words, &name_words);
     if (entry == NULL) {
         return refuse_line(batch,
                            "unknown command; expected a line such as: stock adjust apple +5");
     }
     snprintf(where, sizeof where, "holdfast batch: %s:%" PRIu32, batch->file, batch->line);
     const struct collector collector = {take_request, batch, where, batch->verb};
-    enum exit_code code = subcommand_run(entry, count - verb_words, words + verb_words, &collector);
+    enum exit_code code = subcommand_run(entry, count - name_words, words + name_words, &collector);
     batch->verb->exit_code = code != EXIT_CODE_DONE ? code : batch->verb->exit_code;
     return code == EXIT_CODE_DONE;
 }
 
 /* Replaces the line ending with a NUL. Returns the next line, or NULL if there is none. */
-static char *cut_line(char *line)
+static char *terminate_line(char *line)
 {
     char *end = line + strcspn(line, "\n");
     char *next = *end == '\n' ? end + 1 : NULL;
@@ -129,7 +129,7 @@ static bool read_commands(struct batch *batch)
 {
     char *next;
     for (char *line = (char *)batch->text.data; line != NULL; line = next) {
-        next = cut_line(line);
+        next = terminate_line(line);
         batch->line++;
         const char *first = line + strspn(line, " \t");
         if (*first == '\0' || *first == '#') {
@@ -216,7 +216,7 @@ static void print_table(const struct batch *batch, const hf_results *results)
 
 /* Reports a failed call. The library and the node identify an invalid command by its position, as
  * in "commands[3]: reason". This function converts that position to a line number. */
-static void fail_unanswered(struct batch *batch, const hf_results *results)
+static void report_failed_call(struct batch *batch, const hf_results *results)
 {
     const char *why = results->items[0].message;
     const char *at = strstr(why, "commands[");
@@ -246,7 +246,7 @@ static void send(struct batch *batch)
         VERB_CALL(verb, hf_execute_atomic(verb->client, batch->requests, batch->count,
                                           verb->request_id, 0, NULL, &results));
     if (verdict < 0) {
-        fail_unanswered(batch, results);
+        report_failed_call(batch, results);
     } else {
         verb->exit_code = exit_code_of(verdict);
         verb->output == OUTPUT_JSON ? print_json(results) : print_table(batch, results);

@@ -49,7 +49,7 @@ static bool read_pages(struct order_run *run, const hf_history_filter *filter)
 
 /* Fetches the order's rows up to `until_ms` from the per-SKU history of each order line. Returns
  * false after reporting an error. */
-static bool read_first_version(struct order_run *run, int64_t until_ms)
+static bool read_sku_histories(struct order_run *run, int64_t until_ms)
 {
     hf_order *order;
     hf_verdict verdict = VERB_CALL(run->verb, hf_get_order(run->verb->client, run->order_id,
@@ -76,7 +76,7 @@ struct found {
     const hf_v1_history_row *row;
 };
 
-static int by_place(const void *a, const void *b)
+static int compare_log_position(const void *a, const void *b)
 {
     const hf_v1_history_row *left = ((const struct found *)a)->row;
     const hf_v1_history_row *right = ((const struct found *)b)->row;
@@ -102,11 +102,11 @@ static void show_rows(struct order_run *run)
             found[count++] = (struct found){hf_history_message_at(page, k)};
         }
     }
-    qsort(found, count, sizeof *found, by_place);
+    qsort(found, count, sizeof *found, compare_log_position);
     history_rows_begin(&rows, run->verb, true);
     rows.incomplete_until_ms = run->incomplete_until_ms;
     for (size_t i = 0; i < count; i++) {
-        if (i == 0 || by_place(&found[i - 1], &found[i]) != 0) {
+        if (i == 0 || compare_log_position(&found[i - 1], &found[i]) != 0) {
             history_rows_add(&rows, found[i].row);
         }
     }
@@ -122,7 +122,7 @@ static void run_history(struct verb *verb)
     filter.order_id = run.order_id;
     if (read_pages(&run, &filter)) {
         int64_t until_ms = run.pages[0]->incomplete_until_ms;
-        if (until_ms == 0 || read_first_version(&run, until_ms)) {
+        if (until_ms == 0 || read_sku_histories(&run, until_ms)) {
             show_rows(&run);
         }
     }

@@ -9,7 +9,7 @@
 #include "output/readable.h"
 
 #define SHARES 16
-_Static_assert(SHARES <= NODES_MOST, "all of them must be asked at once");
+_Static_assert(SHARES <= NODES_MAX, "all of them must be asked at once");
 
 struct share {
     const struct order_search *search;
@@ -19,7 +19,7 @@ struct share {
     hf_order *failed;   /* the reply to the failed call */
 };
 
-static void look_through(void *item)
+static void look_up_share(void *item)
 {
     struct share *share = item;
     const struct order_search *search = share->search;
@@ -59,7 +59,7 @@ bool order_search_run(const struct order_search *search)
     }
     progress_show(0, search->count,
                   readable_words(search->count, "order checked", "orders checked"));
-    nodes_ask_each(look_through, shares, SHARES, sizeof shares[0]);
+    nodes_ask_each(look_up_share, shares, SHARES, sizeof shares[0]);
     progress_clear();
     for (size_t i = 0; i < SHARES; i++) {
         if (shares[i].failure != HF_OK && answered) {

@@ -1,6 +1,6 @@
 /*
- * founding.h - generates the files for a new cluster with TLS and access control: a CA, an admin
- * token, and a directory for each node.
+ * bootstrap_files.h - generates the files for a new cluster with TLS and access control: a CA, an
+ * admin token, and a directory for each node.
  *
  *   DIR/node-1/  node.conf, ca.crt, node.crt, node.key, admin.token
  *   DIR/         ca.crt, ca.key, admin.token, env
@@ -9,14 +9,14 @@
  * DIR stay with the operator. `env` is a shell script that exports the endpoints and the paths of
  * the CA certificate and the token.
  */
-#ifndef CLUSTER_FOUNDING_H
-#define CLUSTER_FOUNDING_H
+#ifndef CLUSTER_BOOTSTRAP_FILES_H
+#define CLUSTER_BOOTSTRAP_FILES_H
 
 #include "base/address.h"
 
-#define FOUNDING_CONFIGURATION "/etc/holdfast"
+#define NODE_CONFIG_DIRECTORY "/etc/holdfast"
 
-struct founding {
+struct bootstrap_files {
     const char *directory; /* the output directory, which must not exist yet */
     size_t count;
     /* The advertised addresses. The nodes listen on all network interfaces. */
@@ -26,6 +26,6 @@ struct founding {
 
 /* Creates the directory and writes all files. Returns false on failure. If an incomplete directory
  * is left behind, the error says so. */
-bool founding_write(const struct founding *founding, struct error *error);
+bool bootstrap_files_write(const struct bootstrap_files *bootstrap_files, struct error *error);
 
 #endif

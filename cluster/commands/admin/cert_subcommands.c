@@ -1,5 +1,5 @@
 /*
- * cert_verbs.c - `holdfast cert ca|node|gateway|client`: creates TLS certificates. These
+ * cert_subcommands.c - `holdfast cert ca|node|gateway|client`: creates TLS certificates. These
  * subcommands do not connect to a cluster.
  */
 #include <limits.h>
@@ -10,29 +10,29 @@
 #include "output/json.h"
 
 #define DEFAULT_DIRECTORY "certs"
-#define MOST_DAYS         36500
-#define MOST_HOSTS        32
+#define MAX_DAYS          36500
+#define MAX_HOSTS         32
 #define DAY_MS            (INT64_C(24) * 60 * 60 * 1000)
 
 /* The options that the cert subcommands share. */
-struct cert_wish {
+struct cert_options {
     const char *directory;
     int64_t days;
     bool replaces;
 };
 
-#define CERT_OPTIONS(wish)                                                                         \
-    TEXT_OPTION("dir", &(wish).directory, "DIR", PATH_MAX,                                         \
+#define CERT_OPTIONS(given)                                                                        \
+    TEXT_OPTION("dir", &(given).directory, "DIR", PATH_MAX,                                        \
                 "Directory for the CA and certificates"),                                          \
-        NUMBER_OPTION("days", &(wish).days, "N", 1, MOST_DAYS, "Validity period in days")
-#define CERT_OVERWRITE(wish)                                                                       \
-    FLAG_OPTION("overwrite", &(wish).replaces,                                                     \
+        NUMBER_OPTION("days", &(given).days, "N", 1, MAX_DAYS, "Validity period in days")
+#define CERT_OVERWRITE(given)                                                                      \
+    FLAG_OPTION("overwrite", &(given).replaces,                                                    \
                 "Replace existing files; running programs reload them automatically")
 
-static void show(struct verb *verb, const struct cert_paths *made, const struct cert_wish *wish)
+static void show(struct verb *verb, const struct cert_paths *made, const struct cert_options *given)
 {
     struct buffer line = {0};
-    int64_t end_ms = clock_wall_ms() + wish->days * DAY_MS;
+    int64_t end_ms = clock_wall_ms() + given->days * DAY_MS;
     if (verb->output == OUTPUT_JSON) {
         struct json json = json_into(&line);
         json_object_begin(&json);
@@ -49,7 +49,8 @@ static void show(struct verb *verb, const struct cert_paths *made, const struct 
     buffer_free(&line);
 }
 
-static struct cert_wish authority = {.directory = DEFAULT_DIRECTORY, .days = CERT_AUTHORITY_DAYS};
+static struct cert_options authority = {.directory = DEFAULT_DIRECTORY,
+                                        .days = CERT_AUTHORITY_DAYS};
 
 static void make_authority(struct verb *verb)
 {
@@ -74,7 +75,7 @@ const struct subcommand cert_ca_subcommand = {
     .run = make_authority,
 };
 
-static struct cert_wish wish = {.directory = DEFAULT_DIRECTORY, .days = CERT_DAYS};
+static struct cert_options given = {.directory = DEFAULT_DIRECTORY, .days = CERT_DAYS};
 
 static void make_for_hosts(struct verb *verb, enum tls_holder holder, const char *name)
 {
@@ -86,15 +87,15 @@ static void make_for_hosts(struct verb *verb, enum tls_holder holder, const char
         .name = name,
         .hosts = (const char *const *)hosts,
         .host_count = (size_t)verb->arguments.operand_count,
-        .days = (int)wish.days,
+        .days = (int)given.days,
     };
     bool good = true;
     for (int i = 0; good && i < verb->arguments.operand_count; i++) {
         struct address address;
         good = parse_host(hosts[i], 1, &address, &error);
     }
-    if (good && cert_files_make(wish.directory, hosts[0], &host, wish.replaces, &made, &error)) {
-        show(verb, &made, &wish);
+    if (good && cert_files_make(given.directory, hosts[0], &host, given.replaces, &made, &error)) {
+        show(verb, &made, &given);
     } else {
         verb_fail(verb, EXIT_CODE_USAGE, "%s", error.text);
     }
@@ -109,14 +110,14 @@ const struct subcommand cert_node_subcommand = {
     .name = "cert node",
     .title = "Create a node certificate",
     .operands = "HOST...",
-    .operands_max = MOST_HOSTS,
+    .operands_max = MAX_HOSTS,
     .summary = "Create a node certificate and key (HOST.crt and HOST.key), signed by the CA.",
     .details = "List every host name and IP address that clients and peers use to reach the "
                "node, starting with the one in --advertise-client. Connections to any other "
                "name fail verification. Nodes authenticate each other with this certificate, "
                "so do not use it for anything else. For a gateway, use cert gateway.",
     .examples = "holdfast cert node db1.example.com 10.0.0.11\n",
-    .options = OPTIONS(CERT_OPTIONS(wish), CERT_OVERWRITE(wish)),
+    .options = OPTIONS(CERT_OPTIONS(given), CERT_OVERWRITE(given)),
     .run = make_node,
 };
 
@@ -129,7 +130,7 @@ const struct subcommand cert_gateway_subcommand = {
     .name = "cert gateway",
     .title = "Create a gateway certificate",
     .operands = "HOST...",
-    .operands_max = MOST_HOSTS,
+    .operands_max = MAX_HOSTS,
     .summary = "Create a gateway server certificate and key (HOST.crt and HOST.key), signed by "
                "the CA.",
     .details = "Use the files for the gateway's --server-cert and --server-key. List every "
@@ -137,7 +138,7 @@ const struct subcommand cert_gateway_subcommand = {
                "accept this certificate from a peer or a client. If the nodes require client "
                "certificates, create one for the gateway with `holdfast cert client`.",
     .examples = "holdfast cert gateway gateway.example.com\n",
-    .options = OPTIONS(CERT_OPTIONS(wish), CERT_OVERWRITE(wish)),
+    .options = OPTIONS(CERT_OPTIONS(given), CERT_OVERWRITE(given)),
     .run = make_gateway,
 };
 
@@ -147,15 +148,15 @@ static void make_client(struct verb *verb)
     struct error error;
     const char *name = verb->arguments.operands[0];
     const struct tls_certificate_spec client = {
-        .holder = TLS_CLIENT, .name = name, .days = (int)wish.days};
+        .holder = TLS_CLIENT, .name = name, .days = (int)given.days};
     if (name[0] == '\0' || name[0] == '.' || strchr(name, '/') != NULL ||
         strlen(name) > LIMIT_COMMON_NAME || !bytes_is_text(bytes_of_string(name))) {
         verb_fail(verb, EXIT_CODE_USAGE,
                   "invalid client name '%.100s': use 1 to %d bytes of UTF-8, without '/' or a "
                   "leading dot",
                   name, LIMIT_COMMON_NAME);
-    } else if (cert_files_make(wish.directory, name, &client, wish.replaces, &made, &error)) {
-        show(verb, &made, &wish);
+    } else if (cert_files_make(given.directory, name, &client, given.replaces, &made, &error)) {
+        show(verb, &made, &given);
     } else {
         verb_fail(verb, EXIT_CODE_USAGE, "%s", error.text);
     }
@@ -169,6 +170,6 @@ const struct subcommand cert_client_subcommand = {
     .details = "Clients need a certificate if the nodes run with --client-certs require. NAME "
                "identifies the service or person.",
     .examples = "holdfast cert client shop --days 90\n",
-    .options = OPTIONS(CERT_OPTIONS(wish), CERT_OVERWRITE(wish)),
+    .options = OPTIONS(CERT_OPTIONS(given), CERT_OVERWRITE(given)),
     .run = make_client,
 };

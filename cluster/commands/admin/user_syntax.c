@@ -1,7 +1,7 @@
 /*
- * user_words.c - see user_words.h.
+ * user_syntax.c - see user_syntax.h.
  */
-#include "user_words.h"
+#include "user_syntax.h"
 
 #include <inttypes.h>
 #include <string.h>

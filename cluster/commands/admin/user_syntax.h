@@ -1,11 +1,11 @@
 /*
- * user_words.h - parses and formats the command-line syntax of a user's grants and rate limits.
+ * user_syntax.h - parses and formats the command-line syntax of a user's grants and rate limits.
  *
  * The grant "stock@2:TEA" gives the role `stock` in warehouse 2, for SKUs that begin with TEA.
  * Everything after the first colon is the SKU prefix, even if it contains ':' or '@'.
  */
-#ifndef CLUSTER_USER_WORDS_H
-#define CLUSTER_USER_WORDS_H
+#ifndef CLUSTER_USER_SYNTAX_H
+#define CLUSTER_USER_SYNTAX_H
 
 #include <holdfast/holdfast.h>
 

@@ -1,5 +1,5 @@
 /*
- * user_verbs.c - `holdfast user set|remove`, and `holdfast user token add|remove`.
+ * user_subcommands.c - `holdfast user set|remove`, and `holdfast user token add|remove`.
  *
  * This program generates each token and shows it once. The cluster receives only the token's hash,
  * so a lost token cannot be recovered.
@@ -11,7 +11,7 @@
 #include "cli/subcommand.h"
 #include "cli/warehouse_names.h"
 #include "tls/token.h"
-#include "user_words.h"
+#include "user_syntax.h"
 
 #define LIMITS_TEXT_BYTES 1000
 

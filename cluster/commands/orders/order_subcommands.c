@@ -1,5 +1,6 @@
 /*
- * order_verbs.c - `holdfast order reserve|confirm|sell|deduct|release|cancel|extend|return|get`.
+ * order_subcommands.c - `holdfast order
+ * reserve|confirm|sell|deduct|release|cancel|extend|return|get`.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,13 +14,13 @@
 #include "output/render.h"
 #include "output/tabulate.h"
 
-#define DAY_MS           (INT64_C(24) * 3600 * 1000)
-#define LONGEST_TTL_MS   (DAY_MS * LIMIT_TTL_DAYS)
-#define IN_WORDS(number) #number
-#define WORDS_OF(number) IN_WORDS(number)
-#define TTL_DAYS         WORDS_OF(DEFAULT_LONGEST_TTL_DAYS) "d"
-#define HOLD_DAYS        WORDS_OF(DEFAULT_LONGEST_HOLD_DAYS) "d"
-#define TTL_MINUTES      WORDS_OF(DEFAULT_TTL_MINUTES) "m"
+#define DAY_MS            (INT64_C(24) * 3600 * 1000)
+#define LONGEST_TTL_MS    (DAY_MS * LIMIT_TTL_DAYS)
+#define STRINGIFY(number) #number
+#define STRING_OF(number) STRINGIFY(number)
+#define TTL_DAYS          STRING_OF(DEFAULT_LONGEST_TTL_DAYS) "d"
+#define HOLD_DAYS         STRING_OF(DEFAULT_LONGEST_HOLD_DAYS) "d"
+#define TTL_MINUTES       STRING_OF(DEFAULT_TTL_MINUTES) "m"
 
 static const char ttl_help[] =
     "Hold duration, such as 15m; a plain number means seconds. The default is " TTL_MINUTES
@@ -35,13 +36,13 @@ static const char ttl_help[] =
 
 /*
  * Returns true if the order exists. Otherwise reports an error and returns false. If the order was
- * not found, the error ends with the hint `otherwise`.
+ * not found, the error ends with the hint `hint`.
  *
  * Releasing an unknown order blocks its id, so that a Reserve that arrives late is refused.
  * Programs rely on this. An interactive user has more likely mistyped the id, so the subcommands
  * look the order up first.
  */
-static bool is_known(struct verb *verb, const char *order_id, const char *otherwise)
+static bool is_known(struct verb *verb, const char *order_id, const char *hint)
 {
     hf_order *order;
     if (!verb_connect(verb)) {
@@ -50,7 +51,7 @@ static bool is_known(struct verb *verb, const char *order_id, const char *otherw
     hf_verdict verdict = VERB_CALL(verb, hf_get_order(verb->client, order_id, NULL, &order));
     if (verdict == HF_ORDER_NOT_FOUND) {
         verb_fail(verb, EXIT_CODE_REFUSED, "order %s not found; nothing was changed; %s", order_id,
-                  otherwise);
+                  hint);
     } else if (verdict < 0) {
         verb_fail_unanswered(verb, verdict, order->message, NULL);
     }
@@ -117,7 +118,7 @@ const struct subcommand order_extend_subcommand = {
     .title = "Extend an order's hold",
     .operands = "ORDER",
     .summary = "Extend the hold of an order, for example while a payment is pending.",
-    .details = "A hold is never shortened. An order can be held for at most " WORDS_OF(
+    .details = "A hold is never shortened. An order can be held for at most " STRING_OF(
         DEFAULT_LONGEST_HOLD_DAYS) " days after its creation. This limit and the maximum --ttl "
                                    "can be changed with holdfast settings.",
     .examples = "holdfast order extend order-1 --ttl 1h\n",
@@ -247,7 +248,7 @@ const struct subcommand order_return_subcommand = {
     .sends = HF_RETURN_ORDER,
 };
 
-static void print_order_fact(const char *name, const char *value)
+static void print_order_field(const char *name, const char *value)
 {
     struct buffer line = {0};
     if (value != NULL && *value != '\0') {
@@ -261,10 +262,10 @@ static void print_order_fact(const char *name, const char *value)
 static void print_order_time(const char *name, int64_t time_ms)
 {
     char time[READABLE_BYTES];
-    print_order_fact(name, time_ms != 0 ? readable_time(time_ms, time) : NULL);
+    print_order_field(name, time_ms != 0 ? readable_time(time_ms, time) : NULL);
 }
 
-static void print_what_it_waits_for(const hf_v1_order *order)
+static void print_backorders(const hf_v1_order *order)
 {
     char number[READABLE_BYTES];
     char text[READABLE_BYTES + 80];
@@ -275,7 +276,7 @@ static void print_what_it_waits_for(const hf_v1_order *order)
     snprintf(text, sizeof text, "%s backordered %s%s", readable_number(units, number),
              readable_words((uint64_t)units, "unit", "units"),
              order->confirmed_at_ms == 0 ? "; to wait longer, use order extend --ttl" : "");
-    print_order_fact("pending", units > 0 ? text : NULL);
+    print_order_field("pending", units > 0 ? text : NULL);
 }
 
 static void print_order_table(const hf_v1_get_order_response *reply)
@@ -288,16 +289,16 @@ static void print_order_table(const hf_v1_get_order_response *reply)
         buffer_free(&line);
         return;
     }
-    print_order_fact("order", order->order_id);
-    print_order_fact("state", hf_order_state_name(order->state));
+    print_order_field("order", order->order_id);
+    print_order_field("state", hf_order_state_name(order->state));
     print_order_time("created", order->created_at_ms);
     print_order_time("confirmed", order->confirmed_at_ms);
     print_order_time("expires", order->confirmed_at_ms == 0 ? order->expires_at_ms : 0);
-    print_what_it_waits_for(order);
+    print_backorders(order);
     print_order_time("closed", order->closed_at_ms);
-    print_order_fact("successor", order->replaced_by);
-    print_order_fact("actor", order->actor);
-    print_order_fact("reason", order->reason);
+    print_order_field("successor", order->replaced_by);
+    print_order_field("actor", order->actor);
+    print_order_field("reason", order->reason);
     struct table table;
     table_begin(&table, stdout, order_line_headings);
     for (size_t i = 0; i < order->lines_count; i++) {

@@ -1,11 +1,11 @@
 /*
- * founding.c - see founding.h.
+ * bootstrap_files.c - see bootstrap_files.h.
  *
  * A node's secrets are readable by their owner and group. On the node, the configuration directory
  * belongs to the service's group, and files that are copied there inherit that group. The service
  * can therefore read the secrets but cannot change them.
  */
-#include "founding.h"
+#include "bootstrap_files.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -24,9 +24,9 @@
 #define EXPIRY_STAGGER_DAYS 30
 
 /* Umasks for the generated files. */
-#define SHOWN     0022
-#define FOR_GROUP 0027
-#define FOR_OWNER 0077
+#define UMASK_PUBLIC 0022
+#define UMASK_GROUP  0027
+#define UMASK_OWNER  0077
 
 static void append_address(struct buffer *out, const struct address *address)
 {
@@ -37,37 +37,39 @@ static void append_address(struct buffer *out, const struct address *address)
 
 /* Returns the wildcard address to listen on. A node does not listen on its host name, because that
  * name may resolve to a loopback address, as it does on Debian. */
-static const char *everywhere(const struct address *address)
+static const char *wildcard_address(const struct address *address)
 {
     return address->kind == ADDRESS_IPV6 ? "[::]" : "0.0.0.0";
 }
 
-static void append_configuration(struct buffer *out, const struct founding *founding, size_t node)
+static void append_configuration(struct buffer *out, const struct bootstrap_files *bootstrap_files,
+                                 size_t node)
 {
-    const struct address *client = &founding->clients[node];
-    const struct address *peer = &founding->peers[node];
+    const struct address *client = &bootstrap_files->clients[node];
+    const struct address *peer = &bootstrap_files->peers[node];
     buffer_printf(out,
                   "# Written by `holdfast cluster prepare`. Any option of holdfastd(8) may be set "
                   "here.\n"
                   "data = /var/lib/holdfast\n"
                   "client-address = %s:%u\n"
                   "advertise-client = ",
-                  everywhere(client), client->port);
+                  wildcard_address(client), client->port);
     append_address(out, client);
-    buffer_printf(out, "\npeer-address = %s:%u\nadvertise-peer = ", everywhere(peer), peer->port);
+    buffer_printf(out, "\npeer-address = %s:%u\nadvertise-peer = ", wildcard_address(peer),
+                  peer->port);
     append_address(out, peer);
     buffer_printf(out, "\njoin = ");
-    for (size_t i = 0; i < founding->count; i++) {
+    for (size_t i = 0; i < bootstrap_files->count; i++) {
         buffer_printf(out, "%s", i > 0 ? "," : "");
-        append_address(out, &founding->clients[i]);
+        append_address(out, &bootstrap_files->clients[i]);
     }
     buffer_printf(out, "\n\n"
                        "tls = require\n"
-                       "tls-ca = " FOUNDING_CONFIGURATION "/ca.crt\n"
-                       "node-cert = " FOUNDING_CONFIGURATION "/node.crt\n"
-                       "node-key = " FOUNDING_CONFIGURATION "/node.key\n"
+                       "tls-ca = " NODE_CONFIG_DIRECTORY "/ca.crt\n"
+                       "node-cert = " NODE_CONFIG_DIRECTORY "/node.crt\n"
+                       "node-key = " NODE_CONFIG_DIRECTORY "/node.key\n"
                        "access = on\n"
-                       "admin-token = " FOUNDING_CONFIGURATION "/admin.token\n");
+                       "admin-token = " NODE_CONFIG_DIRECTORY "/admin.token\n");
     buffer_printf(out,
                   "\n# Only certificates for the members' hosts and for these hosts count as node "
                   "certificates.\n"
@@ -75,11 +77,11 @@ static void append_configuration(struct buffer *out, const struct founding *foun
                   client->host);
 }
 
-static bool write_in(const char *directory, const char *name, struct bytes text, mode_t hidden,
+static bool write_in(const char *directory, const char *name, struct bytes text, mode_t umask_bits,
                      struct error *error)
 {
     char *path = playground_path(directory, name, "");
-    bool done = output_file_write(path, text, hidden, error);
+    bool done = output_file_write(path, text, umask_bits, error);
     free(path);
     return done;
 }
@@ -91,36 +93,37 @@ static bool make_directory(const char *path, struct error *error)
 
 /* Writes the node's key and certificate, and the CA certificate. The node's certificate is valid
  * only for the host name that clients use. */
-static bool write_pair(const struct founding *founding, size_t node, const char *directory,
-                       const struct tls_pair *authority, struct error *error)
+static bool write_pair(const struct bootstrap_files *bootstrap_files, size_t node,
+                       const char *directory, const struct tls_pair *authority, struct error *error)
 {
-    const char *host = founding->clients[node].host;
-    const struct tls_certificate_spec wish = {.holder = TLS_NODE,
+    const char *host = bootstrap_files->clients[node].host;
+    const struct tls_certificate_spec spec = {.holder = TLS_NODE,
                                               .name = "node",
                                               .hosts = &host,
                                               .host_count = 1,
                                               .days = CERT_DAYS + (int)node * EXPIRY_STAGGER_DAYS};
     struct tls_pair pair = {0};
-    bool done = tls_issue(&wish, authority, &pair, error) &&
-                write_in(directory, "node.key", buffer_bytes(&pair.key), FOR_GROUP, error) &&
-                write_in(directory, "node.crt", buffer_bytes(&pair.certificate), SHOWN, error) &&
-                write_in(directory, "ca.crt", buffer_bytes(&authority->certificate), SHOWN, error);
+    bool done =
+        tls_issue(&spec, authority, &pair, error) &&
+        write_in(directory, "node.key", buffer_bytes(&pair.key), UMASK_GROUP, error) &&
+        write_in(directory, "node.crt", buffer_bytes(&pair.certificate), UMASK_PUBLIC, error) &&
+        write_in(directory, "ca.crt", buffer_bytes(&authority->certificate), UMASK_PUBLIC, error);
     tls_pair_free(&pair);
     return done;
 }
 
-static bool write_node(const struct founding *founding, size_t node,
+static bool write_node(const struct bootstrap_files *bootstrap_files, size_t node,
                        const struct tls_pair *authority, struct bytes token, struct error *error)
 {
     char name[32];
     struct buffer configuration = {0};
     snprintf(name, sizeof name, "node-%zu", node + 1);
-    char *directory = playground_path(founding->directory, name, "");
-    append_configuration(&configuration, founding, node);
+    char *directory = playground_path(bootstrap_files->directory, name, "");
+    append_configuration(&configuration, bootstrap_files, node);
     bool done = make_directory(directory, error) &&
-                write_pair(founding, node, directory, authority, error) &&
-                write_in(directory, "admin.token", token, FOR_GROUP, error) &&
-                write_in(directory, "node.conf", buffer_bytes(&configuration), SHOWN, error);
+                write_pair(bootstrap_files, node, directory, authority, error) &&
+                write_in(directory, "admin.token", token, UMASK_GROUP, error) &&
+                write_in(directory, "node.conf", buffer_bytes(&configuration), UMASK_PUBLIC, error);
     buffer_free(&configuration);
     free(directory);
     return done;
@@ -138,28 +141,28 @@ static void append_variable(struct buffer *out, const char *name, const char *di
 
 /* Writes the `env` file. It uses absolute paths, so that a shell can source it from any
  * directory. */
-static bool write_environment(const struct founding *founding, struct error *error)
+static bool write_environment(const struct bootstrap_files *bootstrap_files, struct error *error)
 {
     struct buffer text = {0};
-    char *directory = realpath(founding->directory, NULL);
+    char *directory = realpath(bootstrap_files->directory, NULL);
     if (directory == NULL) {
-        return error_set(error, "%s: %s", founding->directory, strerror(errno));
+        return error_set(error, "%s: %s", bootstrap_files->directory, strerror(errno));
     }
     buffer_printf(&text, "export HOLDFAST_ENDPOINTS=");
-    for (size_t i = 0; i < founding->count; i++) {
+    for (size_t i = 0; i < bootstrap_files->count; i++) {
         buffer_printf(&text, "%s", i > 0 ? "," : "");
-        append_address(&text, &founding->clients[i]);
+        append_address(&text, &bootstrap_files->clients[i]);
     }
     buffer_printf(&text, "\n");
     append_variable(&text, "HOLDFAST_TLS_CA", directory, "ca.crt");
     append_variable(&text, "HOLDFAST_TOKEN_FILE", directory, "admin.token");
-    bool done = write_in(directory, "env", buffer_bytes(&text), SHOWN, error);
+    bool done = write_in(directory, "env", buffer_bytes(&text), UMASK_PUBLIC, error);
     buffer_free(&text);
     free(directory);
     return done;
 }
 
-static bool write_all(const struct founding *founding, struct error *error)
+static bool write_all(const struct bootstrap_files *bootstrap_files, struct error *error)
 {
     char token[TOKEN_TEXT_BYTES];
     struct cert_paths made;
@@ -167,26 +170,27 @@ static bool write_all(const struct founding *founding, struct error *error)
     token_make(token);
     token[TOKEN_TEXT_BYTES - 1] = '\n'; /* replace the NUL, to make a line of text */
     struct bytes line = bytes_of(token, sizeof token);
-    bool done = cert_files_make_authority(founding->directory, CERT_AUTHORITY_DAYS, &made, error) &&
-                cert_files_read_authority(founding->directory, &authority, error) &&
-                write_in(founding->directory, "admin.token", line, FOR_OWNER, error);
-    for (size_t i = 0; done && i < founding->count; i++) {
-        done = write_node(founding, i, &authority, line, error);
+    bool done =
+        cert_files_make_authority(bootstrap_files->directory, CERT_AUTHORITY_DAYS, &made, error) &&
+        cert_files_read_authority(bootstrap_files->directory, &authority, error) &&
+        write_in(bootstrap_files->directory, "admin.token", line, UMASK_OWNER, error);
+    for (size_t i = 0; done && i < bootstrap_files->count; i++) {
+        done = write_node(bootstrap_files, i, &authority, line, error);
     }
     tls_pair_free(&authority);
     explicit_bzero(token, sizeof token);
-    return done && write_environment(founding, error);
+    return done && write_environment(bootstrap_files, error);
 }
 
-bool founding_write(const struct founding *founding, struct error *error)
+bool bootstrap_files_write(const struct bootstrap_files *bootstrap_files, struct error *error)
 {
-    if (!make_directory(founding->directory, error)) {
+    if (!make_directory(bootstrap_files->directory, error)) {
         return false;
     }
-    if (write_all(founding, error)) {
+    if (write_all(bootstrap_files, error)) {
         return true;
     }
     struct error why = *error;
     return error_set(error, "%s; %s is incomplete, remove it before you retry", why.text,
-                     founding->directory);
+                     bootstrap_files->directory);
 }
