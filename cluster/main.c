@@ -6,9 +6,9 @@
 #include <signal.h>
 #include <stdio.h>
 
+#include "cli/cli.h"
+#include "cli/subcommand_table.h"
 #include "cli/suggest.h"
-#include "cli/verb.h"
-#include "cli/verbs.h"
 #include "output/table.h"
 
 static bool is_any_of(const char *word, const char *const *names)
@@ -38,11 +38,12 @@ static void print_overview(FILE *out, const char *noun)
 {
     fprintf(out, "usage: holdfast %s%sCOMMAND [argument]... [option]...\n\n",
             noun != NULL ? noun : "", noun != NULL ? " " : "");
-    for (const struct verb_entry *entry = verbs; entry->subcommand != NULL; entry++) {
+    for (const struct subcommand_entry *entry = subcommand_table; entry->subcommand != NULL;
+         entry++) {
         if (noun == NULL && entry->topic != NULL) {
-            fprintf(out, "%s%s:\n", entry != verbs ? "\n" : "", entry->topic);
+            fprintf(out, "%s%s:\n", entry != subcommand_table ? "\n" : "", entry->topic);
         }
-        if (noun == NULL || verb_has_noun(entry->subcommand, noun)) {
+        if (noun == NULL || subcommand_has_noun(entry->subcommand, noun)) {
             fprintf(out, "  %-24s  %s\n", entry->subcommand->name, entry->subcommand->title);
             stdout_flush(); /* the list exceeds the stdio buffer, so catch write errors here */
         }
@@ -54,9 +55,9 @@ static void print_overview(FILE *out, const char *noun)
 
 /* Reports a missing or unknown subcommand, and suggests the closest name if there is one. Returns
  * the exit code. */
-static int refuse(int argc, char **argv)
+static int fail_unknown_subcommand(int argc, char **argv)
 {
-    const char *noun = argc > 0 && verbs_have_noun(argv[0]) ? argv[0] : NULL;
+    const char *noun = argc > 0 && subcommands_have_noun(argv[0]) ? argv[0] : NULL;
     const char *unknown = argv[noun != NULL ? 1 : 0]; /* argv ends with a NULL */
     if (unknown == NULL) {
         print_overview(stderr, noun);
@@ -68,8 +69,8 @@ static int refuse(int argc, char **argv)
               stderr);
         return EXIT_CODE_USAGE;
     }
-    char nearest[VERB_NAME_BYTES];
-    bool is_near = verbs_nearest(argc, argv, nearest);
+    char nearest[SUBCOMMAND_NAME_BYTES];
+    bool is_near = subcommand_find_closest(argc, argv, nearest);
     struct buffer line = {0};
     buffer_printf(&line, "holdfast: unknown command \"%s%s", noun != NULL ? noun : "",
                   noun != NULL ? " " : "");
@@ -89,20 +90,20 @@ static int refuse(int argc, char **argv)
 static int help(int argc, char **argv)
 {
     int words;
-    const struct subcommand *entry = verbs_find(argc, argv, &words);
+    const struct subcommand *entry = subcommand_find(argc, argv, &words);
     if (entry != NULL) {
         char option[] = "--help";
         char *const arguments[] = {option, NULL};
         return subcommand_run(entry, 1, (char **)arguments, NULL);
     }
-    if (argc > 0 && !(argc == 1 && verbs_have_noun(argv[0])) && !asks_for_help(argv[0])) {
-        return refuse(argc, argv);
+    if (argc > 0 && !(argc == 1 && subcommands_have_noun(argv[0])) && !asks_for_help(argv[0])) {
+        return fail_unknown_subcommand(argc, argv);
     }
-    print_overview(stdout, argc > 0 && verbs_have_noun(argv[0]) ? argv[0] : NULL);
+    print_overview(stdout, argc > 0 && subcommands_have_noun(argv[0]) ? argv[0] : NULL);
     return stdout_end("", EXIT_CODE_DONE);
 }
 
-static int run_without_verb(int argc, char **argv)
+static int run_without_subcommand(int argc, char **argv)
 {
     if (argc > 1 && strcmp(argv[0], "--complete") == 0) {
         return suggest(argc - 1, argv + 1);
@@ -114,11 +115,11 @@ static int run_without_verb(int argc, char **argv)
         printf("holdfast %s\n", HOLDFAST_VERSION);
         return stdout_end("", EXIT_CODE_DONE);
     }
-    if (argc > 1 && verbs_have_noun(argv[0]) &&
+    if (argc > 1 && subcommands_have_noun(argv[0]) &&
         (asks_for_help(argv[1]) || asks_for_version(argv[1]))) {
-        return asks_for_help(argv[1]) ? help(1, argv) : run_without_verb(1, argv + 1);
+        return asks_for_help(argv[1]) ? help(1, argv) : run_without_subcommand(1, argv + 1);
     }
-    return refuse(argc, argv);
+    return fail_unknown_subcommand(argc, argv);
 }
 
 int main(int argc, char **argv)
@@ -129,7 +130,7 @@ int main(int argc, char **argv)
      * characters. */
     setlocale(LC_CTYPE, "C.UTF-8");
     int words;
-    const struct subcommand *entry = verbs_find(argc - 1, argv + 1, &words);
+    const struct subcommand *entry = subcommand_find(argc - 1, argv + 1, &words);
     return entry != NULL ? (int)subcommand_run(entry, argc - 1 - words, argv + 1 + words, NULL)
-                         : run_without_verb(argc - 1, argv + 1);
+                         : run_without_subcommand(argc - 1, argv + 1);
 }

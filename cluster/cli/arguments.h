@@ -87,7 +87,7 @@ size_t option_size(const struct command_option *option);
 
 /* The syntax of a subcommand, for the parser and the help. */
 struct command_syntax {
-    const char *verb;     /* the subcommand's name, such as "stock set" */
+    const char *name;     /* the subcommand's name, such as "stock set" */
     const char *operands; /* such as "SKU N"; "" if there are none */
     const char *summary;  /* a description of one or two sentences */
     const char *details;  /* further paragraphs, separated by "\n\n"; may be NULL */

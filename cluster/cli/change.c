@@ -30,7 +30,7 @@ static bool is_new_stock(const hf_command *command, const hf_result *result)
 
 /* Prints the stock levels that a transfer created in the destination warehouse, to reveal typos.
  * This is only a hint, so nothing is printed if the lookup fails. */
-static void print_new_stocks(struct verb *verb, const hf_request *request, const hf_result *result)
+static void print_new_stocks(struct cli *cli, const hf_request *request, const hf_result *result)
 {
     const hf_command *command = &request->command;
     hf_stock_list *list;
@@ -39,7 +39,7 @@ static void print_new_stocks(struct verb *verb, const hf_request *request, const
         keys[i] = (hf_stock_key){command->lines[i].sku, request->to_warehouse};
     }
     hf_verdict verdict =
-        VERB_CALL(verb, hf_get_stocks(verb->client, keys, command->line_count, NULL, &list));
+        CLI_CALL(cli, hf_get_stocks(cli->client, keys, command->line_count, NULL, &list));
     struct buffer line = {0};
     for (size_t i = 0; verdict == HF_OK && i < list->count; i++) {
         const hf_stock_item *item = &list->items[i];
@@ -49,7 +49,7 @@ static void print_new_stocks(struct verb *verb, const hf_request *request, const
             buffer_printf(&line, "new stock level in warehouse %" PRIu32 ": ",
                           item->stock.warehouse);
             append_name(&line, bytes_of_string(item->stock.sku));
-            verb_print_line(&line);
+            cli_print_line(&line);
         }
     }
     buffer_free(&line);
@@ -59,12 +59,12 @@ static void print_new_stocks(struct verb *verb, const hf_request *request, const
 
 /* Appends the number of SKUs to count, which the result omits for a count of a whole warehouse.
  * This is only a hint, so errors are ignored. */
-static void append_to_count(struct buffer *line, struct verb *verb, const char *count_id)
+static void append_skus_to_count(struct buffer *line, struct cli *cli, const char *count_id)
 {
     char number[READABLE_BYTES];
     struct missing_skus missing;
     struct error ignored;
-    if (count_missing(verb, count_id, false, &missing, &ignored) == HF_OK) {
+    if (count_missing(cli, count_id, false, &missing, &ignored) == HF_OK) {
         buffer_printf(line, ", SKUs to count: %s", count_missing_text(&missing, number));
     }
 }
@@ -72,7 +72,7 @@ static void append_to_count(struct buffer *line, struct verb *verb, const char *
 /* Returns true if the verdict already names the order's state. The two can differ, because the
  * verdict names the last action. For example, an order that was partly sold and then released has
  * the verdict ORDER_RELEASED but the state DEDUCTED. */
-static bool says_state(hf_verdict verdict, hf_order_state state)
+static bool verdict_implies_state(hf_verdict verdict, hf_order_state state)
 {
     return (verdict == HF_ORDER_EXPIRED && state == HF_STATE_EXPIRED) ||
            (verdict == HF_ORDER_RELEASED && state == HF_STATE_RELEASED) ||
@@ -84,7 +84,7 @@ static void append_order_state(struct buffer *line, const hf_command *command,
                                const hf_result *result)
 {
     hf_order_state state = result->order_state;
-    if (state == HF_STATE_NONE || says_state(result->verdict, state)) {
+    if (state == HF_STATE_NONE || verdict_implies_state(result->verdict, state)) {
         return;
     }
     if (result->verdict != HF_OK) {
@@ -98,7 +98,7 @@ static void append_order_state(struct buffer *line, const hf_command *command,
 }
 
 /* Describes the effect of a successful command whose result shows no stock level or order. */
-static void append_deed(struct buffer *line, const hf_request *request, const hf_result *result)
+static void append_effect(struct buffer *line, const hf_request *request, const hf_result *result)
 {
     switch ((int)request->command.kind) {
     case HF_TRANSFER:
@@ -168,14 +168,14 @@ static const char *sources_advice(const hf_request *request)
 }
 
 /* Appends advice on what to do about a refusal. */
-static void append_way_out(struct buffer *line, const hf_request *request, const hf_result *result)
+static void append_advice(struct buffer *line, const hf_request *request, const hf_result *result)
 {
     const hf_command *command = &request->command;
     static const struct {
         hf_command_kind kind;
         hf_verdict verdict;
         const char *text;
-    } ways[] = {
+    } advice[] = {
         {HF_ADJUST_STOCK, HF_SKU_NOT_FOUND, "to create the stock level, use holdfast stock set"},
         {HF_DEDUCT, HF_ORDER_EXPIRED, "to sell it anyway if stock is available, use --reacquire"},
         {HF_DEDUCT, HF_ORDER_RELEASED, "to sell it anyway if stock is available, use --reacquire"},
@@ -210,10 +210,10 @@ static void append_way_out(struct buffer *line, const hf_request *request, const
     bool is_final = (command->kind == HF_DEDUCT || command->kind == HF_CONFIRM) &&
                     (result->order_state == HF_STATE_RETURNED ||
                      strstr(result->message, "was replaced by") != NULL);
-    for (size_t i = 0; i < sizeof ways / sizeof *ways && !is_final; i++) {
-        if (command->kind == ways[i].kind && result->verdict == ways[i].verdict &&
+    for (size_t i = 0; i < sizeof advice / sizeof *advice && !is_final; i++) {
+        if (command->kind == advice[i].kind && result->verdict == advice[i].verdict &&
             !command->add_lines && !command->reacquire && request->replaces == NULL) {
-            buffer_printf(line, "; %s", ways[i].text);
+            buffer_printf(line, "; %s", advice[i].text);
         }
     }
     if (command->add_lines && result->verdict == HF_ORDER_CONFLICT) {
@@ -358,14 +358,14 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
     }
     append_order_state(line, command, result);
     if (result->verdict == HF_OK && !result->replayed) {
-        append_deed(line, request, result);
+        append_effect(line, request, result);
     }
     append_count(line, request, result, message->count);
     if (result->verdict == HF_OK && change_has_note(result)) {
         buffer_printf(line, "; ");
         append_message(line, command, result);
     }
-    append_way_out(line, request, result);
+    append_advice(line, request, result);
     if (result->verdict == HF_AWAITS_APPROVAL) {
         buffer_printf(line, "; to approve it, they run: holdfast stock approve %" PRIu64,
                       message->adjustment);
@@ -437,7 +437,7 @@ void change_print_lines(const hf_v1_command_result *message)
                             message->backordered_lines_count);
 }
 
-static void print_table(struct verb *verb, const hf_request *request, const hf_result *result)
+static void print_table(struct cli *cli, const hf_request *request, const hf_result *result)
 {
     struct table table;
     struct buffer line = {0};
@@ -445,9 +445,9 @@ static void print_table(struct verb *verb, const hf_request *request, const hf_r
     change_append_outcome(&line, request, result, message);
     if (request->command.kind == HF_OPEN_COUNT && result->verdict == HF_OK &&
         message->count != NULL && message->count->lines == 0) {
-        append_to_count(&line, verb, request->count_id);
+        append_skus_to_count(&line, cli, request->count_id);
     }
-    verb_print_line(&line);
+    cli_print_line(&line);
     buffer_free(&line);
     change_print_lines(message);
     if (result->stock != NULL) {
@@ -457,38 +457,38 @@ static void print_table(struct verb *verb, const hf_request *request, const hf_r
     }
 }
 
-void change_show(struct verb *verb, const hf_request *request, const hf_result *result)
+void change_show(struct cli *cli, const hf_request *request, const hf_result *result)
 {
     bool makes_stocks =
         request->command.kind == HF_TRANSFER || request->command.kind == HF_SHIP_TRANSFER;
-    verb->exit_code = exit_code_of(result->verdict);
-    if (verb->output == OUTPUT_JSON) {
+    cli->exit_code = exit_code_of(result->verdict);
+    if (cli->output == OUTPUT_JSON) {
         const hf_v1_command_result *message = hf_result_message(result);
         PRINT_JSON(render_result, result, message);
         return;
     }
-    print_table(verb, request, result);
+    print_table(cli, request, result);
     if (makes_stocks && result->verdict == HF_OK && !result->replayed) {
-        print_new_stocks(verb, request, result);
+        print_new_stocks(cli, request, result);
     }
 }
 
-bool change_run_request(struct verb *verb, hf_request *request)
+bool change_run_request(struct cli *cli, hf_request *request)
 {
-    if (verb->collector != NULL) {
-        verb->collector->take(verb->collector->user, request);
+    if (cli->collector != NULL) {
+        cli->collector->take(cli->collector->user, request);
         return false;
     }
-    if (!verb_connect(verb)) {
+    if (!cli_connect(cli)) {
         return false;
     }
-    request->command.request_id = verb->request_id;
+    request->command.request_id = cli->request_id;
     hf_result *result; /* the library sets it even on failure */
-    hf_verdict verdict = VERB_CALL(verb, hf_call_request(verb->client, request, NULL, &result));
+    hf_verdict verdict = CLI_CALL(cli, hf_call_request(cli->client, request, NULL, &result));
     if (verdict < 0) {
-        verb_fail_unanswered(verb, verdict, result->message, result);
+        cli_fail_call(cli, verdict, result->message, result);
     } else {
-        change_show(verb, request, result);
+        change_show(cli, request, result);
     }
     const hf_count_totals *count = verdict == HF_OK ? hf_result_count(result) : NULL;
     bool is_left =

@@ -2,14 +2,14 @@
 #ifndef CLUSTER_CHANGE_H
 #define CLUSTER_CHANGE_H
 
+#include "cli.h"
 #include "output/render.h"
-#include "verb.h"
 
 /* Prints the result of a command, and sets the exit code. */
-void change_show(struct verb *verb, const hf_request *request, const hf_result *result);
+void change_show(struct cli *cli, const hf_request *request, const hf_result *result);
 /* Sends the request with the id from --request-id, and prints the result. Returns true only if the
  * request was a PostCount that left some lines unposted, so that another PostCount is needed. */
-bool change_run_request(struct verb *verb, hf_request *request);
+bool change_run_request(struct cli *cli, hf_request *request);
 
 /* Appends the verdict and a description of the outcome, without a newline. change_print_lines
  * prints the tables that follow it: the failed, placed and backordered lines. */

@@ -13,7 +13,7 @@
 
 void help_usage(const struct command_syntax *syntax, struct buffer *out)
 {
-    buffer_printf(out, "usage: holdfast %s%s%s [option]...\n", syntax->verb,
+    buffer_printf(out, "usage: holdfast %s%s%s [option]...\n", syntax->name,
                   *syntax->operands != '\0' ? " " : "", syntax->operands);
 }
 
@@ -106,7 +106,7 @@ static bool takes_warehouse(const struct command_syntax *syntax)
     return option->kind == OPTION_WAREHOUSE;
 }
 
-void help_verb(const struct command_syntax *syntax, struct buffer *out)
+void help_subcommand(const struct command_syntax *syntax, struct buffer *out)
 {
     help_usage(syntax, out);
     buffer_printf(out, "\n");

@@ -7,7 +7,7 @@
 /* Appends the usage line, such as "usage: holdfast stock set SKU N [option]...". */
 void help_usage(const struct command_syntax *syntax, struct buffer *out);
 /* Appends the full help: usage, description, examples and options, wrapped at 80 columns. */
-void help_verb(const struct command_syntax *syntax, struct buffer *out);
+void help_subcommand(const struct command_syntax *syntax, struct buffer *out);
 
 /* Appends the option's default, such as "64" or "30m", which is the current value of its target.
  * Appends nothing for a flag, or for the value 0, which means "not set". */

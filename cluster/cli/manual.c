@@ -13,9 +13,9 @@
  */
 #include <stdio.h>
 
+#include "cli.h"
 #include "help.h"
-#include "verb.h"
-#include "verbs.h"
+#include "subcommand_table.h"
 
 /* Prints plain text, escaped for roff. A leading dot must not start a macro, and the hyphens in
  * "--final" must not become a dash. Each sentence starts on a new line, as mdoc requires. */
@@ -72,7 +72,7 @@ static void print_options(const struct command_option *table)
 static void print_synopsis(void *user, const struct command_syntax *syntax)
 {
     (void)user;
-    printf(".Nm\n.Cm %s\n", syntax->verb);
+    printf(".Nm\n.Cm %s\n", syntax->name);
     if (*syntax->operands != '\0') {
         printf(".Ar %s\n", syntax->operands);
     }
@@ -91,10 +91,10 @@ static void print_examples(const char *examples)
     fputs(".Ed\n", stdout);
 }
 
-static void print_verb(void *user, const struct command_syntax *syntax)
+static void print_subcommand(void *user, const struct command_syntax *syntax)
 {
     (void)user;
-    printf(".Ss %s %s\n", syntax->verb, syntax->operands);
+    printf(".Ss %s %s\n", syntax->name, syntax->operands);
     print_text(syntax->summary);
     if (syntax->details != NULL) {
         fputs(".Pp\n", stdout);
@@ -130,12 +130,12 @@ static void print_common(void *user, const struct command_syntax *syntax)
 
 static const struct mark {
     const char *line;
-    syntax_teller print;
-    bool each_verb; /* if false, `print` is called only for the first subcommand */
+    syntax_callback print;
+    bool for_each_subcommand; /* if false, `print` is called only for the first subcommand */
 } marks[] = {
     {".\\\" SYNOPSIS OF THE VERBS\n", print_synopsis, true},
     {".\\\" COMMON OPTIONS\n", print_common, false},
-    {".\\\" THE VERBS\n", print_verb, true},
+    {".\\\" THE VERBS\n", print_subcommand, true},
 };
 #define MARK_COUNT (sizeof marks / sizeof *marks)
 
@@ -144,8 +144,9 @@ static bool print_mark(const char *line)
 {
     for (size_t i = 0; i < MARK_COUNT; i++) {
         if (strcmp(line, marks[i].line) == 0) {
-            for (const struct verb_entry *entry = verbs; entry->subcommand != NULL; entry++) {
-                if (marks[i].each_verb || entry == verbs) {
+            for (const struct subcommand_entry *entry = subcommand_table; entry->subcommand != NULL;
+                 entry++) {
+                if (marks[i].for_each_subcommand || entry == subcommand_table) {
                     subcommand_describe(entry->subcommand, marks[i].print, NULL);
                 }
             }

@@ -10,7 +10,7 @@
 
 /* The allowed clock skew. A past time may be this far in the future, because it may come from a
  * machine whose clock is ahead. */
-#define CLOCKS_DIFFER_MS INT64_C(3600000)
+#define MAX_CLOCK_SKEW_MS INT64_C(3600000)
 
 #define DAY_BEGINS "00:00"
 #define DAY_ENDS   "23:59:59.999"
@@ -45,23 +45,23 @@ static bool is_time_of_day(const char *text)
     return digits >= 1 && digits <= 2 && text[digits] == ':';
 }
 
-static bool take_time_of_day(const char *text, enum moment_sense sense, int64_t now_ms,
+static bool take_time_of_day(const char *text, enum moment_kind kind, int64_t now_ms,
                              int64_t *time_ms)
 {
     if (!is_time_of_day(text) || !take_on_day(text, now_ms, 0, time_ms)) {
         return false;
     }
-    int days = sense == MOMENT_PAST && *time_ms > now_ms    ? -1
-               : sense == MOMENT_AHEAD && *time_ms < now_ms ? 1
-                                                            : 0;
+    int days = kind == MOMENT_PAST && *time_ms > now_ms    ? -1
+               : kind == MOMENT_AHEAD && *time_ms < now_ms ? 1
+                                                           : 0;
     return days == 0 || take_on_day(text, now_ms, days, time_ms);
 }
 
 /* Parses a day without a time, such as "today" or "2026-11-20". */
-static bool take_day(const char *text, enum moment_sense sense, int64_t now_ms, int64_t *time_ms)
+static bool take_day(const char *text, enum moment_kind kind, int64_t now_ms, int64_t *time_ms)
 {
     static const char *const days[] = {"yesterday", "today", "tomorrow"};
-    const char *time = sense == MOMENT_AHEAD ? DAY_ENDS : DAY_BEGINS;
+    const char *time = kind == MOMENT_AHEAD ? DAY_ENDS : DAY_BEGINS;
     char whole[64];
     struct error why;
     for (int i = 0; i < 3; i++) {
@@ -76,7 +76,7 @@ static bool take_day(const char *text, enum moment_sense sense, int64_t now_ms, 
 
 /* Parses a time relative to now, such as "2h". A number without a unit is ambiguous, and is
  * rejected. */
-static bool take_span(const char *text, enum moment_sense sense, int64_t now_ms, int64_t *time_ms)
+static bool take_span(const char *text, enum moment_kind kind, int64_t now_ms, int64_t *time_ms)
 {
     int64_t span_ms;
     struct error why;
@@ -84,44 +84,44 @@ static bool take_span(const char *text, enum moment_sense sense, int64_t now_ms,
         !cell_span(bytes_of_string(text), &span_ms, &why)) {
         return false;
     }
-    *time_ms = sense == MOMENT_AHEAD ? now_ms + span_ms : now_ms - span_ms;
+    *time_ms = kind == MOMENT_AHEAD ? now_ms + span_ms : now_ms - span_ms;
     return true;
 }
 
-bool moment_parse(const char *text, enum moment_sense sense, int64_t now_ms, int64_t *time_ms,
+bool moment_parse(const char *text, enum moment_kind kind, int64_t now_ms, int64_t *time_ms,
                   struct error *error)
 {
     struct error why;
     *time_ms = now_ms;
-    if (strcmp(text, "now") != 0 && !take_time_of_day(text, sense, now_ms, time_ms) &&
-        !take_day(text, sense, now_ms, time_ms) &&
+    if (strcmp(text, "now") != 0 && !take_time_of_day(text, kind, now_ms, time_ms) &&
+        !take_day(text, kind, now_ms, time_ms) &&
         !cell_time(bytes_of_string(text), time_ms, &why) &&
-        !take_span(text, sense, now_ms, time_ms)) {
+        !take_span(text, kind, now_ms, time_ms)) {
         return error_set(error, "is not a valid time; use a value %s",
-                         sense == MOMENT_AHEAD ? MOMENT_AHEAD_HELP : MOMENT_HELP);
+                         kind == MOMENT_AHEAD ? MOMENT_AHEAD_HELP : MOMENT_HELP);
     }
     if (*time_ms <= 0) {
         return error_set(error, "is before 1970");
     }
-    return sense != MOMENT_PAST || *time_ms <= now_ms + CLOCKS_DIFFER_MS ||
+    return kind != MOMENT_PAST || *time_ms <= now_ms + MAX_CLOCK_SKEW_MS ||
            error_set(error, "is in the future");
 }
 
-bool moment_parse_option(const char *option, const char *text, enum moment_sense sense,
+bool moment_parse_option(const char *option, const char *text, enum moment_kind kind,
                          int64_t now_ms, int64_t *time_ms, struct error *error)
 {
     struct error why;
     *time_ms = 0;
-    return text == NULL || moment_parse(text, sense, now_ms, time_ms, &why) ||
+    return text == NULL || moment_parse(text, kind, now_ms, time_ms, &why) ||
            error_set(error, "%s: '%s' %s", option, text, why.text);
 }
 
-bool take_moment(struct verb *verb, const char *option, const char *text, enum moment_sense sense,
+bool take_moment(struct cli *cli, const char *option, const char *text, enum moment_kind kind,
                  int64_t *time_ms)
 {
     struct error error;
-    return moment_parse_option(option, text, sense, clock_wall_ms(), time_ms, &error) ||
-           verb_misused(verb, error.text);
+    return moment_parse_option(option, text, kind, clock_wall_ms(), time_ms, &error) ||
+           cli_usage_error(cli, error.text);
 }
 
 bool period_parse(const struct period *period, int64_t now_ms, int64_t *since_ms, int64_t *until_ms,
@@ -146,10 +146,9 @@ bool period_parse(const struct period *period, int64_t now_ms, int64_t *since_ms
                      period->until, period->since);
 }
 
-bool take_period(struct verb *verb, const struct period *period, int64_t *since_ms,
-                 int64_t *until_ms)
+bool take_period(struct cli *cli, const struct period *period, int64_t *since_ms, int64_t *until_ms)
 {
     struct error error;
     return period_parse(period, clock_wall_ms(), since_ms, until_ms, &error) ||
-           verb_misused(verb, error.text);
+           cli_usage_error(cli, error.text);
 }

@@ -1,14 +1,14 @@
 /*
  * moment.h - parses a time on the command line: 18:00, 2h, today, 2026-11-20, "2026-11-20 07:35",
  * or any other format that cell_time.h accepts. A time without a zone is local time. The meaning of
- * the short forms depends on enum moment_sense.
+ * the short forms depends on enum moment_kind.
  */
 #ifndef CLUSTER_MOMENT_H
 #define CLUSTER_MOMENT_H
 
-#include "verb.h"
+#include "cli.h"
 
-enum moment_sense {
+enum moment_kind {
     /* A past time. "18:00" is the most recent 18:00, "2h" is two hours ago, and a date is the start
      * of that day. A future time is rejected. */
     MOMENT_PAST,
@@ -24,14 +24,14 @@ enum moment_sense {
 #define MOMENT_AHEAD_HELP                                                                          \
     "such as 2d (from now), tomorrow (end of day), 18:00, 2026-11-20 or \"2026-11-20 18:00\""
 
-bool moment_parse(const char *text, enum moment_sense sense, int64_t now_ms, int64_t *time_ms,
+bool moment_parse(const char *text, enum moment_kind kind, int64_t now_ms, int64_t *time_ms,
                   struct error *error);
 /* Like moment_parse, but names the option in the error. If `text` is NULL, sets *time_ms to 0. */
-bool moment_parse_option(const char *option, const char *text, enum moment_sense sense,
+bool moment_parse_option(const char *option, const char *text, enum moment_kind kind,
                          int64_t now_ms, int64_t *time_ms, struct error *error);
 /* Like moment_parse_option with the current time, but reports a usage error before it returns
  * false. */
-bool take_moment(struct verb *verb, const char *option, const char *text, enum moment_sense sense,
+bool take_moment(struct cli *cli, const char *option, const char *text, enum moment_kind kind,
                  int64_t *time_ms);
 
 /* ---- periods: --since and --until ---- */
@@ -51,7 +51,7 @@ struct period {
  * the most recent such period. For example, at noon, 17:00 and 18:00 are both yesterday's. */
 bool period_parse(const struct period *period, int64_t now_ms, int64_t *since_ms, int64_t *until_ms,
                   struct error *error);
-bool take_period(struct verb *verb, const struct period *period, int64_t *since_ms,
+bool take_period(struct cli *cli, const struct period *period, int64_t *since_ms,
                  int64_t *until_ms);
 
 #endif

@@ -7,7 +7,7 @@
  *     struct pages pages = pages_of(cli, stdout);
  *     hf_order_list *page;
  *     while (pages_next(&pages)) {
- *         hf_verdict verdict = VERB_CALL(cli, hf_list_orders(..., pages.token, ..., &page));
+ *         hf_verdict verdict = CLI_CALL(cli, hf_list_orders(..., pages.token, ..., &page));
  *         if (pages_take(&pages, verdict, page)) { ... }
  *     }
  *
@@ -20,18 +20,18 @@
 
 #include <stdio.h>
 
+#include "cli.h"
 #include "output/table.h"
-#include "verb.h"
 
 /* Handles the reply to a single read, and sets the exit code. If the call failed, reports the error
  * and returns false. A refusal by the ledger is not a failure. The reply's age is recorded only for
  * table output, because JSON output already includes it. */
-bool reply_take(struct verb *verb, hf_verdict verdict, const void *reply);
+bool reply_take(struct cli *cli, hf_verdict verdict, const void *reply);
 
 struct pages {
     /* The subcommand that reports errors and records each page's age. If NULL, the caller does
      * both. */
-    struct verb *verb;
+    struct cli *cli;
     FILE *out;         /* the iteration stops if writing to this stream fails; may be NULL */
     const char *token; /* the token of the next page */
     bool more;         /* true if another page follows; the caller may change it */
@@ -39,7 +39,7 @@ struct pages {
     void *last;        /* private */
 };
 
-struct pages pages_of(struct verb *verb, FILE *out);
+struct pages pages_of(struct cli *cli, FILE *out);
 /* Returns true if there is another page to fetch. */
 bool pages_next(struct pages *pages);
 /* Takes ownership of a fetched page. Returns true if the verdict is HF_OK. Any other verdict ends
@@ -47,17 +47,17 @@ bool pages_next(struct pages *pages);
 bool pages_take(struct pages *pages, hf_verdict verdict, void *page);
 
 struct listing {
-    /* Fetches one page, using `verb->reading.options`. `page` is the `out` argument of the library
+    /* Fetches one page, using `cli->reading.options`. `page` is the `out` argument of the library
      * call. */
-    hf_verdict (*fetch)(struct verb *verb, const char *token, void *page);
+    hf_verdict (*fetch)(struct cli *cli, const char *token, void *page);
     const char *const *headings;
     /* Adds one item of the page to the table, or prints it as JSON if `table` is NULL. */
     void (*print)(struct table *table, const void *page, size_t at);
     /* Reports a refusal. NULL if the ledger never refuses this call. */
-    void (*refuse)(struct verb *verb, hf_verdict verdict);
+    void (*refuse)(struct cli *cli, hf_verdict verdict);
 };
 
 /* Fetches and prints all pages. The subcommand must already be connected. */
-void listing_print(struct verb *verb, const struct listing *listing);
+void listing_print(struct cli *cli, const struct listing *listing);
 
 #endif

@@ -17,11 +17,11 @@
 #include "base/address.h"
 
 /* The maximum number of addresses that are tried for one host name. */
-#define ADDRESSES_OF_ONE 4
-#define MOST_SOCKETS     (LIMIT_CLIENT_GIVEN_ENDPOINTS * ADDRESSES_OF_ONE)
+#define MAX_ADDRESSES_PER_HOST 4
+#define MAX_SOCKETS            (LIMIT_CLIENT_GIVEN_ENDPOINTS * MAX_ADDRESSES_PER_HOST)
 
 struct attempt {
-    struct pollfd sockets[MOST_SOCKETS];
+    struct pollfd sockets[MAX_SOCKETS];
     nfds_t count;
     bool reached; /* true if an endpoint accepted, or if the probe is inconclusive */
     struct error *reason;
@@ -67,7 +67,7 @@ static void dial_all_of(struct attempt *attempt, const char *endpoint)
         return;
     }
     int count = 0;
-    for (const struct addrinfo *each = found; each != NULL && count < ADDRESSES_OF_ONE;
+    for (const struct addrinfo *each = found; each != NULL && count < MAX_ADDRESSES_PER_HOST;
          each = each->ai_next, count++) {
         dial(attempt, each);
     }

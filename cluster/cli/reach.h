@@ -8,7 +8,7 @@
 #define CLUSTER_REACH_H
 
 #include "base/error.h"
-#include "verb.h"
+#include "cli.h"
 
 /* Opens a TCP connection to all endpoints in parallel, and closes the connections again. Returns
  * true as soon as one endpoint accepts, or if an attempt is still pending after `wait_ms`. Returns

@@ -6,22 +6,22 @@
 
 #include <string.h>
 
-#define LONGEST 64
+#define MAX_WORD_BYTES 64
 /* A prefix of a word counts as an exact match if it has at least this length. */
-#define LEAST_BEGINNING 3
+#define MIN_PREFIX_BYTES 3
 
 static size_t smaller(size_t a, size_t b)
 {
     return a < b ? a : b;
 }
 
-static size_t slips_between(const char *a, const char *b)
+static size_t edit_distance(const char *a, const char *b)
 {
-    size_t rows[3][LONGEST + 1]; /* the last three rows of the distance matrix */
+    size_t rows[3][MAX_WORD_BYTES + 1]; /* the last three rows of the distance matrix */
     size_t a_len = strlen(a);
     size_t b_len = strlen(b);
-    if (a_len > LONGEST || b_len > LONGEST) {
-        return LONGEST;
+    if (a_len > MAX_WORD_BYTES || b_len > MAX_WORD_BYTES) {
+        return MAX_WORD_BYTES;
     }
     for (size_t k = 0; k <= b_len; k++) {
         rows[0][k] = k;
@@ -50,16 +50,16 @@ struct spelling spelling_of(const char *text)
 
 bool spelling_nearer(struct spelling *spelling, const char *word)
 {
-    size_t slips = slips_between(spelling->text, word);
+    size_t distance = edit_distance(spelling->text, word);
     size_t len = strlen(spelling->text);
-    if (len >= LEAST_BEGINNING && strncmp(spelling->text, word, len) == 0) {
-        slips = 0;
+    if (len >= MIN_PREFIX_BYTES && strncmp(spelling->text, word, len) == 0) {
+        distance = 0;
     }
     /* Reject a word that is no closer than the best match, or that needs an edit for every
      * letter. */
-    if (slips >= spelling->nearest || slips >= strlen(word)) {
+    if (distance >= spelling->nearest || distance >= strlen(word)) {
         return false;
     }
-    spelling->nearest = slips;
+    spelling->nearest = distance;
     return true;
 }

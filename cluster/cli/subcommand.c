@@ -22,7 +22,7 @@ hf_request request;
 uint32_t lines_warehouse;
 
 struct frame {
-    struct verb verb;
+    struct cli cli;
     struct command_syntax syntax;
     struct command_option options[MAX_OPTIONS + 1];
     struct command_option common[MAX_OPTIONS + 1];
@@ -43,41 +43,41 @@ static void append_options(struct command_option *table, const struct command_op
     }
 }
 
-static void append_common_options(struct command_option *table, struct verb *verb)
+static void append_common_options(struct command_option *table, struct cli *cli)
 {
     static const char *const output_names[] = {"table", "json", NULL};
     static const char *const on_off[] = {"on", "off", NULL};
     append_options(
         table,
         OPTIONS(
-            TEXT_OPTION("endpoints", &verb->endpoints, "HOST:PORT,...", MAX_ENDPOINTS_BYTES,
+            TEXT_OPTION("endpoints", &cli->endpoints, "HOST:PORT,...", MAX_ENDPOINTS_BYTES,
                         "Addresses of one or more nodes; also set by $HOLDFAST_ENDPOINTS",
-                        .given = &verb->endpoints_given),
-            CHOICE_OPTION("leader-hints", &verb->leader_hints, "on|off", on_off,
+                        .given = &cli->endpoints_given),
+            CHOICE_OPTION("leader-hints", &cli->leader_hints, "on|off", on_off,
                           "Follow a node's hint to the leader's address; also set by "
                           "$HOLDFAST_LEADER_HINTS",
-                          .given = &verb->leader_hints_given),
+                          .given = &cli->leader_hints_given),
             TEXT_OPTION(
-                "tls-ca", &verb->tls.ca_file, "FILE", PATH_MAX,
+                "tls-ca", &cli->tls.ca_file, "FILE", PATH_MAX,
                 "Use TLS and verify nodes against this CA certificate, or \"system\" for the "
                 "system trust store; also set by $HOLDFAST_TLS_CA"),
-            TEXT_OPTION("tls-cert", &verb->tls.certificate_file, "FILE", PATH_MAX,
+            TEXT_OPTION("tls-cert", &cli->tls.certificate_file, "FILE", PATH_MAX,
                         "Client certificate for mutual TLS; also set by $HOLDFAST_TLS_CERT"),
-            TEXT_OPTION("tls-key", &verb->tls.key_file, "FILE", PATH_MAX,
+            TEXT_OPTION("tls-key", &cli->tls.key_file, "FILE", PATH_MAX,
                         "Private key of the client certificate; also set by $HOLDFAST_TLS_KEY"),
             TEXT_OPTION(
-                "token-file", &verb->token_file, "FILE", PATH_MAX,
+                "token-file", &cli->token_file, "FILE", PATH_MAX,
                 "File containing the access token (default: the token in $HOLDFAST_TOKEN if set, "
                 "otherwise the file $HOLDFAST_TOKEN_FILE)",
-                .given = &verb->token_given),
-            DURATION_OPTION("timeout", &verb->timeout_ms, 1, LIMIT_DEADLINE_MS,
+                .given = &cli->token_given),
+            DURATION_OPTION("timeout", &cli->timeout_ms, 1, LIMIT_DEADLINE_MS,
                             "Time limit including retries, such as 500ms, 10s, 2m",
-                            .given = &verb->timeout_given),
-            ID_OPTION("request-id", &verb->request_id, "ID",
+                            .given = &cli->timeout_given),
+            ID_OPTION("request-id", &cli->request_id, "ID",
                       "Idempotency key: a retry with the same id is applied only once"),
-            CHOICE_OPTION("output", &verb->output, "table|json", output_names, "Output format",
+            CHOICE_OPTION("output", &cli->output, "table|json", output_names, "Output format",
                           .letter = 'o'),
-            FLAG_OPTION("wide", &verb->wide, "Show all table columns and do not wrap rows")));
+            FLAG_OPTION("wide", &cli->wide, "Show all table columns and do not wrap rows")));
 }
 
 static bool moves_units(hf_command_kind kind)
@@ -100,13 +100,13 @@ static const struct command_option *const change_options =
 
 static void frame_init(struct frame *frame, const struct subcommand *subcommand)
 {
-    struct verb *verb = &frame->verb;
+    struct cli *cli = &frame->cli;
     *frame = (struct frame){
-        .verb = {.syntax = &frame->syntax,
-                 .endpoints = DEFAULT_CLIENT_ADDRESS,
-                 .timeout_ms =
-                     subcommand->timeout_ms != 0 ? subcommand->timeout_ms : DEFAULT_DEADLINE_MS},
-        .syntax = {.verb = subcommand->name,
+        .cli = {.syntax = &frame->syntax,
+                .endpoints = DEFAULT_CLIENT_ADDRESS,
+                .timeout_ms =
+                    subcommand->timeout_ms != 0 ? subcommand->timeout_ms : DEFAULT_DEADLINE_MS},
+        .syntax = {.name = subcommand->name,
                    .operands = subcommand->operands != NULL ? subcommand->operands : "",
                    .summary = subcommand->summary,
                    .details = subcommand->details,
@@ -118,7 +118,7 @@ static void frame_init(struct frame *frame, const struct subcommand *subcommand)
     if (subcommand->operands_max != 0) {
         frame->syntax.operands_max = subcommand->operands_max;
     }
-    append_common_options(frame->common, verb);
+    append_common_options(frame->common, cli);
     append_options(frame->options, subcommand->options);
     if (moves_units(subcommand->sends)) {
         append_options(
@@ -134,34 +134,34 @@ static void frame_init(struct frame *frame, const struct subcommand *subcommand)
             frame->options,
             OPTIONS(
                 FLAG_OPTION(
-                    "stale", &verb->reading.stale,
+                    "stale", &cli->reading.stale,
                     "Read from any node, even without a leader, and report the data's maximum age"),
                 NUMBER_OPTION("min-index", &frame->min_index, "N", 0, INT64_MAX,
                               "Wait until the responding node has applied log index N")));
     }
 }
 
-void subcommand_describe(const struct subcommand *subcommand, syntax_teller tell, void *user)
+void subcommand_describe(const struct subcommand *subcommand, syntax_callback callback, void *user)
 {
     struct frame frame;
     frame_init(&frame, subcommand);
-    tell(user, &frame.syntax);
+    callback(user, &frame.syntax);
 }
 
 /* ---- command line and environment ---- */
 
 /* Reads the paths of the TLS and token files from the environment. An option takes precedence over
  * its environment variable. */
-static void read_files(struct verb *verb)
+static void read_files(struct cli *cli)
 {
     const struct {
         const char **file;
         const char *variable;
     } files[] = {
-        {&verb->tls.ca_file, "HOLDFAST_TLS_CA"},
-        {&verb->tls.certificate_file, "HOLDFAST_TLS_CERT"},
-        {&verb->tls.key_file, "HOLDFAST_TLS_KEY"},
-        {&verb->token_file, "HOLDFAST_TOKEN_FILE"},
+        {&cli->tls.ca_file, "HOLDFAST_TLS_CA"},
+        {&cli->tls.certificate_file, "HOLDFAST_TLS_CERT"},
+        {&cli->tls.key_file, "HOLDFAST_TLS_KEY"},
+        {&cli->token_file, "HOLDFAST_TOKEN_FILE"},
     };
     for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
         const char *value = getenv(files[i].variable);
@@ -171,91 +171,91 @@ static void read_files(struct verb *verb)
     }
 }
 
-static bool read_leader_hints(struct verb *verb)
+static bool read_leader_hints(struct cli *cli)
 {
     const char *value = getenv("HOLDFAST_LEADER_HINTS");
-    if (verb->leader_hints_given || value == NULL || *value == '\0') {
+    if (cli->leader_hints_given || value == NULL || *value == '\0') {
         return true;
     }
-    verb->leader_hints = strcmp(value, "off") == 0;
-    return verb->leader_hints != 0 || strcmp(value, "on") == 0 ||
-           verb_misused(verb, "HOLDFAST_LEADER_HINTS must be on or off");
+    cli->leader_hints = strcmp(value, "off") == 0;
+    return cli->leader_hints != 0 || strcmp(value, "on") == 0 ||
+           cli_usage_error(cli, "HOLDFAST_LEADER_HINTS must be on or off");
 }
 
-static bool read_environment(struct verb *verb)
+static bool read_environment(struct cli *cli)
 {
     const char *endpoints = getenv("HOLDFAST_ENDPOINTS");
-    read_files(verb);
-    if (!read_leader_hints(verb)) {
+    read_files(cli);
+    if (!read_leader_hints(cli)) {
         return false;
     }
-    if (verb->endpoints_given || endpoints == NULL || *endpoints == '\0') {
+    if (cli->endpoints_given || endpoints == NULL || *endpoints == '\0') {
         return true;
     }
     size_t len = strlen(endpoints);
     if (len > MAX_ENDPOINTS_BYTES || !bytes_is_utf8(bytes_of(endpoints, len))) {
-        return verb_misused(verb, "HOLDFAST_ENDPOINTS is too long, or not valid UTF-8");
+        return cli_usage_error(cli, "HOLDFAST_ENDPOINTS is too long, or not valid UTF-8");
     }
-    verb->endpoints = endpoints;
+    cli->endpoints = endpoints;
     return true;
 }
 
 /* Rejects global options on a line of a batch, because they apply to the whole batch. */
-static bool check_batch_line(struct verb *verb)
+static bool check_batch_line(struct cli *cli)
 {
-    if (verb->arguments.help || verb->arguments.version || verb->endpoints_given ||
-        verb->timeout_given || verb->tls.ca_file != NULL || verb->tls.certificate_file != NULL ||
-        verb->tls.key_file != NULL || verb->token_file != NULL || verb->request_id != NULL ||
-        verb->output != OUTPUT_TABLE || verb->wide || verb->leader_hints_given) {
-        return verb_fail(verb, EXIT_CODE_USAGE,
-                         "--endpoints, --leader-hints, --tls-ca, --tls-cert, --tls-key, "
-                         "--token-file, --timeout, --request-id, --output, --wide, --help and "
-                         "--version are not allowed in a batch file; pass them to holdfast batch");
+    if (cli->arguments.help || cli->arguments.version || cli->endpoints_given ||
+        cli->timeout_given || cli->tls.ca_file != NULL || cli->tls.certificate_file != NULL ||
+        cli->tls.key_file != NULL || cli->token_file != NULL || cli->request_id != NULL ||
+        cli->output != OUTPUT_TABLE || cli->wide || cli->leader_hints_given) {
+        return cli_fail(cli, EXIT_CODE_USAGE,
+                        "--endpoints, --leader-hints, --tls-ca, --tls-cert, --tls-key, "
+                        "--token-file, --timeout, --request-id, --output, --wide, --help and "
+                        "--version are not allowed in a batch file; pass them to holdfast batch");
     }
     return true;
 }
 
 /* Returns false if there is nothing more to do: help was printed, or a problem was reported. */
-static bool parse(struct verb *verb, int argc, char **argv)
+static bool parse(struct cli *cli, int argc, char **argv)
 {
     struct error error;
-    if (!arguments_parse(verb->syntax, argc, argv, &verb->arguments, &error)) {
-        return verb_misused(verb, error.text);
+    if (!arguments_parse(cli->syntax, argc, argv, &cli->arguments, &error)) {
+        return cli_usage_error(cli, error.text);
     }
-    if (verb->collector != NULL) {
-        return check_batch_line(verb);
+    if (cli->collector != NULL) {
+        return check_batch_line(cli);
     }
-    if (verb->wide) {
+    if (cli->wide) {
         table_widen();
     }
-    if (verb->arguments.help) {
+    if (cli->arguments.help) {
         struct buffer text = {0};
-        help_verb(verb->syntax, &text);
+        help_subcommand(cli->syntax, &text);
         fwrite(text.data, 1, text.len, stdout);
         buffer_free(&text);
         return false;
     }
-    if (verb->arguments.version) {
+    if (cli->arguments.version) {
         printf("holdfast %s\n", HOLDFAST_VERSION);
         return false;
     }
-    return read_environment(verb);
+    return read_environment(cli);
 }
 
-static bool take_lines(struct verb *verb, int first)
+static bool take_lines(struct cli *cli, int first)
 {
-    int count = verb->arguments.operand_count - first;
+    int count = cli->arguments.operand_count - first;
     hf_line *lines = count > 0 ? memory_alloc((size_t)count * sizeof *lines) : NULL;
     request.command.lines = lines;
     for (int i = 0; i < count; i++) {
         struct error error;
         struct line_argument line;
-        if (!parse_line(verb->arguments.operands[first + i], &line, &error)) {
-            return verb_misused(verb, error.text);
+        if (!parse_line(cli->arguments.operands[first + i], &line, &error)) {
+            return cli_usage_error(cli, error.text);
         }
         lines[i] = (hf_line){line.sku, 0, line.quantity};
         if (line.warehouse != NULL &&
-            !take_warehouse(verb, "the warehouse", line.warehouse, 0, &lines[i].warehouse)) {
+            !take_warehouse(cli, "the warehouse", line.warehouse, 0, &lines[i].warehouse)) {
             return false;
         }
         lines[i].warehouse = lines[i].warehouse != 0 ? lines[i].warehouse : lines_warehouse;
@@ -264,14 +264,14 @@ static bool take_lines(struct verb *verb, int first)
     return true;
 }
 
-static bool take_warehouse_options(struct verb *verb)
+static bool take_warehouse_options(struct cli *cli)
 {
-    const struct arguments *arguments = &verb->arguments;
+    const struct arguments *arguments = &cli->arguments;
     for (size_t i = 0; i < MAX_WAREHOUSE_OPTIONS && arguments->warehouses[i].option != NULL; i++) {
         const struct command_option *option = arguments->warehouses[i].option;
         char what[64];
         snprintf(what, sizeof what, "--%s", option->name);
-        if (!take_warehouse(verb, what, arguments->warehouses[i].text, (uint32_t)option->min,
+        if (!take_warehouse(cli, what, arguments->warehouses[i].text, (uint32_t)option->min,
                             option->target)) {
             return false;
         }
@@ -279,57 +279,57 @@ static bool take_warehouse_options(struct verb *verb)
     return true;
 }
 
-static bool validate(struct verb *verb, const struct subcommand *subcommand)
+static bool validate(struct cli *cli, const struct subcommand *subcommand)
 {
     struct error error;
-    bool has_id = subcommand->id.target != NULL && verb->arguments.operand_count > 0;
-    if (!take_warehouse_options(verb)) {
+    bool has_id = subcommand->id.target != NULL && cli->arguments.operand_count > 0;
+    if (!take_warehouse_options(cli)) {
         return false;
     }
-    if (!arguments_check_rules(verb->syntax, &error)) {
-        return verb_misused(verb, error.text);
+    if (!arguments_check_rules(cli->syntax, &error)) {
+        return cli_usage_error(cli, error.text);
     }
     if (has_id) {
-        *subcommand->id.target = verb->arguments.operands[0];
+        *subcommand->id.target = cli->arguments.operands[0];
         if (!check_id(subcommand->id.what, bytes_of_string(*subcommand->id.target), &error)) {
-            return verb_misused(verb, error.text);
+            return cli_usage_error(cli, error.text);
         }
     }
-    return (!subcommand->lines || take_lines(verb, has_id)) &&
-           (subcommand->check == NULL || subcommand->check(verb));
+    return (!subcommand->lines || take_lines(cli, has_id)) &&
+           (subcommand->check == NULL || subcommand->check(cli));
 }
 
 /* ---- running ---- */
 
-static void report_age(const struct verb *verb)
+static void report_age(const struct cli *cli)
 {
-    const struct reading *reading = &verb->reading;
+    const struct reading *reading = &cli->reading;
     if (reading->stale && reading->log_index != 0) {
         stdout_flush();
-        verb_note(verb, "as of log index %" PRIu64 ", at most %" PRId64 ".%03d s old",
-                  reading->log_index, reading->age_ms / 1000, (int)(reading->age_ms % 1000));
+        cli_note(cli, "as of log index %" PRIu64 ", at most %" PRId64 ".%03d s old",
+                 reading->log_index, reading->age_ms / 1000, (int)(reading->age_ms % 1000));
     }
 }
 
 static void run(struct frame *frame, const struct subcommand *subcommand, int argc, char **argv)
 {
-    struct verb *verb = &frame->verb;
+    struct cli *cli = &frame->cli;
     request = (hf_request)HF_REQUEST(subcommand->sends);
-    if (!parse(verb, argc, argv)) {
+    if (!parse(cli, argc, argv)) {
         return;
     }
-    render_options.age = verb->reading.stale;
-    verb->reading.options.consistency = verb->reading.stale ? HF_STALE : HF_LINEARIZABLE;
-    verb->reading.options.min_log_index = (uint64_t)frame->min_index;
-    if (validate(verb, subcommand) && (!subcommand->reads || verb_connect(verb))) {
+    render_options.age = cli->reading.stale;
+    cli->reading.options.consistency = cli->reading.stale ? HF_STALE : HF_LINEARIZABLE;
+    cli->reading.options.min_log_index = (uint64_t)frame->min_index;
+    if (validate(cli, subcommand) && (!subcommand->reads || cli_connect(cli))) {
         if (subcommand->run != NULL) {
-            subcommand->run(verb);
+            subcommand->run(cli);
         } else if (subcommand->list != NULL) {
-            listing_print(verb, subcommand->list);
+            listing_print(cli, subcommand->list);
         } else {
-            change_run_request(verb, &request);
+            change_run_request(cli, &request);
         }
-        report_age(verb);
+        report_age(cli);
     }
     free((void *)request.command.lines);
     /* Prevent a double free, because a batch and its lines share `request`. */
@@ -361,15 +361,15 @@ enum exit_code subcommand_run(const struct subcommand *subcommand, int argc, cha
 {
     struct frame frame;
     frame_init(&frame, subcommand);
-    frame.verb.collector = collector;
+    frame.cli.collector = collector;
     if (collector == NULL) {
         run(&frame, subcommand, argc, argv);
-        return verb_end(&frame.verb);
+        return cli_end(&frame.cli);
     }
     if (subcommand->sends != 0) {
         run_batch_line(&frame, subcommand, argc, argv);
     } else {
-        verb_fail(&frame.verb, EXIT_CODE_USAGE, "%s cannot be used in a batch", subcommand->name);
+        cli_fail(&frame.cli, EXIT_CODE_USAGE, "%s cannot be used in a batch", subcommand->name);
     }
-    return frame.verb.exit_code;
+    return frame.cli.exit_code;
 }

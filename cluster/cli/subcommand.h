@@ -15,15 +15,15 @@
  *         .sends = HF_RETIRE_SKU,
  *     };
  *
- * Add each new subcommand to the list in verbs.c. Option values are stored in `request` or in
- * static variables of the subcommand's file. The initial values of those variables are the
+ * Add each new subcommand to the list in subcommand_table.c. Option values are stored in `request`
+ * or in static variables of the subcommand's file. The initial values of those variables are the
  * defaults.
  */
 #ifndef CLUSTER_SUBCOMMAND_H
 #define CLUSTER_SUBCOMMAND_H
 
+#include "cli.h"
 #include "pages.h"
-#include "verb.h"
 
 struct subcommand {
     const char *name;     /* "stock set" */
@@ -48,8 +48,8 @@ struct subcommand {
      * request.command.lines. */
     bool lines;
     /* Performs any further validation. Returns false after reporting a problem. */
-    bool (*check)(struct verb *verb);
-    /* If true, the subcommand accepts --stale and --min-index, which set `verb->reading.options`.
+    bool (*check)(struct cli *cli);
+    /* If true, the subcommand accepts --stale and --min-index, which set `cli->reading.options`.
      * It is also connected to the cluster before it runs. */
     bool reads;
     /* The command kind of `request`. If it is set, the subcommand accepts --actor, --reason,
@@ -57,7 +57,7 @@ struct subcommand {
      * its result is printed. */
     hf_command_kind sends;
     const struct listing *list;
-    void (*run)(struct verb *verb);
+    void (*run)(struct cli *cli);
 };
 
 /* The request of the running subcommand. Its command.lines are freed when the subcommand ends. */
@@ -74,8 +74,9 @@ extern uint32_t lines_warehouse;
 enum exit_code subcommand_run(const struct subcommand *subcommand, int argc, char **argv,
                               const struct collector *collector);
 
-/* Calls `tell` with the subcommand's complete syntax. The syntax is valid only during that call. */
-typedef void (*syntax_teller)(void *user, const struct command_syntax *syntax);
-void subcommand_describe(const struct subcommand *subcommand, syntax_teller tell, void *user);
+/* Calls `callback` with the subcommand's complete syntax. The syntax is valid only during that
+ * call. */
+typedef void (*syntax_callback)(void *user, const struct command_syntax *syntax);
+void subcommand_describe(const struct subcommand *subcommand, syntax_callback callback, void *user);
 
 #endif

@@ -7,8 +7,8 @@
 
 #include <stdio.h>
 
-#include "verb.h"
-#include "verbs.h"
+#include "cli.h"
+#include "subcommand_table.h"
 
 static void offer(const char *typed, const char *word, const char *about)
 {
@@ -31,11 +31,12 @@ static char *rest_of_name(char *name, int count, char *const *words)
 }
 
 /* Offers the next word of each subcommand whose name begins with the words in `before`. */
-static void offer_verbs(int count, char *const *before, const char *typed)
+static void offer_subcommands(int count, char *const *before, const char *typed)
 {
-    char last[VERB_NAME_BYTES] = ""; /* skips duplicates, which are adjacent in the table */
-    for (const struct verb_entry *entry = verbs; entry->subcommand != NULL; entry++) {
-        char name[VERB_NAME_BYTES];
+    char last[SUBCOMMAND_NAME_BYTES] = ""; /* skips duplicates, which are adjacent in the table */
+    for (const struct subcommand_entry *entry = subcommand_table; entry->subcommand != NULL;
+         entry++) {
+        char name[SUBCOMMAND_NAME_BYTES];
         snprintf(name, sizeof name, "%s", entry->subcommand->name);
         char *word = rest_of_name(name, count, before);
         if (word == NULL) {
@@ -132,16 +133,16 @@ int suggest(int argc, char **argv)
     bool helps = argc > 1 && strcmp(argv[0], "help") == 0;
     argc -= helps;
     argv += helps;
-    const struct subcommand *entry = argc > 1 ? verbs_find(argc - 1, argv, &words) : NULL;
+    const struct subcommand *entry = argc > 1 ? subcommand_find(argc - 1, argv, &words) : NULL;
     if (entry != NULL && !helps) {
         struct cursor cursor = {argc - words, argv + words};
         /* A subcommand such as "archive" is also the first word of others: "archive list". */
-        if (cursor.argc == 1 && verbs_have_noun(entry->name)) {
-            offer_verbs(argc - 1, argv, argv[argc - 1]);
+        if (cursor.argc == 1 && subcommands_have_noun(entry->name)) {
+            offer_subcommands(argc - 1, argv, argv[argc - 1]);
         }
         subcommand_describe(entry, offer_arguments, &cursor);
-    } else if (argc > 0 && (entry == NULL || (argc == 2 && verbs_have_noun(entry->name)))) {
-        offer_verbs(argc - 1, argv, argv[argc - 1]);
+    } else if (argc > 0 && (entry == NULL || (argc == 2 && subcommands_have_noun(entry->name)))) {
+        offer_subcommands(argc - 1, argv, argv[argc - 1]);
         if (argc == 1 && !helps) {
             offer(argv[0], "help", "Show help for a command");
         }

@@ -22,20 +22,20 @@ static struct {
     } *items;
 } registered;
 
-static bool read_names(struct verb *verb)
+static bool read_names(struct cli *cli)
 {
     if (registered.is_read) {
         return true;
     }
-    if (!verb_connect(verb)) {
+    if (!cli_connect(cli)) {
         return false;
     }
-    struct pages pages = pages_of(verb, NULL);
+    struct pages pages = pages_of(cli, NULL);
     while (pages_next(&pages)) {
         hf_warehouse_list *page;
         hf_verdict verdict =
-            VERB_CALL(verb, hf_list_warehouses(verb->client, LIMIT_PAGE_ROWS, pages.token,
-                                               &verb->reading.options, &page));
+            CLI_CALL(cli, hf_list_warehouses(cli->client, LIMIT_PAGE_ROWS, pages.token,
+                                             &cli->reading.options, &page));
         registered.is_read = pages_take(&pages, verdict, page);
         registered.items = memory_realloc(registered.items, (registered.count + page->count + 1) *
                                                                 sizeof *registered.items);
@@ -46,7 +46,7 @@ static bool read_names(struct verb *verb)
             }
         }
     }
-    verb->reading.log_index = 0; /* --stale must not report the age of this lookup */
+    cli->reading.log_index = 0; /* --stale must not report the age of this lookup */
     return registered.is_read;
 }
 
@@ -77,10 +77,10 @@ static size_t find(const char *name, name_comparison compare, uint32_t *number, 
     return found;
 }
 
-bool warehouse_find_name(struct verb *verb, const char *name, uint32_t *warehouse,
+bool warehouse_find_name(struct cli *cli, const char *name, uint32_t *warehouse,
                          struct error *error)
 {
-    if (!read_names(verb)) {
+    if (!read_names(cli)) {
         return error_set(error, "cannot read the names of the warehouses");
     }
     struct buffer list = {0};
@@ -119,28 +119,28 @@ bool warehouse_names_are_unused(void)
     return registered.is_read && registered.count == 0;
 }
 
-static bool take_name(struct verb *verb, const char *what, const char *name, uint32_t *warehouse)
+static bool take_name(struct cli *cli, const char *what, const char *name, uint32_t *warehouse)
 {
-    struct verb *connection = verb->collector != NULL ? verb->collector->verb : verb;
+    struct cli *connection = cli->collector != NULL ? cli->collector->cli : cli;
     struct error error;
     if (!read_names(connection)) {
-        verb->exit_code = connection->exit_code;
+        cli->exit_code = connection->exit_code;
         return false;
     }
     return warehouse_find_name(connection, name, warehouse, &error) ||
-           verb_fail(verb, EXIT_CODE_USAGE, "%s: %s", what, error.text);
+           cli_fail(cli, EXIT_CODE_USAGE, "%s: %s", what, error.text);
 }
 
-bool take_warehouse(struct verb *verb, const char *what, const char *text, uint32_t min,
+bool take_warehouse(struct cli *cli, const char *what, const char *text, uint32_t min,
                     uint32_t *warehouse)
 {
     struct error error;
     int64_t number;
     if (text[strspn(text, "0123456789+-.,_'@ ")] != '\0') {
-        return take_name(verb, what, text, warehouse);
+        return take_name(cli, what, text, warehouse);
     }
     if (!parse_number(what, text, min, UINT32_MAX, &number, &error)) {
-        return verb_misused(verb, error.text);
+        return cli_usage_error(cli, error.text);
     }
     *warehouse = (uint32_t)number;
     return true;
@@ -148,7 +148,7 @@ bool take_warehouse(struct verb *verb, const char *what, const char *text, uint3
 
 const char *sources_option;
 
-bool take_sources(struct verb *verb)
+bool take_sources(struct cli *cli)
 {
     static uint32_t warehouses[LIMIT_SOURCES];
     char text[LIMIT_ID_BYTES + 1];
@@ -160,13 +160,13 @@ bool take_sources(struct verb *verb)
     request.sources = warehouses;
     for (char *one; (one = strsep(&rest, ",")) != NULL;) {
         if (request.source_count == LIMIT_SOURCES) {
-            return verb_fail(verb, EXIT_CODE_USAGE, "--sources lists more than %d warehouses",
-                             LIMIT_SOURCES);
+            return cli_fail(cli, EXIT_CODE_USAGE, "--sources lists more than %d warehouses",
+                            LIMIT_SOURCES);
         }
-        if (!take_warehouse(verb, "--sources", one, 0, &warehouses[request.source_count++])) {
+        if (!take_warehouse(cli, "--sources", one, 0, &warehouses[request.source_count++])) {
             return false;
         }
     }
     return lines_warehouse == 0 ||
-           verb_misused(verb, "--warehouse and --sources cannot be used together");
+           cli_usage_error(cli, "--warehouse and --sources cannot be used together");
 }

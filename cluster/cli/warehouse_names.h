@@ -2,7 +2,7 @@
 #ifndef CLUSTER_WAREHOUSE_NAMES_H
 #define CLUSTER_WAREHOUSE_NAMES_H
 
-#include "verb.h"
+#include "cli.h"
 
 /*
  * Resolves a warehouse argument. Text that has only digits and punctuation is parsed as a number,
@@ -12,12 +12,12 @@
  * The first lookup of a name connects to the cluster and reads the list of warehouses. `what` names
  * the argument in error messages. Returns false after reporting a problem.
  */
-bool take_warehouse(struct verb *verb, const char *what, const char *text, uint32_t min,
+bool take_warehouse(struct cli *cli, const char *what, const char *text, uint32_t min,
                     uint32_t *warehouse);
 
 /* Resolves a warehouse name from a file. On failure, sets `error` and returns false. Prints an
  * error itself only if the cluster does not answer. */
-bool warehouse_find_name(struct verb *verb, const char *name, uint32_t *warehouse,
+bool warehouse_find_name(struct cli *cli, const char *name, uint32_t *warehouse,
                          struct error *error);
 /* Returns true if `name` also matches a warehouse other than `warehouse`, ignoring case. Call this
  * only after a name has been looked up. */
@@ -26,7 +26,7 @@ bool warehouse_name_matches_other(const char *name, uint32_t warehouse);
 bool warehouse_names_are_unused(void);
 
 /* Sets request.sources from the value of --sources, such as "2,Berlin". */
-bool take_sources(struct verb *verb);
+bool take_sources(struct cli *cli);
 
 extern const char *sources_option;
 #define SOURCES_OPTIONS                                                                            \

@@ -76,7 +76,7 @@ static bool take_sign(struct bytes *text)
     return take(text, "-") || take(text, "\xe2\x88\x92");
 }
 
-static bool take_apart(struct bytes text, struct parts *parts)
+static bool split_number(struct bytes text, struct parts *parts)
 {
     *parts = (struct parts){.negative = take_sign(&text)};
     parts->whole = take_digits(&text);
@@ -146,7 +146,7 @@ static bool is_ambiguous(const struct parts *parts)
 
 /* Copies a number to `plain` in a normal form. The copy is ASCII, any minus comes first, and each
  * space or apostrophe between digits becomes '_'. Returns false if the number is too long. */
-static bool transcribe(struct bytes cell, char plain[PLAIN_BYTES])
+static bool normalize_number(struct bytes cell, char plain[PLAIN_BYTES])
 {
     size_t len = 0;
     take(&cell, "'"); /* a leading apostrophe keeps a spreadsheet from evaluating -2 */
@@ -218,14 +218,14 @@ bool cell_number(struct bytes cell, int64_t min, int64_t max, int64_t *number, s
     if (bytes_equal(cell, BYTES_LITERAL(CELL_UNCALCULATED))) {
         return refuse_uncalculated(error);
     }
-    if (transcribe(cell, plain)) {
+    if (normalize_number(cell, plain)) {
         ungroup(plain);
         cell = bytes_of_string(plain);
     }
     struct parts parts;
     struct bytes moved = {0};
     int64_t sum = 0;
-    if (!take_apart(cell, &parts)) {
+    if (!split_number(cell, &parts)) {
         return error_set(error, "is not a whole number");
     }
     if (is_ambiguous(&parts)) {
@@ -258,7 +258,7 @@ bool cell_number(struct bytes cell, int64_t min, int64_t max, int64_t *number, s
 static bool is_rewritten_number(struct bytes cell)
 {
     struct parts parts;
-    if (cell.len == 0 || !take_apart(cell, &parts)) {
+    if (cell.len == 0 || !split_number(cell, &parts)) {
         return false;
     }
     if (parts.exponent.len > 0) {
@@ -299,7 +299,7 @@ static bool is_marked_as_text(struct bytes cell)
            (take(&cell, "=\"") && cell.len > 0 && cell.data[cell.len - 1] == '"');
 }
 
-bool cell_id(struct bytes cell, bool as_it_stands, struct error *error)
+bool cell_id(struct bytes cell, bool exact, struct error *error)
 {
     if (cell.len > LIMIT_ID_BYTES) {
         return error_set(error, "is %zu bytes long; the maximum is %d", cell.len, LIMIT_ID_BYTES);
@@ -308,21 +308,21 @@ bool cell_id(struct bytes cell, bool as_it_stands, struct error *error)
         return error_set(error, "is not valid UTF-8; save the file as UTF-8, or specify its "
                                 "encoding, such as --encoding cp1252");
     }
-    if (!as_it_stands && is_rewritten_number(cell)) {
+    if (!exact && is_rewritten_number(cell)) {
         return error_set(error, "looks like an id that was converted to a number; save the column "
                                 "as text, or use --exact-ids to accept it");
     }
-    if (!as_it_stands && is_spreadsheet_error(cell)) {
+    if (!exact && is_spreadsheet_error(cell)) {
         return error_set(error, "is a spreadsheet formula error");
     }
-    if (!as_it_stands && bytes_equal(cell, BYTES_LITERAL(CELL_UNCALCULATED))) {
+    if (!exact && bytes_equal(cell, BYTES_LITERAL(CELL_UNCALCULATED))) {
         return refuse_uncalculated(error);
     }
-    if (!as_it_stands && is_marked_as_text(cell)) {
+    if (!exact && is_marked_as_text(cell)) {
         return error_set(error, "contains a spreadsheet's marks for text; remove them, or use "
                                 "--exact-ids to keep them");
     }
-    if (!as_it_stands && bytes_equal(cell, BYTES_LITERAL("\\N"))) {
+    if (!exact && bytes_equal(cell, BYTES_LITERAL("\\N"))) {
         return error_set(error, "is a database NULL marker");
     }
     return true;

@@ -25,9 +25,9 @@ bool cell_is_name(struct bytes cell, const char *name);
 bool cell_number(struct bytes cell, int64_t min, int64_t max, int64_t *number, struct error *error);
 
 /* Validates a SKU or another id, which must be at most LIMIT_ID_BYTES bytes of UTF-8. Unless
- * `as_it_stands` is true, also rejects ids that a program has evidently treated as a number or a
+ * `exact` is true, also rejects ids that a program has evidently treated as a number or a
  * formula, such as 536366.0, 5.36E+05, #NAME?, '00417 and ="00417". */
-bool cell_id(struct bytes cell, bool as_it_stands, struct error *error);
+bool cell_id(struct bytes cell, bool exact, struct error *error);
 
 /* Returns true for an apostrophe followed by digits, such as '00417. The apostrophe makes a
  * spreadsheet program keep the digits as text. */

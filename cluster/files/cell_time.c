@@ -181,7 +181,7 @@ static const char *take_day(const char *text, struct tm *tm, bool *is_ambiguous)
 
 /* Parses an optional AM or PM, and converts *hour to 24-hour time. Returns NULL if the hour is not
  * valid in 12-hour time. */
-static const char *take_half_of_day(const char *text, int *hour)
+static const char *take_am_pm(const char *text, int *hour)
 {
     bool is_pm = strncasecmp(text, "PM", 2) == 0;
     if (!is_pm && strncasecmp(text, "AM", 2) != 0) {
@@ -204,7 +204,7 @@ static bool parse_calendar(const char *text, int64_t *time_ms, bool *is_ambiguou
     at = take_short_number(skip_blanks(at + 1), &tm.tm_hour);
     at = at != NULL && *at == ':' ? take_number(at + 1, 2, &tm.tm_min) : NULL;
     at = at != NULL ? take_seconds(at, &tm.tm_sec, &ms) : NULL;
-    at = at != NULL ? take_half_of_day(skip_blanks(at), &tm.tm_hour) : NULL;
+    at = at != NULL ? take_am_pm(skip_blanks(at), &tm.tm_hour) : NULL;
     if (at == NULL) {
         return false;
     }

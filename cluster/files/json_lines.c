@@ -13,7 +13,7 @@
 
 #define BLOCK_BYTES (64u << 10)
 
-bool json_lines_begin(struct bytes head)
+bool json_lines_detect(struct bytes head)
 {
     head = bytes_trim(head);
     return head.len > 0 && (head.data[0] == '{' || head.data[0] == '[');
@@ -81,7 +81,7 @@ static bool read_more(struct json_lines *lines, struct error *error)
 }
 
 /* Stores the next line in lines->text. Returns false if the source fails or a limit is exceeded. */
-static bool cut_line(struct json_lines *lines, struct error *error)
+static bool read_line(struct json_lines *lines, struct error *error)
 {
     size_t searched = 0;
     for (;;) {
@@ -138,7 +138,7 @@ static struct json_value value_of(struct json_lines *lines, const json_t *value)
                                .is_nested = json_is_object(value) || json_is_array(value)};
 }
 
-static bool take_apart(struct json_lines *lines, struct error *error)
+static bool extract_members(struct json_lines *lines, struct error *error)
 {
     const char *name;
     json_t *value;
@@ -178,10 +178,10 @@ enum json_outcome json_lines_read(struct json_lines *lines, struct error *error)
         if (lines->at_end && lines->input_at == lines->input.len) {
             return JSON_LINES_END;
         }
-        if (!cut_line(lines, error)) {
+        if (!read_line(lines, error)) {
             lines->line++;
             return JSON_LINES_FAILED;
         }
     } while (lines->text.len == 0);
-    return parse_line(lines, error) && take_apart(lines, error) ? JSON_LINE : JSON_BAD_LINE;
+    return parse_line(lines, error) && extract_members(lines, error) ? JSON_LINE : JSON_BAD_LINE;
 }

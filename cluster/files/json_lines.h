@@ -48,7 +48,7 @@ enum json_outcome {
 };
 
 /* Returns true if `head`, the start of a file, looks like JSON rather than CSV. */
-bool json_lines_begin(struct bytes head);
+bool json_lines_detect(struct bytes head);
 
 /* Converts a JSON array of objects to JSON Lines, and appends them to `lines`. Empty text and null
  * count as an empty array. Returns false if `list` is not an array of objects. */

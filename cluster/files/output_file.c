@@ -20,7 +20,7 @@ static void clear(struct output_file *output)
 
 /* Returns the path with symbolic links resolved, so that the rename replaces a link's target and
  * not the link. The caller frees the result. */
-static char *place_of(const char *path)
+static char *resolve_path(const char *path)
 {
     char *place = realpath(path, NULL);
     return place != NULL ? place : memory_strdup(path);
@@ -30,7 +30,7 @@ bool output_file_open(struct output_file *output, const char *path, struct error
 {
     struct stat known;
     bool in_place = stat(path, &known) == 0 && !S_ISREG(known.st_mode);
-    *output = (struct output_file){.path = place_of(path)};
+    *output = (struct output_file){.path = resolve_path(path)};
     if (!in_place) {
         struct buffer part = {0};
         buffer_printf(&part, "%s.part", output->path);
@@ -76,10 +76,10 @@ void output_file_abandon(struct output_file *output)
     clear(output);
 }
 
-bool output_file_write(const char *path, struct bytes text, mode_t hidden, struct error *error)
+bool output_file_write(const char *path, struct bytes text, mode_t umask_bits, struct error *error)
 {
     struct output_file output;
-    mode_t before = umask(hidden);
+    mode_t before = umask(umask_bits);
     bool opened = output_file_open(&output, path, error);
     umask(before);
     if (!opened) {

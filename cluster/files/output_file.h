@@ -27,8 +27,8 @@ bool output_file_finish(struct output_file *output, struct error *error);
 /* Closes the file and removes the temporary file. */
 void output_file_abandon(struct output_file *output);
 
-/* Writes a whole file in one call. `hidden` is the umask with which the file is created, so the
+/* Writes a whole file in one call. `umask_bits` is the umask with which the file is created, so the
  * file never has wider permissions. */
-bool output_file_write(const char *path, struct bytes text, mode_t hidden, struct error *error);
+bool output_file_write(const char *path, struct bytes text, mode_t umask_bits, struct error *error);
 
 #endif

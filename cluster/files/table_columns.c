@@ -93,7 +93,7 @@ bool column_is_mapped(const struct column_choices *choices, const char *column,
 }
 
 /* Returns true if --map or --ignore mentions this heading. */
-static bool is_spoken_for(const struct column_choices *choices, struct bytes name)
+static bool is_mapped_or_ignored(const struct column_choices *choices, struct bytes name)
 {
     struct bytes pair;
     struct bytes column;
@@ -198,7 +198,7 @@ static void look_for(struct search *search, size_t index, const struct table_col
 {
     for (size_t cell = 0; cell < search->names.count; cell++) {
         struct bytes heading = search->names.each[cell];
-        if (column_is_named(heading, name) && !is_spoken_for(search->choices, heading)) {
+        if (column_is_named(heading, name) && !is_mapped_or_ignored(search->choices, heading)) {
             place(&search->places, index, column, name, cell);
         }
     }
@@ -225,11 +225,11 @@ struct column_places columns_find(const struct table_column *columns,
 {
     struct search search = {.choices = choices, .names = names};
     struct column_places *places = &search.places;
-    for (size_t i = 0; i < TABLE_COLUMNS_MOST; i++) {
+    for (size_t i = 0; i < TABLE_FILE_COLUMNS_MAX; i++) {
         places->at[i] = TABLE_NO_CELL;
     }
     for (size_t i = 0; columns[i].name != NULL; i++) {
-        assert(i < TABLE_COLUMNS_MOST);
+        assert(i < TABLE_FILE_COLUMNS_MAX);
         struct bytes heading;
         bool is_mapped = column_is_mapped(choices, columns[i].name, &heading);
         for (size_t cell = 0; is_mapped && cell < names.count; cell++) {
@@ -272,7 +272,7 @@ static size_t unexplained_cell(const struct layout_match *match, const struct la
 {
     for (size_t i = 0; match->layout->columns[i].name != NULL; i++) {
         bool is_read = match->layout->columns[i].optional;
-        for (size_t k = 0; k < TABLE_COLUMNS_MOST; k++) {
+        for (size_t k = 0; k < TABLE_FILE_COLUMNS_MAX; k++) {
             is_read = is_read || other->places.at[k] == match->places.at[i];
         }
         if (!is_read) {

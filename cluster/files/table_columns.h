@@ -11,9 +11,9 @@
 #include "base/bytes.h"
 #include "base/error.h"
 
-#define TABLE_COLUMNS_MOST 24
-#define TABLE_NO_CELL      SIZE_MAX
-#define COLUMN_KEY_BYTES   128
+#define TABLE_FILE_COLUMNS_MAX 24
+#define TABLE_NO_CELL          SIZE_MAX
+#define COLUMN_KEY_BYTES       128
 
 #define COLUMN_NAMES(...) ((const char *const[]){__VA_ARGS__, NULL})
 
@@ -57,12 +57,12 @@ struct column_names {
 };
 
 struct column_places {
-    size_t at[TABLE_COLUMNS_MOST];        /* each column's position, or TABLE_NO_CELL */
-    const char *name[TABLE_COLUMNS_MOST]; /* the name or alias that matched; `name` if mapped */
-    size_t named;                         /* the number of columns found */
-    size_t lacking;                       /* the number of required or mapped columns not found */
-    size_t needed;                        /* the number of cells up to the last required column */
-    const char *twice;                    /* a column that matches two cells, or NULL */
+    size_t at[TABLE_FILE_COLUMNS_MAX];        /* each column's position, or TABLE_NO_CELL */
+    const char *name[TABLE_FILE_COLUMNS_MAX]; /* the name or alias that matched; `name` if mapped */
+    size_t named;                             /* the number of columns found */
+    size_t lacking;    /* the number of required or mapped columns not found */
+    size_t needed;     /* the number of cells up to the last required column */
+    const char *twice; /* a column that matches two cells, or NULL */
     size_t twice_at[2];
 };
 

@@ -42,7 +42,7 @@ struct table_file {
     struct table_layout only; /* the single layout, if the caller passed only columns */
     struct table_header header;
     struct column_places places; /* the positions of the columns in the current row */
-    bool is_dropped[TABLE_COLUMNS_MOST];
+    bool is_dropped[TABLE_FILE_COLUMNS_MAX];
     bool was_moved_to[CSV_FIELDS];
 
     struct bytes names[CSV_FIELDS]; /* point into name_text */
@@ -83,7 +83,7 @@ static bool fail_at(const struct table_file *file, uint64_t line, struct error *
 
 /* ---- the header ---- */
 
-static long read_on(struct table_file *file, void *into, size_t size, struct error *error)
+static long read_decoded(struct table_file *file, void *into, size_t size, struct error *error)
 {
     return file->workbook != NULL ? xlsx_read(file->workbook, into, size, error)
                                   : text_reader_read(file->text, into, size, error);
@@ -95,7 +95,7 @@ static long read_text(void *user, void *into, size_t size, struct error *error)
     struct table_file *file = user;
     size_t left = file->head_len - file->head_at;
     if (left == 0) {
-        return read_on(file, into, size, error);
+        return read_decoded(file, into, size, error);
     }
     size_t len = left < size ? left : size;
     memcpy(into, file->head + file->head_at, len);
@@ -109,7 +109,7 @@ static bool fill_head(struct table_file *file, struct error *error)
     file->head_at = 0;
     file->head_len = 0;
     while (len > 0 && file->head_len < HEAD_BYTES) {
-        len = read_on(file, file->head + file->head_len, HEAD_BYTES - file->head_len, error);
+        len = read_decoded(file, file->head + file->head_len, HEAD_BYTES - file->head_len, error);
         file->head_len += len > 0 ? (size_t)len : 0;
     }
     return len >= 0;
@@ -238,7 +238,7 @@ static bool select_fitting_sheet(struct table_file *file, const struct table_lay
     struct buffer list = {0};
     size_t fitting = 0;
     size_t best = 0;
-    size_t least = SIZE_MAX;
+    size_t min_lacking = SIZE_MAX;
     bool good = true;
     for (size_t i = 0; good && i < xlsx_sheet_count(file->workbook); i++) {
         struct error ignored;
@@ -250,8 +250,8 @@ static bool select_fitting_sheet(struct table_file *file, const struct table_lay
         size_t lacking = file->head_len > 0 && file->header.line > 0
                              ? file->header.match.places.lacking
                              : SIZE_MAX;
-        best = lacking < least ? i : best;
-        least = lacking < least ? lacking : least;
+        best = lacking < min_lacking ? i : best;
+        min_lacking = lacking < min_lacking ? lacking : min_lacking;
         if (lacking == 0) {
             fitting++;
             append_sheet(&list, file, i);
@@ -309,7 +309,7 @@ static bool begin(struct table_file *file, const struct table_layout *const *lay
     if (file->text == NULL || !fill_head(file, error)) {
         return false;
     }
-    file->is_json = json_lines_begin(head_of(file));
+    file->is_json = json_lines_detect(head_of(file));
     return file->is_json ? begin_json(file, layouts, error) : begin_csv(file, layouts, error);
 }
 
@@ -429,13 +429,13 @@ uint64_t table_file_name_changes(const struct table_file *file)
 
 size_t table_file_position(const struct table_file *file, size_t column)
 {
-    assert(column < TABLE_COLUMNS_MOST);
+    assert(column < TABLE_FILE_COLUMNS_MAX);
     return file->is_dropped[column] ? TABLE_NO_CELL : file->places.at[column];
 }
 
 void table_file_move(struct table_file *file, size_t column, size_t position)
 {
-    assert(column < TABLE_COLUMNS_MOST && (position < CSV_FIELDS || position == TABLE_NO_CELL));
+    assert(column < TABLE_FILE_COLUMNS_MAX && (position < CSV_FIELDS || position == TABLE_NO_CELL));
     file->places.at[column] = position;
     file->is_dropped[column] = position == TABLE_NO_CELL;
     if (position != TABLE_NO_CELL) {
@@ -446,7 +446,7 @@ void table_file_move(struct table_file *file, size_t column, size_t position)
 bool table_file_is_read(const struct table_file *file, size_t position)
 {
     bool is_read = file->was_moved_to[position];
-    for (size_t i = 0; i < TABLE_COLUMNS_MOST; i++) {
+    for (size_t i = 0; i < TABLE_FILE_COLUMNS_MAX; i++) {
         is_read = is_read || table_file_position(file, i) == position;
     }
     return is_read;
@@ -682,7 +682,7 @@ bool table_file_refuse(const struct table_file *file, size_t column, struct erro
     return fail_at(file, table_file_line(file), error);
 }
 
-bool table_file_place(const struct table_file *file, struct error *error)
+bool table_file_add_location(const struct table_file *file, struct error *error)
 {
     return fail_at(file, table_file_line(file), error);
 }
@@ -708,7 +708,7 @@ static bool take_guard(const struct table_file *file, struct bytes *id)
     return guarded;
 }
 
-struct bytes table_file_words(const struct table_file *file, size_t column)
+struct bytes table_file_free_text(const struct table_file *file, size_t column)
 {
     struct bytes cell = raw_cell(file, column);
     return take_guard(file, &cell) || file->is_json ? cell : bytes_trim(cell);

@@ -89,8 +89,8 @@ enum table_outcome {
 struct table_file;
 
 /* Opens a file and finds its header. The path "-" means standard input. `columns` has at most
- * TABLE_COLUMNS_MOST entries. `columns` and `form` must outlive the file. Returns NULL if the file
- * cannot be read or has no matching header. */
+ * TABLE_FILE_COLUMNS_MAX entries. `columns` and `form` must outlive the file. Returns NULL if the
+ * file cannot be read or has no matching header. */
 struct table_file *table_file_open(const char *path, const struct table_column *columns,
                                    const struct table_form *form, struct error *error);
 /* Like table_file_open, but reads from `source`. `name` is the file name in error messages. */
@@ -142,7 +142,7 @@ uint64_t table_file_line(const struct table_file *file);
 struct bytes table_file_text(const struct table_file *file, size_t column);
 /* Returns a cell that holds free text. A JSON value is returned unchanged, and a guarded cell (see
  * cell.h) loses only its guard. Any other cell is trimmed. */
-struct bytes table_file_words(const struct table_file *file, size_t column);
+struct bytes table_file_free_text(const struct table_file *file, size_t column);
 /* Reads a SKU or another id (see cell_id). An empty cell is an error. */
 bool table_file_id(const struct table_file *file, size_t column, struct bytes *id,
                    struct error *error);
@@ -155,6 +155,6 @@ bool table_file_refuse(const struct table_file *file, size_t column, struct erro
                        const char *format, ...) __attribute__((format(printf, 4, 5)));
 /* Prefixes an existing error with the file name and the current line, as in "FILE: line 5: ".
  * Returns false. */
-bool table_file_place(const struct table_file *file, struct error *error);
+bool table_file_add_location(const struct table_file *file, struct error *error);
 
 #endif

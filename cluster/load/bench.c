@@ -38,7 +38,7 @@
 #define STOCKS_PER_CALL 1000
 #define STOCK_UNITS     INT64_C(1000000000000)
 #define PROGRESS_MS     200
-#define RATE_LOOK_NS    1000000 /* with --rate: the longest pause between checks of the queue */
+#define RATE_POLL_NS    1000000 /* with --rate: the longest pause between checks of the queue */
 #define SKU_BYTES       32
 #define ORDER_ID_BYTES  64
 
@@ -52,7 +52,7 @@ enum workload { WORKLOAD_RESERVE, WORKLOAD_CHECKOUT };
 static const char *const workload_names[] = {"reserve", "checkout", NULL};
 
 struct bench {
-    struct verb *verb;
+    struct cli *cli;
     int64_t batch;
     int64_t clients;
     int64_t inflight;
@@ -78,8 +78,8 @@ struct bench {
     uint64_t errors;
     hf_verdict first_error;
     struct error first_error_text;
-    uint64_t turns;         /* the number of calls scheduled so far, with --rate */
-    struct caller *waiting; /* the queue of callers that are early, soonest first */
+    uint64_t scheduled_calls; /* the number of calls scheduled so far, with --rate */
+    struct caller *waiting;   /* the queue of callers that are early, soonest first */
     struct caller **waiting_end;
 };
 
@@ -175,7 +175,7 @@ static void on_checkouts_reserved(void *user, hf_results *results)
         caller_advance(caller);
         return;
     }
-    int rc = hf_submit(bench->verb->client, caller->endings, count, NULL, on_commands_done, caller);
+    int rc = hf_submit(bench->cli->client, caller->endings, count, NULL, on_commands_done, caller);
     if (rc < 0) {
         caller_end(caller, rc, count);
     }
@@ -236,7 +236,7 @@ static int submit_reads(struct caller *caller)
     draw_skus(caller, count);
     const hf_call_options stale = {.consistency = HF_STALE,
                                    .min_log_index = caller->bench->stocks_index};
-    return hf_submit_get_stocks(caller->bench->verb->client, caller->keys, count,
+    return hf_submit_get_stocks(caller->bench->cli->client, caller->keys, count,
                                 caller->bench->reads_stale ? &stale : NULL, on_reads_done, caller);
 }
 
@@ -255,7 +255,7 @@ static int submit_reserves(struct caller *caller)
                      caller->next_order++);
         }
     }
-    return hf_submit(bench->verb->client, caller->commands, count, NULL,
+    return hf_submit(bench->cli->client, caller->commands, count, NULL,
                      is_checkout ? on_checkouts_reserved : on_commands_done, caller);
 }
 
@@ -276,12 +276,12 @@ static void caller_send(struct caller *caller)
 
 /* Schedules the caller's next call. Returns true if the start time is in the future. The caller is
  * then queued, and the main thread will send the call. */
-static bool wait_for_turn(struct caller *caller, uint64_t now_ns)
+static bool schedule_call(struct caller *caller, uint64_t now_ns)
 {
     struct bench *bench = caller->bench;
     double interval_ns = 1e9 * (double)bench->batch / (double)bench->rate;
     pthread_mutex_lock(&bench->completion.lock);
-    caller->begin_ns = bench->start_ns + (uint64_t)((double)bench->turns++ * interval_ns);
+    caller->begin_ns = bench->start_ns + (uint64_t)((double)bench->scheduled_calls++ * interval_ns);
     bool waits = caller->begin_ns > now_ns && caller->begin_ns < bench->end_ns;
     if (waits) {
         caller->next_waiting = NULL;
@@ -295,7 +295,7 @@ static bool wait_for_turn(struct caller *caller, uint64_t now_ns)
 static void caller_advance(struct caller *caller)
 {
     caller->begin_ns = clock_now_ns();
-    if (caller->bench->rate == 0 || !wait_for_turn(caller, caller->begin_ns)) {
+    if (caller->bench->rate == 0 || !schedule_call(caller, caller->begin_ns)) {
         caller_send(caller);
     }
 }
@@ -307,7 +307,7 @@ static uint64_t send_waiting(struct bench *bench)
         uint64_t now_ns = clock_now_ns();
         pthread_mutex_lock(&bench->completion.lock);
         struct caller *caller = bench->waiting;
-        uint64_t wait_ns = caller == NULL              ? RATE_LOOK_NS
+        uint64_t wait_ns = caller == NULL              ? RATE_POLL_NS
                            : caller->begin_ns > now_ns ? caller->begin_ns - now_ns
                                                        : 0;
         if (wait_ns == 0) {
@@ -318,7 +318,7 @@ static uint64_t send_waiting(struct bench *bench)
         }
         pthread_mutex_unlock(&bench->completion.lock);
         if (wait_ns > 0) {
-            return wait_ns < RATE_LOOK_NS ? wait_ns : RATE_LOOK_NS;
+            return wait_ns < RATE_POLL_NS ? wait_ns : RATE_POLL_NS;
         }
         caller_send(caller);
     }
@@ -338,12 +338,12 @@ static bool set_stocks_call(struct bench *bench, size_t first, size_t count)
     }
     hf_results *results;
     hf_verdict verdict =
-        VERB_CALL(bench->verb, hf_execute(bench->verb->client, commands, count, NULL, &results));
+        CLI_CALL(bench->cli, hf_execute(bench->cli->client, commands, count, NULL, &results));
     if (verdict < 0) {
-        verb_fail_unanswered(bench->verb, verdict, results->items[0].message, &results->items[0]);
+        cli_fail_call(bench->cli, verdict, results->items[0].message, &results->items[0]);
     } else if (verdict != HF_OK) {
-        verb_fail(bench->verb, EXIT_CODE_REFUSED, "cannot set the initial stock: %s: %s",
-                  hf_verdict_name(verdict), hf_verdict_text(verdict));
+        cli_fail(bench->cli, EXIT_CODE_REFUSED, "cannot set the initial stock: %s: %s",
+                 hf_verdict_name(verdict), hf_verdict_text(verdict));
     }
     bench->stocks_index = verdict == HF_OK ? results->items[count - 1].log_index : 0;
     hf_free(results);
@@ -357,7 +357,7 @@ static bool set_stocks(struct bench *bench)
     size_t total = (size_t)bench->sku_count;
     for (size_t first = 0; first < total; first += STOCKS_PER_CALL) {
         size_t left = total - first;
-        progress_show(first, total, readable_words(total, "stock level set", "stock levels set"));
+        progress_show(first, total, readable_plural(total, "stock level set", "stock levels set"));
         if (!set_stocks_call(bench, first, left < STOCKS_PER_CALL ? left : STOCKS_PER_CALL)) {
             return false;
         }
@@ -436,7 +436,7 @@ static double run_callers(struct bench *bench)
         uint64_t done_s = (clock_now_ns() - bench->start_ns) / UINT64_C(1000000000);
         if (done_s != shown_s) {
             uint64_t total_s = (uint64_t)bench->duration_ms / 1000;
-            progress_show(done_s, total_s, readable_words(total_s, "second", "seconds"));
+            progress_show(done_s, total_s, readable_plural(total_s, "second", "seconds"));
             shown_s = done_s;
         }
     } while (!over);
@@ -451,7 +451,7 @@ static double run_callers(struct bench *bench)
 
 static void print_summary(const struct bench *bench, double seconds)
 {
-    const struct figure figures[] = {
+    const struct statistic statistics[] = {
         {"ops_per_s", (double)bench->acknowledged / seconds, 1},
         {"p50_ms", histogram_percentile_ms(&bench->latency, 50), 3},
         {"p99_ms", histogram_percentile_ms(&bench->latency, 99), 3},
@@ -460,17 +460,17 @@ static void print_summary(const struct bench *bench, double seconds)
         {"errors", (double)bench->errors, 0},
         {"seconds", seconds, 3},
     };
-    summary_print(bench->verb, figures, sizeof figures / sizeof *figures);
+    summary_print(bench->cli, statistics, sizeof statistics / sizeof *statistics);
 }
 
 static void run(struct bench *bench)
 {
-    struct verb *verb = bench->verb;
+    struct cli *cli = bench->cli;
     if (getrandom(&bench->run_id, sizeof bench->run_id, 0) != sizeof bench->run_id) {
-        verb_fail(verb, EXIT_CODE_USAGE, "cannot generate a run id: %s", strerror(errno));
+        cli_fail(cli, EXIT_CODE_USAGE, "cannot generate a run id: %s", strerror(errno));
         return;
     }
-    if (!verb_connect(verb) || (!bench->keeps_stock && !set_stocks(bench))) {
+    if (!cli_connect(cli) || (!bench->keeps_stock && !set_stocks(bench))) {
         return;
     }
     distribution_make(&bench->distribution, (enum distribution_kind)bench->distribution_kind,
@@ -481,8 +481,8 @@ static void run(struct bench *bench)
     if (bench->errors > 0) {
         enum exit_code code =
             bench->acknowledged > 0 ? EXIT_CODE_DONE : exit_code_of(bench->first_error);
-        verb_fail(verb, code, "%" PRIu64 " %s; first error: %s", bench->errors,
-                  readable_words(bench->errors, "error", "errors"), bench->first_error_text.text);
+        cli_fail(cli, code, "%" PRIu64 " %s; first error: %s", bench->errors,
+                 readable_plural(bench->errors, "error", "errors"), bench->first_error_text.text);
     }
     print_summary(bench, seconds);
 }
@@ -502,16 +502,16 @@ static bool check_load(const struct bench *bench, struct error *error)
 static struct bench bench = {
     .batch = 1, .clients = 64, .inflight = 1, .sku_count = 1000, .duration_ms = 10000};
 
-static void run_bench(struct verb *verb)
+static void run_bench(struct cli *cli)
 {
     struct error error;
-    bench.verb = verb;
+    bench.cli = cli;
     if (!check_load(&bench, &error)) {
-        verb_misused(verb, error.text);
+        cli_usage_error(cli, error.text);
     } else {
         run(&bench);
     }
-    verb_disconnect(verb);
+    cli_disconnect(cli);
 }
 
 const struct subcommand bench_subcommand = {

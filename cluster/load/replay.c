@@ -21,10 +21,10 @@ static bool load(struct replay *replay, const char *path, const struct table_for
 {
     struct error error;
     if (!orders_read_file(&replay->orders, path, form, &error)) {
-        return verb_fail(replay->verb, EXIT_CODE_USAGE, "%s", error.text);
+        return cli_fail(replay->cli, EXIT_CODE_USAGE, "%s", error.text);
     }
     if (!replay_plan_make(&replay->plan, &replay->orders, &error)) {
-        return verb_fail(replay->verb, EXIT_CODE_USAGE, "%s: %s", path, error.text);
+        return cli_fail(replay->cli, EXIT_CODE_USAGE, "%s: %s", path, error.text);
     }
     replay->lines = memory_alloc(replay->plan.line_count * sizeof *replay->lines);
     for (size_t i = 0; i < replay->plan.line_count; i++) {
@@ -37,16 +37,16 @@ static bool load(struct replay *replay, const char *path, const struct table_for
     return true;
 }
 
-static void note_doubts(const struct replay *replay)
+static void warn_of_skipped_returns(const struct replay *replay)
 {
     const struct replay_plan *plan = &replay->plan;
     if (plan->doubtful_count > 0) {
-        verb_note(replay->verb,
-                  "%zu %s skipped (first: %.64s): the prefix C marks a return, but no quantity is "
-                  "negative; to replay it as an order, change its number",
-                  plan->doubtful_count,
-                  readable_words(plan->doubtful_count, "invoice was", "invoices were"),
-                  id_table_text(&replay->orders.invoices, plan->doubtful));
+        cli_note(replay->cli,
+                 "%zu %s skipped (first: %.64s): the prefix C marks a return, but no quantity is "
+                 "negative; to replay it as an order, change its number",
+                 plan->doubtful_count,
+                 readable_plural(plan->doubtful_count, "invoice was", "invoices were"),
+                 id_table_text(&replay->orders.invoices, plan->doubtful));
     }
 }
 
@@ -70,37 +70,37 @@ static void name_found(struct buffer *out, const struct replay_found *found)
 }
 
 /* Returns true if the replay may start. Otherwise reports which existing data prevents it. */
-static bool may_begin(const struct replay *replay, const struct replay_present *present)
+static bool may_begin(const struct replay *replay, const struct replay_existing *present)
 {
-    struct verb *verb = replay->verb;
+    struct cli *cli = replay->cli;
     struct buffer names = {0};
     bool may = true;
     if (present->orders.count > 0) {
         name_found(&names, &present->orders);
-        may = verb_fail(verb, EXIT_CODE_REFUSED,
-                        "orders in this file already exist: %s; nothing was changed. A file can be "
-                        "replayed only once per cluster",
-                        (const char *)names.data);
+        may = cli_fail(cli, EXIT_CODE_REFUSED,
+                       "orders in this file already exist: %s; nothing was changed. A file can be "
+                       "replayed only once per cluster",
+                       (const char *)names.data);
     } else if (present->stocks.count > 0 && !replay->overwrite) {
         name_found(&names, &present->stocks);
-        may = verb_fail(verb, EXIT_CODE_REFUSED,
-                        "SKUs in this file already have stock levels: %s; nothing was changed. To "
-                        "set them all to %lld %s, use --overwrite",
-                        (const char *)names.data, (long long)replay->stock,
-                        readable_words((uint64_t)replay->stock, "unit", "units"));
+        may = cli_fail(cli, EXIT_CODE_REFUSED,
+                       "SKUs in this file already have stock levels: %s; nothing was changed. To "
+                       "set them all to %lld %s, use --overwrite",
+                       (const char *)names.data, (long long)replay->stock,
+                       readable_plural((uint64_t)replay->stock, "unit", "units"));
     } else if (present->held_sku != NULL) {
         uint64_t held = (uint64_t)present->held;
-        may = verb_fail(verb, EXIT_CODE_REFUSED,
-                        "%lld %s of %s %s reserved, more than --stock %lld; nothing was changed",
-                        (long long)present->held, readable_words(held, "unit", "units"),
-                        present->held_sku, readable_words(held, "is", "are"),
-                        (long long)replay->stock);
+        may = cli_fail(cli, EXIT_CODE_REFUSED,
+                       "%lld %s of %s %s reserved, more than --stock %lld; nothing was changed",
+                       (long long)present->held, readable_plural(held, "unit", "units"),
+                       present->held_sku, readable_plural(held, "is", "are"),
+                       (long long)replay->stock);
     }
     buffer_free(&names);
     return may;
 }
 
-static void print_plan(const struct replay *replay, const struct replay_present *present)
+static void print_plan(const struct replay *replay, const struct replay_existing *present)
 {
     const struct replay_plan *plan = &replay->plan;
     double orders = 0;
@@ -112,7 +112,7 @@ static void print_plan(const struct replay *replay, const struct replay_present 
             units[invoice->is_return] += (double)plan->lines[invoice->first_line + line].quantity;
         }
     }
-    const struct figure figures[] = {
+    const struct statistic statistics[] = {
         {"lines", (double)replay->orders.row_count, 0},
         {"orders", orders, 0},
         {"returns", (double)plan->invoice_count - orders, 0},
@@ -123,14 +123,14 @@ static void print_plan(const struct replay *replay, const struct replay_present 
         {"existing_skus", (double)present->stocks.count, 0},
         {"existing_orders", (double)present->orders.count, 0},
     };
-    summary_print(replay->verb, figures, sizeof figures / sizeof *figures);
+    summary_print(replay->cli, statistics, sizeof statistics / sizeof *statistics);
 }
 
 static void print_outcome(const struct replay *replay, const struct replay_outcome *outcome)
 {
     double orders = (double)(outcome->granted + outcome->refused);
     double per_second = outcome->seconds > 0 ? 1 / outcome->seconds : 0;
-    const struct figure figures[] = {
+    const struct statistic statistics[] = {
         {"orders", orders, 0},
         {"granted", (double)outcome->granted, 0},
         {"refused", (double)outcome->refused, 0},
@@ -144,14 +144,14 @@ static void print_outcome(const struct replay *replay, const struct replay_outco
         {"p99_ms", histogram_percentile_ms(&outcome->latency, 99), 3},
         {"max_ms", histogram_max_ms(&outcome->latency), 3},
     };
-    summary_print(replay->verb, figures, sizeof figures / sizeof *figures);
+    summary_print(replay->cli, statistics, sizeof statistics / sizeof *statistics);
 }
 
 static void run(const struct replay *replay, bool dry_run)
 {
-    struct replay_present present;
-    note_doubts(replay);
-    if (!verb_connect(replay->verb) || !replay_look(replay, &present)) {
+    struct replay_existing present;
+    warn_of_skipped_returns(replay);
+    if (!cli_connect(replay->cli) || !replay_find_existing(replay, &present)) {
         return;
     }
     if (dry_run) {
@@ -172,17 +172,17 @@ static struct table_form form = {.encoding = NULL};
 static bool stock_given;
 static bool dry_run;
 
-static void run_replay(struct verb *verb)
+static void run_replay(struct cli *cli)
 {
-    replay.verb = verb;
+    replay.cli = cli;
     if (replay.clients * replay.batch > LIMIT_LOAD_COMMANDS) {
         struct error error;
         error_set(&error, "--clients times --batch must not exceed %d", LIMIT_LOAD_COMMANDS);
-        verb_misused(verb, error.text);
-    } else if (load(&replay, verb->arguments.operands[0], &form)) {
+        cli_usage_error(cli, error.text);
+    } else if (load(&replay, cli->arguments.operands[0], &form)) {
         run(&replay, dry_run);
     }
-    verb_disconnect(verb); /* stop the library's thread before freeing the data it uses */
+    cli_disconnect(cli); /* stop the library's thread before freeing the data it uses */
     unload(&replay);
 }
 

@@ -7,12 +7,12 @@
 #ifndef CLUSTER_REPLAY_H
 #define CLUSTER_REPLAY_H
 
-#include "cli/verb.h"
+#include "cli/cli.h"
 #include "histogram.h"
 #include "replay_plan.h"
 
 struct replay {
-    struct verb *verb;
+    struct cli *cli;
     struct orders orders;
     struct replay_plan plan;
     hf_line *lines;  /* plan.lines, converted for the client library */
@@ -37,7 +37,7 @@ struct replay_found {
 };
 
 /* The stock levels and orders in the file that already exist in the cluster. */
-struct replay_present {
+struct replay_existing {
     struct replay_found stocks;
     struct replay_found orders;
     const char *held_sku; /* a SKU with more units reserved than --stock, or NULL */
@@ -45,10 +45,10 @@ struct replay_present {
 };
 
 /* Finds the stock levels and orders that already exist. Changes nothing. */
-bool replay_look(const struct replay *replay, struct replay_present *present);
+bool replay_find_existing(const struct replay *replay, struct replay_existing *present);
 
 /* Sets the initial stock of every SKU in the file. Without `overwrite`, fails if another client has
- * created one of the stock levels since replay_look. */
+ * created one of the stock levels since replay_find_existing. */
 bool replay_set_stocks(const struct replay *replay);
 
 /* ---- stage 2: the orders (replay_run.c) ---- */

@@ -34,7 +34,7 @@ static uint32_t stocks_from(const struct replay *replay, uint32_t first)
 }
 
 static void note_stocks(const struct replay *replay, uint32_t first, const hf_stock_list *list,
-                        struct replay_present *present)
+                        struct replay_existing *present)
 {
     for (uint32_t i = 0; i < list->count; i++) {
         const char *sku = id_table_text(&replay->orders.skus, first + i);
@@ -50,7 +50,7 @@ static void note_stocks(const struct replay *replay, uint32_t first, const hf_st
 }
 
 /* Finds the existing stock levels. Stores the log index of the last reply in *log_index. */
-static bool look_for_stocks(const struct replay *replay, struct replay_present *present,
+static bool look_for_stocks(const struct replay *replay, struct replay_existing *present,
                             uint64_t *log_index)
 {
     uint32_t total = replay->orders.skus.count;
@@ -63,15 +63,15 @@ static bool look_for_stocks(const struct replay *replay, struct replay_present *
         }
         hf_stock_list *list;
         progress_show(first, total,
-                      readable_words(total, "stock level checked", "stock levels checked"));
+                      readable_plural(total, "stock level checked", "stock levels checked"));
         verdict =
-            VERB_CALL(replay->verb, hf_get_stocks(replay->verb->client, keys, count, NULL, &list));
+            CLI_CALL(replay->cli, hf_get_stocks(replay->cli->client, keys, count, NULL, &list));
         if (verdict == HF_OK) {
             note_stocks(replay, first, list, present);
             *log_index = list->log_index;
         } else {
             progress_clear();
-            verb_fail_unanswered(replay->verb, verdict, list->message, NULL);
+            cli_fail_call(replay->cli, verdict, list->message, NULL);
         }
         hf_free(list);
     }
@@ -106,7 +106,7 @@ static bool look_for_orders(const struct replay *replay, uint64_t log_index,
 {
     size_t count = replay->plan.invoice_count;
     struct invoices invoices = {replay, memory_zalloc(count + 1)};
-    const struct order_search search = {.verb = replay->verb,
+    const struct order_search search = {.cli = replay->cli,
                                         .count = count,
                                         .log_index = log_index,
                                         .user = &invoices,
@@ -122,26 +122,26 @@ static bool look_for_orders(const struct replay *replay, uint64_t log_index,
     return answered;
 }
 
-bool replay_look(const struct replay *replay, struct replay_present *present)
+bool replay_find_existing(const struct replay *replay, struct replay_existing *present)
 {
     uint64_t log_index = 0;
-    *present = (struct replay_present){0};
+    *present = (struct replay_existing){0};
     return look_for_stocks(replay, present, &log_index) &&
            look_for_orders(replay, log_index, &present->orders);
 }
 
 /* ---- setting the stock ---- */
 
-static void fail_to_set(struct verb *verb, const char *sku, const hf_result *result)
+static void fail_to_set(struct cli *cli, const char *sku, const hf_result *result)
 {
     if (result->verdict < 0) {
-        verb_fail_unanswered(verb, result->verdict, result->message, result);
+        cli_fail_call(cli, result->verdict, result->message, result);
     } else if (result->verdict == HF_ALREADY_EXISTS) {
-        verb_fail(verb, EXIT_CODE_REFUSED,
-                  "cannot set the stock of %s: another client created it during this replay", sku);
+        cli_fail(cli, EXIT_CODE_REFUSED,
+                 "cannot set the stock of %s: another client created it during this replay", sku);
     } else {
-        verb_fail(verb, EXIT_CODE_REFUSED, "cannot set the stock of %s: %s: %s", sku,
-                  hf_verdict_name(result->verdict), result->message);
+        cli_fail(cli, EXIT_CODE_REFUSED, "cannot set the stock of %s: %s: %s", sku,
+                 hf_verdict_name(result->verdict), result->message);
     }
 }
 
@@ -156,11 +156,11 @@ static bool set_stocks_call(const struct replay *replay, uint32_t first)
         commands[i].has_expected_version = !replay->overwrite; /* version 0: must not exist yet */
     }
     hf_results *results;
-    hf_verdict verdict = hf_execute(replay->verb->client, commands, count, NULL, &results);
+    hf_verdict verdict = hf_execute(replay->cli->client, commands, count, NULL, &results);
     for (uint32_t i = 0; verdict != HF_OK && i < results->count; i++) {
         if (results->items[i].verdict == verdict) {
             progress_clear();
-            fail_to_set(replay->verb, commands[i].sku, &results->items[i]);
+            fail_to_set(replay->cli, commands[i].sku, &results->items[i]);
             break;
         }
     }
@@ -173,7 +173,7 @@ bool replay_set_stocks(const struct replay *replay)
 {
     uint32_t total = replay->orders.skus.count;
     for (uint32_t first = 0; first < total; first += STOCKS_PER_CALL) {
-        progress_show(first, total, readable_words(total, "stock level set", "stock levels set"));
+        progress_show(first, total, readable_plural(total, "stock level set", "stock levels set"));
         if (!set_stocks_call(replay, first)) {
             return false;
         }

@@ -18,7 +18,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "cli/call_room.h"
+#include "cli/batch_size.h"
 #include "cli/completion.h"
 #include "output/readable.h"
 #include "replay.h"
@@ -59,7 +59,7 @@ struct worker {
     struct sent *sent;
     size_t command_count;
     size_t command_capacity;
-    struct call_room room;
+    struct batch_size size;
     uint64_t sent_at_ns;
 };
 
@@ -78,8 +78,8 @@ static int64_t add_units(int64_t sum, int64_t units)
 static bool call_add(struct worker *worker, const hf_command *command, struct sent sent)
 {
     /* Without --batch, each command is sent in its own call. */
-    size_t most = worker->replay->batch == 1 ? 1 : LIMIT_BATCH_COMMANDS;
-    if (!call_room_take(&worker->room, command, most)) {
+    size_t max_commands = worker->replay->batch == 1 ? 1 : LIMIT_BATCH_COMMANDS;
+    if (!batch_size_add(&worker->size, command, max_commands)) {
         return false;
     }
     if (worker->command_count == worker->command_capacity) {
@@ -175,7 +175,7 @@ static bool take_group(struct worker *worker)
 static bool next_call(struct worker *worker)
 {
     worker->command_count = 0;
-    worker->room = (struct call_room){0};
+    worker->size = (struct batch_size){0};
     for (;;) {
         if (worker->phase == PHASE_RESERVE) {
             fill_reserves(worker);
@@ -227,7 +227,7 @@ static void worker_advance(struct worker *worker)
         return;
     }
     worker->sent_at_ns = clock_now_ns();
-    int rc = hf_submit(run->replay->verb->client, worker->commands, worker->command_count, NULL,
+    int rc = hf_submit(run->replay->cli->client, worker->commands, worker->command_count, NULL,
                        worker_done, worker);
     if (rc < 0) {
         pthread_mutex_lock(&run->completion.lock);
@@ -387,7 +387,7 @@ static void wait_for_workers(struct run *run)
         size_t taken = run->next_invoice;
         pthread_mutex_unlock(&run->completion.lock);
         size_t total = run->replay->plan.invoice_count;
-        progress_show(taken, total, readable_words(total, "invoice", "invoices"));
+        progress_show(taken, total, readable_plural(total, "invoice", "invoices"));
     } while (!over);
     progress_clear();
 }
@@ -409,6 +409,6 @@ bool replay_run(const struct replay *replay, struct replay_outcome *outcome)
     free_workers(workers, count);
     uint64_t orders = outcome->granted + outcome->refused;
     return !run.failed ||
-           verb_fail(replay->verb, run.failure_code, "stopped after %" PRIu64 " %s: %s", orders,
-                     readable_words(orders, "order", "orders"), run.failure.text);
+           cli_fail(replay->cli, run.failure_code, "stopped after %" PRIu64 " %s: %s", orders,
+                    readable_plural(orders, "order", "orders"), run.failure.text);
 }

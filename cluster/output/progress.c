@@ -9,15 +9,15 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include "cli/verb.h"
+#include "cli/cli.h"
 #include "readable.h"
 
-#define TICK_MS        200
-#define SILENCE_MS     1000
-#define LEAST_COLUMNS  20
-#define COLUMNS_UNSAID 80
+#define TICK_MS          200
+#define INITIAL_DELAY_MS 1000
+#define MIN_COLUMNS      20
+#define DEFAULT_COLUMNS  80
 
-bool progress_is_seen(void)
+bool progress_is_visible(void)
 {
     return isatty(STDERR_FILENO) == 1;
 }
@@ -27,8 +27,8 @@ bool progress_is_seen(void)
 static int columns(void)
 {
     struct winsize size;
-    bool known = ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col >= LEAST_COLUMNS;
-    return (known ? size.ws_col : COLUMNS_UNSAID) - 1;
+    bool known = ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col >= MIN_COLUMNS;
+    return (known ? size.ws_col : DEFAULT_COLUMNS) - 1;
 }
 
 /* The current progress line. It needs no lock, because only one thread at a time shows progress
@@ -39,7 +39,7 @@ void progress_line(const char *format, ...)
 {
     char text[sizeof shown];
     va_list arguments;
-    if (!progress_is_seen()) {
+    if (!progress_is_visible()) {
         return;
     }
     va_start(arguments, format);
@@ -75,9 +75,9 @@ static void show_tick(const struct ticker *ticker, uint64_t seconds)
     if (ticker->total > 0) {
         snprintf(count, sizeof count, "%" PRIu64 " of %" PRIu64 " ", ticker->done, ticker->total);
     }
-    bool has_whom = ticker->whom != NULL;
-    progress_line("%" PRIu64 " s: %s%s%s%s", seconds, count, ticker->what, has_whom ? " " : "",
-                  has_whom ? ticker->whom : "");
+    bool has_target = ticker->target != NULL;
+    progress_line("%" PRIu64 " s: %s%s%s%s", seconds, count, ticker->what, has_target ? " " : "",
+                  has_target ? ticker->target : "");
 }
 
 static void *tick(void *argument)
@@ -88,14 +88,14 @@ static void *tick(void *argument)
     pthread_mutex_lock(&ticker->completion.lock);
     while (!completion_wait_ms(&ticker->completion, TICK_MS)) {
         uint64_t waited_ms = (clock_now_ns() - start_ns) / 1000000;
-        if (waited_ms >= SILENCE_MS && !delayed && ticker->on_delay != NULL) {
+        if (waited_ms >= INITIAL_DELAY_MS && !delayed && ticker->on_delay != NULL) {
             ticker->on_delay(ticker->user);
         }
-        delayed = waited_ms >= SILENCE_MS;
+        delayed = waited_ms >= INITIAL_DELAY_MS;
         if (delayed) {
             show_tick(ticker, waited_ms / 1000);
         }
-        if (ticker->on_tick != NULL && progress_is_seen()) {
+        if (ticker->on_tick != NULL && progress_is_visible()) {
             ticker->on_tick(ticker->user);
         }
     }
@@ -107,7 +107,7 @@ static void *tick(void *argument)
 void ticker_begin(struct ticker *ticker)
 {
     ticker->has_thread = false;
-    if (progress_is_seen() || ticker->on_delay != NULL) {
+    if (progress_is_visible() || ticker->on_delay != NULL) {
         completion_init(&ticker->completion, 1);
         ticker->has_thread = pthread_create(&ticker->thread, NULL, tick, ticker) == 0;
     }

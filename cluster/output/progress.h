@@ -11,7 +11,7 @@
 #include "cli/completion.h"
 
 /* Returns true if stderr is a terminal. */
-bool progress_is_seen(void);
+bool progress_is_visible(void);
 /* Replaces the progress line. The text is truncated to the width of the terminal. */
 void progress_line(const char *format, ...) __attribute__((format(printf, 1, 2)));
 /* Shows a progress line such as "12,345 of 25,900 invoices". */
@@ -21,7 +21,7 @@ void progress_clear(void);
 /*
  * A background thread that updates the progress line while the calling thread is blocked. After the
  * first second, it shows a line such as "45 s: 1 of 3 nodes have finished". Without a total, the
- * line has the elapsed time, `what` and `whom`.
+ * line has the elapsed time, `what` and `target`.
  *
  *     struct ticker ticker = {.what = "nodes have finished", .total = 3};
  *     ticker_begin(&ticker);
@@ -32,8 +32,8 @@ void progress_clear(void);
  */
 struct ticker {
     const char *what;
-    const char *whom; /* printed after `what`; may be NULL */
-    uint64_t total;   /* 0 if there is nothing to count */
+    const char *target; /* printed after `what`; may be NULL */
+    uint64_t total;     /* 0 if there is nothing to count */
     _Atomic uint64_t done;
     /* Called on the ticker's thread a few times per second, but only if stderr is a terminal. May
      * be NULL. */

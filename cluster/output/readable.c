@@ -34,7 +34,7 @@ const char *readable_number(int64_t number, char out[READABLE_BYTES])
     return group(digits, out);
 }
 
-const char *readable_words(uint64_t number, const char *one, const char *many)
+const char *readable_plural(uint64_t number, const char *one, const char *many)
 {
     return number == 1 ? one : many;
 }

@@ -12,7 +12,7 @@
 /* Formats a number with thousands separators, such as "1,234,567". */
 const char *readable_number(int64_t number, char out[READABLE_BYTES]);
 /* Returns the singular `one` if the number is 1, or else the plural `many`. */
-const char *readable_words(uint64_t number, const char *one, const char *many);
+const char *readable_plural(uint64_t number, const char *one, const char *many);
 /* Formats a number with `digits` decimal places, such as "1,234.500". */
 const char *readable_decimal(double number, int digits, char out[READABLE_BYTES]);
 /* Formats a size in binary units, such as "74.2 GiB". */

@@ -1,4 +1,4 @@
-/* summary.c - see summary.h. Write errors on stdout are detected later, by verb_end. */
+/* summary.c - see summary.h. Write errors on stdout are detected later, by cli_end. */
 #include "summary.h"
 
 #include <inttypes.h>
@@ -8,19 +8,19 @@
 #include "readable.h"
 #include "table.h"
 
-void summary_print(const struct verb *verb, const struct figure *figures, size_t count)
+void summary_print(const struct cli *cli, const struct statistic *statistics, size_t count)
 {
-    summary_print_with(verb, figures, count, NULL, NULL);
+    summary_print_with(cli, statistics, count, NULL, NULL);
 }
 
-void summary_print_with(const struct verb *verb, const struct figure *figures, size_t count,
+void summary_print_with(const struct cli *cli, const struct statistic *statistics, size_t count,
                         const char *key, const char *text)
 {
-    if (verb->output == OUTPUT_TABLE) {
+    if (cli->output == OUTPUT_TABLE) {
         for (size_t i = 0; i < count; i++) {
             char value[READABLE_BYTES];
-            printf("%-16s %16s\n", figures[i].key,
-                   readable_decimal(figures[i].value, figures[i].digits, value));
+            printf("%-16s %16s\n", statistics[i].key,
+                   readable_decimal(statistics[i].value, statistics[i].digits, value));
         }
         if (text != NULL) {
             struct buffer shown = {0};
@@ -34,13 +34,13 @@ void summary_print_with(const struct verb *verb, const struct figure *figures, s
     struct json json = json_into(&line);
     json_object_begin(&json);
     for (size_t i = 0; i < count; i++) {
-        json_field_decimal(&json, figures[i].key, figures[i].value, figures[i].digits);
+        json_field_decimal(&json, statistics[i].key, statistics[i].value, statistics[i].digits);
     }
     if (text != NULL) {
         json_key(&json, key);
         json_put_text(&json, bytes_of_string(text));
     }
     json_object_end(&json);
-    verb_print_line(&line);
+    cli_print_line(&line);
     buffer_free(&line);
 }

@@ -7,18 +7,18 @@
 
 #include <stdint.h>
 
-#include "cli/verb.h"
+#include "cli/cli.h"
 #include "progress.h"
 
-struct figure {
+struct statistic {
     const char *key;
     double value;
     int digits; /* decimal places; 0 for a count, which is exact up to 2^53 */
 };
 
-void summary_print(const struct verb *verb, const struct figure *figures, size_t count);
+void summary_print(const struct cli *cli, const struct statistic *statistics, size_t count);
 /* Like summary_print, but adds a last entry with `key` and `text`, unless `text` is NULL. */
-void summary_print_with(const struct verb *verb, const struct figure *figures, size_t count,
+void summary_print_with(const struct cli *cli, const struct statistic *statistics, size_t count,
                         const char *key, const char *text);
 
 #endif

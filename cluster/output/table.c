@@ -10,10 +10,10 @@
 
 #include "readable.h"
 
-/* If a wrapping column is left with fewer than LEAST_COLUMNS characters, its text moves below the
+/* If a wrapping column is left with fewer than MIN_COLUMNS characters, its text moves below the
  * row and is indented by BELOW_INDENT. */
-#define LEAST_COLUMNS 12
-#define BELOW_INDENT  4
+#define MIN_COLUMNS  12
+#define BELOW_INDENT 4
 
 static bool is_wide;
 
@@ -77,13 +77,13 @@ static size_t width_of(struct bytes rest)
     return width;
 }
 
-void append_wrapped(struct buffer *out, size_t indent, size_t room, const char *text)
+void append_wrapped(struct buffer *out, size_t indent, size_t line_width, const char *text)
 {
     size_t column = indent;
     while (*text != '\0') {
         size_t len = strcspn(text, " \n");
         size_t width = width_of(bytes_of(text, len));
-        if (column > indent && column + 1 + width > room) {
+        if (column > indent && column + 1 + width > line_width) {
             buffer_printf(out, "\n%*s", (int)indent, "");
             column = indent;
         }
@@ -103,28 +103,28 @@ struct heading {
     bool only_wide;
     bool only_filled;
     bool right;
-    bool flows;
-    const char *words;
+    bool wraps;
+    const char *title;
 };
 
 static bool take_mark(struct heading *heading, char mark)
 {
-    bool is_there = *heading->words == mark;
-    heading->words += is_there;
+    bool is_there = *heading->title == mark;
+    heading->title += is_there;
     return is_there;
 }
 
 static struct heading heading_of(const struct table *table, size_t column)
 {
-    struct heading heading = {.words = table->headings[column]};
+    struct heading heading = {.title = table->headings[column]};
     heading.only_wide = take_mark(&heading, '+');
     heading.only_filled = take_mark(&heading, '?');
     heading.right = take_mark(&heading, '>');
-    heading.flows = take_mark(&heading, '~');
+    heading.wraps = take_mark(&heading, '~');
     return heading;
 }
 
-static size_t room_of(FILE *out)
+static size_t line_width_of(FILE *out)
 {
     struct winsize size;
     const char *columns = getenv("COLUMNS");
@@ -140,11 +140,11 @@ static size_t room_of(FILE *out)
 
 void table_begin(struct table *table, FILE *out, const char *const *headings)
 {
-    *table = (struct table){.out = out, .headings = headings, .room = room_of(out)};
+    *table = (struct table){.out = out, .headings = headings, .line_width = line_width_of(out)};
     for (; headings[table->column_count] != NULL; table->column_count++) {
         assert(table->column_count < TABLE_COLUMNS);
         struct heading heading = heading_of(table, table->column_count);
-        table->widths[table->column_count] = width_of(bytes_of_string(heading.words));
+        table->widths[table->column_count] = width_of(bytes_of_string(heading.title));
         table->is_shown[table->column_count] =
             !heading.only_filled && (is_wide || !heading.only_wide);
     }
@@ -192,7 +192,7 @@ void table_change(struct table *table, int64_t value)
     table_text(table, value == 0 ? "" : value > 0 ? text : text + 1);
 }
 
-void table_some(struct table *table, int64_t value)
+void table_nonzero(struct table *table, int64_t value)
 {
     if (value == 0) {
         table_text(table, "");
@@ -219,9 +219,9 @@ static size_t start_of(const struct table *table, size_t column)
 
 /* Returns true if `text` can be shown from column `start`, either on one line or wrapped to a
  * reasonable width. */
-static bool has_room(const struct table *table, size_t start, const char *text)
+static bool text_fits(const struct table *table, size_t start, const char *text)
 {
-    size_t left = table->room > start ? table->room - start : 0;
+    size_t left = table->line_width > start ? table->line_width - start : 0;
     size_t longest = 0;
     for (const char *word = text; *word != '\0'; word += strspn(word, " ")) {
         size_t len = strcspn(word, " ");
@@ -229,19 +229,19 @@ static bool has_room(const struct table *table, size_t start, const char *text)
         longest = width > longest ? width : longest;
         word += len;
     }
-    return width_of(bytes_of_string(text)) <= left || (left >= LEAST_COLUMNS && longest <= left);
+    return width_of(bytes_of_string(text)) <= left || (left >= MIN_COLUMNS && longest <= left);
 }
 
-static void write_words(struct table *table, size_t column, const char *text)
+static void write_wrapped(struct table *table, size_t column, const char *text)
 {
     struct buffer lines = {0};
     size_t indent = start_of(table, column);
-    if (!has_room(table, indent, text)) {
+    if (!text_fits(table, indent, text)) {
         indent = BELOW_INDENT;
         table->blanks = indent;
         fputc('\n', table->out);
     }
-    append_wrapped(&lines, indent, table->room, text);
+    append_wrapped(&lines, indent, table->line_width, text);
     fprintf(table->out, "%*s%.*s", (int)table->blanks, "", (int)lines.len - 1,
             (const char *)lines.data);
     buffer_free(&lines);
@@ -252,8 +252,8 @@ static void write_shown(struct table *table, size_t column, const char *text)
     struct heading heading = heading_of(table, column);
     size_t padding = table->widths[column] - width_of(bytes_of_string(text));
     table->blanks += (column > 0 ? 2 : 0) + (heading.right ? padding : 0);
-    if (*text != '\0' && heading.flows) {
-        write_words(table, column, text);
+    if (*text != '\0' && heading.wraps) {
+        write_wrapped(table, column, text);
     } else if (*text != '\0') {
         fprintf(table->out, "%*s%s", (int)table->blanks, "", text);
     }
@@ -277,7 +277,7 @@ static void write_heading(struct table *table)
     table->bold = isatty(fileno(table->out)) == 1;
     fputs(table->bold ? "\033[1m" : "", table->out);
     for (size_t column = 0; column < table->column_count; column++) {
-        write_cell(table, column, heading_of(table, column).words);
+        write_cell(table, column, heading_of(table, column).title);
     }
     table->bold = false;
     table->headed = true;

@@ -37,10 +37,10 @@ struct table {
     bool is_shown[TABLE_COLUMNS];
     struct buffer cells; /* the buffered cells, each NUL-terminated */
     size_t cell_count;
-    bool headed;   /* true once the heading has been written */
-    bool bold;     /* true while the heading is being written to a terminal */
-    size_t blanks; /* pending spaces, deferred so that no line has trailing spaces */
-    size_t room;   /* the line width in columns; SIZE_MAX for no limit */
+    bool headed;       /* true once the heading has been written */
+    bool bold;         /* true while the heading is being written to a terminal */
+    size_t blanks;     /* pending spaces, deferred so that no line has trailing spaces */
+    size_t line_width; /* the line width in columns; SIZE_MAX for no limit */
 };
 
 /* Makes all later tables show every column and never wrap a row. */
@@ -56,7 +56,7 @@ void table_int(struct table *table, int64_t value);
 /* Adds a signed change, such as "+1,234", or an empty cell for 0. */
 void table_change(struct table *table, int64_t value);
 /* Adds a quantity, or an empty cell for 0. Use it for quantities that are usually 0. */
-void table_some(struct table *table, int64_t value);
+void table_nonzero(struct table *table, int64_t value);
 /* Adds a number without separators, such as an id, a log index or a version. */
 void table_uint(struct table *table, uint64_t value);
 /* Writes the buffered rows. The last row must be complete. */
@@ -66,10 +66,10 @@ void table_free(struct table *table);
 /* Flushes and frees the table. If there are no rows, only the heading is written. */
 void table_end(struct table *table);
 
-/* Appends `text` and a newline, wrapping words at column `room`. The current line must already
- * extend to column `indent`, and later lines are indented to match. A '\n' in the text starts a new
- * line. */
-void append_wrapped(struct buffer *out, size_t indent, size_t room, const char *text);
+/* Appends `text` and a newline, wrapping words at column `line_width`. The current line must
+ * already extend to column `indent`, and later lines are indented to match. A '\n' in the text
+ * starts a new line. */
+void append_wrapped(struct buffer *out, size_t indent, size_t line_width, const char *text);
 /* Appends text, with invisible characters escaped as \xNN. */
 void append_printable(struct buffer *out, struct bytes text);
 /* Like append_printable, but quotes a name that could be mistaken for another, because it has

@@ -75,7 +75,7 @@ const char *const stock_headings[] = {"SKU",        ">WAREHOUSE", ">ON HAND", ">
 
 /* Appends the notes for a stock level, each preceded by ", ". They explain why `available` differs
  * from on_hand - reserved, and flag conditions that need attention. */
-static void append_special(struct buffer *out, const hf_v1_stock *stock)
+static void append_stock_notes(struct buffer *out, const hf_v1_stock *stock)
 {
     char number[READABLE_BYTES];
     if (stock->overcommitted > 0) {
@@ -111,7 +111,7 @@ static void append_special(struct buffer *out, const hf_v1_stock *stock)
 void tabulate_stock(struct table *table, const hf_v1_stock *stock)
 {
     struct buffer special = {0};
-    append_special(&special, stock);
+    append_stock_notes(&special, stock);
     buffer_append(&special, "", 1);
     table_text(table, stock->sku);
     table_uint(table, stock->warehouse);
@@ -155,11 +155,11 @@ void tabulate_order_line(struct table *table, const hf_v1_order_line *line)
     table_uint(table, line->warehouse);
     table_int(table, line->reserved);
     table_int(table, line->deducted);
-    table_some(table, line->released);
-    table_some(table, line->expired);
-    table_some(table, line->returned);
+    table_nonzero(table, line->released);
+    table_nonzero(table, line->expired);
+    table_nonzero(table, line->returned);
     table_int(table, line->open);
-    table_some(table, line->backordered);
+    table_nonzero(table, line->backordered);
 }
 
 enum { NOTE_BYTES = 2 * READABLE_BYTES + 32 };
@@ -184,7 +184,7 @@ static void tabulate_other_warehouse(struct table *table, uint32_t warehouse)
 }
 
 /* Describes the details of a history row that its quantity columns do not show. */
-static const char *told_in_words(const hf_v1_history_row *row, char out[NOTE_BYTES])
+static const char *format_row_note(const hf_v1_history_row *row, char out[NOTE_BYTES])
 {
     char available[READABLE_BYTES];
     char other[READABLE_BYTES];
@@ -237,7 +237,7 @@ static void append_edits(struct buffer *out, const hf_v1_history_row *row)
     buffer_append(out, "", 1);
 }
 
-void tabulate_about(struct table *table, const hf_v1_history_row *row)
+void tabulate_history_details(struct table *table, const hf_v1_history_row *row)
 {
     char number[READABLE_BYTES];
     char note[NOTE_BYTES];
@@ -257,7 +257,7 @@ void tabulate_about(struct table *table, const hf_v1_history_row *row)
         buffer_printf(&approved, "approved by %s", row->approved_by);
     }
     buffer_append(&approved, "", 1);
-    table_texts(table, (const char *[]){row->order_id, waits, told_in_words(row, note),
+    table_texts(table, (const char *[]){row->order_id, waits, format_row_note(row, note),
                                         (const char *)edits.data, (const char *)approved.data,
                                         row->reason, row->remark, NULL});
     buffer_free(&approved);
@@ -278,7 +278,7 @@ void tabulate_history_row(struct table *table, bool with_stock, const hf_v1_hist
     table_change(table, row->reserved_change);
     table_int(table, row->reserved_after);
     table_text(table, row->actor);
-    tabulate_about(table, row);
+    tabulate_history_details(table, row);
 }
 
 const char *const kind_sum_headings[] = {"SKU",   "?>WH",  "OP",    ">CHANGES", ">ON HAND",

@@ -37,7 +37,7 @@ extern const char *const change_headings[];
 void tabulate_history_row(struct table *table, bool with_stock, const hf_v1_history_row *row);
 /* Adds one cell with the other details of a history row. Most rows have only an order id or a
  * reason. */
-void tabulate_about(struct table *table, const hf_v1_history_row *row);
+void tabulate_history_details(struct table *table, const hf_v1_history_row *row);
 extern const char *const kind_sum_headings[];
 void tabulate_kind_sum(struct table *table, const hf_v1_stock_movements *stock,
                        const hf_v1_kind_sum *kind);

@@ -37,7 +37,7 @@
 #define ELECTION_TIMEOUT_MS 1000
 
 struct playground {
-    struct verb *verb;
+    struct cli *cli;
     struct playground_layout layout;
     struct playground_directory directory;
     struct playground_node nodes[PLAYGROUND_NODES];
@@ -100,8 +100,8 @@ static bool some_process_died(struct playground *playground)
     struct playground_process *dead = playground_reap(&playground->processes, &text);
     if (dead != NULL) {
         progress_clear();
-        verb_fail(playground->verb, EXIT_CODE_REFUSED,
-                  "%.*s; last lines of its log:", (int)text.len, (const char *)text.data);
+        cli_fail(playground->cli, EXIT_CODE_REFUSED, "%.*s; last lines of its log:", (int)text.len,
+                 (const char *)text.data);
         buffer_clear(&text);
         playground_process_append_log_tail(dead, &text);
         fwrite(text.data, 1, text.len, stderr);
@@ -113,19 +113,19 @@ static bool some_process_died(struct playground *playground)
 static void show_answers(int answers, int nodes)
 {
     progress_line("%d of %d %s up%s", answers, nodes,
-                  readable_words((uint64_t)nodes, "node", "nodes"),
+                  readable_plural((uint64_t)nodes, "node", "nodes"),
                   answers < nodes ? "" : "; electing a leader");
 }
 
 static void fail_denied(struct playground *playground)
 {
-    verb_fail(playground->verb, EXIT_CODE_UNREACHED,
-              "the nodes have access control enabled, and denied the readiness check (%s); %s",
-              playground->probe.problem.text,
-              playground->has_access
-                  ? "check that they use the playground's admin.token"
-                  : "start the playground with --access, or set HOLDFAST_TOKEN_FILE to a token "
-                    "that the nodes accept");
+    cli_fail(playground->cli, EXIT_CODE_UNREACHED,
+             "the nodes have access control enabled, and denied the readiness check (%s); %s",
+             playground->probe.problem.text,
+             playground->has_access
+                 ? "check that they use the playground's admin.token"
+                 : "start the playground with --access, or set HOLDFAST_TOKEN_FILE to a token "
+                   "that the nodes accept");
 }
 
 static bool cluster_is_ready(struct playground *playground)
@@ -139,7 +139,7 @@ static bool cluster_is_ready(struct playground *playground)
     } else if (probe->is_denied && !playground->has_noted_denial) {
         /* The nodes may still be replaying the log entry that grants access. */
         progress_clear();
-        verb_note(playground->verb, "access is denied (%s); retrying", probe->problem.text);
+        cli_note(playground->cli, "access is denied (%s); retrying", probe->problem.text);
         playground->has_noted_denial = true;
     } else if (!probe->is_denied) {
         show_answers(probe->answers, playground->layout.nodes);
@@ -154,17 +154,17 @@ static void fail_cluster(struct playground *playground)
         fail_denied(playground);
         return;
     }
-    verb_fail(playground->verb, EXIT_CODE_UNREACHED, "%s after %lld ms (%s); see %s/*.log",
-              probe->has_leader ? "not every node is ready" : "no leader is ready",
-              (long long)playground->verb->timeout_ms, probe->problem.text,
-              playground->directory.path);
+    cli_fail(playground->cli, EXIT_CODE_UNREACHED, "%s after %lld ms (%s); see %s/*.log",
+             probe->has_leader ? "not every node is ready" : "no leader is ready",
+             (long long)playground->cli->timeout_ms, probe->problem.text,
+             playground->directory.path);
 }
 
 static void fail_gateway(struct playground *playground)
 {
-    verb_fail(playground->verb, EXIT_CODE_UNREACHED,
-              "the gateway is not ready after %lld ms; see %s/*.log",
-              (long long)playground->verb->timeout_ms, playground->directory.path);
+    cli_fail(playground->cli, EXIT_CODE_UNREACHED,
+             "the gateway is not ready after %lld ms; see %s/*.log",
+             (long long)playground->cli->timeout_ms, playground->directory.path);
 }
 
 static bool gateway_is_ready(struct playground *playground)
@@ -177,8 +177,8 @@ static bool gateway_is_ready(struct playground *playground)
 static bool await(struct playground *playground, bool (*is_ready)(struct playground *playground),
                   void (*fail)(struct playground *playground))
 {
-    struct verb *verb = playground->verb;
-    uint64_t until_ns = clock_now_ns() + (uint64_t)verb->timeout_ms * UINT64_C(1000000);
+    struct cli *cli = playground->cli;
+    uint64_t until_ns = clock_now_ns() + (uint64_t)cli->timeout_ms * UINT64_C(1000000);
     while (clock_now_ns() < until_ns) {
         if (some_process_died(playground)) {
             return false;
@@ -187,7 +187,7 @@ static bool await(struct playground *playground, bool (*is_ready)(struct playgro
             progress_clear();
             return true;
         }
-        if (verb->exit_code != EXIT_CODE_DONE) { /* `is_ready` has reported a permanent failure */
+        if (cli->exit_code != EXIT_CODE_DONE) { /* `is_ready` has reported a permanent failure */
             return false;
         }
         playground->stopping = playground_wait_signal(&playground->processes, PROBE_PAUSE_MS);
@@ -203,7 +203,7 @@ static bool await(struct playground *playground, bool (*is_ready)(struct playgro
 
 static bool await_cluster(struct playground *playground)
 {
-    bool ready = playground_probe_open(&playground->probe, playground->verb, playground->nodes,
+    bool ready = playground_probe_open(&playground->probe, playground->cli, playground->nodes,
                                        playground->layout.nodes) &&
                  await(playground, cluster_is_ready, fail_cluster);
     playground_probe_close(&playground->probe);
@@ -229,7 +229,7 @@ static bool start_gateway(struct playground *playground, const char *program)
         playground_process_start(&gateway->process, &error);
     buffer_free(&options);
     if (!done) {
-        return verb_fail(playground->verb, EXIT_CODE_USAGE, "%s", error.text);
+        return cli_fail(playground->cli, EXIT_CODE_USAGE, "%s", error.text);
     }
     return await(playground, gateway_is_ready, fail_gateway);
 }
@@ -278,7 +278,7 @@ static void announce(struct playground *playground)
         printf("token: %s\n", playground->admin.token);
     }
     printf("ready: %s\n", endpoints);
-    stdout_flush(); /* verb_end reports any write error */
+    stdout_flush(); /* cli_end reports any write error */
     fprintf(stderr, "\nConsole: http%s://%.*s/\nData and logs are in %s. Try this%s:\n\n",
             playground->has_tls ? "s" : "", (int)strcspn(endpoints, ","), endpoints,
             playground->directory.path, playground->is_detached ? "" : " in another terminal");
@@ -338,14 +338,14 @@ static void run_processes(struct playground *playground, const struct programs *
     playground_endpoints(playground->nodes, playground->layout.nodes, &playground->endpoints);
     buffer_append(&playground->endpoints, "", 1);
     /* Use the playground's own TLS settings, and ignore any from the environment. */
-    playground->verb->tls = (hf_tls){.ca_file = playground->has_tls ? playground->authority : NULL};
+    playground->cli->tls = (hf_tls){.ca_file = playground->has_tls ? playground->authority : NULL};
     if (playground->has_access) {
-        playground->verb->token_file = playground->admin.token_file;
-        playground->verb->token_given = true;
+        playground->cli->token_file = playground->admin.token_file;
+        playground->cli->token_given = true;
     }
     if (!prepare_files(playground, &error) ||
         !start_nodes(playground, programs->holdfastd, &error)) {
-        verb_fail(playground->verb, EXIT_CODE_USAGE, "%s", error.text);
+        cli_fail(playground->cli, EXIT_CODE_USAGE, "%s", error.text);
     } else if (await_cluster(playground) &&
                (!playground->layout.has_gateway || start_gateway(playground, programs->gateway))) {
         announce(playground);
@@ -388,17 +388,17 @@ static void run(struct playground *playground, const char *given_directory,
         !find_programs(&asked, given, &programs, &error) ||
         !playground_directory_open(&playground->directory, given_directory, &playground->layout,
                                    &error)) {
-        verb_fail(playground->verb, EXIT_CODE_USAGE, "%s", error.text);
+        cli_fail(playground->cli, EXIT_CODE_USAGE, "%s", error.text);
         return;
     }
     fill_layout(&playground->layout);
     if (playground_ports_are_free(&playground->layout, &error) &&
-        playground_directory_keep_layout(&playground->directory, &playground->layout, &error)) {
+        playground_directory_save_layout(&playground->directory, &playground->layout, &error)) {
         run_processes(playground, &programs);
     } else {
-        verb_fail(playground->verb, EXIT_CODE_USAGE, "%s", error.text);
+        cli_fail(playground->cli, EXIT_CODE_USAGE, "%s", error.text);
     }
-    playground_directory_leave(&playground->directory);
+    playground_directory_close(&playground->directory);
 }
 
 static struct playground playground;
@@ -412,9 +412,9 @@ static bool port_given;
 static const char *const counts[] = {"1", "3", NULL};
 static int count_choice = 1;
 
-static void run_playground(struct verb *verb)
+static void run_playground(struct cli *cli)
 {
-    playground.verb = verb;
+    playground.cli = cli;
     playground.layout = (struct playground_layout){
         .nodes = !nodes_given        ? 0
                  : count_choice == 0 ? 1
@@ -423,10 +423,10 @@ static void run_playground(struct verb *verb)
         .has_gateway = has_gateway || gateway_port != 0,
         .gateway_port = (int)gateway_port,
     };
-    if (!playground.is_detached || playground_detach_fork(&playground.detach, verb)) {
+    if (!playground.is_detached || playground_detach_fork(&playground.detach, cli)) {
         run(&playground, directory, &programs);
     }
-    verb_disconnect(verb);
+    cli_disconnect(cli);
     buffer_free(&playground.endpoints);
 }
 

@@ -19,7 +19,7 @@
 
 #define READABLE_UMASK 0022
 
-static void await_child(struct verb *verb, pid_t child, int channel)
+static void await_child(struct cli *cli, pid_t child, int channel)
 {
     char ready;
     int status = 0;
@@ -27,18 +27,18 @@ static void await_child(struct verb *verb, pid_t child, int channel)
         return;
     }
     if (waitpid(child, &status, 0) == child && WIFEXITED(status) && WEXITSTATUS(status) != 0) {
-        verb->exit_code = (enum exit_code)WEXITSTATUS(status); /* the child has reported why */
+        cli->exit_code = (enum exit_code)WEXITSTATUS(status); /* the child has reported why */
     } else {
-        verb_fail(verb, EXIT_CODE_REFUSED, "the playground was stopped before it was ready");
+        cli_fail(cli, EXIT_CODE_REFUSED, "the playground was stopped before it was ready");
     }
 }
 
-bool playground_detach_fork(struct playground_detach *detach, struct verb *verb)
+bool playground_detach_fork(struct playground_detach *detach, struct cli *cli)
 {
     int ends[2];
     pid_t parent = getpid();
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
-        return verb_fail(verb, EXIT_CODE_USAGE, "cannot detach: %s", strerror(errno));
+        return cli_fail(cli, EXIT_CODE_USAGE, "cannot detach: %s", strerror(errno));
     }
     pid_t child = fork();
     if (child == 0) {
@@ -47,11 +47,11 @@ bool playground_detach_fork(struct playground_detach *detach, struct verb *verb)
         return prctl(PR_SET_PDEATHSIG, SIGTERM) == 0 && getppid() == parent;
     }
     if (child < 0) {
-        verb_fail(verb, EXIT_CODE_USAGE, "cannot detach: %s", strerror(errno));
+        cli_fail(cli, EXIT_CODE_USAGE, "cannot detach: %s", strerror(errno));
     }
     close(ends[1]);
     if (child > 0) {
-        await_child(verb, child, ends[0]);
+        await_child(cli, child, ends[0]);
     }
     close(ends[0]);
     return false;

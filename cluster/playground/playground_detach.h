@@ -5,7 +5,7 @@
 #ifndef CLUSTER_PLAYGROUND_DETACH_H
 #define CLUSTER_PLAYGROUND_DETACH_H
 
-#include "cli/verb.h"
+#include "cli/cli.h"
 
 struct playground_detach {
     int parent;     /* the socket on which the parent waits for readiness */
@@ -20,7 +20,7 @@ struct playground_detach {
  * exit code and returns false. Until the child is ready, it shares the parent's output, and
  * receives SIGTERM if the parent exits.
  */
-bool playground_detach_fork(struct playground_detach *detach, struct verb *verb);
+bool playground_detach_fork(struct playground_detach *detach, struct cli *cli);
 
 /* Writes the pid file and opens the log. */
 bool playground_detach_prepare(struct playground_detach *detach, const char *directory,

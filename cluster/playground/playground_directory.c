@@ -90,7 +90,7 @@ bool playground_directory_open(struct playground_directory *directory, const cha
     return done;
 }
 
-bool playground_directory_keep_layout(const struct playground_directory *directory,
+bool playground_directory_save_layout(const struct playground_directory *directory,
                                       const struct playground_layout *layout, struct error *error)
 {
     char path[PATH_MAX];
@@ -118,7 +118,7 @@ static int remove_entry(const char *path, const struct stat *status, int kind, s
     return remove(path);
 }
 
-void playground_directory_leave(const struct playground_directory *directory)
+void playground_directory_close(const struct playground_directory *directory)
 {
     if (directory->is_temporary &&
         nftw(directory->path, remove_entry, 16, FTW_DEPTH | FTW_PHYS) != 0) {

@@ -32,10 +32,10 @@ bool playground_directory_open(struct playground_directory *directory, const cha
 
 /* Records the layout in a new directory. Call this only after the ports have been checked, so that
  * the user can retry with other ports if the check fails. */
-bool playground_directory_keep_layout(const struct playground_directory *directory,
+bool playground_directory_save_layout(const struct playground_directory *directory,
                                       const struct playground_layout *layout, struct error *error);
 
 /* Removes the directory if it is temporary. Reports a failure on stderr. */
-void playground_directory_leave(const struct playground_directory *directory);
+void playground_directory_close(const struct playground_directory *directory);
 
 #endif

@@ -16,7 +16,7 @@ void playground_gateway_init(struct playground_gateway *gateway, const char *dir
     snprintf(gateway->address, sizeof gateway->address, "127.0.0.1:%d", port);
 }
 
-static bool keep_configuration(const char *path, struct error *error)
+static bool create_configuration_if_missing(const char *path, struct error *error)
 {
     static const char text[] = "# Options for this playground's gateway, one `name = value` per "
                                "line. See holdfast-gateway --help.\n";
@@ -40,7 +40,7 @@ bool playground_gateway_prepare(const struct playground_gateway *gateway, const 
     shell_append_quoted(&command_line, configuration);
     buffer_append_bytes(&command_line, options);
     bool done =
-        keep_configuration(configuration, error) &&
+        create_configuration_if_missing(configuration, error) &&
         playground_process_write_script(&gateway->process, buffer_bytes(&command_line), error);
     buffer_free(&command_line);
     return done;

@@ -6,18 +6,18 @@
  */
 #include "playground_probe.h"
 
-bool playground_probe_open(struct playground_probe *probe, struct verb *verb,
+bool playground_probe_open(struct playground_probe *probe, struct cli *cli,
                            const struct playground_node *nodes, int count)
 {
     *probe = (struct playground_probe){.nodes = nodes, .count = count};
     for (int i = 0; i < count; i++) {
-        verb->endpoints = nodes[i].client_address;
-        if (!verb_open(verb)) {
+        cli->endpoints = nodes[i].client_address;
+        if (!cli_open(cli)) {
             return false;
         }
-        hf_client_set_leader_hints(verb->client, false);
-        probe->clients[i] = verb->client;
-        verb->client = NULL;
+        hf_client_set_leader_hints(cli->client, false);
+        probe->clients[i] = cli->client;
+        cli->client = NULL;
     }
     return true;
 }

@@ -4,7 +4,7 @@
 #ifndef CLUSTER_PLAYGROUND_PROBE_H
 #define CLUSTER_PLAYGROUND_PROBE_H
 
-#include "cli/verb.h"
+#include "cli/cli.h"
 #include "playground_node.h"
 
 struct playground_probe {
@@ -21,7 +21,7 @@ struct playground_probe {
 
 /* Opens the clients with the subcommand's TLS settings and token. Returns false after it has
  * reported a problem. Close the probe in either case. */
-bool playground_probe_open(struct playground_probe *probe, struct verb *verb,
+bool playground_probe_open(struct playground_probe *probe, struct cli *cli,
                            const struct playground_node *nodes, int count);
 void playground_probe_close(struct playground_probe *probe);
 

@@ -71,8 +71,8 @@ static void append_script(struct buffer *out, const struct playground_process *p
                   "pid=$(cat ",
                   process->title);
     shell_append_quoted(out, process->pid_file);
-    /* The script refuses to start a second instance, using a check like is_it. This protects the
-     * running instance's pid file, which the playground needs in order to stop it. */
+    /* The script refuses to start a second instance, using a check like pid_has_mark. This protects
+     * the running instance's pid file, which the playground needs in order to stop it. */
     buffer_printf(out, " 2>/dev/null)\nif grep -qszxF -e ");
     shell_append_quoted(out, process->mark);
     buffer_printf(out,
@@ -119,7 +119,7 @@ bool playground_process_write_script(const struct playground_process *process,
 
 /* Executes the start script in the child. Between fork and exec, only async-signal-safe calls are
  * allowed. */
-static void become_it(const struct playground_process *process, pid_t parent)
+static void exec_script(const struct playground_process *process, pid_t parent)
 {
     sigset_t none;
     sigemptyset(&none);
@@ -143,7 +143,7 @@ bool playground_process_start(struct playground_process *process, struct error *
         return error_set(error, "cannot start %s: %s", process->title, strerror(errno));
     }
     if (pid == 0) {
-        become_it(process, parent);
+        exec_script(process, parent);
     }
     process->pid = pid;
     return true;
@@ -192,7 +192,7 @@ void playground_process_append_log_tail(const struct playground_process *process
 
 /* Returns true if the command line of `pid` contains the process's mark. This guards against a pid
  * that has been reused. */
-static bool is_it(pid_t pid, const struct playground_process *process)
+static bool pid_has_mark(pid_t pid, const struct playground_process *process)
 {
     char path[64];
     char command_line[8192];
@@ -217,5 +217,5 @@ pid_t playground_process_adopted(const struct playground_process *process)
     if (end == text || pid <= 1 || pid > INT32_MAX || (pid_t)pid == process->pid) {
         return 0;
     }
-    return is_it((pid_t)pid, process) ? (pid_t)pid : 0;
+    return pid_has_mark((pid_t)pid, process) ? (pid_t)pid : 0;
 }

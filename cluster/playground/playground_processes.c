@@ -14,7 +14,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "cli/verb.h"
+#include "cli/cli.h"
 
 #define STOP_TIMEOUT_MS 10000
 #define STOP_PAUSE_MS   50
@@ -37,7 +37,8 @@ bool playground_wait_signal(struct playground_processes *processes, int timeout_
     return signal_number > 0 && signal_number != SIGCHLD;
 }
 
-static void say_exit(const struct playground_process *process, int status, struct buffer *out)
+static void append_exit_status(const struct playground_process *process, int status,
+                               struct buffer *out)
 {
     if (WIFSIGNALED(status)) {
         buffer_printf(out, "%s was killed by signal %d (%s)", process->title, WTERMSIG(status),
@@ -55,7 +56,7 @@ struct playground_process *playground_reap(struct playground_processes *processe
         int status;
         if (process->pid > 0 && waitpid(process->pid, &status, WNOHANG) == process->pid) {
             process->pid = 0;
-            say_exit(process, status, text);
+            append_exit_status(process, status, text);
             return process;
         }
     }

@@ -42,7 +42,7 @@ void order_name(const struct numbered_orders *orders, int64_t order, char *name)
 
 /* ---- stocks ---- */
 
-bool orders_set_stocks(const struct numbered_orders *orders, struct verb *verb)
+bool orders_set_stocks(const struct numbered_orders *orders, struct cli *cli)
 {
     static char names[STOCKS_PER_CALL][ORDER_NAME_BYTES];
     static hf_command commands[STOCKS_PER_CALL];
@@ -56,38 +56,37 @@ bool orders_set_stocks(const struct numbered_orders *orders, struct verb *verb)
             count++;
         }
         hf_results *results;
-        hf_verdict verdict = hf_execute(verb->client, commands, count, NULL, &results);
+        hf_verdict verdict = hf_execute(cli->client, commands, count, NULL, &results);
         ok = verdict == HF_OK ||
-             verb_fail(verb, exit_code_of(verdict), "set stock: %s", results->items[0].message);
+             cli_fail(cli, exit_code_of(verdict), "set stock: %s", results->items[0].message);
         hf_free(results);
     }
     return ok;
 }
 
-static bool check_stock(const struct numbered_orders *orders, struct verb *verb, int64_t sku,
+static bool check_stock(const struct numbered_orders *orders, struct cli *cli, int64_t sku,
                         int64_t deducted, int64_t held)
 {
     char name[ORDER_NAME_BYTES];
     hf_stock_list *list;
     order_name_sku(orders, sku, name);
-    hf_verdict verdict = hf_get_stock(verb->client, name, 0, NULL, &list);
+    hf_verdict verdict = hf_get_stock(cli->client, name, 0, NULL, &list);
     bool ok;
     if (verdict != HF_OK) {
-        ok = verb_fail(verb, exit_code_of(verdict), "stock %s: %s", name, list->message);
+        ok = cli_fail(cli, exit_code_of(verdict), "stock %s: %s", name, list->message);
     } else {
         const hf_stock *stock = &list->items[0].stock;
         ok = (stock->on_hand == STOCK_UNITS - deducted && stock->reserved == held) ||
-             verb_fail(verb, EXIT_CODE_REFUSED,
-                       "stock %s: %" PRId64 " on hand and %" PRId64
-                       " reserved, where the orders make %" PRId64 " and %" PRId64,
-                       name, stock->on_hand, stock->reserved, STOCK_UNITS - deducted, held);
+             cli_fail(cli, EXIT_CODE_REFUSED,
+                      "stock %s: %" PRId64 " on hand and %" PRId64
+                      " reserved, where the orders make %" PRId64 " and %" PRId64,
+                      name, stock->on_hand, stock->reserved, STOCK_UNITS - deducted, held);
     }
     hf_free(list);
     return ok;
 }
 
-bool orders_check_stocks(const struct numbered_orders *orders, struct verb *verb,
-                         int64_t order_count)
+bool orders_check_stocks(const struct numbered_orders *orders, struct cli *cli, int64_t order_count)
 {
     size_t count = (size_t)orders->sku_count;
     int64_t *deducted = memory_zalloc(count * sizeof *deducted);
@@ -102,7 +101,7 @@ bool orders_check_stocks(const struct numbered_orders *orders, struct verb *verb
     }
     bool ok = true;
     for (size_t i = 0; ok && i < count; i++) {
-        ok = check_stock(orders, verb, (int64_t)i, deducted[i], held[i]);
+        ok = check_stock(orders, cli, (int64_t)i, deducted[i], held[i]);
     }
     free(deducted);
     free(held);

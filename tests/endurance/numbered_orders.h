@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "cli/verb.h"
+#include "cli/cli.h"
 
 #define ORDER_NAME_BYTES 96
 
@@ -28,9 +28,9 @@ void order_name(const struct numbered_orders *orders, int64_t order, char *name)
 void order_name_sku(const struct numbered_orders *orders, int64_t sku, char *name);
 
 /* Enough of each SKU for all of them. False: the verb has failed. */
-bool orders_set_stocks(const struct numbered_orders *orders, struct verb *verb);
+bool orders_set_stocks(const struct numbered_orders *orders, struct cli *cli);
 /* Are the stocks what the orders from 0 on make of them? False: the verb has failed. */
-bool orders_check_stocks(const struct numbered_orders *orders, struct verb *verb,
+bool orders_check_stocks(const struct numbered_orders *orders, struct cli *cli,
                          int64_t order_count);
 
 #endif

@@ -41,7 +41,7 @@
 #define PAUSE_NS        UINT64_C(200000000)
 
 struct load {
-    struct verb *verb;
+    struct cli *cli;
     struct numbered_orders orders;
     const char *pauses_path;
     const char *answers_path;
@@ -141,7 +141,7 @@ static void submit(struct caller *caller, size_t count)
     struct load *load = caller->load;
     caller->sent_at_ns = caller->due_ns != 0 ? caller->due_ns : clock_now_ns();
     caller->due_ns = 0;
-    int rc = hf_submit(load->verb->client, caller->commands, count, NULL, on_results, caller);
+    int rc = hf_submit(load->cli->client, caller->commands, count, NULL, on_results, caller);
     if (rc < 0) {
         pthread_mutex_lock(&load->completion.lock);
         fail(load, (hf_verdict)rc, caller->first, "could not be sent", hf_last_error());
@@ -383,7 +383,7 @@ static bool open_file(struct load *load, const char *path, FILE **file)
         return true;
     }
     *file = fopen(path, "w");
-    return *file != NULL || verb_fail(load->verb, EXIT_CODE_USAGE, "%s: %s", path, strerror(errno));
+    return *file != NULL || cli_fail(load->cli, EXIT_CODE_USAGE, "%s: %s", path, strerror(errno));
 }
 
 static bool close_file(struct load *load, const char *path, FILE *file)
@@ -394,14 +394,14 @@ static bool close_file(struct load *load, const char *path, FILE *file)
     bool written = ferror(file) == 0;
     written = fclose(file) == 0 && written;
     return written ||
-           verb_fail(load->verb, EXIT_CODE_USAGE, "%s can't be written: %s", path, strerror(errno));
+           cli_fail(load->cli, EXIT_CODE_USAGE, "%s can't be written: %s", path, strerror(errno));
 }
 
 static void run(struct load *load)
 {
-    struct verb *verb = load->verb;
-    if (!verb_connect(verb) ||
-        (!load->is_check && load->first == 0 && !orders_set_stocks(&load->orders, verb)) ||
+    struct cli *cli = load->cli;
+    if (!cli_connect(cli) ||
+        (!load->is_check && load->first == 0 && !orders_set_stocks(&load->orders, cli)) ||
         !open_file(load, load->pauses_path, &load->pauses) ||
         !open_file(load, load->answers_path, &load->answers)) {
         return;
@@ -414,15 +414,15 @@ static void run(struct load *load)
     }
     if (load->failed) {
         bool unanswered = load->failed_verdict < 0;
-        verb_fail(verb, unanswered ? exit_code_of(load->failed_verdict) : EXIT_CODE_REFUSED, "%s",
-                  load->failure.text);
+        cli_fail(cli, unanswered ? exit_code_of(load->failed_verdict) : EXIT_CODE_REFUSED, "%s",
+                 load->failure.text);
         return;
     }
-    if (load->is_check && !orders_check_stocks(&load->orders, verb, load->order_count)) {
+    if (load->is_check && !orders_check_stocks(&load->orders, cli, load->order_count)) {
         return;
     }
     int64_t orders = load->next - load->first;
-    const struct figure figures[] = {
+    const struct statistic statistics[] = {
         {"orders", (double)orders, 0},
         {"next", (double)load->next, 0},
         {"orders_per_s", (double)orders / seconds, 1},
@@ -433,20 +433,20 @@ static void run(struct load *load)
         {"longest_pause_ms", (double)load->longest_pause_ns / 1e6, 3},
         {"seconds", seconds, 3},
     };
-    summary_print(verb, figures, sizeof figures / sizeof *figures);
+    summary_print(cli, statistics, sizeof statistics / sizeof *statistics);
 }
 
 static struct load load = {.orders = {"load", 1000}, .batch = 1, .callers = 64};
 
-static void run_load(struct verb *verb)
+static void run_load(struct cli *cli)
 {
-    load.verb = verb;
+    load.cli = cli;
     if (load.order_count == 0 && (load.is_check || load.duration_ms == 0)) {
-        verb_misused(verb, "give --orders, or --duration for a load");
+        cli_usage_error(cli, "give --orders, or --duration for a load");
     } else if (load.rate != 0 && (load.duration_ms == 0 || load.order_count != 0)) {
-        verb_misused(verb, "--rate goes with --duration alone");
+        cli_usage_error(cli, "--rate goes with --duration alone");
     } else if (load.is_check && load.first != 0) {
-        verb_misused(verb, "--check begins with order 0");
+        cli_usage_error(cli, "--check begins with order 0");
     } else {
         run(&load);
     }

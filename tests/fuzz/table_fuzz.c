@@ -42,7 +42,7 @@ static void look_at(const struct error *error)
 
 static bool read_row(const struct table_file *file, struct row *row, struct error *error)
 {
-    row->remark = table_file_words(file, 2);
+    row->remark = table_file_free_text(file, 2);
     return table_file_id(file, 0, &row->sku, error) &&
            table_file_number(file, 1, 0, LIMIT_QUANTITY, &row->on_hand, error);
 }

@@ -25,9 +25,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 #define ZONE   "CET-1CEST,M3.5.0,M10.5.0/3"
 
 /* moment.c's own way of saying so is not used here, nor is the clock. */
-bool verb_misused(struct verb *verb, const char *text)
+bool cli_usage_error(struct cli *cli, const char *text)
 {
-    (void)verb;
+    (void)cli;
     (void)text;
     return false;
 }

@@ -43,7 +43,7 @@ struct refusal {
 };
 
 struct backup_run {
-    struct verb *verb;
+    struct cli *cli;
     int64_t node_id; /* the node selected by --node; 0 to choose automatically */
     char program[PATH_MAX];
     struct backup_directory directory;
@@ -67,7 +67,7 @@ enum copy_result {
 
 static enum copy_result fail_locally(struct backup_run *run, const struct error *error)
 {
-    verb_fail(run->verb, EXIT_CODE_USAGE, "%s", error->text);
+    cli_fail(run->cli, EXIT_CODE_USAGE, "%s", error->text);
     return COPY_FAILED;
 }
 
@@ -103,7 +103,7 @@ static hf_verdict fetch_part(struct backup_run *run, const char *endpoint,
     const hf_call_options options = {.timeout_ms = RETRY_TIMEOUT_MS};
     uint64_t until_ns = clock_now_ns() + RETRY_TIMEOUT_MS * UINT64_C(1000000);
     while (true) {
-        hf_client *client = run->verb->client;
+        hf_client *client = run->cli->client;
         const char *id = run->backup->backup_id;
         hf_verdict verdict = part_request->is_last
                                  ? hf_finish_backup(client, endpoint, id, &options, part)
@@ -177,10 +177,10 @@ static enum copy_result copy_from(struct backup_run *run, const struct node_answ
 {
     struct error error;
     hf_free(run->backup);
-    hf_verdict verdict = VERB_CALL(
-        run->verb, hf_begin_backup(run->verb->client, node->endpoint, NULL, &run->backup));
+    hf_verdict verdict =
+        CLI_CALL(run->cli, hf_begin_backup(run->cli->client, node->endpoint, NULL, &run->backup));
     if (verdict == HF_CLOSED) {
-        verb_fail_unanswered(run->verb, verdict, run->backup->message, NULL);
+        cli_fail_call(run->cli, verdict, run->backup->message, NULL);
         return COPY_FAILED;
     }
     if (verdict != HF_OK) {
@@ -202,8 +202,7 @@ static enum copy_result copy_from(struct backup_run *run, const struct node_answ
     if (end != COPY_DONE) {
         const hf_call_options options = {.timeout_ms = STATUS_TIMEOUT_MS};
         /* Best effort: the node also drops an unused backup by itself. */
-        (void)hf_abandon_backup(run->verb->client, node->endpoint, run->backup->backup_id,
-                                &options);
+        (void)hf_abandon_backup(run->cli->client, node->endpoint, run->backup->backup_id, &options);
     }
     progress_clear();
     return end;
@@ -220,9 +219,8 @@ static enum copy_result check_copy(struct backup_run *run)
         return COPY_DONE;
     }
     if (error.kind != ERROR_DAMAGED) {
-        verb_fail(run->verb, EXIT_CODE_REFUSED,
-                  "cannot verify the backup from node %" PRIu64 ": %s", run->backup->node_id,
-                  error.text);
+        cli_fail(run->cli, EXIT_CODE_REFUSED, "cannot verify the backup from node %" PRIu64 ": %s",
+                 run->backup->node_id, error.text);
         return COPY_FAILED;
     }
     run->has_corrupt_copy = true;
@@ -286,16 +284,16 @@ static void report_refusals(struct backup_run *run)
 {
     for (size_t i = 0; i < run->refusal_count; i++) {
         const struct refusal *refusal = &run->refusals[i];
-        verb_fail_node(run->verb, refusal->endpoint, refusal->verdict, refusal->message, "");
+        cli_fail_node(run->cli, refusal->endpoint, refusal->verdict, refusal->message, "");
     }
     if (run->has_corrupt_copy) {
-        verb_fail(run->verb, EXIT_CODE_REFUSED, "no node provided a valid backup");
-        run->verb->exit_code = EXIT_CODE_REFUSED; /* takes precedence over unreachable nodes */
+        cli_fail(run->cli, EXIT_CODE_REFUSED, "no node provided a valid backup");
+        run->cli->exit_code = EXIT_CODE_REFUSED; /* takes precedence over unreachable nodes */
     } else if (run->refusal_count == 0) {
-        verb_fail(run->verb, EXIT_CODE_UNREACHED,
-                  run->node_id != 0 ? "node %" PRId64 " is unreachable or is not a member"
-                                    : "cannot reach any node; see: holdfast cluster status",
-                  run->node_id);
+        cli_fail(run->cli, EXIT_CODE_UNREACHED,
+                 run->node_id != 0 ? "node %" PRId64 " is unreachable or is not a member"
+                                   : "cannot reach any node; see: holdfast cluster status",
+                 run->node_id);
     }
 }
 
@@ -323,7 +321,7 @@ static bool commit_backup(struct backup_run *run)
 {
     struct error error;
     return backup_directory_commit(&run->directory, &error) ||
-           verb_fail(run->verb, EXIT_CODE_USAGE, "%s", error.text);
+           cli_fail(run->cli, EXIT_CODE_USAGE, "%s", error.text);
 }
 
 static void print_json(const struct backup_run *run)
@@ -342,7 +340,7 @@ static void print_json(const struct backup_run *run)
     json_field_uint(&json, "history_rows", run->summary.history_rows);
     json_field_text(&json, "digest", run->summary.digest);
     json_object_end(&json);
-    verb_print_line(&line);
+    cli_print_line(&line);
     buffer_free(&line);
 }
 
@@ -352,7 +350,7 @@ static void print(const struct backup_run *run)
                                            ">ORDERS", ">HISTORY", "+DIGEST", NULL};
     char size[READABLE_BYTES];
     struct table table;
-    if (run->verb->output == OUTPUT_JSON) {
+    if (run->cli->output == OUTPUT_JSON) {
         print_json(run);
         return;
     }
@@ -371,12 +369,12 @@ static void run_backup(struct backup_run *run)
 {
     struct endpoints endpoints;
     struct error error;
-    if (!backup_directory_open(&run->directory, run->verb->arguments.operands[0], &error)) {
-        verb_fail(run->verb, EXIT_CODE_USAGE, "%s", error.text);
+    if (!backup_directory_open(&run->directory, run->cli->arguments.operands[0], &error)) {
+        cli_fail(run->cli, EXIT_CODE_USAGE, "%s", error.text);
         return;
     }
-    if (verb_connect(run->verb) && verb_split_endpoints(run->verb, &endpoints)) {
-        nodes_ask(&run->nodes, run->verb->client, &endpoints, STATUS_TIMEOUT_MS);
+    if (cli_connect(run->cli) && cli_split_endpoints(run->cli, &endpoints)) {
+        nodes_ask(&run->nodes, run->cli->client, &endpoints, STATUS_TIMEOUT_MS);
         if (copy_from_any(run) && commit_backup(run)) {
             print(run);
         }
@@ -390,14 +388,14 @@ static void run_backup(struct backup_run *run)
 static struct backup_run run; /* static because it is large */
 static const char *program;
 
-static void start_backup(struct verb *verb)
+static void start_backup(struct cli *cli)
 {
     struct error error;
-    run.verb = verb;
+    run.cli = cli;
     if (playground_find_program(PLAYGROUND_HOLDFASTD, program, run.program, &error)) {
         run_backup(&run);
     } else {
-        verb_fail(verb, EXIT_CODE_USAGE, "cannot verify backups: %s", error.text);
+        cli_fail(cli, EXIT_CODE_USAGE, "cannot verify backups: %s", error.text);
     }
 }
 

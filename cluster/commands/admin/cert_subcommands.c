@@ -29,11 +29,11 @@ struct cert_options {
     FLAG_OPTION("overwrite", &(given).replaces,                                                    \
                 "Replace existing files; running programs reload them automatically")
 
-static void show(struct verb *verb, const struct cert_paths *made, const struct cert_options *given)
+static void show(struct cli *cli, const struct cert_paths *made, const struct cert_options *given)
 {
     struct buffer line = {0};
     int64_t end_ms = clock_wall_ms() + given->days * DAY_MS;
-    if (verb->output == OUTPUT_JSON) {
+    if (cli->output == OUTPUT_JSON) {
         struct json json = json_into(&line);
         json_object_begin(&json);
         json_field_text(&json, "certificate", made->certificate);
@@ -45,21 +45,21 @@ static void show(struct verb *verb, const struct cert_paths *made, const struct 
         buffer_printf(&line, "%s and %s, valid until %.10s", made->certificate, made->key,
                       time_text(end_ms, end));
     }
-    verb_print_line(&line);
+    cli_print_line(&line);
     buffer_free(&line);
 }
 
 static struct cert_options authority = {.directory = DEFAULT_DIRECTORY,
                                         .days = CERT_AUTHORITY_DAYS};
 
-static void make_authority(struct verb *verb)
+static void make_authority(struct cli *cli)
 {
     struct cert_paths made;
     struct error error;
     if (cert_files_make_authority(authority.directory, (int)authority.days, &made, &error)) {
-        show(verb, &made, &authority);
+        show(cli, &made, &authority);
     } else {
-        verb_fail(verb, EXIT_CODE_USAGE, "%s", error.text);
+        cli_fail(cli, EXIT_CODE_USAGE, "%s", error.text);
     }
 }
 
@@ -77,33 +77,33 @@ const struct subcommand cert_ca_subcommand = {
 
 static struct cert_options given = {.directory = DEFAULT_DIRECTORY, .days = CERT_DAYS};
 
-static void make_for_hosts(struct verb *verb, enum tls_holder holder, const char *name)
+static void make_for_hosts(struct cli *cli, enum tls_holder holder, const char *name)
 {
     struct cert_paths made;
     struct error error;
-    char **hosts = verb->arguments.operands;
+    char **hosts = cli->arguments.operands;
     const struct tls_certificate_spec host = {
         .holder = holder,
         .name = name,
         .hosts = (const char *const *)hosts,
-        .host_count = (size_t)verb->arguments.operand_count,
+        .host_count = (size_t)cli->arguments.operand_count,
         .days = (int)given.days,
     };
     bool good = true;
-    for (int i = 0; good && i < verb->arguments.operand_count; i++) {
+    for (int i = 0; good && i < cli->arguments.operand_count; i++) {
         struct address address;
         good = parse_host(hosts[i], 1, &address, &error);
     }
     if (good && cert_files_make(given.directory, hosts[0], &host, given.replaces, &made, &error)) {
-        show(verb, &made, &given);
+        show(cli, &made, &given);
     } else {
-        verb_fail(verb, EXIT_CODE_USAGE, "%s", error.text);
+        cli_fail(cli, EXIT_CODE_USAGE, "%s", error.text);
     }
 }
 
-static void make_node(struct verb *verb)
+static void make_node(struct cli *cli)
 {
-    make_for_hosts(verb, TLS_NODE, "node");
+    make_for_hosts(cli, TLS_NODE, "node");
 }
 
 const struct subcommand cert_node_subcommand = {
@@ -121,9 +121,9 @@ const struct subcommand cert_node_subcommand = {
     .run = make_node,
 };
 
-static void make_gateway(struct verb *verb)
+static void make_gateway(struct cli *cli)
 {
-    make_for_hosts(verb, TLS_SERVER, "gateway");
+    make_for_hosts(cli, TLS_SERVER, "gateway");
 }
 
 const struct subcommand cert_gateway_subcommand = {
@@ -142,23 +142,23 @@ const struct subcommand cert_gateway_subcommand = {
     .run = make_gateway,
 };
 
-static void make_client(struct verb *verb)
+static void make_client(struct cli *cli)
 {
     struct cert_paths made;
     struct error error;
-    const char *name = verb->arguments.operands[0];
+    const char *name = cli->arguments.operands[0];
     const struct tls_certificate_spec client = {
         .holder = TLS_CLIENT, .name = name, .days = (int)given.days};
     if (name[0] == '\0' || name[0] == '.' || strchr(name, '/') != NULL ||
         strlen(name) > LIMIT_COMMON_NAME || !bytes_is_text(bytes_of_string(name))) {
-        verb_fail(verb, EXIT_CODE_USAGE,
-                  "invalid client name '%.100s': use 1 to %d bytes of UTF-8, without '/' or a "
-                  "leading dot",
-                  name, LIMIT_COMMON_NAME);
+        cli_fail(cli, EXIT_CODE_USAGE,
+                 "invalid client name '%.100s': use 1 to %d bytes of UTF-8, without '/' or a "
+                 "leading dot",
+                 name, LIMIT_COMMON_NAME);
     } else if (cert_files_make(given.directory, name, &client, given.replaces, &made, &error)) {
-        show(verb, &made, &given);
+        show(cli, &made, &given);
     } else {
-        verb_fail(verb, EXIT_CODE_USAGE, "%s", error.text);
+        cli_fail(cli, EXIT_CODE_USAGE, "%s", error.text);
     }
 }
 

@@ -32,17 +32,17 @@ static bool has_join_list(const hf_enrollment *answer, const struct survey *foun
     return same;
 }
 
-static bool refuse_member(struct verb *verb, const struct surveyed *node)
+static bool refuse_member(struct cli *cli, const struct surveyed *node)
 {
-    return verb_fail(verb, EXIT_CODE_REFUSED,
-                     "the cluster is already initialized: %s is node %" PRIu64 " of cluster %s. To "
-                     "bring back a node that has lost its data, run: holdfast cluster replace ID",
-                     node->endpoint, node->answer->node_id, node->answer->cluster_id);
+    return cli_fail(cli, EXIT_CODE_REFUSED,
+                    "the cluster is already initialized: %s is node %" PRIu64 " of cluster %s. To "
+                    "bring back a node that has lost its data, run: holdfast cluster replace ID",
+                    node->endpoint, node->answer->node_id, node->answer->cluster_id);
 }
 
 /* Fills `founders` from the join list of the first endpoint that answered. Returns false after
  * reporting an error. */
-static bool take_join_list(struct verb *verb, const struct survey *asked, struct survey *founders)
+static bool take_join_list(struct cli *cli, const struct survey *asked, struct survey *founders)
 {
     for (size_t i = 0; i < asked->count; i++) {
         const hf_enrollment *answer = asked->nodes[i].answer;
@@ -51,65 +51,65 @@ static bool take_join_list(struct verb *verb, const struct survey *asked, struct
                 survey_add(founders, answer->join[k]);
             }
             /* An empty node always has a join list, so a node without one is already a member. */
-            return founders->count > 0 || refuse_member(verb, &asked->nodes[i]);
+            return founders->count > 0 || refuse_member(cli, &asked->nodes[i]);
         }
     }
     for (size_t i = 0; i < asked->count; i++) {
-        enroll_fail(verb, asked->nodes[i].endpoint, asked->nodes[i].answer);
+        enroll_fail(cli, asked->nodes[i].endpoint, asked->nodes[i].answer);
     }
     return false;
 }
 
-static bool find_founders(struct verb *verb, struct survey *founders)
+static bool find_founders(struct cli *cli, struct survey *founders)
 {
     struct endpoints endpoints;
     struct survey asked = {0};
-    if (!verb_split_endpoints(verb, &endpoints)) {
+    if (!cli_split_endpoints(cli, &endpoints)) {
         return false;
     }
     for (size_t i = 0; i < endpoints.count; i++) {
         survey_add(&asked, endpoints.each[i]);
     }
     endpoints_free(&endpoints);
-    survey_ask(&asked, verb);
-    bool found = take_join_list(verb, &asked, founders);
+    survey_ask(&asked, cli);
+    bool found = take_join_list(cli, &asked, founders);
     survey_free(&asked);
     if (found) {
-        survey_ask(founders, verb);
+        survey_ask(founders, cli);
     }
     return found;
 }
 
-static bool check_all_answer(struct verb *verb, const struct survey *founders)
+static bool check_all_answer(struct cli *cli, const struct survey *founders)
 {
     bool all = true;
     for (size_t i = 0; i < founders->count; i++) {
         if (founders->nodes[i].answer->verdict != HF_OK) {
-            all = enroll_fail(verb, founders->nodes[i].endpoint, founders->nodes[i].answer);
+            all = enroll_fail(cli, founders->nodes[i].endpoint, founders->nodes[i].answer);
         }
     }
-    return all || verb_fail(verb, verb->exit_code,
-                            "nothing was changed: every node of the join list must answer, because "
-                            "any of them may hold an existing cluster");
+    return all || cli_fail(cli, cli->exit_code,
+                           "nothing was changed: every node of the join list must answer, because "
+                           "any of them may hold an existing cluster");
 }
 
-static bool check_configuration(struct verb *verb, const struct survey *founders)
+static bool check_configuration(struct cli *cli, const struct survey *founders)
 {
     for (size_t i = 0; i < founders->count; i++) {
         const struct surveyed *node = &founders->nodes[i];
         if (!has_join_list(node->answer, founders)) {
-            return verb_fail(verb, EXIT_CODE_REFUSED,
-                             "%s has a different join list; give every node the same addresses in "
-                             "the same order",
-                             node->endpoint);
+            return cli_fail(cli, EXIT_CODE_REFUSED,
+                            "%s has a different join list; give every node the same addresses in "
+                            "the same order",
+                            node->endpoint);
         }
         for (size_t k = 0; k < i; k++) {
             if (strcmp(founders->nodes[k].answer->peer_address, node->answer->peer_address) == 0) {
-                return verb_fail(verb, EXIT_CODE_REFUSED,
-                                 "%s and %s both have the peer address %s; list each node once, "
-                                 "and give each its own advertise-peer",
-                                 founders->nodes[k].endpoint, node->endpoint,
-                                 node->answer->peer_address);
+                return cli_fail(cli, EXIT_CODE_REFUSED,
+                                "%s and %s both have the peer address %s; list each node once, "
+                                "and give each its own advertise-peer",
+                                founders->nodes[k].endpoint, node->endpoint,
+                                node->answer->peer_address);
             }
         }
     }
@@ -118,7 +118,7 @@ static bool check_configuration(struct verb *verb, const struct survey *founders
 
 /* ---- the two phases ---- */
 
-static bool prepare_all(struct verb *verb, struct survey *founders)
+static bool prepare_all(struct cli *cli, struct survey *founders)
 {
     char addresses[NODES_MAX][LIMIT_ADDRESS_BYTES + 1];
     const char *peers[NODES_MAX];
@@ -131,7 +131,7 @@ static bool prepare_all(struct verb *verb, struct survey *founders)
     plan.founder_count = founders->count;
     for (size_t i = 0; i < founders->count; i++) {
         plan.node_id = i + 1;
-        if (!enroll_prepare(verb, &founders->nodes[i], &plan)) {
+        if (!enroll_prepare(cli, &founders->nodes[i], &plan)) {
             return false;
         }
         plan.cluster_id = founders->nodes[0].answer->cluster_id;
@@ -145,11 +145,11 @@ static bool awaits_commit(const hf_enrollment *answer, const char *cluster_id)
            strcmp(answer->cluster_id, cluster_id) == 0;
 }
 
-static bool commit_all(struct verb *verb, const struct survey *founders, const char *cluster_id)
+static bool commit_all(struct cli *cli, const struct survey *founders, const char *cluster_id)
 {
     for (size_t i = 0; i < founders->count; i++) {
         const struct surveyed *node = &founders->nodes[i];
-        if (awaits_commit(node->answer, cluster_id) && !enroll_commit(verb, node)) {
+        if (awaits_commit(node->answer, cluster_id) && !enroll_commit(cli, node)) {
             return false;
         }
     }
@@ -158,14 +158,14 @@ static bool commit_all(struct verb *verb, const struct survey *founders, const c
 
 /* Runs both phases, or resumes an interrupted run. Returns the cluster id, which points into
  * `founders`, or NULL after reporting an error. */
-static const char *create_cluster(struct verb *verb, struct survey *founders)
+static const char *create_cluster(struct cli *cli, struct survey *founders)
 {
     const struct surveyed *member = NULL;
     for (size_t i = 0; i < founders->count && member == NULL; i++) {
         member =
             founders->nodes[i].answer->state == HF_ENROLLMENT_MEMBER ? &founders->nodes[i] : NULL;
     }
-    if (member == NULL && !(check_configuration(verb, founders) && prepare_all(verb, founders))) {
+    if (member == NULL && !(check_configuration(cli, founders) && prepare_all(cli, founders))) {
         return NULL;
     }
     const char *cluster_id = (member != NULL ? member : &founders->nodes[0])->answer->cluster_id;
@@ -174,10 +174,10 @@ static const char *create_cluster(struct verb *verb, struct survey *founders)
         is_unfinished |= awaits_commit(founders->nodes[i].answer, cluster_id);
     }
     if (member != NULL && !is_unfinished) {
-        refuse_member(verb, member);
+        refuse_member(cli, member);
         return NULL;
     }
-    return commit_all(verb, founders, cluster_id) ? cluster_id : NULL;
+    return commit_all(cli, founders, cluster_id) ? cluster_id : NULL;
 }
 
 /* ---- the result ---- */
@@ -196,40 +196,39 @@ static bool is_ready(const struct nodes *nodes, size_t founder_count)
     return ready;
 }
 
-static bool wait_until_ready(struct verb *verb, const struct survey *founders,
-                             const char *cluster_id)
+static bool wait_until_ready(struct cli *cli, const struct survey *founders, const char *cluster_id)
 {
     struct endpoints endpoints = {.count = founders->count};
     for (size_t i = 0; i < founders->count; i++) {
         endpoints.each[i] = founders->nodes[i].endpoint;
     }
-    uint64_t end_ns = clock_now_ns() + (uint64_t)verb->timeout_ms * 1000000;
+    uint64_t end_ns = clock_now_ns() + (uint64_t)cli->timeout_ms * 1000000;
     do {
         struct nodes nodes;
         members_pause();
-        nodes_ask(&nodes, verb->client, &endpoints, ENROLL_ASK_MS);
+        nodes_ask(&nodes, cli->client, &endpoints, ENROLL_ASK_MS);
         bool ready = is_ready(&nodes, founders->count);
         nodes_free(&nodes);
         if (ready) {
             return true;
         }
     } while (clock_now_ns() < end_ns);
-    return verb_fail(verb, EXIT_CODE_UNREACHED,
-                     "cluster %s was created, but not all of its nodes are ready. Check that they "
-                     "reach each other's peer addresses, and see: holdfast cluster status",
-                     cluster_id);
+    return cli_fail(cli, EXIT_CODE_UNREACHED,
+                    "cluster %s was created, but not all of its nodes are ready. Check that they "
+                    "reach each other's peer addresses, and see: holdfast cluster status",
+                    cluster_id);
 }
 
-static void print_created(const struct verb *verb, const struct survey *founders,
+static void print_created(const struct cli *cli, const struct survey *founders,
                           const char *cluster_id)
 {
     struct buffer line = {0};
-    if (verb->output != OUTPUT_JSON) {
+    if (cli->output != OUTPUT_JSON) {
         printf("initialized cluster %s\n", cluster_id);
     }
     for (size_t i = 0; i < founders->count; i++) {
         const struct surveyed *node = &founders->nodes[i];
-        if (verb->output == OUTPUT_JSON) {
+        if (cli->output == OUTPUT_JSON) {
             struct json json = json_into(&line);
             json_object_begin(&json);
             json_field_text(&json, "cluster_id", cluster_id);
@@ -240,18 +239,18 @@ static void print_created(const struct verb *verb, const struct survey *founders
         } else {
             buffer_printf(&line, "  node %zu: %s", i + 1, node->endpoint);
         }
-        verb_print_line(&line);
+        cli_print_line(&line);
     }
     buffer_free(&line);
 }
 
-static void run_init(struct verb *verb)
+static void run_init(struct cli *cli)
 {
     struct survey founders = {0};
-    if (verb_open(verb) && find_founders(verb, &founders) && check_all_answer(verb, &founders)) {
-        const char *cluster_id = create_cluster(verb, &founders);
-        if (cluster_id != NULL && wait_until_ready(verb, &founders, cluster_id)) {
-            print_created(verb, &founders, cluster_id);
+    if (cli_open(cli) && find_founders(cli, &founders) && check_all_answer(cli, &founders)) {
+        const char *cluster_id = create_cluster(cli, &founders);
+        if (cluster_id != NULL && wait_until_ready(cli, &founders, cluster_id)) {
+            print_created(cli, &founders, cluster_id);
         }
     }
     survey_free(&founders);

@@ -51,37 +51,37 @@ static uint64_t now_ms(void)
     return clock_now_ns() / 1000000;
 }
 
-bool members_read_id(struct verb *verb, uint64_t *id)
+bool members_read_id(struct cli *cli, uint64_t *id)
 {
     struct error error;
     int64_t number;
-    if (!parse_number("the node id", verb->arguments.operands[0], 1, UINT32_MAX, &number, &error)) {
-        return verb_misused(verb, error.text);
+    if (!parse_number("the node id", cli->arguments.operands[0], 1, UINT32_MAX, &number, &error)) {
+        return cli_usage_error(cli, error.text);
     }
     *id = (uint64_t)number;
     return true;
 }
 
-void members_fail(struct verb *verb, hf_verdict verdict, const char *message)
+void members_fail(struct cli *cli, hf_verdict verdict, const char *message)
 {
     if (verdict == HF_OUTCOME_UNKNOWN || verdict == HF_CLOSED) {
-        verb_fail(verb, EXIT_CODE_OUTCOME_UNKNOWN,
-                  "%s; to get the result, run the same command again (it is safe to retry)",
-                  verdict == HF_CLOSED ? "interrupted" : message);
+        cli_fail(cli, EXIT_CODE_OUTCOME_UNKNOWN,
+                 "%s; to get the result, run the same command again (it is safe to retry)",
+                 verdict == HF_CLOSED ? "interrupted" : message);
     } else {
-        verb_fail_unanswered(verb, verdict, message, NULL);
+        cli_fail_call(cli, verdict, message, NULL);
     }
 }
 
-static bool poll_nodes(struct verb *verb, struct nodes *nodes)
+static bool poll_nodes(struct cli *cli, struct nodes *nodes)
 {
     struct endpoints endpoints;
-    if (!verb_split_endpoints(verb, &endpoints)) {
+    if (!cli_split_endpoints(cli, &endpoints)) {
         return false;
     }
     uint32_t timeout_ms =
-        verb->timeout_ms < POLL_TIMEOUT_MS ? (uint32_t)verb->timeout_ms : POLL_TIMEOUT_MS;
-    nodes_ask(nodes, verb->client, &endpoints, timeout_ms);
+        cli->timeout_ms < POLL_TIMEOUT_MS ? (uint32_t)cli->timeout_ms : POLL_TIMEOUT_MS;
+    nodes_ask(nodes, cli->client, &endpoints, timeout_ms);
     endpoints_free(&endpoints);
     return true;
 }
@@ -123,22 +123,22 @@ static void print_added(const hf_membership *membership, uint64_t id, const char
 
 static const char *empty_node;
 
-static void run_add(struct verb *verb)
+static void run_add(struct cli *cli)
 {
     uint64_t id = 0;
-    if (!members_read_id(verb, &id) || !verb_connect(verb)) {
+    if (!members_read_id(cli, &id) || !cli_connect(cli)) {
         return;
     }
-    const char *peer_address = verb->arguments.operands[1];
+    const char *peer_address = cli->arguments.operands[1];
     if (empty_node != NULL) {
-        members_add_empty(verb, id, peer_address, empty_node);
+        members_add_empty(cli, id, peer_address, empty_node);
     } else {
         hf_membership *membership;
         hf_verdict verdict =
-            VERB_CALL(verb, hf_add_server(verb->client, id, peer_address, NULL, &membership));
+            CLI_CALL(cli, hf_add_server(cli->client, id, peer_address, NULL, &membership));
         if (verdict != HF_OK) {
-            members_fail(verb, verdict, membership->message);
-        } else if (verb->output == OUTPUT_JSON) {
+            members_fail(cli, verdict, membership->message);
+        } else if (cli->output == OUTPUT_JSON) {
             members_print_json(membership);
         } else {
             print_added(membership, id, peer_address);
@@ -211,26 +211,26 @@ static bool is_still_applying(struct applying *applying, const struct nodes *nod
     return applying->unapplied > MAX_UNAPPLIED_ENTRIES;
 }
 
-static void report_not_ready(struct verb *verb, uint64_t id, enum standby standby, uint64_t lag)
+static void report_not_ready(struct cli *cli, uint64_t id, enum standby standby, uint64_t lag)
 {
     char entries[READABLE_BYTES];
     switch (standby) {
     case STANDBY_SILENT:
-        verb_fail(verb, EXIT_CODE_REFUSED,
-                  "node %" PRIu64 " has not contacted the leader; check that it is running at the "
-                  "peer address it was added with",
-                  id);
+        cli_fail(cli, EXIT_CODE_REFUSED,
+                 "node %" PRIu64 " has not contacted the leader; check that it is running at the "
+                 "peer address it was added with",
+                 id);
         break;
     case STANDBY_BEHIND:
-        verb_fail(
-            verb, EXIT_CODE_REFUSED,
+        cli_fail(
+            cli, EXIT_CODE_REFUSED,
             "node %" PRIu64 " is still %s %s behind; try again later, or use a longer --timeout",
-            id, readable_number((int64_t)lag, entries), readable_words(lag, "entry", "entries"));
+            id, readable_number((int64_t)lag, entries), readable_plural(lag, "entry", "entries"));
         break;
     case STANDBY_UNKNOWN:
     case STANDBY_READY:
     case STANDBY_NONE:
-        verb_fail(verb, EXIT_CODE_UNREACHED, "cannot reach a leader; see: holdfast cluster status");
+        cli_fail(cli, EXIT_CODE_UNREACHED, "cannot reach a leader; see: holdfast cluster status");
         break;
     }
 }
@@ -259,14 +259,14 @@ void members_pause(void)
 /* Polls until the standby has caught up. If the node is not a standby, returns true at once with
  * `*is_standby` false. Returns false after reporting an error, such as a timeout or a remote
  * standby. */
-static bool wait_until_caught_up(struct verb *verb, uint64_t id, uint64_t end_ms, bool *is_standby)
+static bool wait_until_caught_up(struct cli *cli, uint64_t id, uint64_t end_ms, bool *is_standby)
 {
     uint64_t lag = 0;
     struct applying applying = {0};
     unsigned unanswered = 0;
     for (unsigned polls = 1;; polls++) {
         struct nodes nodes;
-        if (!poll_nodes(verb, &nodes)) {
+        if (!poll_nodes(cli, &nodes)) {
             return false;
         }
         enum standby standby = classify_standby(&nodes, id, &lag);
@@ -280,10 +280,10 @@ static bool wait_until_caught_up(struct verb *verb, uint64_t id, uint64_t end_ms
         nodes_free(&nodes);
         if (is_remote) {
             progress_clear();
-            verb_fail(verb, EXIT_CODE_REFUSED,
-                      "node %" PRIu64 " is a remote standby, and as a voter it could slow "
-                      "every write. To promote it, restart it without --remote",
-                      id);
+            cli_fail(cli, EXIT_CODE_REFUSED,
+                     "node %" PRIu64 " is a remote standby, and as a voter it could slow "
+                     "every write. To promote it, restart it without --remote",
+                     id);
             return false;
         }
         if (standby == STANDBY_READY && !has_answered && ++unanswered < UNANSWERED_POLLS &&
@@ -298,14 +298,14 @@ static bool wait_until_caught_up(struct verb *verb, uint64_t id, uint64_t end_ms
         }
         if (now_ms() + POLL_INTERVAL_MS > end_ms) {
             progress_clear();
-            report_not_ready(verb, id, standby, lag);
+            report_not_ready(cli, id, standby, lag);
             return false;
         }
         if (standby == STANDBY_BEHIND) {
             char entries[READABLE_BYTES];
             progress_line("node %" PRIu64 " is %s %s behind", id,
                           readable_number((int64_t)lag, entries),
-                          readable_words(lag, "entry", "entries"));
+                          readable_plural(lag, "entry", "entries"));
         } else if (polls == QUIET_POLLS) {
             report_waiting(id, standby);
         }
@@ -315,17 +315,17 @@ static bool wait_until_caught_up(struct verb *verb, uint64_t id, uint64_t end_ms
 
 /* Requests the promotion, prints the result or the error, and returns true. If the leader refuses
  * and `may_retry` is set, prints nothing and returns false, so that the caller can retry. */
-static bool promote(struct verb *verb, uint64_t id, bool may_retry)
+static bool promote(struct cli *cli, uint64_t id, bool may_retry)
 {
     hf_membership *membership;
-    hf_verdict verdict = VERB_CALL(verb, hf_promote_server(verb->client, id, NULL, &membership));
+    hf_verdict verdict = CLI_CALL(cli, hf_promote_server(cli->client, id, NULL, &membership));
     if (verdict == HF_REFUSED && may_retry) {
         hf_free(membership);
         return false;
     }
     if (verdict != HF_OK) {
-        members_fail(verb, verdict, membership->message);
-    } else if (verb->output == OUTPUT_JSON) {
+        members_fail(cli, verdict, membership->message);
+    } else if (cli->output == OUTPUT_JSON) {
         members_print_json(membership);
     } else {
         printf("node %" PRIu64 " is%s a voter (voters: %zu)\n", id,
@@ -335,14 +335,14 @@ static bool promote(struct verb *verb, uint64_t id, bool may_retry)
     return true;
 }
 
-void members_promote(struct verb *verb, uint64_t id)
+void members_promote(struct cli *cli, uint64_t id)
 {
-    uint64_t end_ms = now_ms() + (uint64_t)verb->timeout_ms;
+    uint64_t end_ms = now_ms() + (uint64_t)cli->timeout_ms;
     bool is_standby;
-    for (unsigned refusals = 0; wait_until_caught_up(verb, id, end_ms, &is_standby); refusals++) {
+    for (unsigned refusals = 0; wait_until_caught_up(cli, id, end_ms, &is_standby); refusals++) {
         bool may_retry =
             is_standby && refusals < PROMOTION_REFUSALS && now_ms() + POLL_INTERVAL_MS <= end_ms;
-        if (promote(verb, id, may_retry)) {
+        if (promote(cli, id, may_retry)) {
             return;
         }
         members_pause();
@@ -351,14 +351,14 @@ void members_promote(struct verb *verb, uint64_t id)
 
 static bool no_wait;
 
-static void run_promote(struct verb *verb)
+static void run_promote(struct cli *cli)
 {
     uint64_t id = 0;
-    if (members_read_id(verb, &id) && verb_connect(verb)) {
+    if (members_read_id(cli, &id) && cli_connect(cli)) {
         if (no_wait) {
-            promote(verb, id, false);
+            promote(cli, id, false);
         } else {
-            members_promote(verb, id);
+            members_promote(cli, id);
         }
     }
 }
@@ -382,9 +382,9 @@ const struct subcommand cluster_promote_subcommand = {
 
 /* ---- transfer-leader ---- */
 
-static void print_leader(struct verb *verb, const hf_leadership *leadership)
+static void print_leader(struct cli *cli, const hf_leadership *leadership)
 {
-    if (verb->output == OUTPUT_JSON) {
+    if (cli->output == OUTPUT_JSON) {
         PRINT_JSON(render_hf_leadership, leadership);
     } else {
         printf("node %" PRIu64 " is%s the leader (term %" PRIu64 ")\n", leadership->leader_id,
@@ -395,10 +395,10 @@ static void print_leader(struct verb *verb, const hf_leadership *leadership)
 /* Chooses the new leader if the operator named none. Sending an explicit id makes the request safe
  * to retry. Stores 0 in `*to` if no candidate is known. The leader then chooses one itself, or
  * explains why it cannot. */
-static bool choose_leader(struct verb *verb, uint64_t *to)
+static bool choose_leader(struct cli *cli, uint64_t *to)
 {
     struct nodes nodes;
-    if (!poll_nodes(verb, &nodes)) {
+    if (!poll_nodes(cli, &nodes)) {
         return false;
     }
     const hf_status *leader = nodes_leader(&nodes);
@@ -407,19 +407,19 @@ static bool choose_leader(struct verb *verb, uint64_t *to)
     return true;
 }
 
-static void run_transfer_leader(struct verb *verb)
+static void run_transfer_leader(struct cli *cli)
 {
     uint64_t to = 0;
-    bool is_named = verb->arguments.operand_count > 0;
-    if ((!is_named || members_read_id(verb, &to)) && verb_connect(verb) &&
-        (is_named || choose_leader(verb, &to))) {
+    bool is_named = cli->arguments.operand_count > 0;
+    if ((!is_named || members_read_id(cli, &to)) && cli_connect(cli) &&
+        (is_named || choose_leader(cli, &to))) {
         hf_leadership *leadership;
         hf_verdict verdict =
-            VERB_CALL(verb, hf_transfer_leadership(verb->client, to, NULL, &leadership));
+            CLI_CALL(cli, hf_transfer_leadership(cli->client, to, NULL, &leadership));
         if (verdict != HF_OK) {
-            members_fail(verb, verdict, leadership->message);
+            members_fail(cli, verdict, leadership->message);
         } else {
-            print_leader(verb, leadership);
+            print_leader(cli, leadership);
         }
         hf_free(leadership);
     }
@@ -438,10 +438,10 @@ const struct subcommand cluster_transfer_leader_subcommand = {
 
 /* If node `id` is the leader, transfers leadership to another voter. Returns false after reporting
  * an error. */
-static bool transfer_leadership_from(struct verb *verb, uint64_t id)
+static bool transfer_leadership_from(struct cli *cli, uint64_t id)
 {
     struct nodes nodes;
-    if (!poll_nodes(verb, &nodes)) {
+    if (!poll_nodes(cli, &nodes)) {
         return false;
     }
     const hf_status *leader = nodes_leader(&nodes);
@@ -452,10 +452,9 @@ static bool transfer_leadership_from(struct verb *verb, uint64_t id)
         return true;
     }
     hf_leadership *leadership;
-    hf_verdict verdict =
-        VERB_CALL(verb, hf_transfer_leadership(verb->client, to, NULL, &leadership));
+    hf_verdict verdict = CLI_CALL(cli, hf_transfer_leadership(cli->client, to, NULL, &leadership));
     if (verdict != HF_OK) {
-        members_fail(verb, verdict, leadership->message);
+        members_fail(cli, verdict, leadership->message);
     } else {
         fprintf(stderr, "transferred leadership from node %" PRIu64 " to node %" PRIu64 "\n", id,
                 leadership->leader_id);
@@ -464,9 +463,9 @@ static bool transfer_leadership_from(struct verb *verb, uint64_t id)
     return verdict == HF_OK;
 }
 
-static void print_removed(struct verb *verb, const hf_membership *membership, uint64_t id)
+static void print_removed(struct cli *cli, const hf_membership *membership, uint64_t id)
 {
-    if (verb->output == OUTPUT_JSON) {
+    if (cli->output == OUTPUT_JSON) {
         members_print_json(membership);
     } else if (membership->unchanged) {
         printf("node %" PRIu64 " is not a member\n", id);
@@ -474,26 +473,26 @@ static void print_removed(struct verb *verb, const hf_membership *membership, ui
         size_t voters = voters_of(membership);
         printf("node %" PRIu64 " was removed; %zu %s left. Stop it if it is still running. A "
                "replacement node needs a new id.\n",
-               id, voters, readable_words(voters, "voter is", "voters are"));
+               id, voters, readable_plural(voters, "voter is", "voters are"));
     }
 }
 
 /* Removes the node, after transferring leadership away from it if necessary. Retries if the removal
  * is refused because the node has become the leader in the meantime. */
-static void remove_node(struct verb *verb, uint64_t id)
+static void remove_node(struct cli *cli, uint64_t id)
 {
-    for (int attempt = 1; transfer_leadership_from(verb, id); attempt++) {
+    for (int attempt = 1; transfer_leadership_from(cli, id); attempt++) {
         hf_membership *membership;
-        hf_verdict verdict = VERB_CALL(verb, hf_remove_server(verb->client, id, NULL, &membership));
+        hf_verdict verdict = CLI_CALL(cli, hf_remove_server(cli->client, id, NULL, &membership));
         struct nodes nodes = {0};
         bool leads = verdict == HF_REFUSED && attempt < REMOVAL_ATTEMPTS &&
-                     poll_nodes(verb, &nodes) && nodes_leader(&nodes) != NULL &&
+                     poll_nodes(cli, &nodes) && nodes_leader(&nodes) != NULL &&
                      nodes_leader(&nodes)->node_id == id;
         nodes_free(&nodes);
         if (verdict == HF_OK) {
-            print_removed(verb, membership, id);
+            print_removed(cli, membership, id);
         } else if (!leads) {
-            members_fail(verb, verdict, membership->message);
+            members_fail(cli, verdict, membership->message);
         }
         hf_free(membership);
         if (!leads) {
@@ -502,11 +501,11 @@ static void remove_node(struct verb *verb, uint64_t id)
     }
 }
 
-static void run_remove(struct verb *verb)
+static void run_remove(struct cli *cli)
 {
     uint64_t id = 0;
-    if (members_read_id(verb, &id) && verb_connect(verb)) {
-        remove_node(verb, id);
+    if (members_read_id(cli, &id) && cli_connect(cli)) {
+        remove_node(cli, id);
     }
 }
 

@@ -19,28 +19,28 @@ struct ports {
     int64_t peer;
 };
 
-static bool take_hosts(struct verb *verb, const struct ports *ports,
+static bool take_hosts(struct cli *cli, const struct ports *ports,
                        struct bootstrap_files *bootstrap_files)
 {
     struct error error;
     if (ports->client == ports->peer) {
-        return verb_misused(verb, "--client-port and --peer-port must differ");
+        return cli_usage_error(cli, "--client-port and --peer-port must differ");
     }
-    for (int i = 0; i < verb->arguments.operand_count; i++) {
-        const char *host = verb->arguments.operands[i];
+    for (int i = 0; i < cli->arguments.operand_count; i++) {
+        const char *host = cli->arguments.operands[i];
         if (!parse_host(host, (uint16_t)ports->client, &bootstrap_files->clients[i], &error) ||
             !parse_host(host, (uint16_t)ports->peer, &bootstrap_files->peers[i], &error)) {
-            return verb_misused(verb, error.text);
+            return cli_usage_error(cli, error.text);
         }
         for (int before = 0; before < i; before++) {
             if (strcasecmp(bootstrap_files->clients[before].host,
                            bootstrap_files->clients[i].host) == 0) {
-                return verb_fail(verb, EXIT_CODE_USAGE,
-                                 "%s is listed twice; each node needs its own host", host);
+                return cli_fail(cli, EXIT_CODE_USAGE,
+                                "%s is listed twice; each node needs its own host", host);
             }
         }
     }
-    bootstrap_files->count = (size_t)verb->arguments.operand_count;
+    bootstrap_files->count = (size_t)cli->arguments.operand_count;
     return true;
 }
 
@@ -67,7 +67,7 @@ static void print_nodes(const struct bootstrap_files *bootstrap_files)
         json_field_text(&json, "host", bootstrap_files->clients[i].host);
         json_field_text(&json, "directory", name);
         json_object_end(&json);
-        verb_print_line(&line);
+        cli_print_line(&line);
     }
     buffer_free(&line);
 }
@@ -94,20 +94,20 @@ static void print_commands(const struct bootstrap_files *bootstrap_files)
     buffer_printf(&text, "%s", bootstrap_files->directory[0] == '/' ? "" : "./");
     append_path(&text, bootstrap_files->directory);
     buffer_printf(&text, "/env\nholdfast cluster init");
-    verb_print_line(&text);
+    cli_print_line(&text);
     buffer_free(&text);
 }
 
 static struct ports ports = {.client = DEFAULT_CLIENT_PORT, .peer = DEFAULT_PEER_PORT};
 static struct bootstrap_files bootstrap_files = {.directory = DEFAULT_DIRECTORY};
 
-static void run_prepare(struct verb *verb)
+static void run_prepare(struct cli *cli)
 {
     struct error error;
-    if (take_hosts(verb, &ports, &bootstrap_files)) {
+    if (take_hosts(cli, &ports, &bootstrap_files)) {
         if (!bootstrap_files_write(&bootstrap_files, &error)) {
-            verb_fail(verb, EXIT_CODE_USAGE, "%s", error.text);
-        } else if (verb->output == OUTPUT_JSON) {
+            cli_fail(cli, EXIT_CODE_USAGE, "%s", error.text);
+        } else if (cli->output == OUTPUT_JSON) {
             print_nodes(&bootstrap_files);
         } else {
             print_commands(&bootstrap_files);

@@ -25,16 +25,16 @@
 
 /* Polls the nodes until one is the leader, and returns its status. Returns NULL after reporting an
  * error. The caller frees `nodes` in either case. */
-static const hf_status *find_leader(struct verb *verb, const struct endpoints *endpoints,
+static const hf_status *find_leader(struct cli *cli, const struct endpoints *endpoints,
                                     struct nodes *nodes)
 {
-    int64_t wait_ms = verb->timeout_ms < LEADER_WAIT_MS ? verb->timeout_ms : LEADER_WAIT_MS;
+    int64_t wait_ms = cli->timeout_ms < LEADER_WAIT_MS ? cli->timeout_ms : LEADER_WAIT_MS;
     uint64_t end_ns = clock_now_ns() + (uint64_t)wait_ms * 1000000;
-    nodes_ask(nodes, verb->client, endpoints, ENROLL_ASK_MS);
+    nodes_ask(nodes, cli->client, endpoints, ENROLL_ASK_MS);
     while (nodes_leader(nodes) == NULL && clock_now_ns() < end_ns) {
         members_pause();
         nodes_free(nodes);
-        nodes_ask(nodes, verb->client, endpoints, ENROLL_ASK_MS);
+        nodes_ask(nodes, cli->client, endpoints, ENROLL_ASK_MS);
     }
     if (nodes_leader(nodes) != NULL) {
         return nodes_leader(nodes);
@@ -42,40 +42,40 @@ static const hf_status *find_leader(struct verb *verb, const struct endpoints *e
     for (size_t i = 0; i < nodes->count; i++) {
         const struct node_answer *answer = &nodes->items[i];
         if (answer->status != NULL && !node_answered(answer)) {
-            verb_fail_node(verb, answer->endpoint, answer->status->verdict, answer->status->message,
-                           "");
+            cli_fail_node(cli, answer->endpoint, answer->status->verdict, answer->status->message,
+                          "");
         }
     }
-    verb_fail(verb, EXIT_CODE_UNREACHED,
-              "nothing was changed: no leader was found. A majority of the voters must run with "
-              "their data. If it is lost permanently, see --force-new-cluster and --restore in "
-              "holdfastd(8)");
+    cli_fail(cli, EXIT_CODE_UNREACHED,
+             "nothing was changed: no leader was found. A majority of the voters must run with "
+             "their data. If it is lost permanently, see --force-new-cluster and --restore in "
+             "holdfastd(8)");
     return NULL;
 }
 
-static bool remove_member(struct verb *verb, uint64_t id)
+static bool remove_member(struct cli *cli, uint64_t id)
 {
     hf_membership *membership;
-    hf_verdict verdict = VERB_CALL(verb, hf_remove_server(verb->client, id, NULL, &membership));
+    hf_verdict verdict = CLI_CALL(cli, hf_remove_server(cli->client, id, NULL, &membership));
     if (verdict != HF_OK) {
-        members_fail(verb, verdict, membership->message);
+        members_fail(cli, verdict, membership->message);
     }
     hf_free(membership);
     return verdict == HF_OK;
 }
 
 /* Adds a prepared node as a standby and starts it. */
-static bool add_prepared(struct verb *verb, const struct surveyed *node, bool is_last_step)
+static bool add_prepared(struct cli *cli, const struct surveyed *node, bool is_last_step)
 {
     const hf_enrollment *plan = node->answer;
     hf_membership *membership;
-    hf_verdict verdict = VERB_CALL(
-        verb, hf_add_server(verb->client, plan->node_id, plan->peer_address, NULL, &membership));
+    hf_verdict verdict = CLI_CALL(
+        cli, hf_add_server(cli->client, plan->node_id, plan->peer_address, NULL, &membership));
     if (verdict != HF_OK) {
-        members_fail(verb, verdict, membership->message);
+        members_fail(cli, verdict, membership->message);
     }
-    bool added = verdict == HF_OK && enroll_commit(verb, node);
-    if (added && verb->output != OUTPUT_JSON) {
+    bool added = verdict == HF_OK && enroll_commit(cli, node);
+    if (added && cli->output != OUTPUT_JSON) {
         printf("node %" PRIu64 " (%s) has joined as a standby", plan->node_id, node->endpoint);
         if (plan->replaces_node_id != 0) {
             printf(", in place of node %" PRIu64, plan->replaces_node_id);
@@ -105,32 +105,31 @@ static bool is_added(const hf_enrollment *answer, const hf_status *leader)
     return member != NULL && strcmp(member->peer_address, answer->peer_address) == 0;
 }
 
-static bool check_waiting(struct verb *verb, const struct surveyed *node)
+static bool check_waiting(struct cli *cli, const struct surveyed *node)
 {
     const hf_enrollment *answer = node->answer;
     if (answer->verdict != HF_OK) {
-        return enroll_fail(verb, node->endpoint, answer);
+        return enroll_fail(cli, node->endpoint, answer);
     }
     return answer->state != HF_ENROLLMENT_MEMBER ||
-           verb_fail(verb, EXIT_CODE_REFUSED,
-                     "%s is not empty: it is node %" PRIu64 " of cluster %s", node->endpoint,
-                     answer->node_id, answer->cluster_id);
+           cli_fail(cli, EXIT_CODE_REFUSED, "%s is not empty: it is node %" PRIu64 " of cluster %s",
+                    node->endpoint, answer->node_id, answer->cluster_id);
 }
 
 /* Checks that no member other than `except_id` has the node's peer address. Returns false after
  * reporting an error. */
-static bool check_address_free(struct verb *verb, const struct surveyed *node,
+static bool check_address_free(struct cli *cli, const struct surveyed *node,
                                const hf_status *leader, uint64_t except_id)
 {
     for (size_t i = 0; i < leader->member_count && !is_added(node->answer, leader); i++) {
         const hf_member *member = &leader->members[i];
         if (member->node_id != except_id &&
             strcmp(member->peer_address, node->answer->peer_address) == 0) {
-            return verb_fail(verb, EXIT_CODE_REFUSED,
-                             "%s has the peer address of node %" PRIu64
-                             "; if that node has lost its data, run: holdfast cluster replace "
-                             "%" PRIu64,
-                             node->endpoint, member->node_id, member->node_id);
+            return cli_fail(cli, EXIT_CODE_REFUSED,
+                            "%s has the peer address of node %" PRIu64
+                            "; if that node has lost its data, run: holdfast cluster replace "
+                            "%" PRIu64,
+                            node->endpoint, member->node_id, member->node_id);
         }
     }
     return true;
@@ -138,44 +137,42 @@ static bool check_address_free(struct verb *verb, const struct surveyed *node,
 
 /* ---- add --node ---- */
 
-static void add_empty(struct verb *verb, const hf_status *leader, struct surveyed *node,
-                      uint64_t id, const char *peer_address)
+static void add_empty(struct cli *cli, const hf_status *leader, struct surveyed *node, uint64_t id,
+                      const char *peer_address)
 {
     hf_enrollment_plan plan = HF_ENROLLMENT_PLAN;
     plan.cluster_id = leader->cluster_id;
     plan.node_id = id;
-    if (!check_waiting(verb, node) || !check_address_free(verb, node, leader, 0)) {
+    if (!check_waiting(cli, node) || !check_address_free(cli, node, leader, 0)) {
         return;
     }
     if (strcmp(node->answer->peer_address, peer_address) != 0) {
-        verb_fail(verb, EXIT_CODE_REFUSED, "%s has the peer address %s, not %s", node->endpoint,
-                  node->answer->peer_address, peer_address);
+        cli_fail(cli, EXIT_CODE_REFUSED, "%s has the peer address %s, not %s", node->endpoint,
+                 node->answer->peer_address, peer_address);
     } else if (is_added(node->answer, leader) && node->answer->node_id != id) {
-        verb_fail(verb, EXIT_CODE_REFUSED, "%s was already added as node %" PRIu64 "; use that id",
-                  node->endpoint, node->answer->node_id);
+        cli_fail(cli, EXIT_CODE_REFUSED, "%s was already added as node %" PRIu64 "; use that id",
+                 node->endpoint, node->answer->node_id);
     } else if (!is_added(node->answer, leader) && member_of(leader, id) != NULL) {
-        verb_fail(verb, EXIT_CODE_REFUSED, "node %" PRIu64 " is already a member; use a new id",
-                  id);
-    } else if (enroll_prepare(verb, node, &plan) && add_prepared(verb, node, true) &&
-               verb->output != OUTPUT_JSON) {
+        cli_fail(cli, EXIT_CODE_REFUSED, "node %" PRIu64 " is already a member; use a new id", id);
+    } else if (enroll_prepare(cli, node, &plan) && add_prepared(cli, node, true) &&
+               cli->output != OUTPUT_JSON) {
         printf("to make it a voter, run:\n  holdfast cluster promote %" PRIu64 "\n", id);
     }
 }
 
-void members_add_empty(struct verb *verb, uint64_t id, const char *peer_address,
-                       const char *endpoint)
+void members_add_empty(struct cli *cli, uint64_t id, const char *peer_address, const char *endpoint)
 {
     struct endpoints endpoints;
     struct nodes nodes;
     struct survey survey = {0};
-    if (!verb_split_endpoints(verb, &endpoints)) {
+    if (!cli_split_endpoints(cli, &endpoints)) {
         return;
     }
-    const hf_status *leader = find_leader(verb, &endpoints, &nodes);
+    const hf_status *leader = find_leader(cli, &endpoints, &nodes);
     if (leader != NULL) {
         survey_add(&survey, endpoint);
-        survey_ask(&survey, verb);
-        add_empty(verb, leader, &survey.nodes[0], id, peer_address);
+        survey_ask(&survey, cli);
+        add_empty(cli, leader, &survey.nodes[0], id, peer_address);
     }
     survey_free(&survey);
     nodes_free(&nodes);
@@ -213,31 +210,31 @@ static bool is_replacement(const struct replacement *replacement, const struct s
                             strcmp(node->endpoint, old->client_address) == 0));
 }
 
-static void fail_not_found(struct verb *verb, const struct replacement *replacement,
+static void fail_not_found(struct cli *cli, const struct replacement *replacement,
                            const struct survey *survey)
 {
     if (replacement->old == NULL) {
-        verb_fail(verb, EXIT_CODE_REFUSED,
-                  "node %" PRIu64 " is not a member. If its replacement is still a standby in "
-                  "`holdfast cluster status`, finish with `holdfast cluster promote`",
-                  replacement->id);
+        cli_fail(cli, EXIT_CODE_REFUSED,
+                 "node %" PRIu64 " is not a member. If its replacement is still a standby in "
+                 "`holdfast cluster status`, finish with `holdfast cluster promote`",
+                 replacement->id);
         return;
     }
     for (size_t i = 0; i < survey->count; i++) {
         if (survey->nodes[i].answer->verdict != HF_OK) {
-            enroll_fail(verb, survey->nodes[i].endpoint, survey->nodes[i].answer);
+            enroll_fail(cli, survey->nodes[i].endpoint, survey->nodes[i].answer);
         }
     }
-    verb_fail(verb, EXIT_CODE_REFUSED,
-              "no empty node was found to replace node %" PRIu64
-              " (%s); nothing was changed. Start a node at that address with --join and an empty "
-              "data directory, or specify another node with --node",
-              replacement->id, replacement->old->peer_address);
+    cli_fail(cli, EXIT_CODE_REFUSED,
+             "no empty node was found to replace node %" PRIu64
+             " (%s); nothing was changed. Start a node at that address with --join and an empty "
+             "data directory, or specify another node with --node",
+             replacement->id, replacement->old->peer_address);
 }
 
 /* Returns the empty node that will replace the member, or NULL after reporting an error. Without
  * --node, searches the old member's address, the leader's join list and the endpoints. */
-static struct surveyed *find_empty(struct verb *verb, const struct replacement *replacement,
+static struct surveyed *find_empty(struct cli *cli, const struct replacement *replacement,
                                    const struct endpoints *endpoints, struct survey *survey)
 {
     if (replacement->endpoint != NULL) {
@@ -251,28 +248,28 @@ static struct surveyed *find_empty(struct verb *verb, const struct replacement *
             survey_add(survey, endpoints->each[i]);
         }
     }
-    survey_ask(survey, verb);
+    survey_ask(survey, cli);
     for (size_t i = 0; i < survey->count; i++) {
         if (is_replacement(replacement, &survey->nodes[i])) {
             return &survey->nodes[i];
         }
     }
-    if (replacement->endpoint == NULL || check_waiting(verb, &survey->nodes[0])) {
-        fail_not_found(verb, replacement, survey);
+    if (replacement->endpoint == NULL || check_waiting(cli, &survey->nodes[0])) {
+        fail_not_found(cli, replacement, survey);
     }
     return NULL;
 }
 
-static bool check_old_is_down(struct verb *verb, const struct replacement *replacement)
+static bool check_old_is_down(struct cli *cli, const struct replacement *replacement)
 {
     const hf_member *old = replacement->old;
     return old == NULL || !old->connected || !old->heard || old->last_contact_ms >= RUNNING_MS ||
-           verb_fail(verb, EXIT_CODE_REFUSED,
-                     "node %" PRIu64 " is running with its data; stop it before you replace it",
-                     replacement->id);
+           cli_fail(cli, EXIT_CODE_REFUSED,
+                    "node %" PRIu64 " is running with its data; stop it before you replace it",
+                    replacement->id);
 }
 
-static void replace_with(struct verb *verb, const struct replacement *replacement,
+static void replace_with(struct cli *cli, const struct replacement *replacement,
                          struct surveyed *node)
 {
     const hf_status *leader = replacement->leader;
@@ -287,33 +284,33 @@ static void replace_with(struct verb *verb, const struct replacement *replacemen
         /* The member to replace is this same node, which was added but never started. */
         plan.node_id = replacement->leader_enrollment->next_node_id;
     }
-    if (!check_address_free(verb, node, leader, replacement->id) ||
-        !enroll_prepare(verb, node, &plan) || !remove_member(verb, replacement->id) ||
-        !add_prepared(verb, node, plan.standby) || plan.standby) {
+    if (!check_address_free(cli, node, leader, replacement->id) ||
+        !enroll_prepare(cli, node, &plan) || !remove_member(cli, replacement->id) ||
+        !add_prepared(cli, node, plan.standby) || plan.standby) {
         return;
     }
-    members_promote(verb, plan.node_id);
-    if (verb->exit_code != EXIT_CODE_DONE) {
-        verb_note(verb, "to finish the replacement, run: holdfast cluster promote %" PRIu64,
-                  plan.node_id);
+    members_promote(cli, plan.node_id);
+    if (cli->exit_code != EXIT_CODE_DONE) {
+        cli_note(cli, "to finish the replacement, run: holdfast cluster promote %" PRIu64,
+                 plan.node_id);
     }
 }
 
-static void replace(struct verb *verb, struct replacement *replacement,
+static void replace(struct cli *cli, struct replacement *replacement,
                     const struct endpoints *endpoints, const struct nodes *nodes)
 {
     struct survey leader = {0};
     struct survey candidates = {0};
     survey_add(&leader, nodes_endpoint_of(nodes, replacement->leader->node_id));
-    survey_ask(&leader, verb);
+    survey_ask(&leader, cli);
     replacement->leader_enrollment = leader.nodes[0].answer;
     replacement->old = member_of(replacement->leader, replacement->id);
     if (replacement->leader_enrollment->verdict != HF_OK) {
-        enroll_fail(verb, leader.nodes[0].endpoint, replacement->leader_enrollment);
-    } else if (check_old_is_down(verb, replacement)) {
-        struct surveyed *node = find_empty(verb, replacement, endpoints, &candidates);
+        enroll_fail(cli, leader.nodes[0].endpoint, replacement->leader_enrollment);
+    } else if (check_old_is_down(cli, replacement)) {
+        struct surveyed *node = find_empty(cli, replacement, endpoints, &candidates);
         if (node != NULL) {
-            replace_with(verb, replacement, node);
+            replace_with(cli, replacement, node);
         }
     }
     survey_free(&candidates);
@@ -322,15 +319,15 @@ static void replace(struct verb *verb, struct replacement *replacement,
 
 static struct replacement replacement;
 
-static void run_replace(struct verb *verb)
+static void run_replace(struct cli *cli)
 {
     struct endpoints endpoints;
-    if (members_read_id(verb, &replacement.id) && verb_connect(verb) &&
-        verb_split_endpoints(verb, &endpoints)) {
+    if (members_read_id(cli, &replacement.id) && cli_connect(cli) &&
+        cli_split_endpoints(cli, &endpoints)) {
         struct nodes nodes;
-        replacement.leader = find_leader(verb, &endpoints, &nodes);
+        replacement.leader = find_leader(cli, &endpoints, &nodes);
         if (replacement.leader != NULL) {
-            replace(verb, &replacement, &endpoints, &nodes);
+            replace(cli, &replacement, &endpoints, &nodes);
         }
         nodes_free(&nodes);
         endpoints_free(&endpoints);

@@ -14,10 +14,10 @@
 
 static const char *const snapshot_headings[] = {"ENDPOINT", ">NODE", ">SNAPSHOT", NULL};
 
-static void print_snapshot(const struct verb *verb, const char *endpoint,
-                           const hf_snapshot *snapshot, struct table *table)
+static void print_snapshot(const struct cli *cli, const char *endpoint, const hf_snapshot *snapshot,
+                           struct table *table)
 {
-    if (verb->output == OUTPUT_JSON) {
+    if (cli->output == OUTPUT_JSON) {
         PRINT_JSON(render_snapshot, endpoint, snapshot);
     } else if (snapshot->verdict == HF_OK) {
         table_text(table, endpoint);
@@ -26,7 +26,7 @@ static void print_snapshot(const struct verb *verb, const char *endpoint,
     }
 }
 
-static void take_all(struct verb *verb, const struct endpoints *endpoints)
+static void take_all(struct cli *cli, const struct endpoints *endpoints)
 {
     struct table table;
     size_t taken = 0;
@@ -34,29 +34,29 @@ static void take_all(struct verb *verb, const struct endpoints *endpoints)
     for (size_t i = 0; i < endpoints->count; i++) {
         hf_snapshot *snapshot;
         hf_verdict verdict =
-            VERB_CALL(verb, hf_take_snapshot(verb->client, endpoints->each[i], NULL, &snapshot));
-        print_snapshot(verb, endpoints->each[i], snapshot, &table);
+            CLI_CALL(cli, hf_take_snapshot(cli->client, endpoints->each[i], NULL, &snapshot));
+        print_snapshot(cli, endpoints->each[i], snapshot, &table);
         if (verdict == HF_OK) {
             taken++;
         } else {
-            verb_fail_node(verb, endpoints->each[i], verdict, snapshot->message, "");
+            cli_fail_node(cli, endpoints->each[i], verdict, snapshot->message, "");
         }
         hf_free(snapshot);
     }
-    if (verb->output == OUTPUT_TABLE && taken > 0) {
+    if (cli->output == OUTPUT_TABLE && taken > 0) {
         table_flush(&table);
     }
     table_free(&table);
 }
 
-static void run_snapshot(struct verb *verb)
+static void run_snapshot(struct cli *cli)
 {
     struct endpoints endpoints;
-    if (!verb_split_endpoints(verb, &endpoints)) {
+    if (!cli_split_endpoints(cli, &endpoints)) {
         return;
     }
-    if (verb_open(verb)) {
-        take_all(verb, &endpoints);
+    if (cli_open(cli)) {
+        take_all(cli, &endpoints);
     }
     endpoints_free(&endpoints);
 }

@@ -35,7 +35,7 @@ static void print_json(const struct nodes *nodes)
             json_field_uint(&json, "node_id", answer->node_id);
             json_object_end(&json);
         }
-        verb_print_line(&line);
+        cli_print_line(&line);
     }
     buffer_free(&line);
 }
@@ -67,14 +67,14 @@ static void print_headline(const struct nodes *nodes)
     leadership_append(&line, nodes);
     buffer_printf(&line, ".");
     append_versions(&line, nodes);
-    verb_print_line(&line);
+    cli_print_line(&line);
     buffer_free(&line);
 }
 
 /* ---- warnings ---- */
 
 /* Reports why a node did not answer, and when it last contacted the leader. */
-static void report_unreachable(struct verb *verb, const struct nodes *nodes,
+static void report_unreachable(struct cli *cli, const struct nodes *nodes,
                                const struct node_answer *answer)
 {
     const hf_status *leader = nodes_leader(nodes);
@@ -93,18 +93,18 @@ static void report_unreachable(struct verb *verb, const struct nodes *nodes,
     } else if (member != NULL) {
         snprintf(seen, sizeof seen, "; it has not contacted the leader");
     }
-    verb_fail_node(verb, who, answer->status->verdict, answer->status->message, seen);
+    cli_fail_node(cli, who, answer->status->verdict, answer->status->message, seen);
 }
 
 /* Reports a member that could not be queried because its client address is unknown. */
-static void report_unknown_address(struct verb *verb, const struct nodes *nodes, uint64_t node_id)
+static void report_unknown_address(struct cli *cli, const struct nodes *nodes, uint64_t node_id)
 {
     const hf_status *leader = nodes_leader(nodes);
     const hf_member *member = leader != NULL ? member_of(leader, node_id) : NULL;
     bool is_unheard = member != NULL && !member->heard;
-    verb_fail(verb, EXIT_CODE_UNREACHED, "cannot query node %" PRIu64 ": %s", node_id,
-              is_unheard ? "it has not contacted the cluster yet; check that it is running"
-                         : "its client address is unknown");
+    cli_fail(cli, EXIT_CODE_UNREACHED, "cannot query node %" PRIu64 ": %s", node_id,
+             is_unheard ? "it has not contacted the cluster yet; check that it is running"
+                        : "its client address is unknown");
 }
 
 /* Prints "<before>node <id><behind>: <text>" to standard error, unless `text` is empty. */
@@ -144,7 +144,7 @@ static void warn_of_damage(const struct node_answer *answer)
     }
 }
 
-static void report_node_problems(struct verb *verb, const struct nodes *nodes)
+static void report_node_problems(struct cli *cli, const struct nodes *nodes)
 {
     for (size_t i = 0; i < nodes->count; i++) {
         const struct node_answer *answer = &nodes->items[i];
@@ -159,9 +159,9 @@ static void report_node_problems(struct verb *verb, const struct nodes *nodes)
                        "holdfast export history --done FILE"
                      : "");
         } else if (answer->status != NULL) {
-            report_unreachable(verb, nodes, answer);
+            report_unreachable(cli, nodes, answer);
         } else {
-            report_unknown_address(verb, nodes, answer->node_id);
+            report_unknown_address(cli, nodes, answer->node_id);
         }
     }
 }
@@ -209,36 +209,36 @@ static void suggest_upgrade(const struct nodes *nodes)
     }
 }
 
-static void print_status(struct verb *verb, const struct endpoints *endpoints, struct nodes *nodes)
+static void print_status(struct cli *cli, const struct endpoints *endpoints, struct nodes *nodes)
 {
-    nodes_find_waiting(nodes, verb->client, (uint32_t)verb->timeout_ms);
+    nodes_find_waiting(nodes, cli->client, (uint32_t)cli->timeout_ms);
     bool any = nodes_authority(nodes) != NULL;
     bool any_waits = false;
     for (size_t i = 0; i < nodes->count; i++) {
         any_waits |= nodes->items[i].is_waiting;
     }
-    if (verb->output == OUTPUT_JSON) {
+    if (cli->output == OUTPUT_JSON) {
         print_json(nodes);
     } else if (any) {
         print_headline(nodes);
         status_table_print(nodes);
     }
     stdout_flush();
-    report_node_problems(verb, nodes);
+    report_node_problems(cli, nodes);
     if (any) {
         report_read_only(nodes);
         (void)split_brain_print(nodes, "warning: ");
         warn_of_even_voters(nodes);
         suggest_upgrade(nodes);
-        verb->exit_code = verb->exit_code == EXIT_CODE_UNREACHED ? EXIT_CODE_DONE : verb->exit_code;
-    } else if (verb->exit_code == EXIT_CODE_UNREACHED && !any_waits) {
-        verb_fail_all_nodes(verb, endpoints);
+        cli->exit_code = cli->exit_code == EXIT_CODE_UNREACHED ? EXIT_CODE_DONE : cli->exit_code;
+    } else if (cli->exit_code == EXIT_CODE_UNREACHED && !any_waits) {
+        cli_fail_all_nodes(cli, endpoints);
     }
 }
 
-static void run_status(struct verb *verb)
+static void run_status(struct cli *cli)
 {
-    nodes_run(verb, print_status);
+    nodes_run(cli, print_status);
 }
 
 const struct subcommand cluster_status_subcommand = {

@@ -8,11 +8,11 @@
 #include "output/render.h"
 #include "output/table.h"
 
-static void print_confirmation(const struct verb *verb, const hf_time_confirmation *confirmation)
+static void print_confirmation(const struct cli *cli, const hf_time_confirmation *confirmation)
 {
     static const char *const headings[] = {"PREVIOUS TIME", "LEDGER TIME", "CHANGED", ">INDEX",
                                            NULL};
-    if (verb->output == OUTPUT_JSON) {
+    if (cli->output == OUTPUT_JSON) {
         PRINT_JSON(render_hf_time_confirmation, confirmation);
         return;
     }
@@ -28,21 +28,21 @@ static void print_confirmation(const struct verb *verb, const hf_time_confirmati
 
 static bool force;
 
-static void run_confirm_time(struct verb *verb)
+static void run_confirm_time(struct cli *cli)
 {
-    if (!verb_connect(verb)) {
+    if (!cli_connect(cli)) {
         return;
     }
     hf_time_confirmation *confirmation;
-    hf_verdict verdict = VERB_CALL(
-        verb, hf_confirm_time(verb->client, force ? 0 : clock_wall_ms(), NULL, &confirmation));
+    hf_verdict verdict = CLI_CALL(
+        cli, hf_confirm_time(cli->client, force ? 0 : clock_wall_ms(), NULL, &confirmation));
     if (verdict == HF_OK) {
-        print_confirmation(verb, confirmation);
+        print_confirmation(cli, confirmation);
     } else if (verdict == HF_OUTCOME_UNKNOWN) {
-        verb_fail(verb, EXIT_CODE_OUTCOME_UNKNOWN, "%s; run the same command again",
-                  confirmation->message);
+        cli_fail(cli, EXIT_CODE_OUTCOME_UNKNOWN, "%s; run the same command again",
+                 confirmation->message);
     } else {
-        verb_fail_unanswered(verb, verdict, confirmation->message, NULL);
+        cli_fail_call(cli, verdict, confirmation->message, NULL);
     }
     hf_free(confirmation);
 }

@@ -11,36 +11,36 @@
 #include "output/render.h"
 #include "split_brain.h"
 
-static void lift(struct verb *verb, const struct node_answer *node)
+static void lift(struct cli *cli, const struct node_answer *node)
 {
     hf_fence *fence;
-    hf_verdict verdict = VERB_CALL(verb, hf_lift_fence(verb->client, node->endpoint, NULL, &fence));
-    if (verb->output == OUTPUT_JSON) {
+    hf_verdict verdict = CLI_CALL(cli, hf_lift_fence(cli->client, node->endpoint, NULL, &fence));
+    if (cli->output == OUTPUT_JSON) {
         PRINT_JSON(render_fence, node->endpoint, fence);
     } else if (verdict == HF_OK) {
         printf("node %" PRIu64 " (%s): %s\n", fence->node_id, node->endpoint,
                fence->unchanged ? "was not fenced" : "the fence is lifted");
     }
     if (verdict != HF_OK) {
-        verb_fail_node(verb, node->endpoint, verdict, fence->message, "");
+        cli_fail_node(cli, node->endpoint, verdict, fence->message, "");
     }
     hf_free(fence);
 }
 
-static void lift_all(struct verb *verb, const struct endpoints *endpoints, struct nodes *nodes)
+static void lift_all(struct cli *cli, const struct endpoints *endpoints, struct nodes *nodes)
 {
     (void)endpoints;
     if (split_brain_print_other_clusters(nodes, "holdfast cluster unfence: ")) {
-        verb_fail(verb, EXIT_CODE_REFUSED,
-                  "nothing was changed. Name only the fenced cluster's nodes in --endpoints");
+        cli_fail(cli, EXIT_CODE_REFUSED,
+                 "nothing was changed. Name only the fenced cluster's nodes in --endpoints");
         return;
     }
     for (size_t i = 0; i < nodes->count; i++) {
         const struct node_answer *node = &nodes->items[i];
         if (node_answered(node)) {
-            lift(verb, node);
+            lift(cli, node);
         } else if (node->status != NULL) {
-            verb_fail_node(verb, node->endpoint, node->status->verdict, node->status->message, "");
+            cli_fail_node(cli, node->endpoint, node->status->verdict, node->status->message, "");
         } else {
             /* Usually, a node of the recovered cluster has taken over this member's address. */
             fprintf(stderr,
@@ -51,9 +51,9 @@ static void lift_all(struct verb *verb, const struct endpoints *endpoints, struc
     }
 }
 
-static void run_unfence(struct verb *verb)
+static void run_unfence(struct cli *cli)
 {
-    nodes_run(verb, lift_all);
+    nodes_run(cli, lift_all);
 }
 
 const struct subcommand cluster_unfence_subcommand = {

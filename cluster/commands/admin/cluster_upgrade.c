@@ -13,9 +13,9 @@
 
 static const char *const upgrade_headings[] = {">LEDGER VERSION", "CHANGED", ">INDEX", NULL};
 
-static void print_upgrade(const struct verb *verb, const hf_upgrade *upgrade)
+static void print_upgrade(const struct cli *cli, const hf_upgrade *upgrade)
 {
-    if (verb->output == OUTPUT_JSON) {
+    if (cli->output == OUTPUT_JSON) {
         PRINT_JSON(render_hf_upgrade, upgrade);
         return;
     }
@@ -29,19 +29,19 @@ static void print_upgrade(const struct verb *verb, const hf_upgrade *upgrade)
 
 static int64_t to;
 
-static void run_upgrade(struct verb *verb)
+static void run_upgrade(struct cli *cli)
 {
-    if (verb_connect(verb)) {
+    if (cli_connect(cli)) {
         hf_upgrade *upgrade;
         hf_verdict verdict =
-            VERB_CALL(verb, hf_raise_ledger_version(verb->client, (uint32_t)to, NULL, &upgrade));
+            CLI_CALL(cli, hf_raise_ledger_version(cli->client, (uint32_t)to, NULL, &upgrade));
         if (verdict == HF_OK) {
-            print_upgrade(verb, upgrade);
+            print_upgrade(cli, upgrade);
         } else if (verdict == HF_OUTCOME_UNKNOWN) {
-            verb_fail(verb, EXIT_CODE_OUTCOME_UNKNOWN, "%s; run the same command again",
-                      upgrade->message);
+            cli_fail(cli, EXIT_CODE_OUTCOME_UNKNOWN, "%s; run the same command again",
+                     upgrade->message);
         } else {
-            verb_fail_unanswered(verb, verdict, upgrade->message, NULL);
+            cli_fail_call(cli, verdict, upgrade->message, NULL);
         }
         hf_free(upgrade);
     }

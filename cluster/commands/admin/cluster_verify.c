@@ -61,7 +61,7 @@ struct asked_node {
 };
 
 struct verify_run {
-    struct verb *verb;
+    struct cli *cli;
     struct nodes known; /* the status of every node that was discovered */
     struct asked_node nodes[LIMIT_NODES];
     size_t count;
@@ -75,9 +75,9 @@ static const char *const headings[] = {">NODE",   "ENDPOINT", ">INDEX",      "+D
 
 /* ---- finding the members ---- */
 
-static uint32_t status_timeout_ms(const struct verb *verb)
+static uint32_t status_timeout_ms(const struct cli *cli)
 {
-    return (uint32_t)(verb->timeout_ms < STATUS_TIMEOUT_MS ? verb->timeout_ms : STATUS_TIMEOUT_MS);
+    return (uint32_t)(cli->timeout_ms < STATUS_TIMEOUT_MS ? cli->timeout_ms : STATUS_TIMEOUT_MS);
 }
 
 /* Reports each endpoint that did not answer and is not a known member. Unreachable members are
@@ -89,8 +89,8 @@ static bool report_unreachable_endpoints(struct verify_run *run)
         const struct node_answer *answer = &run->known.items[i];
         answered = answered || node_answered(answer);
         if (!node_answered(answer) && answer->node_id == 0) {
-            verb_fail_node(run->verb, answer->endpoint, answer->status->verdict,
-                           answer->status->message, "");
+            cli_fail_node(run->cli, answer->endpoint, answer->status->verdict,
+                          answer->status->message, "");
         }
     }
     return answered;
@@ -98,17 +98,17 @@ static bool report_unreachable_endpoints(struct verify_run *run)
 
 static bool find_members(struct verify_run *run, const struct endpoints *endpoints)
 {
-    nodes_ask(&run->known, run->verb->client, endpoints, status_timeout_ms(run->verb));
+    nodes_ask(&run->known, run->cli->client, endpoints, status_timeout_ms(run->cli));
     if (!report_unreachable_endpoints(run)) {
-        return run->verb->exit_code != EXIT_CODE_USAGE && verb_fail_all_nodes(run->verb, endpoints);
+        return run->cli->exit_code != EXIT_CODE_USAGE && cli_fail_all_nodes(run->cli, endpoints);
     }
     const hf_status *authority = nodes_authority(&run->known);
     const hf_status *leader = nodes_leader(&run->known);
     if (is_non_member(authority)) {
         struct buffer line = {0};
         leadership_append(&line, &run->known);
-        verb_fail(run->verb, EXIT_CODE_UNREACHED, "cannot reach any member. %.*s", (int)line.len,
-                  (const char *)line.data);
+        cli_fail(run->cli, EXIT_CODE_UNREACHED, "cannot reach any member. %.*s", (int)line.len,
+                 (const char *)line.data);
         buffer_free(&line);
         return false;
     }
@@ -125,9 +125,9 @@ static bool find_members(struct verify_run *run, const struct endpoints *endpoin
 
 static bool read_last_index(const struct verify_run *run, uint64_t *last_index)
 {
-    const hf_call_options options = {.timeout_ms = status_timeout_ms(run->verb)};
+    const hf_call_options options = {.timeout_ms = status_timeout_ms(run->cli)};
     hf_status *status;
-    bool ok = hf_get_status(run->verb->client, run->leader, &options, &status) == HF_OK &&
+    bool ok = hf_get_status(run->cli->client, run->leader, &options, &status) == HF_OK &&
               status->state == HF_SERVER_LEADER;
     *last_index = ok ? status->last_index : 0;
     hf_free(status);
@@ -158,25 +158,25 @@ static void choose_index(struct verify_run *run, unsigned attempt)
 /* Returns true if the call reached its deadline without a result. */
 static bool call_times_out(struct asked_node *node)
 {
-    const struct verb *verb = node->run->verb;
+    const struct cli *cli = node->run->cli;
     uint64_t begun_ns = clock_now_ns();
     hf_free(node->answer);
     node->verdict =
-        hf_verify_at(verb->client, node->endpoint, node->run->at_index, NULL, &node->answer);
+        hf_verify_at(cli->client, node->endpoint, node->run->at_index, NULL, &node->answer);
     uint64_t took_ms = (clock_now_ns() - begun_ns) / 1000000;
     return node->verdict == HF_UNREACHABLE &&
-           took_ms + DEADLINE_SLACK_MS >= (uint64_t)verb->timeout_ms;
+           took_ms + DEADLINE_SLACK_MS >= (uint64_t)cli->timeout_ms;
 }
 
 /* Waits until the node has dropped the previous call, and checks that it still responds. */
 static bool can_ask_again(const struct asked_node *node)
 {
-    const struct verb *verb = node->run->verb;
+    const struct cli *cli = node->run->cli;
     const struct timespec slack = {.tv_sec = DEADLINE_SLACK_MS / 1000};
-    const hf_call_options options = {.timeout_ms = status_timeout_ms(verb)};
+    const hf_call_options options = {.timeout_ms = status_timeout_ms(cli)};
     hf_status *status;
     nanosleep(&slack, NULL);
-    bool responds = hf_get_status(verb->client, node->endpoint, &options, &status) == HF_OK;
+    bool responds = hf_get_status(cli->client, node->endpoint, &options, &status) == HF_OK;
     hf_free(status);
     return responds;
 }
@@ -184,7 +184,7 @@ static bool can_ask_again(const struct asked_node *node)
 static void ask(void *item)
 {
     struct asked_node *node = item;
-    unsigned calls_left = node->run->verb->timeout_given ? 1 : MAX_CALLS;
+    unsigned calls_left = node->run->cli->timeout_given ? 1 : MAX_CALLS;
     bool asks = node->endpoint[0] != '\0';
     node->was_resumed = false;
     while (asks) {
@@ -227,8 +227,8 @@ static bool has_read_records(const struct asked_node *node)
 static bool fail_node(struct asked_node *node, const char *what, const char *detail)
 {
     node->is_wrong = true;
-    return verb_fail(node->run->verb, EXIT_CODE_REFUSED, "node %" PRIu64 " (%s): %s%s", node->id,
-                     node->endpoint, what, detail);
+    return cli_fail(node->run->cli, EXIT_CODE_REFUSED, "node %" PRIu64 " (%s): %s%s", node->id,
+                    node->endpoint, what, detail);
 }
 
 /* Reports the problems of a single node: its violations, and a stored digest that does not match
@@ -249,7 +249,7 @@ static void check_node(struct asked_node *node)
     }
     if (!found->sound && !node->is_wrong) {
         snprintf(detail, sizeof detail, "%" PRIu64 " %s", found->violation_count,
-                 readable_words(found->violation_count, "violation", "violations"));
+                 readable_plural(found->violation_count, "violation", "violations"));
         fail_node(node, "", detail);
     }
 }
@@ -309,9 +309,9 @@ static void report_difference(struct asked_node *node, const struct asked_node *
              "at log index %" PRIu64 " its records (%" PRIu64 " %s, %" PRIu64 " %s, %" PRIu64
              " %s) have digest %.40s, but the records of %s (%" PRIu64 ", %" PRIu64 ", %" PRIu64
              ") have digest %.40s",
-             a->applied_index, a->stocks, readable_words(a->stocks, "stock level", "stock levels"),
-             a->orders, readable_words(a->orders, "order", "orders"), a->history_rows,
-             readable_words(a->history_rows, "history row", "history rows"), a->recomputed_digest,
+             a->applied_index, a->stocks, readable_plural(a->stocks, "stock level", "stock levels"),
+             a->orders, readable_plural(a->orders, "order", "orders"), a->history_rows,
+             readable_plural(a->history_rows, "history row", "history rows"), a->recomputed_digest,
              is_majority ? "the majority" : "another node", b->stocks, b->orders, b->history_rows,
              b->recomputed_digest);
     fail_node(node, "differs: ", detail);
@@ -377,10 +377,10 @@ static void report_no_answer(struct asked_node *node)
     const char *reason = reason_of(node);
     const char *cause = reason;
     int len = node->answer != NULL && node->verdict == HF_UNREACHABLE
-                  ? verb_cause_of(reason, &cause)
+                  ? cli_error_cause(reason, &cause)
                   : (int)strlen(reason);
-    verb_fail(node->run->verb, EXIT_CODE_UNREACHED, "node %" PRIu64 " (%s): %.*s", node->id,
-              node->endpoint[0] != '\0' ? node->endpoint : "address unknown", len, cause);
+    cli_fail(node->run->cli, EXIT_CODE_UNREACHED, "node %" PRIu64 " (%s): %.*s", node->id,
+             node->endpoint[0] != '\0' ? node->endpoint : "address unknown", len, cause);
 }
 
 static void print_rows(struct verify_run *run)
@@ -389,7 +389,7 @@ static void print_rows(struct verify_run *run)
     table_begin(&table, stdout, headings);
     for (size_t i = 0; i < run->count; i++) {
         const struct asked_node *node = &run->nodes[i];
-        if (run->verb->output == OUTPUT_JSON) {
+        if (run->cli->output == OUTPUT_JSON) {
             PRINT_JSON(render_verification, node->id, node->endpoint, node->answer,
                        has_answered(node) ? NULL : reason_of(node));
         } else if (has_read_records(node)) {
@@ -403,7 +403,7 @@ static void print_rows(struct verify_run *run)
             table_int(&table, (int64_t)node->answer->violation_count);
         }
     }
-    if (run->verb->output == OUTPUT_TABLE) {
+    if (run->cli->output == OUTPUT_TABLE) {
         table_flush(&table);
     }
     table_free(&table);
@@ -443,17 +443,17 @@ static size_t count_of(const struct verify_run *run, bool (*belongs)(const struc
 
 static void print_verdict(struct verify_run *run)
 {
-    struct verb *verb = run->verb;
+    struct cli *cli = run->cli;
     size_t wrong = count_of(run, is_wrong);
     size_t unchecked = count_of(run, is_unchecked);
     bool is_split = split_brain_print(&run->known, "holdfast cluster verify: ");
     bool has_failed = wrong > 0 || is_split;
     const char *verdict = has_failed ? "WRONG" : unchecked > 0 ? "INCOMPLETE" : "EQUAL";
-    verb->exit_code = has_failed      ? EXIT_CODE_REFUSED
-                      : unchecked > 0 ? EXIT_CODE_UNREACHED
-                                      : EXIT_CODE_DONE;
+    cli->exit_code = has_failed      ? EXIT_CODE_REFUSED
+                     : unchecked > 0 ? EXIT_CODE_UNREACHED
+                                     : EXIT_CODE_DONE;
     struct buffer line = {0};
-    if (verb->output == OUTPUT_JSON) {
+    if (cli->output == OUTPUT_JSON) {
         struct json json = json_into(&line);
         json_object_begin(&json);
         json_field_text(&json, "verdict", verdict);
@@ -473,14 +473,14 @@ static void print_verdict(struct verify_run *run)
         } else {
             snprintf(
                 at, sizeof at, "at %s",
-                readable_words(run->count, "its current log index", "their current log indexes"));
+                readable_plural(run->count, "its current log index", "their current log indexes"));
         }
         snprintf(text, sizeof text, "%s: %zu %s %s: %zu consistent, %zu failed, %zu not checked",
-                 verdict, run->count, readable_words(run->count, "node", "nodes"), at,
+                 verdict, run->count, readable_plural(run->count, "node", "nodes"), at,
                  run->count - wrong - unchecked, wrong, unchecked);
         buffer_printf(&line, "%s%s", text, is_split ? "; more than one cluster is running" : "");
     }
-    verb_print_line(&line);
+    cli_print_line(&line);
     buffer_free(&line);
 }
 
@@ -503,13 +503,13 @@ static void report_results(struct verify_run *run)
     print_verdict(run);
 }
 
-static void verify_all(struct verb *verb, const struct endpoints *endpoints)
+static void verify_all(struct cli *cli, const struct endpoints *endpoints)
 {
     struct verify_run *run = memory_zalloc(sizeof *run);
-    run->verb = verb;
+    run->cli = cli;
     if (find_members(run, endpoints)) {
         unsigned attempt = 0;
-        run->ticker.what = readable_words(run->count, "node verified", "nodes verified");
+        run->ticker.what = readable_plural(run->count, "node verified", "nodes verified");
         run->ticker.total = run->count;
         ticker_begin(&run->ticker);
         do {
@@ -527,14 +527,14 @@ static void verify_all(struct verb *verb, const struct endpoints *endpoints)
     free(run);
 }
 
-static void run_verify(struct verb *verb)
+static void run_verify(struct cli *cli)
 {
     struct endpoints endpoints;
-    if (!verb_split_endpoints(verb, &endpoints)) {
+    if (!cli_split_endpoints(cli, &endpoints)) {
         return;
     }
-    if (verb_open(verb)) {
-        verify_all(verb, &endpoints);
+    if (cli_open(cli)) {
+        verify_all(cli, &endpoints);
     }
     endpoints_free(&endpoints);
 }

@@ -30,10 +30,10 @@ static void ask(void *item)
     (void)verdict; /* the verdict is also stored in node->answer */
 }
 
-void survey_ask(struct survey *survey, const struct verb *verb)
+void survey_ask(struct survey *survey, const struct cli *cli)
 {
     for (size_t i = 0; i < survey->count; i++) {
-        survey->nodes[i].client = verb->client;
+        survey->nodes[i].client = cli->client;
     }
     nodes_ask_each(ask, survey->nodes, survey->count, sizeof survey->nodes[0]);
 }
@@ -47,37 +47,37 @@ void survey_free(struct survey *survey)
     survey->count = 0;
 }
 
-bool enroll_fail(struct verb *verb, const char *endpoint, const hf_enrollment *answer)
+bool enroll_fail(struct cli *cli, const char *endpoint, const hf_enrollment *answer)
 {
-    verb_fail_node(verb, endpoint, answer->verdict, answer->message,
-                   answer->verdict == HF_UNSUPPORTED ? "; upgrade this node first" : "");
+    cli_fail_node(cli, endpoint, answer->verdict, answer->message,
+                  answer->verdict == HF_UNSUPPORTED ? "; upgrade this node first" : "");
     return false;
 }
 
-static bool fail_change(struct verb *verb, const char *endpoint, const hf_enrollment *answer)
+static bool fail_change(struct cli *cli, const char *endpoint, const hf_enrollment *answer)
 {
-    return verb_fail(verb, exit_code_of(answer->verdict),
-                     "%s: %s; it is safe to run the same command again", endpoint, answer->message);
+    return cli_fail(cli, exit_code_of(answer->verdict),
+                    "%s: %s; it is safe to run the same command again", endpoint, answer->message);
 }
 
-bool enroll_prepare(struct verb *verb, struct surveyed *node, const hf_enrollment_plan *plan)
+bool enroll_prepare(struct cli *cli, struct surveyed *node, const hf_enrollment_plan *plan)
 {
     const hf_call_options options = {.timeout_ms = CHANGE_MS};
     hf_enrollment *answer;
     hf_verdict verdict =
-        hf_prepare_enrollment(verb->client, node->endpoint, plan, &options, &answer);
+        hf_prepare_enrollment(cli->client, node->endpoint, plan, &options, &answer);
     hf_free(node->answer);
     node->answer = answer;
-    return verdict == HF_OK || fail_change(verb, node->endpoint, answer);
+    return verdict == HF_OK || fail_change(cli, node->endpoint, answer);
 }
 
-bool enroll_commit(struct verb *verb, const struct surveyed *node)
+bool enroll_commit(struct cli *cli, const struct surveyed *node)
 {
     const hf_call_options options = {.timeout_ms = CHANGE_MS};
     hf_enrollment *answer;
-    bool committed = hf_commit_enrollment(verb->client, node->endpoint, node->answer->cluster_id,
+    bool committed = hf_commit_enrollment(cli->client, node->endpoint, node->answer->cluster_id,
                                           node->answer->node_id, &options, &answer) == HF_OK ||
-                     fail_change(verb, node->endpoint, answer);
+                     fail_change(cli, node->endpoint, answer);
     hf_free(answer);
     return committed;
 }

@@ -29,15 +29,15 @@ struct survey {
  * is full. */
 void survey_add(struct survey *survey, const char *endpoint);
 /* Queries the enrollment state of all nodes in parallel. */
-void survey_ask(struct survey *survey, const struct verb *verb);
+void survey_ask(struct survey *survey, const struct cli *cli);
 void survey_free(struct survey *survey);
 
 /* Reports a failed call to one node. Always returns false. */
-bool enroll_fail(struct verb *verb, const char *endpoint, const hf_enrollment *answer);
+bool enroll_fail(struct cli *cli, const char *endpoint, const hf_enrollment *answer);
 
 /* Stores the plan on the node, and replaces node->answer with the node's new state. */
-bool enroll_prepare(struct verb *verb, struct surveyed *node, const hf_enrollment_plan *plan);
+bool enroll_prepare(struct cli *cli, struct surveyed *node, const hf_enrollment_plan *plan);
 /* Commits the plan that node->answer describes. */
-bool enroll_commit(struct verb *verb, const struct surveyed *node);
+bool enroll_commit(struct cli *cli, const struct surveyed *node);
 
 #endif

@@ -217,17 +217,17 @@ void nodes_ask(struct nodes *nodes, hf_client *client, const struct endpoints *e
     }
 }
 
-void nodes_run(struct verb *verb, void (*use)(struct verb *verb, const struct endpoints *endpoints,
-                                              struct nodes *nodes))
+void nodes_run(struct cli *cli,
+               void (*use)(struct cli *cli, const struct endpoints *endpoints, struct nodes *nodes))
 {
     struct endpoints endpoints;
-    if (!verb_split_endpoints(verb, &endpoints)) {
+    if (!cli_split_endpoints(cli, &endpoints)) {
         return;
     }
-    if (verb_open(verb)) {
+    if (cli_open(cli)) {
         struct nodes nodes;
-        nodes_ask(&nodes, verb->client, &endpoints, (uint32_t)verb->timeout_ms);
-        use(verb, &endpoints, &nodes);
+        nodes_ask(&nodes, cli->client, &endpoints, (uint32_t)cli->timeout_ms);
+        use(cli, &endpoints, &nodes);
         nodes_free(&nodes);
     }
     endpoints_free(&endpoints);

@@ -9,7 +9,7 @@
 #ifndef CLUSTER_EVERY_NODE_H
 #define CLUSTER_EVERY_NODE_H
 
-#include "cli/verb.h"
+#include "cli/cli.h"
 
 #define NODES_MAX (LIMIT_CLIENT_GIVEN_ENDPOINTS + LIMIT_NODES)
 
@@ -36,8 +36,8 @@ void nodes_ask(struct nodes *nodes, hf_client *client, const struct endpoints *e
                uint32_t timeout_ms);
 /* Runs a subcommand that needs the status of every node: opens the client, queries the nodes and
  * calls `use`. If the endpoints or options are invalid, the subcommand fails without that call. */
-void nodes_run(struct verb *verb, void (*use)(struct verb *verb, const struct endpoints *endpoints,
-                                              struct nodes *nodes));
+void nodes_run(struct cli *cli, void (*use)(struct cli *cli, const struct endpoints *endpoints,
+                                            struct nodes *nodes));
 /* Sets `is_waiting` on the nodes that returned no status because they are empty. */
 void nodes_find_waiting(struct nodes *nodes, hf_client *client, uint32_t timeout_ms);
 void nodes_free(struct nodes *nodes);

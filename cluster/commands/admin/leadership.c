@@ -47,7 +47,7 @@ void leadership_append(struct buffer *line, const struct nodes *nodes)
     } else if (answered <= voters / 2) {
         size_t needed = voters / 2 + 1;
         buffer_printf(line, "No quorum: %zu of %zu %s reachable, %zu needed", answered, voters,
-                      readable_words(voters, "voter", "voters"), needed);
+                      readable_plural(voters, "voter", "voters"), needed);
     } else if (authority->leader_id != 0 && nodes_status_of(nodes, authority->leader_id) == NULL) {
         buffer_printf(line,
                       "Node %" PRIu64 " is reported as the leader, but is unreachable from here",

@@ -59,7 +59,7 @@ static void print_table(const hf_settings *settings)
             buffer_printf(&line, " by ");
             append_name(&line, bytes_of_string(settings->actor));
         }
-        verb_print_line(&line);
+        cli_print_line(&line);
         buffer_free(&line);
     }
 }
@@ -168,7 +168,7 @@ static bool parse_change(const hf_settings *settings, char *word, hf_setting_val
 /* Returns true unless the change shortens history_retention. Otherwise reports that
  * --remove-history is required, because older history would be deleted immediately and
  * permanently. */
-static bool keeps_history(struct verb *verb, const hf_settings *settings,
+static bool keeps_history(struct cli *cli, const hf_settings *settings,
                           const hf_setting_value *change)
 {
     for (size_t i = 0; i < settings->count; i++) {
@@ -178,10 +178,10 @@ static bool keeps_history(struct verb *verb, const hf_settings *settings,
                           (setting->value == 0 || change->value < setting->value);
         if (is_shorter) {
             char age[READABLE_BYTES];
-            return verb_fail(verb, EXIT_CODE_USAGE,
-                             "this would permanently delete history older than %s; to confirm, use "
-                             "--remove-history",
-                             value_text(setting, change->value, age));
+            return cli_fail(cli, EXIT_CODE_USAGE,
+                            "this would permanently delete history older than %s; to confirm, use "
+                            "--remove-history",
+                            value_text(setting, change->value, age));
         }
     }
     return true;
@@ -189,12 +189,12 @@ static bool keeps_history(struct verb *verb, const hf_settings *settings,
 
 /* Reads the settings again and prints the old and new value of each changed one, so that the user
  * notices a mistake at once. This output is optional: if the read fails, nothing is printed. */
-static void print_changes(struct verb *verb, const hf_settings *before,
+static void print_changes(struct cli *cli, const hf_settings *before,
                           const hf_setting_value *changes, size_t count)
 {
     hf_settings *after;
     struct buffer line = {0};
-    hf_verdict verdict = VERB_CALL(verb, hf_get_settings(verb->client, NULL, &after));
+    hf_verdict verdict = CLI_CALL(cli, hf_get_settings(cli->client, NULL, &after));
     for (size_t i = 0; verdict == HF_OK && i < count; i++) {
         char was[READABLE_BYTES];
         char is[READABLE_BYTES];
@@ -209,35 +209,35 @@ static void print_changes(struct verb *verb, const hf_settings *before,
         }
         buffer_printf(&line, "%s%s", value_text(new, new->value, is),
                       old->value == new->value ? " (unchanged)" : "");
-        verb_print_line(&line);
+        cli_print_line(&line);
     }
     buffer_free(&line);
     hf_free(after);
 }
 
-static void change_settings(struct verb *verb, const hf_settings *settings, bool may_remove)
+static void change_settings(struct cli *cli, const hf_settings *settings, bool may_remove)
 {
-    size_t count = (size_t)verb->arguments.operand_count;
+    size_t count = (size_t)cli->arguments.operand_count;
     hf_setting_value *changes = memory_zalloc(count * sizeof *changes);
     struct error error;
     bool good = true;
     for (size_t i = 0; good && i < count; i++) {
-        good = parse_change(settings, verb->arguments.operands[i], &changes[i], &error);
+        good = parse_change(settings, cli->arguments.operands[i], &changes[i], &error);
     }
     bool is_confirmed = true;
-    for (size_t i = 0; good && is_confirmed && i < count && !may_remove && verb_is_watched(verb);
+    for (size_t i = 0; good && is_confirmed && i < count && !may_remove && cli_is_interactive(cli);
          i++) {
-        is_confirmed = keeps_history(verb, settings, &changes[i]);
+        is_confirmed = keeps_history(cli, settings, &changes[i]);
     }
     if (good && is_confirmed) {
         request.settings = changes;
         request.setting_count = count;
-        change_run_request(verb, &request);
-        if (verb->exit_code == EXIT_CODE_DONE && verb->output == OUTPUT_TABLE) {
-            print_changes(verb, settings, changes, count);
+        change_run_request(cli, &request);
+        if (cli->exit_code == EXIT_CODE_DONE && cli->output == OUTPUT_TABLE) {
+            print_changes(cli, settings, changes, count);
         }
     } else if (!good) {
-        verb_fail(verb, EXIT_CODE_USAGE, "%s", error.text);
+        cli_fail(cli, EXIT_CODE_USAGE, "%s", error.text);
     }
     free(changes);
 }
@@ -246,19 +246,19 @@ static void change_settings(struct verb *verb, const hf_settings *settings, bool
 
 static bool may_remove;
 
-static void run_settings(struct verb *verb)
+static void run_settings(struct cli *cli)
 {
     hf_settings *settings;
     hf_verdict verdict =
-        VERB_CALL(verb, hf_get_settings(verb->client, &verb->reading.options, &settings));
+        CLI_CALL(cli, hf_get_settings(cli->client, &cli->reading.options, &settings));
     if (verdict != HF_OK) {
-        verb_fail_unanswered(verb, verdict, settings->message, NULL);
-    } else if (verb->arguments.operand_count > 0) {
+        cli_fail_call(cli, verdict, settings->message, NULL);
+    } else if (cli->arguments.operand_count > 0) {
         request.command.kind = HF_CHANGE_SETTINGS;
-        change_settings(verb, settings, may_remove);
+        change_settings(cli, settings, may_remove);
     } else {
-        (verb->output == OUTPUT_JSON ? print_json : print_table)(settings);
-        verb_note_reply(verb, settings->log_index, settings->age_ms);
+        (cli->output == OUTPUT_JSON ? print_json : print_table)(settings);
+        cli_record_reply(cli, settings->log_index, settings->age_ms);
     }
     hf_free(settings);
 }

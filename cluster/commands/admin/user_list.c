@@ -62,11 +62,11 @@ static void tabulate_user(struct table *table, const hf_v1_user *user)
     buffer_free(&text);
 }
 
-static hf_verdict fetch_users(struct verb *verb, const char *token, void *page)
+static hf_verdict fetch_users(struct cli *cli, const char *token, void *page)
 {
     const hf_v1_list_users_request list = {
         .size = sizeof list, .page_size = LIMIT_PAGE_ROWS, .page_token = token};
-    return hf_v1_list_users(verb->client, &list, &verb->reading.options, page);
+    return hf_v1_list_users(cli->client, &list, &cli->reading.options, page);
 }
 
 static void print_user(struct table *table, const void *page, size_t at)

@@ -17,28 +17,28 @@
 
 static const char *limits_text;
 
-static bool check_set(struct verb *verb)
+static bool check_set(struct cli *cli)
 {
     static hf_grant grants[LIMIT_GRANTS];
     static hf_call_limit limits[LIMIT_CALL_LIMITS];
     struct error error;
-    request.user = verb->arguments.operands[0];
-    request.grants = verb->arguments.operand_count > 1 ? grants : NULL;
-    for (int i = 1; i < verb->arguments.operand_count; i++) {
+    request.user = cli->arguments.operands[0];
+    request.grants = cli->arguments.operand_count > 1 ? grants : NULL;
+    for (int i = 1; i < cli->arguments.operand_count; i++) {
         hf_grant *grant = &grants[request.grant_count++];
         const char *warehouse = NULL;
-        if (!parse_grant(verb->arguments.operands[i], grant, &warehouse, &error)) {
-            return verb_misused(verb, error.text);
+        if (!parse_grant(cli->arguments.operands[i], grant, &warehouse, &error)) {
+            return cli_usage_error(cli, error.text);
         }
         if (warehouse != NULL &&
-            !take_warehouse(verb, "the warehouse", warehouse, 1, &grant->warehouse)) {
+            !take_warehouse(cli, "the warehouse", warehouse, 1, &grant->warehouse)) {
             return false;
         }
     }
     /* Casting away const is safe: the text points into argv, which is writable. */
     if (limits_text != NULL &&
         !parse_limits((char *)limits_text, limits, &request.limit_count, &error)) {
-        return verb_misused(verb, error.text);
+        return cli_usage_error(cli, error.text);
     }
     request.limits = request.limit_count > 0 ? limits : NULL;
     return true;
@@ -82,14 +82,14 @@ const struct subcommand user_remove_subcommand = {
     .sends = HF_REMOVE_USER,
 };
 
-static bool check_token_id(struct verb *verb)
+static bool check_token_id(struct cli *cli)
 {
-    const char *id = verb->arguments.operands[1];
-    request.user = verb->arguments.operands[0];
+    const char *id = cli->arguments.operands[1];
+    request.user = cli->arguments.operands[0];
     request.token_hash = id;
     return (strlen(id) >= TOKEN_SHOWN_DIGITS && strspn(id, "0123456789abcdef") == strlen(id)) ||
-           verb_misused(
-               verb, "ID must be 8 lowercase hexadecimal digits, as shown by `holdfast user list`");
+           cli_usage_error(
+               cli, "ID must be 8 lowercase hexadecimal digits, as shown by `holdfast user list`");
 }
 
 const struct subcommand user_token_remove_subcommand = {
@@ -105,32 +105,32 @@ const struct subcommand user_token_remove_subcommand = {
 
 /* ---- creating a token ---- */
 
-static void show_token(const struct verb *verb, const char *token, const char *hash)
+static void show_token(const struct cli *cli, const char *token, const char *hash)
 {
     struct buffer line = {0};
     char id[TOKEN_SHOWN_DIGITS + 1];
     snprintf(id, sizeof id, "%.8s", hash);
-    if (verb->output == OUTPUT_JSON) {
+    if (cli->output == OUTPUT_JSON) {
         struct json json = json_into(&line);
         json_object_begin(&json);
         json_field_text(&json, "verdict", "OK");
-        json_field_text(&json, "user", verb->arguments.operands[0]);
+        json_field_text(&json, "user", cli->arguments.operands[0]);
         json_field_text(&json, "id", id);
         json_field_text(&json, "token", token);
         json_object_end(&json);
     } else {
         buffer_printf(&line, "%s", token);
     }
-    verb_print_line(&line);
+    cli_print_line(&line);
     explicit_bzero(line.data, line.capacity);
     buffer_free(&line);
-    if (verb->output == OUTPUT_TABLE) {
+    if (cli->output == OUTPUT_TABLE) {
         stdout_flush();
-        verb_note(verb, "save this token now, because it cannot be shown again; its id is %s", id);
+        cli_note(cli, "save this token now, because it cannot be shown again; its id is %s", id);
     }
 }
 
-static void add_token(struct verb *verb)
+static void add_token(struct cli *cli)
 {
     char token[TOKEN_TEXT_BYTES];
     char hash[TOKEN_HASH_TEXT_BYTES];
@@ -138,32 +138,31 @@ static void add_token(struct verb *verb)
     token_make(token);
     token_hash(bytes_of_string(token), hash);
     request.token_hash = hash;
-    hf_verdict verdict = VERB_CALL(verb, hf_call_request(verb->client, &request, NULL, &result));
+    hf_verdict verdict = CLI_CALL(cli, hf_call_request(cli->client, &request, NULL, &result));
     if (verdict == HF_OK) {
-        show_token(verb, token, hash);
+        show_token(cli, token, hash);
     } else if (verdict > 0) {
-        change_show(verb, &request, result);
+        change_show(cli, &request, result);
     } else {
-        verb_fail_unanswered(verb, verdict, result->message, NULL);
+        cli_fail_call(cli, verdict, result->message, NULL);
         /* The token may have been stored, but it was never shown, so revoking it is harmless. */
         if (result->may_have_executed) {
-            verb_note(verb,
-                      "if `holdfast user list` shows the token %.8s, revoke it; then try again",
-                      hash);
+            cli_note(cli, "if `holdfast user list` shows the token %.8s, revoke it; then try again",
+                     hash);
         }
     }
     hf_free(result);
     explicit_bzero(token, sizeof token);
 }
 
-static void run_token_add(struct verb *verb)
+static void run_token_add(struct cli *cli)
 {
     request.command.kind = HF_ADD_TOKEN;
-    request.user = verb->arguments.operands[0];
-    if (verb->request_id != NULL) {
-        verb_misused(verb, "--request-id is not supported: every call creates a new token");
-    } else if (verb_connect(verb)) {
-        add_token(verb);
+    request.user = cli->arguments.operands[0];
+    if (cli->request_id != NULL) {
+        cli_usage_error(cli, "--request-id is not supported: every call creates a new token");
+    } else if (cli_connect(cli)) {
+        add_token(cli);
     }
 }
 

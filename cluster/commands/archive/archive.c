@@ -102,10 +102,10 @@ static void run_threads(int signals, const struct listening *listening)
         pthread_join(threads[--started], NULL);
     }
     if (code != 0) {
-        verb_fail(archiver.verb, EXIT_CODE_USAGE, "cannot start a thread: %s", strerror(code));
+        cli_fail(archiver.cli, EXIT_CODE_USAGE, "cannot start a thread: %s", strerror(code));
     } else if (archiver.state.durable_index != 0) {
-        verb_note(archiver.verb, "stopped; the archive can be restored up to index %" PRIu64,
-                  archiver.state.durable_index);
+        cli_note(archiver.cli, "stopped; the archive can be restored up to index %" PRIu64,
+                 archiver.state.durable_index);
     }
 }
 
@@ -126,22 +126,22 @@ static int catch_signals(struct error *error)
     return fd;
 }
 
-static void run_archive(struct verb *verb)
+static void run_archive(struct cli *cli)
 {
     struct listening listening = {0};
     struct error error;
-    archiver.verb = archiver.trial.verb = verb;
+    archiver.cli = archiver.trial.cli = cli;
     archiver.trial.cancelled = &archiver.is_stopping;
     int signals = catch_signals(&error);
-    if (signals < 0 || !open_stores(verb->arguments.operands[0], &error) ||
+    if (signals < 0 || !open_stores(cli->arguments.operands[0], &error) ||
         (metrics_address != NULL && !listening_open(&listening, metrics_address, &error))) {
-        verb_fail(verb, EXIT_CODE_USAGE, "%s", error.text);
-    } else if (verb_open(verb) && verb_split_endpoints(verb, &archiver.endpoints)) {
+        cli_fail(cli, EXIT_CODE_USAGE, "%s", error.text);
+    } else if (cli_open(cli) && cli_split_endpoints(cli, &archiver.endpoints)) {
         if (listening.count > 0) {
-            verb_note(verb, "serving /metrics on port %u", listening.port);
+            cli_note(cli, "serving /metrics on port %u", listening.port);
         }
         if (archiver.keep_ms != 0 && !trial_restore_is_possible(&archiver.trial, &error)) {
-            verb_note(verb, "warning: no base backup will be pruned: %s", error.text);
+            cli_note(cli, "warning: no base backup will be pruned: %s", error.text);
         }
         initialize_state();
         run_threads(signals, &listening);

@@ -21,7 +21,7 @@ static void put_result(struct json *json, const char *timeline, const char *curr
     json_object_end(json);
 }
 
-static void print_result(struct verb *verb, const struct archive_catalog *catalog)
+static void print_result(struct cli *cli, const struct archive_catalog *catalog)
 {
     char id[TIMELINE_TEXT_BYTES];
     char current[TIMELINE_TEXT_BYTES] = "";
@@ -30,9 +30,9 @@ static void print_result(struct verb *verb, const struct archive_catalog *catalo
     if (archive_require_default(catalog, &reason)) {
         timeline_text(archive_current_timeline(catalog)->id, current);
     } else {
-        verb_note(verb, "warning: %s", reason.text);
+        cli_note(cli, "warning: %s", reason.text);
     }
-    if (verb->output == OUTPUT_JSON) {
+    if (cli->output == OUTPUT_JSON) {
         PRINT_JSON(put_result, id, current);
         return;
     }
@@ -42,7 +42,7 @@ static void print_result(struct verb *verb, const struct archive_catalog *catalo
     }
 }
 
-static void abandon(struct verb *verb, struct archive_store *store,
+static void abandon(struct cli *cli, struct archive_store *store,
                     const struct archive_catalog *catalog)
 {
     struct archive_catalog after = {0};
@@ -50,17 +50,17 @@ static void abandon(struct verb *verb, struct archive_store *store,
     if (archive_abandon(store, catalog, timeline_id, !undoes, &error) &&
         archive_catalog_load(store, &after, &error) &&
         archive_divergence_find(store, &after, &error)) {
-        print_result(verb, &after);
+        print_result(cli, &after);
     } else {
-        fail_with_archive_error(verb, &error);
+        fail_with_archive_error(cli, &error);
     }
     archive_catalog_free(&after);
 }
 
-static void run_abandon(struct verb *verb)
+static void run_abandon(struct cli *cli)
 {
-    if (parse_timeline(verb, verb->arguments.operands[1], &timeline_id)) {
-        with_archive(verb, abandon);
+    if (parse_timeline(cli, cli->arguments.operands[1], &timeline_id)) {
+        with_archive(cli, abandon);
     }
 }
 

@@ -19,7 +19,7 @@ static const char *timeline_option;
 static struct archive_target target;
 
 struct check {
-    struct verb *verb;
+    struct cli *cli;
     struct archive_findings findings;
     struct archive_point point;
 };
@@ -31,7 +31,7 @@ static void report_damage(void *context, const char *message)
     const struct check *check = context;
     progress_clear();
     if (check->findings.damage_count <= MAX_REPORTED) {
-        verb_note(check->verb, "%s", message);
+        cli_note(check->cli, "%s", message);
     }
 }
 
@@ -50,7 +50,7 @@ static bool verify_objects(struct check *check, struct archive_store *store,
         .damage = report_damage, .progress = show_progress, .context = check};
     bool is_read = archive_verify(store, catalog, &check->findings, &error);
     progress_clear();
-    return is_read || fail_with_archive_error(check->verb, &error);
+    return is_read || fail_with_archive_error(check->cli, &error);
 }
 
 /* ---- the trial restore ---- */
@@ -91,7 +91,7 @@ static void print_result(const struct check *check)
     char size[READABLE_BYTES];
     char time[ARCHIVE_TIME_TEXT_BYTES];
     snprintf(id, sizeof id, "%016" PRIx64, timeline->id);
-    if (check->verb->output == OUTPUT_JSON) {
+    if (check->cli->output == OUTPUT_JSON) {
         PRINT_JSON(put_result, check, id);
         return;
     }
@@ -111,32 +111,32 @@ static void fail_damaged(const struct check *check, const struct error *failure)
     size_t count = check->findings.damage_count;
     const char *latest = "";
     if (failure != NULL) {
-        verb_note(check->verb, "%s", failure->text);
+        cli_note(check->cli, "%s", failure->text);
         latest = ", and its latest point was not restored";
     } else if (!trial.is_skipped) {
         print_result(check);
         stdout_flush();
         latest = ", but its latest point was restored and verified";
     }
-    verb_fail(check->verb, EXIT_CODE_REFUSED,
-              "the archive is damaged (%zu %s)%s. Replace the damaged objects from a copy, or "
-              "delete them and the base backups named above, and restart the archiver, which then "
-              "takes a new base backup if it needs one",
-              count, readable_words(count, "problem", "problems"), latest);
+    cli_fail(check->cli, EXIT_CODE_REFUSED,
+             "the archive is damaged (%zu %s)%s. Replace the damaged objects from a copy, or "
+             "delete them and the base backups named above, and restart the archiver, which then "
+             "takes a new base backup if it needs one",
+             count, readable_plural(count, "problem", "problems"), latest);
 }
 
-static void check_archive(struct verb *verb, struct archive_store *store,
+static void check_archive(struct cli *cli, struct archive_store *store,
                           const struct archive_catalog *catalog)
 {
-    struct check check = {.verb = verb};
+    struct check check = {.cli = cli};
     struct error error;
-    trial.verb = verb;
+    trial.cli = cli;
     if (!trial_restore_is_possible(&trial, &error)) {
-        fail_with_archive_error(verb, &error);
+        fail_with_archive_error(cli, &error);
         return;
     }
     if (target.timeline != 0 && !archive_require_timeline(catalog, target.timeline, &error)) {
-        fail_with_archive_error(verb, &error);
+        fail_with_archive_error(cli, &error);
         return;
     }
     if (!verify_objects(&check, store, catalog)) {
@@ -149,21 +149,21 @@ static void check_archive(struct verb *verb, struct archive_store *store,
         return;
     }
     if (!has_passed) {
-        verb_fail(verb,
-                  is_chosen && error.kind == ERROR_ARGUMENT ? EXIT_CODE_USAGE : EXIT_CODE_REFUSED,
-                  "%s", error.text);
+        cli_fail(cli,
+                 is_chosen && error.kind == ERROR_ARGUMENT ? EXIT_CODE_USAGE : EXIT_CODE_REFUSED,
+                 "%s", error.text);
         return;
     }
     print_result(&check);
     if (!archive_check_record(store, clock_wall_ms(), &error)) {
-        verb_note(verb, "warning: the archiver's metrics will not show this check: %s", error.text);
+        cli_note(cli, "warning: the archiver's metrics will not show this check: %s", error.text);
     }
 }
 
-static void run_check(struct verb *verb)
+static void run_check(struct cli *cli)
 {
-    if (timeline_option == NULL || parse_timeline(verb, timeline_option, &target.timeline)) {
-        with_archive(verb, check_archive);
+    if (timeline_option == NULL || parse_timeline(cli, timeline_option, &target.timeline)) {
+        with_archive(cli, check_archive);
     }
 }
 

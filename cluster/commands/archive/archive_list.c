@@ -90,7 +90,7 @@ static void add_range(struct table *table, const struct archive_timeline *timeli
     table_texts(table, (const char *const[]){state, origin, gap, NULL});
 }
 
-static void list(struct verb *verb, struct archive_store *store,
+static void list(struct cli *cli, struct archive_store *store,
                  const struct archive_catalog *catalog)
 {
     static const char *const headings[] = {"TIMELINE",    "FROM",   "UNTIL",  ">FIRST INDEX",
@@ -98,7 +98,7 @@ static void list(struct verb *verb, struct archive_store *store,
     const struct archive_timeline *timelines = catalog->timelines;
     struct table table;
     (void)store;
-    if (verb->output == OUTPUT_JSON) {
+    if (cli->output == OUTPUT_JSON) {
         for (size_t i = 0; i < catalog->timeline_count; i++) {
             PRINT_JSON(put_timeline, &timelines[i]);
         }
@@ -114,16 +114,16 @@ static void list(struct verb *verb, struct archive_store *store,
     stdout_flush();
     for (size_t i = 0; i < catalog->timeline_count; i++) {
         if (timelines[i].range_count == 0) {
-            verb_note(verb,
-                      "timeline %016" PRIx64 " has no base backup yet, so it cannot be restored",
-                      timelines[i].id);
+            cli_note(cli,
+                     "timeline %016" PRIx64 " has no base backup yet, so it cannot be restored",
+                     timelines[i].id);
         }
     }
 }
 
-static void run_list(struct verb *verb)
+static void run_list(struct cli *cli)
 {
-    with_archive(verb, list);
+    with_archive(cli, list);
 }
 
 const struct subcommand archive_list_subcommand = {

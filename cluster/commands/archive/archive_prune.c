@@ -30,7 +30,7 @@ static bool try_restore(void *context, const struct archive_point *point, struct
            trial_restore_used_base(context, point, error);
 }
 
-static void prune(struct verb *verb, struct archive_store *store,
+static void prune(struct cli *cli, struct archive_store *store,
                   const struct archive_catalog *catalog)
 {
     const struct archive_retention retention = {.keep_ms = keep_ms,
@@ -41,26 +41,26 @@ static void prune(struct verb *verb, struct archive_store *store,
     struct archive_pruned pruned;
     struct error error;
     char time[ARCHIVE_TIME_TEXT_BYTES];
-    trial.verb = verb;
+    trial.cli = cli;
     if (!archive_prune(store, catalog, &retention, &pruned, &error)) {
-        fail_with_archive_error(verb, &error);
-    } else if (verb->output == OUTPUT_JSON) {
+        fail_with_archive_error(cli, &error);
+    } else if (cli->output == OUTPUT_JSON) {
         PRINT_JSON(put_result, &pruned);
     } else {
         printf(
             "Pruned %zu base %s and %zu log %s. What is needed from %s on was kept.\n",
-            pruned.bases, readable_words(pruned.bases, "backup", "backups"), pruned.segments,
-            readable_words(pruned.segments, "segment", "segments"),
+            pruned.bases, readable_plural(pruned.bases, "backup", "backups"), pruned.segments,
+            readable_plural(pruned.segments, "segment", "segments"),
             archive_time_text(retention.now_ms > keep_ms ? retention.now_ms - keep_ms : 0, time));
     }
 }
 
-static void run_prune(struct verb *verb)
+static void run_prune(struct cli *cli)
 {
     if (keep_ms == 0) {
-        verb_fail(verb, EXIT_CODE_USAGE, "--keep is required, for example --keep 30d");
+        cli_fail(cli, EXIT_CODE_USAGE, "--keep is required, for example --keep 30d");
     } else {
-        with_archive(verb, prune);
+        with_archive(cli, prune);
     }
 }
 

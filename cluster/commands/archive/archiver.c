@@ -41,7 +41,7 @@ static void print_durable(const struct archiver_state *state)
     json_field_uint(&json, "durable_index", state->durable_index);
     json_field_time(&json, "durable_time", state->run_last_ms);
     json_object_end(&json);
-    verb_print_line(&line);
+    cli_print_line(&line);
     stdout_flush();
     buffer_free(&line);
 }
@@ -55,7 +55,7 @@ void archiver_unlock(struct archiver *archiver)
         bool has_advanced = state->run_last_index > state->durable_index;
         state->durable_index = state->run_last_index;
         state->durable_complete_ms = state->run_complete_ms;
-        if (has_advanced && archiver->verb->output == OUTPUT_JSON) {
+        if (has_advanced && archiver->cli->output == OUTPUT_JSON) {
             print_durable(state);
         }
     }
@@ -92,8 +92,8 @@ void archiver_task_failed(struct archiver *archiver, enum task task, const struc
     state->damage_count += error->kind == ERROR_DAMAGED;
     archiver_unlock(archiver);
     if (last->text[0] == '\0' || passed_ms >= (is_changed ? REPEAT_CHANGED_MS : REPEAT_MS)) {
-        verb_note(archiver->verb, "%s failed%s: %s", task_names[task],
-                  atomic_load(&archiver->is_stopping) ? "" : " and will be retried", error->text);
+        cli_note(archiver->cli, "%s failed%s: %s", task_names[task],
+                 atomic_load(&archiver->is_stopping) ? "" : " and will be retried", error->text);
         *last = *error;
         archiver->failures[task].logged_ms = archiver_now_ms();
     }
@@ -103,13 +103,13 @@ void archiver_found_damage(struct archiver *archiver, const struct error *damage
 {
     archiver_lock(archiver)->damage_count++;
     archiver_unlock(archiver);
-    verb_note(archiver->verb, "%s; %s", damage->text, next);
+    cli_note(archiver->cli, "%s; %s", damage->text, next);
 }
 
 void archiver_task_succeeded(struct archiver *archiver, enum task task)
 {
     if (archiver->failures[task].last.text[0] != '\0') {
-        verb_note(archiver->verb, "%s works again", task_names[task]);
+        cli_note(archiver->cli, "%s works again", task_names[task]);
         archiver->failures[task].last.text[0] = '\0';
     }
 }
@@ -157,7 +157,7 @@ bool node_call_failed(const char *endpoint, hf_verdict verdict, const char *mess
                       struct error *error)
 {
     const char *cause = message;
-    int len = verdict == HF_UNREACHABLE ? verb_cause_of(message, &cause) : (int)strlen(message);
+    int len = verdict == HF_UNREACHABLE ? cli_error_cause(message, &cause) : (int)strlen(message);
     return error_set(error, "%s: %.*s%s", endpoint, len, cause,
                      verdict == HF_DENIED ? "; the archiver needs a token with the backup role"
                                           : "");

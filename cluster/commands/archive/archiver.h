@@ -18,7 +18,7 @@
 #include <stdio.h>
 
 #include "archive/catalog.h"
-#include "cli/verb.h"
+#include "cli/cli.h"
 #include "commands/admin/every_node.h"
 #include "trial_restore.h"
 
@@ -86,7 +86,7 @@ struct archiver_state {
 };
 
 struct archiver {
-    struct verb *verb;
+    struct cli *cli;
     struct endpoints endpoints;
     int64_t interval_ms;
     int64_t base_every_ms;

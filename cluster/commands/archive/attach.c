@@ -202,7 +202,7 @@ bool attach(struct archiver *archiver, struct attachment *attachment, struct err
         return false;
     }
     for (size_t i = 0; i < count; i++) {
-        queries[i] = (struct log_query){archiver->verb->client, archiver->endpoints.each[i], NULL};
+        queries[i] = (struct log_query){archiver->cli->client, archiver->endpoints.each[i], NULL};
     }
     nodes_ask_each(query_node, queries, count, sizeof *queries);
     const hf_log *log = choose_node(archiver, &catalog, queries, error);

@@ -267,7 +267,7 @@ static bool copy_begun(struct copying *copying, struct error *error)
 static bool attempt_copy(struct base_copy *copy, bool *has_shared_damage, struct error *error)
 {
     const hf_call_options options = {.timeout_ms = BEGIN_TIMEOUT_MS};
-    struct copying copying = {.copy = copy, .client = copy->archiver->verb->client};
+    struct copying copying = {.copy = copy, .client = copy->archiver->cli->client};
     hf_verdict verdict =
         hf_begin_incremental_backup(copying.client, copy->endpoint, &options, &copying.begun);
     bool copied = verdict == HF_OK ? copy_begun(&copying, error)

@@ -89,10 +89,10 @@ static void warn_of_other_archiver(const struct bases *bases,
     for (size_t i = 0; since != 0 && i < timeline->segment_count; i++) {
         const struct archive_segment *segment = &timeline->segments[i];
         if (segment->writer != bases->archiver->writer && segment->first_index > since) {
-            verb_note(bases->archiver->verb,
-                      "warning: another archiver has written to %s since this one started. That "
-                      "is safe, but stores the log twice: stop one of them",
-                      archive_store_name(bases->archiver->base_store));
+            cli_note(bases->archiver->cli,
+                     "warning: another archiver has written to %s since this one started. That "
+                     "is safe, but stores the log twice: stop one of them",
+                     archive_store_name(bases->archiver->base_store));
             archiver_lock(bases->archiver)->first_written_index = 0;
             archiver_unlock(bases->archiver);
             return;
@@ -120,8 +120,8 @@ static void note_divergence(const struct bases *bases, const struct archive_time
             timeline->is_abandoned ? " --undo" : "");
     }
     if (has_diverged != bases->state.has_diverged) {
-        verb_note(archiver->verb, "%s%s", has_diverged ? "warning: " : "",
-                  has_diverged ? reason.text : "a restore uses this cluster's timeline again");
+        cli_note(archiver->cli, "%s%s", has_diverged ? "warning: " : "",
+                 has_diverged ? reason.text : "a restore uses this cluster's timeline again");
     }
     archiver_lock(archiver)->has_diverged = has_diverged;
     archiver_unlock(archiver);
@@ -249,11 +249,11 @@ static void note_base(struct bases *bases, const struct base_copy *copy)
         state->base_seen_ms = archiver_now_ms();
     }
     archiver_unlock(bases->archiver);
-    verb_note(bases->archiver->verb,
-              "stored a base backup at index %" PRIu64 " from node %" PRIu64
-              ": %s, of which %s was copied",
-              copy->base.index, copy->base.node_id, readable_size(copy->base.bytes, size),
-              readable_size(copy->bytes_read, copied));
+    cli_note(bases->archiver->cli,
+             "stored a base backup at index %" PRIu64 " from node %" PRIu64
+             ": %s, of which %s was copied",
+             copy->base.index, copy->base.node_id, readable_size(copy->base.bytes, size),
+             readable_size(copy->bytes_read, copied));
 }
 
 /* Takes a base backup, trying the node of the previous base backup first. */
@@ -338,9 +338,9 @@ static void prune(struct bases *bases, bool has_new_base)
     }
     archiver_task_succeeded(archiver, TASK_PRUNE);
     if (pruned.bases > 0) {
-        verb_note(archiver->verb, "pruned %zu base %s and %zu log %s", pruned.bases,
-                  readable_words(pruned.bases, "backup", "backups"), pruned.segments,
-                  readable_words(pruned.segments, "segment", "segments"));
+        cli_note(archiver->cli, "pruned %zu base %s and %zu log %s", pruned.bases,
+                 readable_plural(pruned.bases, "backup", "backups"), pruned.segments,
+                 readable_plural(pruned.segments, "segment", "segments"));
     }
 }
 

@@ -71,7 +71,7 @@ static hf_verdict read_log(struct stream *stream, const char *endpoint, uint64_t
                                                                 : from_index};
     for (int attempt = 1;; attempt++) {
         hf_verdict verdict =
-            hf_read_log(archiver->verb->client, endpoint, from_index, &hold, &options, log);
+            hf_read_log(archiver->cli->client, endpoint, from_index, &hold, &options, log);
         if (verdict != HF_OVERLOADED || attempt == BUSY_ATTEMPTS ||
             !archiver_sleep_until(stream->archiver, archiver_now_ms() + BUSY_PAUSE_MS)) {
             return verdict;
@@ -203,11 +203,11 @@ static enum outcome read_from(struct stream *stream, const char *endpoint, struc
 static void start_new_run(struct stream *stream)
 {
     uint64_t last_index = stream->batch.last.index;
-    verb_note(stream->archiver->verb,
-              "gap in the archive: the nodes no longer have the entries after %" PRIu64
-              ". Nothing between that entry and the next base backup, which starts now, can be "
-              "restored. To outlast longer outages, raise --held-log-bytes on the nodes",
-              last_index);
+    cli_note(stream->archiver->cli,
+             "gap in the archive: the nodes no longer have the entries after %" PRIu64
+             ". Nothing between that entry and the next base backup, which starts now, can be "
+             "restored. To outlast longer outages, raise --held-log-bytes on the nodes",
+             last_index);
     stream->attachment.known_index = last_index;
     stream->trimmed_since_ms = 0;
     archive_batch_reset(&stream->batch, (struct archive_link){0});
@@ -384,8 +384,8 @@ static bool reattach(struct stream *stream, struct error *error)
     state->has_successor = state->is_following = state->has_diverged = false;
     state->cluster_index = state->durable_index = state->first_written_index = 0;
     archiver_unlock(stream->archiver);
-    verb_note(stream->archiver->verb, "archiving timeline %016" PRIx64 " to %s",
-              found.identity.timeline, archive_store_name(stream->archiver->log_store));
+    cli_note(stream->archiver->cli, "archiving timeline %016" PRIx64 " to %s",
+             found.identity.timeline, archive_store_name(stream->archiver->log_store));
     return true;
 }
 
@@ -453,7 +453,7 @@ void *log_stream_run(void *argument)
             archiver_task_succeeded(archiver, TASK_LOG);
             next_ms = stream.is_caught_up ? next_ms : 0;
         } else if (is_fatal(&stream, &error)) {
-            verb_fail(archiver->verb, EXIT_CODE_REFUSED, "%s", error.text);
+            cli_fail(archiver->cli, EXIT_CODE_REFUSED, "%s", error.text);
             archiver_stop(archiver);
             break;
         } else {

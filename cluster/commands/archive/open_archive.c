@@ -18,44 +18,44 @@ const char *timeline_text(uint64_t id, char text[TIMELINE_TEXT_BYTES])
     return text;
 }
 
-bool parse_timeline(struct verb *verb, const char *text, uint64_t *id)
+bool parse_timeline(struct cli *cli, const char *text, uint64_t *id)
 {
     size_t len = strlen(text);
     bool is_hex = len == TIMELINE_TEXT_BYTES - 1 && strspn(text, "0123456789abcdefABCDEF") == len;
     *id = is_hex ? strtoull(text, NULL, 16) : 0;
-    return *id != 0 || verb_fail(verb, EXIT_CODE_USAGE,
-                                 "'%.40s' is not a timeline: use the 16 hexadecimal digits that "
-                                 "`holdfast archive list` shows",
-                                 text);
+    return *id != 0 || cli_fail(cli, EXIT_CODE_USAGE,
+                                "'%.40s' is not a timeline: use the 16 hexadecimal digits that "
+                                "`holdfast archive list` shows",
+                                text);
 }
 
-bool fail_with_archive_error(struct verb *verb, const struct error *error)
+bool fail_with_archive_error(struct cli *cli, const struct error *error)
 {
     enum exit_code code = error->kind == ERROR_DAMAGED ? EXIT_CODE_REFUSED
                           : error->kind == ERROR_OTHER ? EXIT_CODE_UNREACHED
                                                        : EXIT_CODE_USAGE;
-    return verb_fail(verb, code, "%s", error->text);
+    return cli_fail(cli, code, "%s", error->text);
 }
 
-static void report_retry(void *verb, const char *failure)
+static void report_retry(void *cli, const char *failure)
 {
-    verb_note(verb, "%s; retrying", failure);
+    cli_note(cli, "%s; retrying", failure);
 }
 
-void with_archive(struct verb *verb, void (*use)(struct verb *verb, struct archive_store *store,
-                                                 const struct archive_catalog *catalog))
+void with_archive(struct cli *cli, void (*use)(struct cli *cli, struct archive_store *store,
+                                               const struct archive_catalog *catalog))
 {
     struct error error;
     struct archive_catalog catalog = {0};
-    struct archive_store *store = archive_store_open(verb->arguments.operands[0], &error);
+    struct archive_store *store = archive_store_open(cli->arguments.operands[0], &error);
     if (store != NULL) {
-        archive_store_retry_reads(store, report_retry, verb);
+        archive_store_retry_reads(store, report_retry, cli);
     }
     if (store != NULL && archive_catalog_load(store, &catalog, &error) &&
         archive_divergence_find(store, &catalog, &error)) {
-        use(verb, store, &catalog);
+        use(cli, store, &catalog);
     } else {
-        fail_with_archive_error(verb, &error);
+        fail_with_archive_error(cli, &error);
     }
     archive_catalog_free(&catalog);
     archive_store_close(store);

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 
 #include "archiver.h"
-#include "cli/verb_token.h"
+#include "cli/cli_token.h"
 
 #define ROUND_MS 1000
 
@@ -26,7 +26,7 @@ static void probe_node(void *item)
 {
     struct probe *probe = item;
     const hf_call_options options = {.timeout_ms = NODE_TIMEOUT_MS};
-    hf_client *client = probe->archiver->verb->client;
+    hf_client *client = probe->archiver->cli->client;
     const char *endpoint = probe->source.endpoint;
     if (hf_read_log(client, endpoint, 0, &probe->hold, &options, &probe->log) != HF_OK ||
         hf_get_status(client, endpoint, &options, &probe->status) != HF_OK) {
@@ -139,7 +139,7 @@ static void probe_all(struct archiver *archiver, struct probe *probes)
         hf_free(probes[i].status);
     }
     if (is_denied) {
-        verb_reload_token(archiver->verb);
+        cli_reload_token(archiver->cli);
     }
 }
 

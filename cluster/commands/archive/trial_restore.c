@@ -34,7 +34,7 @@ static int remove_one(const char *path, const struct stat *status, int kind, str
 static void remove_directory(const struct trial_restore *trial, const char *path)
 {
     if (nftw(path, remove_one, 16, FTW_DEPTH | FTW_PHYS) != 0 && errno != ENOENT) {
-        verb_note(trial->verb, "warning: cannot remove %s: %s", path, strerror(errno));
+        cli_note(trial->cli, "warning: cannot remove %s: %s", path, strerror(errno));
     }
 }
 
@@ -125,7 +125,7 @@ static void ignore_signal(int number)
 static bool restore_into(struct trial_restore *trial, const struct archive_point *point,
                          char *program, char *directory, struct error *error)
 {
-    char *destination = trial->verb->arguments.operands[0];
+    char *destination = trial->cli->arguments.operands[0];
     char timeline[17];
     char until[24];
     snprintf(timeline, sizeof timeline, "%016" PRIx64, point->timeline->id);

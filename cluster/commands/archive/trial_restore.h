@@ -9,7 +9,7 @@
 #include <limits.h>
 
 #include "archive/catalog.h"
-#include "cli/verb.h"
+#include "cli/cli.h"
 #include "commands/admin/backup_check.h"
 
 struct trial_restore {
@@ -18,7 +18,7 @@ struct trial_restore {
     const char *scratch;
     bool is_skipped;
 
-    struct verb *verb;             /* the subcommand, whose first operand is the archive */
+    struct cli *cli;               /* the subcommand, whose first operand is the archive */
     const atomic_bool *cancelled;  /* may be NULL */
     struct backup_summary summary; /* the result of the last restore */
 };

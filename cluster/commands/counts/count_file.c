@@ -72,7 +72,7 @@ struct run {
     uint32_t warehouse; /* the count's warehouse */
     int64_t opened_at_ms;
     uint64_t submitted;
-    struct complaints refused;
+    struct line_errors refused;
 };
 
 /* ---- reading ---- */
@@ -139,11 +139,11 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
 static bool read_file(struct run *run)
 {
     struct error error;
-    struct complaints bad = {0};
+    struct line_errors bad = {0};
     struct table_file *file =
         table_file_open_any(run->file->path, layouts, &run->file->form, &error);
     if (file == NULL) {
-        return verb_fail(run->file->verb, EXIT_CODE_USAGE, "%s", error.text);
+        return cli_fail(run->file->cli, EXIT_CODE_USAGE, "%s", error.text);
     }
     import_report_columns(&run->import, file, NULL);
     bool good = import_read_rows(&run->import, file, take_row, run, &bad);
@@ -152,7 +152,7 @@ static bool read_file(struct run *run)
     } else {
         import_refuse_file(&run->import, &bad);
     }
-    complaints_free(&bad);
+    line_errors_free(&bad);
     table_file_close(file);
     return good;
 }
@@ -164,10 +164,10 @@ static bool check_warehouses(const struct run *run)
     for (size_t i = 0; i < run->row_count; i++) {
         const struct row *row = &run->rows[i];
         if (row->warehouse != 0 && row->warehouse != run->warehouse) {
-            return verb_fail(run->file->verb, EXIT_CODE_USAGE,
-                             "%s: line %" PRIu64 " is for warehouse %" PRIu32
-                             ", but the count is for warehouse %" PRIu32 "; nothing was submitted",
-                             run->import.name, row->line, row->warehouse, run->warehouse);
+            return cli_fail(run->file->cli, EXIT_CODE_USAGE,
+                            "%s: line %" PRIu64 " is for warehouse %" PRIu32
+                            ", but the count is for warehouse %" PRIu32 "; nothing was submitted",
+                            run->import.name, row->line, row->warehouse, run->warehouse);
         }
     }
     return true;
@@ -177,16 +177,15 @@ static bool check_warehouses(const struct run *run)
  * failure, such as an unreachable cluster. */
 static bool check_count(struct run *run)
 {
-    struct verb *verb = run->file->verb;
+    struct cli *cli = run->file->cli;
     hf_count_list *list;
-    hf_verdict verdict =
-        VERB_CALL(verb, hf_get_count(verb->client, run->file->count_id, NULL, &list));
+    hf_verdict verdict = CLI_CALL(cli, hf_get_count(cli->client, run->file->count_id, NULL, &list));
     bool good = false;
     if (verdict < 0) {
-        verb_fail_unanswered(verb, verdict, list->message, NULL);
+        cli_fail_call(cli, verdict, list->message, NULL);
     } else if (verdict != HF_OK) {
-        verb_fail(verb, EXIT_CODE_REFUSED, "count %s not found; create it with holdfast count open",
-                  run->file->count_id);
+        cli_fail(cli, EXIT_CODE_REFUSED, "count %s not found; create it with holdfast count open",
+                 run->file->count_id);
     } else {
         run->warehouse = list->items[0].warehouse;
         run->opened_at_ms = list->items[0].opened_at_ms;
@@ -301,7 +300,7 @@ static bool drop_moved(struct run *run)
     bool answered = true;
     for (size_t i = 0; answered && i < run->part_count; i++) {
         struct part *part = &run->parts[i];
-        answered = counted_time_find_moved(run->file->verb, run->rows[part->first].counted_at_ms,
+        answered = counted_time_find_moved(run->file->cli, run->rows[part->first].counted_at_ms,
                                            run->opened_at_ms, run->warehouse,
                                            run->lines + part->first, part->count, moved);
         for (size_t k = part->count; answered && k > 0; k--) {
@@ -329,7 +328,7 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
         if (change_has_note(result)) {
             struct buffer note = {0};
             change_append_count_message(&note, result->message, true);
-            verb_note(run->file->verb, "%.*s", (int)note.len, (const char *)note.data);
+            cli_note(run->file->cli, "%.*s", (int)note.len, (const char *)note.data);
             buffer_free(&note);
         }
         return true;
@@ -343,16 +342,16 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
     }
     import_add_error(&run->import, &run->refused, run->rows[part->first].line,
                      "%zu %s refused: %s: %s", part->count,
-                     readable_words(part->count, "SKU was", "SKUs were"),
+                     readable_plural(part->count, "SKU was", "SKUs were"),
                      hf_verdict_name(result->verdict), result->message);
     return true;
 }
 
 static bool send_parts(struct run *run)
 {
-    const struct sending sending = {.verb = run->file->verb,
+    const struct sending sending = {.cli = run->file->cli,
                                     .count = run->part_count,
-                                    .what = readable_words(run->part_count, "part", "parts"),
+                                    .what = readable_plural(run->part_count, "part", "parts"),
                                     .user = run,
                                     .make = make,
                                     .handle_result = handle_result};
@@ -363,40 +362,40 @@ static bool send_parts(struct run *run)
 
 static void print_summary(struct run *run)
 {
-    struct verb *verb = run->file->verb;
+    struct cli *cli = run->file->cli;
     char count[READABLE_BYTES];
-    const struct figure figures[] = {
+    const struct statistic statistics[] = {
         {"skus", (double)run->row_count, 0},
         {"submitted", (double)run->submitted, 0},
         {"refused", (double)run->refused.count, 0},
     };
-    summary_print(verb, figures, sizeof figures / sizeof *figures);
+    summary_print(cli, statistics, sizeof statistics / sizeof *statistics);
     if (run->refused.count > 0) {
         stdout_flush();
-        complaints_print(verb, &run->refused);
-        verb_fail(verb, EXIT_CODE_REFUSED,
-                  "%s refused; fix the errors and submit the same file again (accepted lines are "
-                  "not applied twice)",
-                  readable_number((int64_t)run->refused.count, count));
+        line_errors_print(cli, &run->refused);
+        cli_fail(cli, EXIT_CODE_REFUSED,
+                 "%s refused; fix the errors and submit the same file again (accepted lines are "
+                 "not applied twice)",
+                 readable_number((int64_t)run->refused.count, count));
     }
 }
 
 void count_file_submit(const struct counted_file *file)
 {
-    struct locations locations = {.verb = file->verb};
+    struct locations locations = {.cli = file->cli};
     struct run run = {
         .file = file,
-        .import = {.verb = file->verb,
+        .import = {.cli = file->cli,
                    .form = &file->form,
                    .locations = &locations,
                    .name = strcmp(file->path, "-") == 0 ? "standard input" : file->path}};
-    if (read_file(&run) && verb_connect(file->verb) && check_count(&run)) {
+    if (read_file(&run) && cli_connect(file->cli) && check_count(&run)) {
         make_parts(&run);
         if (drop_moved(&run) && send_parts(&run)) {
             print_summary(&run);
         }
     }
-    complaints_free(&run.refused);
+    line_errors_free(&run.refused);
     locations_free(&locations);
     id_table_free(&run.skus);
     free(run.rows);

@@ -5,11 +5,11 @@
 #ifndef CLUSTER_COUNT_FILE_H
 #define CLUSTER_COUNT_FILE_H
 
-#include "cli/verb.h"
+#include "cli/cli.h"
 #include "files/table_file.h"
 
 struct counted_file {
-    struct verb *verb;
+    struct cli *cli;
     const char *path;
     const char *count_id;
     struct table_form form;

@@ -8,7 +8,7 @@
 /* The page limit, which usually keeps the scan under a second. */
 #define PAGES_MAX 100
 
-hf_verdict count_missing(struct verb *verb, const char *count_id, bool must_know,
+hf_verdict count_missing(struct cli *cli, const char *count_id, bool must_know,
                          struct missing_skus *missing, struct error *message)
 {
     struct pages pages = pages_of(NULL, NULL);
@@ -16,8 +16,8 @@ hf_verdict count_missing(struct verb *verb, const char *count_id, bool must_know
     *missing = (struct missing_skus){0};
     for (int asked = 1; pages_next(&pages); asked++) {
         hf_counted_list *page;
-        verdict = VERB_CALL(verb, hf_list_count_lines(verb->client, count_id, HF_LINES_TO_COUNT,
-                                                      LIMIT_PAGE_ROWS, pages.token, NULL, &page));
+        verdict = CLI_CALL(cli, hf_list_count_lines(cli->client, count_id, HF_LINES_TO_COUNT,
+                                                    LIMIT_PAGE_ROWS, pages.token, NULL, &page));
         pages_take(&pages, verdict, page);
         missing->count += (int64_t)page->count;
         missing->more = pages.more;

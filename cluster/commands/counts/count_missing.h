@@ -5,7 +5,7 @@
 #ifndef CLUSTER_COUNT_MISSING_H
 #define CLUSTER_COUNT_MISSING_H
 
-#include "cli/verb.h"
+#include "cli/cli.h"
 #include "output/readable.h"
 
 struct missing_skus {
@@ -16,7 +16,7 @@ struct missing_skus {
 /* Counts the uncounted SKUs, up to a limited number of pages. If `must_know` is true, continues
  * past that limit until it finds at least one, or reaches the end. If a call fails, returns its
  * verdict and sets `message`. */
-hf_verdict count_missing(struct verb *verb, const char *count_id, bool must_know,
+hf_verdict count_missing(struct cli *cli, const char *count_id, bool must_know,
                          struct missing_skus *missing, struct error *message);
 /* Formats the result into `out`, such as "1,234" or "100,000 or more", and returns `out`. */
 const char *count_missing_text(const struct missing_skus *missing, char out[READABLE_BYTES]);

@@ -39,11 +39,11 @@ static const char *count_id; /* NULL lists all counts */
 
 static bool has_counted_lines;
 
-static hf_verdict fetch_counts(struct verb *verb, const char *token, void *page)
+static hf_verdict fetch_counts(struct cli *cli, const char *token, void *page)
 {
     return count_id != NULL
-               ? hf_get_count(verb->client, count_id, &verb->reading.options, page)
-               : hf_list_counts(verb->client, LIMIT_PAGE_ROWS, token, &verb->reading.options, page);
+               ? hf_get_count(cli->client, count_id, &cli->reading.options, page)
+               : hf_list_counts(cli->client, LIMIT_PAGE_ROWS, token, &cli->reading.options, page);
 }
 
 static void print_count(struct table *table, const void *page, size_t at)
@@ -54,10 +54,10 @@ static void print_count(struct table *table, const void *page, size_t at)
                   : PRINT_JSON(render_count_with_totals, &list->items[at]);
 }
 
-static void refuse_count(struct verb *verb, hf_verdict verdict)
+static void refuse_count(struct cli *cli, hf_verdict verdict)
 {
-    verb_fail(verb, EXIT_CODE_REFUSED, "%s: the count does not exist or was purged",
-              hf_verdict_name(verdict));
+    cli_fail(cli, EXIT_CODE_REFUSED, "%s: the count does not exist or was purged",
+             hf_verdict_name(verdict));
 }
 
 static const struct listing counts = {fetch_counts, count_headings, print_count, refuse_count};
@@ -114,7 +114,7 @@ static void add_up(int64_t *sum, int64_t units)
 static bool only_different;
 static bool to_count;
 
-static hf_verdict fetch_lines(struct verb *verb, const char *token, void *page)
+static hf_verdict fetch_lines(struct cli *cli, const char *token, void *page)
 {
     hf_count_lines which = to_count         ? HF_LINES_TO_COUNT
                            : only_different ? HF_LINES_DIFFERENT
@@ -124,7 +124,7 @@ static hf_verdict fetch_lines(struct verb *verb, const char *token, void *page)
                                                  .page_token = token,
                                                  .count_id = count_id,
                                                  .which = which};
-    return hf_v1_list_count_lines(verb->client, &list, &verb->reading.options, page);
+    return hf_v1_list_count_lines(cli->client, &list, &cli->reading.options, page);
 }
 
 static void print_line(struct table *table, const void *page, size_t at)
@@ -150,13 +150,13 @@ static void print_totals(void)
            readable_number(sums.surplus, surplus), readable_number(sums.shortage, shortage));
 }
 
-static void run_show(struct verb *verb)
+static void run_show(struct cli *cli)
 {
-    listing_print(verb, &counts);
-    if (verb->exit_code == EXIT_CODE_DONE) {
-        listing_print(verb, &(struct listing){fetch_lines, line_headings, print_line, NULL});
+    listing_print(cli, &counts);
+    if (cli->exit_code == EXIT_CODE_DONE) {
+        listing_print(cli, &(struct listing){fetch_lines, line_headings, print_line, NULL});
     }
-    if (verb->exit_code == EXIT_CODE_DONE && verb->output == OUTPUT_TABLE && !to_count) {
+    if (cli->exit_code == EXIT_CODE_DONE && cli->output == OUTPUT_TABLE && !to_count) {
         print_totals();
     }
 }

@@ -15,15 +15,15 @@
 #include "output/table.h"
 
 /* Parses the operands after the count id as SKUs. */
-static bool take_skus(struct verb *verb)
+static bool take_skus(struct cli *cli)
 {
     struct error error;
-    hf_line *lines = memory_zalloc((size_t)verb->arguments.operand_count * sizeof *lines);
+    hf_line *lines = memory_zalloc((size_t)cli->arguments.operand_count * sizeof *lines);
     request.command.lines = lines;
-    for (int i = 1; i < verb->arguments.operand_count; i++) {
-        const char *sku = verb->arguments.operands[i];
+    for (int i = 1; i < cli->arguments.operand_count; i++) {
+        const char *sku = cli->arguments.operands[i];
         if (!check_id("a SKU", bytes_of_string(sku), &error)) {
-            return verb_misused(verb, error.text);
+            return cli_usage_error(cli, error.text);
         }
         lines[request.command.line_count++].sku = sku;
     }
@@ -31,19 +31,19 @@ static bool take_skus(struct verb *verb)
 }
 
 /* Parses SKU=N, where N may be 0. Overwrites the "=" in `word` to terminate the SKU. */
-static bool take_line(struct verb *verb, char *word, hf_line *line)
+static bool take_line(struct cli *cli, char *word, hf_line *line)
 {
     struct error error;
     char *equals = strrchr(word, '=');
     if (equals == NULL) {
         error_set(&error, "\"%.300s\" is not of the form SKU=N", word);
-        return verb_misused(verb, error.text);
+        return cli_usage_error(cli, error.text);
     }
     *equals = '\0';
     line->sku = word;
     return (check_id("the SKU", bytes_of_string(word), &error) &&
             parse_number("the quantity", equals + 1, 0, LIMIT_QUANTITY, &line->quantity, &error)) ||
-           verb_misused(verb, error.text);
+           cli_usage_error(cli, error.text);
 }
 
 /* ---- open, cancel ---- */
@@ -83,7 +83,7 @@ const struct subcommand count_cancel_subcommand = {
 
 /* ---- submit ---- */
 
-static bool refuse_moved(struct verb *verb, const hf_line *lines, size_t count, const bool *moved)
+static bool refuse_moved(struct cli *cli, const hf_line *lines, size_t count, const bool *moved)
 {
     struct buffer names = {0};
     for (size_t i = 0; i < count; i++) {
@@ -94,10 +94,10 @@ static bool refuse_moved(struct verb *verb, const hf_line *lines, size_t count, 
     }
     bool none = names.len == 0;
     if (!none) {
-        verb_fail(verb, EXIT_CODE_REFUSED,
-                  "sold or moved in the same minute as --counted-at: %.*s; nothing was submitted. "
-                  "Recount these SKUs, or include seconds, such as 14:05:30",
-                  (int)names.len, (const char *)names.data);
+        cli_fail(cli, EXIT_CODE_REFUSED,
+                 "sold or moved in the same minute as --counted-at: %.*s; nothing was submitted. "
+                 "Recount these SKUs, or include seconds, such as 14:05:30",
+                 (int)names.len, (const char *)names.data);
     }
     buffer_free(&names);
     return none;
@@ -106,49 +106,49 @@ static bool refuse_moved(struct verb *verb, const hf_line *lines, size_t count, 
 /* Checks that --counted-at is precise enough to determine each line's expected quantity
  * (counted_time.h). Returns false after reporting an error. A count that is not open passes,
  * because the ledger will refuse the command. */
-static bool check_counted_time(struct verb *verb)
+static bool check_counted_time(struct cli *cli)
 {
     size_t line_count = request.command.line_count;
     if (request.counted_at_ms == 0) {
         return true;
     }
-    if (verb->collector != NULL) {
+    if (cli->collector != NULL) {
         return !counted_time_is_minute(request.counted_at_ms) ||
-               verb_fail(verb, EXIT_CODE_USAGE,
-                         "in a batch, --counted-at must include seconds, such as 14:05:30");
+               cli_fail(cli, EXIT_CODE_USAGE,
+                        "in a batch, --counted-at must include seconds, such as 14:05:30");
     }
     hf_count_list *list;
-    if (!verb_connect(verb)) {
+    if (!cli_connect(cli)) {
         return false;
     }
-    hf_verdict verdict = VERB_CALL(verb, hf_get_count(verb->client, request.count_id, NULL, &list));
+    hf_verdict verdict = CLI_CALL(cli, hf_get_count(cli->client, request.count_id, NULL, &list));
     bool known = verdict > 0;
     if (verdict < 0) {
-        verb_fail_unanswered(verb, verdict, list->message, NULL);
+        cli_fail_call(cli, verdict, list->message, NULL);
     } else if (verdict == HF_OK && list->items[0].state == HF_COUNT_OPEN) {
         const hf_line *lines = request.command.lines;
         bool *moved = memory_zalloc(line_count * sizeof *moved);
-        known = counted_time_find_moved(verb, request.counted_at_ms, list->items[0].opened_at_ms,
+        known = counted_time_find_moved(cli, request.counted_at_ms, list->items[0].opened_at_ms,
                                         list->items[0].warehouse, lines, line_count, moved) &&
-                refuse_moved(verb, lines, line_count, moved);
+                refuse_moved(cli, lines, line_count, moved);
         free(moved);
     }
     hf_free(list);
     return known;
 }
 
-static void submit_operands(struct verb *verb)
+static void submit_operands(struct cli *cli)
 {
-    size_t count = (size_t)verb->arguments.operand_count - 1;
+    size_t count = (size_t)cli->arguments.operand_count - 1;
     hf_line *lines = memory_zalloc((count + 1) * sizeof *lines);
     bool good = true;
     for (size_t i = 0; good && i < count; i++) {
-        good = take_line(verb, verb->arguments.operands[i + 1], &lines[i]);
+        good = take_line(cli, cli->arguments.operands[i + 1], &lines[i]);
     }
     request.command.lines = lines;
     request.command.line_count = count;
-    if (good && check_counted_time(verb)) {
-        change_run_request(verb, &request);
+    if (good && check_counted_time(cli)) {
+        change_run_request(cli, &request);
     }
 }
 
@@ -156,21 +156,21 @@ static const char *path;
 static const char *moment;
 static struct table_form form = {.guarded_ids = true};
 
-static void run_submit(struct verb *verb)
+static void run_submit(struct cli *cli)
 {
-    bool has_lines = verb->arguments.operand_count > 1;
-    if (!take_counted_time(verb, moment, &request.counted_at_ms)) {
+    bool has_lines = cli->arguments.operand_count > 1;
+    if (!take_counted_time(cli, moment, &request.counted_at_ms)) {
         return;
     }
     if (has_lines == (path != NULL)) {
-        verb_misused(verb, has_lines ? "SKU=N and --file cannot be used together"
-                                     : "missing quantities: specify SKU=N or --file FILE");
+        cli_usage_error(cli, has_lines ? "SKU=N and --file cannot be used together"
+                                       : "missing quantities: specify SKU=N or --file FILE");
     } else if (has_lines) {
         bool is_now = moment == NULL || strcmp(moment, "now") == 0;
         request.counted_at_ms = is_now ? 0 : request.counted_at_ms; /* 0 means ledger time */
-        submit_operands(verb);
+        submit_operands(cli);
     } else {
-        count_file_submit(&(struct counted_file){.verb = verb,
+        count_file_submit(&(struct counted_file){.cli = cli,
                                                  .command = &request.command,
                                                  .path = path,
                                                  .form = form,
@@ -215,70 +215,70 @@ const struct subcommand count_submit_subcommand = {
 
 /* Counts the uncounted SKUs if the count is open. Otherwise the ledger will refuse to post it.
  * Returns false after reporting a failed call. */
-static bool find_missing(struct verb *verb, const char *id, struct missing_skus *missing)
+static bool find_missing(struct cli *cli, const char *id, struct missing_skus *missing)
 {
     hf_count_list *found;
     struct error message;
-    hf_verdict verdict = VERB_CALL(verb, hf_get_count(verb->client, id, NULL, &found));
+    hf_verdict verdict = CLI_CALL(cli, hf_get_count(cli->client, id, NULL, &found));
     error_set(&message, "%s", found->message);
     if (verdict == HF_OK && found->items[0].state == HF_COUNT_OPEN) {
-        verdict = count_missing(verb, id, true, missing, &message);
+        verdict = count_missing(cli, id, true, missing, &message);
     }
     hf_free(found);
     if (verdict < 0) {
-        verb_fail_unanswered(verb, verdict, message.text, NULL);
+        cli_fail_call(cli, verdict, message.text, NULL);
     }
     return verdict > 0;
 }
 
 /* Returns true if posting may proceed. Posting without SKUs closes the count and leaves uncounted
  * stock levels unchanged, so --incomplete is required if there are any. */
-static bool check_uncounted(struct verb *verb, bool incomplete, struct missing_skus *missing)
+static bool check_uncounted(struct cli *cli, bool incomplete, struct missing_skus *missing)
 {
     char number[READABLE_BYTES];
     if (request.command.line_count > 0) {
         return true;
     }
-    if (verb->collector != NULL) {
-        return incomplete || verb_fail(verb, EXIT_CODE_USAGE,
-                                       "a batch cannot check that all SKUs were counted; list the "
-                                       "SKUs, or use --incomplete");
+    if (cli->collector != NULL) {
+        return incomplete || cli_fail(cli, EXIT_CODE_USAGE,
+                                      "a batch cannot check that all SKUs were counted; list the "
+                                      "SKUs, or use --incomplete");
     }
-    if (!verb_connect(verb) || !find_missing(verb, request.count_id, missing)) {
+    if (!cli_connect(cli) || !find_missing(cli, request.count_id, missing)) {
         return false;
     }
     return missing->count == 0 || incomplete ||
-           verb_fail(verb, EXIT_CODE_REFUSED,
-                     "uncounted SKUs: %s; nothing was posted. To list them, run: holdfast count "
-                     "show %s --to-count; to close the count without them, use --incomplete",
-                     count_missing_text(missing, number), request.count_id);
+           cli_fail(cli, EXIT_CODE_REFUSED,
+                    "uncounted SKUs: %s; nothing was posted. To list them, run: holdfast count "
+                    "show %s --to-count; to close the count without them, use --incomplete",
+                    count_missing_text(missing, number), request.count_id);
 }
 
 /* Posts the count. A large count takes several commands, each with its own request id. */
-static void post(struct verb *verb)
+static void post(struct cli *cli)
 {
-    const char *given = verb->request_id;
+    const char *given = cli->request_id;
     char id[LIMIT_ID_BYTES + 16];
     unsigned step = 1;
-    while (change_run_request(verb, &request) && request.command.line_count == 0) {
+    while (change_run_request(cli, &request) && request.command.line_count == 0) {
         if (given != NULL) {
             snprintf(id, sizeof id, "%s-%u", given, ++step);
-            verb->request_id = id;
+            cli->request_id = id;
         }
     }
-    verb->request_id = given;
+    cli->request_id = given;
 }
 
 static bool incomplete;
 
-static void run_post(struct verb *verb)
+static void run_post(struct cli *cli)
 {
     struct missing_skus missing = {0};
-    if (!check_uncounted(verb, incomplete, &missing)) {
+    if (!check_uncounted(cli, incomplete, &missing)) {
         return;
     }
-    post(verb);
-    if (missing.count > 0 && verb->exit_code == EXIT_CODE_DONE && verb->output == OUTPUT_TABLE) {
+    post(cli);
+    if (missing.count > 0 && cli->exit_code == EXIT_CODE_DONE && cli->output == OUTPUT_TABLE) {
         char number[READABLE_BYTES];
         printf("SKUs not counted and left unchanged: %s\n", count_missing_text(&missing, number));
     }

@@ -14,16 +14,15 @@
 #define MINUTE_MS INT64_C(60000)
 #define SECOND_MS INT64_C(1000)
 
-bool take_counted_time(struct verb *verb, const char *text, int64_t *time_ms)
+bool take_counted_time(struct cli *cli, const char *text, int64_t *time_ms)
 {
     /* Values such as "10m" and "today" are too imprecise for a time of counting. */
     bool names_minute = text == NULL || strcmp(text, "now") == 0 || strchr(text, ':') != NULL ||
                         text[strspn(text, "0123456789")] == '\0';
     return names_minute
-               ? take_moment(verb, "--counted-at", text, MOMENT_PAST, time_ms)
-               : verb_misused(
-                     verb,
-                     "--counted-at must be a time such as 14:05, \"2026-11-20 14:05\" or now");
+               ? take_moment(cli, "--counted-at", text, MOMENT_PAST, time_ms)
+               : cli_usage_error(
+                     cli, "--counted-at must be a time such as 14:05, \"2026-11-20 14:05\" or now");
 }
 
 bool counted_time_is_minute(int64_t time_ms)
@@ -41,17 +40,17 @@ static void compare(const hf_past_stock_list *before, const hf_past_stock_list *
 
 /* Sets moved[i] if keys[i] differs between the two times. `count` is at most LIMIT_PAGE_ROWS.
  * Returns false after reporting a failed call. */
-static bool compare_times(struct verb *verb, int64_t from_ms, int64_t to_ms,
-                          const hf_stock_key *keys, size_t count, bool *moved)
+static bool compare_times(struct cli *cli, int64_t from_ms, int64_t to_ms, const hf_stock_key *keys,
+                          size_t count, bool *moved)
 {
     const int64_t times[] = {from_ms, to_ms};
     hf_past_stock_list *lists[2] = {NULL, NULL};
     hf_verdict verdict = HF_OK;
     for (int i = 0; i < 2 && verdict == HF_OK; i++) {
-        verdict = VERB_CALL(
-            verb, hf_list_past_stock(verb->client, times[i], keys, count, 0, "", NULL, &lists[i]));
+        verdict = CLI_CALL(
+            cli, hf_list_past_stock(cli->client, times[i], keys, count, 0, "", NULL, &lists[i]));
         if (verdict != HF_OK && verdict != HF_INVALID_ARGUMENT) {
-            verb_fail_unanswered(verb, verdict, lists[i]->message, NULL);
+            cli_fail_call(cli, verdict, lists[i]->message, NULL);
         }
     }
     if (verdict == HF_OK) {
@@ -62,7 +61,7 @@ static bool compare_times(struct verb *verb, int64_t from_ms, int64_t to_ms,
     return verdict == HF_OK || verdict == HF_INVALID_ARGUMENT;
 }
 
-bool counted_time_find_moved(struct verb *verb, int64_t time_ms, int64_t opened_ms,
+bool counted_time_find_moved(struct cli *cli, int64_t time_ms, int64_t opened_ms,
                              uint32_t warehouse, const hf_line *lines, size_t count, bool *moved)
 {
     hf_stock_key keys[LIMIT_PAGE_ROWS];
@@ -80,7 +79,7 @@ bool counted_time_find_moved(struct verb *verb, int64_t time_ms, int64_t opened_
         for (size_t i = 0; i < part; i++) {
             keys[i] = (hf_stock_key){lines[first + i].sku, warehouse};
         }
-        if (!compare_times(verb, from_ms, to_ms, keys, part, moved + first)) {
+        if (!compare_times(cli, from_ms, to_ms, keys, part, moved + first)) {
             return false;
         }
     }

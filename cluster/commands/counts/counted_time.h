@@ -11,18 +11,18 @@
 #ifndef CLUSTER_COUNTED_TIME_H
 #define CLUSTER_COUNTED_TIME_H
 
-#include "cli/verb.h"
+#include "cli/cli.h"
 
 /* Parses the value of --counted-at: "now", a date with a time, or a time of day such as 14:05 or
  * 14:05:30, which means its most recent occurrence. Sets *time_ms to 0 if `text` is NULL. Returns
  * false after reporting an error. */
-bool take_counted_time(struct verb *verb, const char *text, int64_t *time_ms);
+bool take_counted_time(struct cli *cli, const char *text, int64_t *time_ms);
 
 bool counted_time_is_minute(int64_t time_ms);
 
 /* Sets moved[i] if the stock level of lines[i] changed during the period in which it may have been
  * counted. `moved` must have `count` elements. Returns false after reporting a failed call. */
-bool counted_time_find_moved(struct verb *verb, int64_t time_ms, int64_t opened_ms,
+bool counted_time_find_moved(struct cli *cli, int64_t time_ms, int64_t opened_ms,
                              uint32_t warehouse, const hf_line *lines, size_t count, bool *moved);
 
 #endif

@@ -25,7 +25,7 @@ void export_show_progress(const struct export *export)
     char number[READABLE_BYTES];
     if (export->file.file != NULL) {
         progress_line("%s %s written", readable_number(rows, number),
-                      readable_words((uint64_t)rows, "row", "rows"));
+                      readable_plural((uint64_t)rows, "row", "rows"));
     }
 }
 
@@ -42,8 +42,8 @@ hf_stock_filter export_filter = HF_STOCK_FILTER;
  * node has none, so the plain list is used instead. */
 static hf_verdict list_stocks(struct export *export, const char *page_token, hf_stock_list **page)
 {
-    hf_client *client = export->verb->client;
-    const hf_call_options *options = &export->verb->reading.options;
+    hf_client *client = export->cli->client;
+    const hf_call_options *options = &export->cli->reading.options;
     if (export_filter.sku_prefix != NULL || export_filter.warehouse != 0) {
         export_filter.retired_too = export->with_retired;
         return hf_find_stock(client, &export_filter, LIMIT_PAGE_ROWS, page_token, options, page);
@@ -61,13 +61,13 @@ static hf_verdict list_stocks(struct export *export, const char *page_token, hf_
 void export_read_stocks(struct export *export,
                         bool (*take)(struct export *export, const hf_stock_list *page))
 {
-    struct verb *verb = export->verb;
-    struct pages pages = pages_of(verb, export->sheet.out);
+    struct cli *cli = export->cli;
+    struct pages pages = pages_of(cli, export->sheet.out);
     hf_stock_list *page;
     while (pages_next(&pages)) {
         bool is_first = *pages.token == '\0';
         export_show_progress(export);
-        hf_verdict verdict = VERB_CALL(verb, list_stocks(export, pages.token, &page));
+        hf_verdict verdict = CLI_CALL(cli, list_stocks(export, pages.token, &page));
         if (pages_take(&pages, verdict, page)) {
             export->first_index = is_first ? page->log_index : export->first_index;
             pages.more = take(export, page) && pages.more;
@@ -117,21 +117,21 @@ static bool write_stocks(struct export *export, const hf_stock_list *page)
 
 bool export_as_json;
 
-bool export_names_file(const struct verb *verb)
+bool export_names_file(const struct cli *cli)
 {
-    return verb->arguments.operand_count > 0 && strcmp(verb->arguments.operands[0], "-") != 0;
+    return cli->arguments.operand_count > 0 && strcmp(cli->arguments.operands[0], "-") != 0;
 }
 
-/* Opens the output file, if one was given. Standard output needs no setup, and verb_end finishes
+/* Opens the output file, if one was given. Standard output needs no setup, and cli_end finishes
  * it. */
 static bool open_output(struct export *export)
 {
     struct error error;
-    if (!export_names_file(export->verb)) {
+    if (!export_names_file(export->cli)) {
         return true;
     }
-    if (!output_file_open(&export->file, export->verb->arguments.operands[0], &error)) {
-        return verb_fail(export->verb, EXIT_CODE_USAGE, "%s", error.text);
+    if (!output_file_open(&export->file, export->cli->arguments.operands[0], &error)) {
+        return cli_fail(export->cli, EXIT_CODE_USAGE, "%s", error.text);
     }
     if (!export->as_json) {
         fputs(BYTE_ORDER_MARK, export->file.file);
@@ -146,18 +146,18 @@ static void close_output(struct export *export)
     if (export->file.file == NULL) {
         return;
     }
-    if (export->verb->exit_code != EXIT_CODE_DONE || export->is_unneeded) {
+    if (export->cli->exit_code != EXIT_CODE_DONE || export->is_unneeded) {
         output_file_abandon(&export->file);
     } else if (!output_file_finish(&export->file, &error)) {
-        verb_fail(export->verb, EXIT_CODE_USAGE, "%s", error.text);
+        cli_fail(export->cli, EXIT_CODE_USAGE, "%s", error.text);
     }
 }
 
-void export_run(struct verb *verb, void *user, const char *const *columns,
+void export_run(struct cli *cli, void *user, const char *const *columns,
                 void (*write)(struct export *export))
 {
     struct export export = {
-        .verb = verb, .user = user, .as_json = export_as_json || verb->output == OUTPUT_JSON};
+        .cli = cli, .user = user, .as_json = export_as_json || cli->output == OUTPUT_JSON};
     if (!open_output(&export)) {
         return;
     }
@@ -166,7 +166,7 @@ void export_run(struct verb *verb, void *user, const char *const *columns,
     write(&export);
     sheet_end(&export.sheet);
     close_output(&export);
-    if (export.finished != NULL && verb->exit_code == EXIT_CODE_DONE) {
+    if (export.finished != NULL && cli->exit_code == EXIT_CODE_DONE) {
         export.finished(&export);
     }
 }
@@ -177,9 +177,9 @@ static void write_all(struct export *export)
     export_read_stocks(export, write_stocks);
 }
 
-static void run_export(struct verb *verb)
+static void run_export(struct cli *cli)
 {
-    export_run(verb, NULL, stock_columns, write_all);
+    export_run(cli, NULL, stock_columns, write_all);
 }
 
 const struct subcommand export_stock_subcommand = {

@@ -7,13 +7,13 @@
 
 #include <holdfast/messages.h>
 
-#include "cli/verb.h"
+#include "cli/cli.h"
 #include "files/output_file.h"
 #include "files/sheet.h"
 
 struct export
 {
-    struct verb *verb;
+    struct cli *cli;
     bool as_json;
     struct output_file file; /* file.file is NULL when writing to standard output */
     struct sheet sheet;
@@ -40,10 +40,10 @@ extern hf_stock_filter export_filter;
                          "Export only this warehouse (default: all)")
 
 /* Returns true if the output is a file, and false if it is standard output. */
-bool export_names_file(const struct verb *verb);
+bool export_names_file(const struct cli *cli);
 
 /* Opens the output, calls `write` to write all rows to export->sheet, and completes the file. */
-void export_run(struct verb *verb, void *user, const char *const *columns,
+void export_run(struct cli *cli, void *user, const char *const *columns,
                 void (*write)(struct export *export));
 
 /* Calls `take` for each page of stock levels. Stops early if `take` returns false. */

@@ -83,7 +83,7 @@ static void read_history(struct export *export, struct history_page *history, ui
     /* A stale read is enough. Any node that has reached min_log_index has all the changes that the
      * page of stock levels reflects. */
     const hf_call_options options = {.consistency = HF_STALE,
-                                     .min_log_index = export->verb->reading.options.min_log_index};
+                                     .min_log_index = export->cli->reading.options.min_log_index};
     const struct history_export *wanted = export->user;
     hf_history_filter filter = HF_HISTORY_FILTER;
     hf_history *before = history->page;
@@ -91,7 +91,7 @@ static void read_history(struct export *export, struct history_page *history, ui
     filter.warehouse = history->stock->warehouse;
     filter.since_ms = wanted->position.time_ms;
     history->verdict =
-        hf_find_history(export->verb->client, &filter, rows,
+        hf_find_history(export->cli->client, &filter, rows,
                         before != NULL ? before->next_page_token : "", &options, &history->page);
     hf_free(before);
 }
@@ -198,7 +198,7 @@ static bool write_history(struct export *export, struct history_page *history)
 {
     for (;;) {
         if (history->verdict < 0) {
-            verb_fail_unanswered(export->verb, history->verdict, history->page->message, NULL);
+            cli_fail_call(export->cli, history->verdict, history->page->message, NULL);
             return false;
         }
         write_history_page(export, history);
@@ -247,13 +247,13 @@ static void record_export(struct export *export)
     change.settings = &exported;
     change.setting_count = 1;
     hf_verdict verdict =
-        VERB_CALL(export->verb, hf_call_request(export->verb->client, &change, NULL, &result));
+        CLI_CALL(export->cli, hf_call_request(export->cli->client, &change, NULL, &result));
     if (verdict < 0) {
-        verb_fail_unanswered(export->verb, verdict, result->message, result);
+        cli_fail_call(export->cli, verdict, result->message, result);
     } else if (verdict != HF_OK) {
-        verb_fail(export->verb, EXIT_CODE_REFUSED,
-                  "the file was written, but the export was not recorded in the ledger: %s: %s",
-                  hf_verdict_name(verdict), result->message);
+        cli_fail(export->cli, EXIT_CODE_REFUSED,
+                 "the file was written, but the export was not recorded in the ledger: %s: %s",
+                 hf_verdict_name(verdict), result->message);
     }
     hf_free(result);
 }
@@ -264,9 +264,9 @@ static bool is_same_file(const struct export *export, const char *path)
 {
     struct stat after;
     struct stat file;
-    const struct verb *verb = export->verb;
-    return verb->arguments.operand_count > 0 && stat(path, &after) == 0 &&
-           stat(verb->arguments.operands[0], &file) == 0 && after.st_dev == file.st_dev &&
+    const struct cli *cli = export->cli;
+    return cli->arguments.operand_count > 0 && stat(path, &after) == 0 &&
+           stat(cli->arguments.operands[0], &file) == 0 && after.st_dev == file.st_dev &&
            after.st_ino == file.st_ino;
 }
 
@@ -278,12 +278,12 @@ static bool read_position(struct export *export)
         return true;
     }
     if (is_same_file(export, wanted->after)) {
-        return verb_fail(export->verb, EXIT_CODE_USAGE,
-                         "the output would overwrite the --after file %s; choose another FILE",
-                         wanted->after);
+        return cli_fail(export->cli, EXIT_CODE_USAGE,
+                        "the output would overwrite the --after file %s; choose another FILE",
+                        wanted->after);
     }
     return history_position_read(wanted->after, &wanted->position, &error) ||
-           verb_fail(export->verb, EXIT_CODE_USAGE, "%s", error.text);
+           cli_fail(export->cli, EXIT_CODE_USAGE, "%s", error.text);
 }
 
 /* A spreadsheet may have dropped the seconds from the file's times. */
@@ -316,7 +316,7 @@ static bool check_position(struct export *export)
 {
     const struct history_export *wanted = export->user;
     const struct history_position *position = &wanted->position;
-    hf_call_options options = export->verb->reading.options;
+    hf_call_options options = export->cli->reading.options;
     hf_history_filter filter = HF_HISTORY_FILTER;
     hf_history *page = NULL;
     enum position_search search = position->log_index != 0 ? POSITION_FURTHER : POSITION_FOUND;
@@ -330,12 +330,12 @@ static bool check_position(struct export *export)
     while (search == POSITION_FURTHER) {
         hf_history *before = page;
         hf_verdict verdict =
-            VERB_CALL(export->verb, hf_find_history(export->verb->client, &filter, FIRST_PAGE_ROWS,
-                                                    before != NULL ? before->next_page_token : "",
-                                                    &options, &page));
+            CLI_CALL(export->cli, hf_find_history(export->cli->client, &filter, FIRST_PAGE_ROWS,
+                                                  before != NULL ? before->next_page_token : "",
+                                                  &options, &page));
         hf_free(before);
         if (verdict < 0) {
-            verb_fail_unanswered(export->verb, verdict, page->message, NULL);
+            cli_fail_call(export->cli, verdict, page->message, NULL);
             hf_free(page);
             return false;
         }
@@ -343,11 +343,11 @@ static bool check_position(struct export *export)
     }
     hf_free(page);
     return search != POSITION_MISSING ||
-           verb_fail(export->verb, EXIT_CODE_REFUSED,
-                     "the last change in %s (log index %" PRIu64 ") is not in this ledger: it was "
-                     "lost in a restore, or the file is from another cluster. Use an earlier "
-                     "export with --after, or export without --after",
-                     wanted->after, position->log_index);
+           cli_fail(export->cli, EXIT_CODE_REFUSED,
+                    "the last change in %s (log index %" PRIu64 ") is not in this ledger: it was "
+                    "lost in a restore, or the file is from another cluster. Use an earlier "
+                    "export with --after, or export without --after",
+                    wanted->after, position->log_index);
 }
 
 static void write_all(struct export *export)
@@ -362,39 +362,40 @@ static void write_all(struct export *export)
     progress_clear();
     if (wanted->after != NULL && wanted->purged_until_ms != 0) {
         char time[READABLE_BYTES];
-        verb_note(export->verb, "changes after %s and up to %s may be missing: they were purged",
-                  wanted->after, readable_time(wanted->purged_until_ms, time));
+        cli_note(export->cli, "changes after %s and up to %s may be missing: they were purged",
+                 wanted->after, readable_time(wanted->purged_until_ms, time));
     }
     if (wanted->position.log_index != 0 &&
         export->first_index >= wanted->position.log_index + RESTORED_LOG_GAP) {
-        verb_note(export->verb,
-                  "the ledger was restored after the last change in %s; discard any later exports "
-                  "from before the restore",
-                  wanted->after);
+        cli_note(export->cli,
+                 "the ledger was restored after the last change in %s; discard any later exports "
+                 "from before the restore",
+                 wanted->after);
     }
     /* An empty file is not written, because the next export could not continue from it. */
     export->is_unneeded = wanted->after != NULL && export->rows == 0;
     if (export->is_unneeded && export->file.file != NULL &&
-        export->verb->exit_code == EXIT_CODE_DONE) {
-        verb_note(export->verb, "no changes since %s; no file was written", wanted->after);
+        export->cli->exit_code == EXIT_CODE_DONE) {
+        cli_note(export->cli, "no changes since %s; no file was written", wanted->after);
     }
 }
 
 static struct history_export wanted;
 
-static bool check_done(struct verb *verb)
+static bool check_done(struct cli *cli)
 {
     if (wanted.done && (export_filter.sku_prefix != NULL || export_filter.warehouse != 0)) {
-        return verb_misused(verb, "--done lets all history be purged, so it requires a complete "
-                                  "export; remove --sku-prefix and --warehouse");
+        return cli_usage_error(cli, "--done lets all history be purged, so it requires a complete "
+                                    "export; remove --sku-prefix and --warehouse");
     }
-    return !wanted.done || export_names_file(verb) ||
-           verb_misused(verb, "--done requires a FILE, so that the export is known to be on disk");
+    return !wanted.done || export_names_file(cli) ||
+           cli_usage_error(cli,
+                           "--done requires a FILE, so that the export is known to be on disk");
 }
 
-static void run_export(struct verb *verb)
+static void run_export(struct cli *cli)
 {
-    export_run(verb, &wanted, history_columns, write_all);
+    export_run(cli, &wanted, history_columns, write_all);
 }
 
 const struct subcommand export_history_subcommand = {

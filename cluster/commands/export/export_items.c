@@ -9,15 +9,15 @@ static const char *const columns[] = {"sku",        "item_name", "barcode",
 
 static void write_all(struct export *export)
 {
-    struct verb *verb = export->verb;
-    struct pages pages = pages_of(verb, export->sheet.out);
+    struct cli *cli = export->cli;
+    struct pages pages = pages_of(cli, export->sheet.out);
     while (pages_next(&pages)) {
         const hf_v1_search_items_request all = {
             .size = sizeof all, .page_size = LIMIT_PAGE_ROWS, .page_token = pages.token};
         hf_v1_search_items_response *page;
         export_show_progress(export);
         hf_verdict verdict =
-            VERB_CALL(verb, hf_v1_search_items(verb->client, &all, &verb->reading.options, &page));
+            CLI_CALL(cli, hf_v1_search_items(cli->client, &all, &cli->reading.options, &page));
         bool is_read = pages_take(&pages, verdict, page);
         for (size_t i = 0; is_read && i < page->count; i++) {
             sheet_text(&export->sheet, page->items[i]->sku);
@@ -30,9 +30,9 @@ static void write_all(struct export *export)
     }
 }
 
-static void run_export(struct verb *verb)
+static void run_export(struct cli *cli)
 {
-    export_run(verb, NULL, columns, write_all);
+    export_run(cli, NULL, columns, write_all);
 }
 
 const struct subcommand export_items_subcommand = {

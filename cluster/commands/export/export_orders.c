@@ -32,14 +32,14 @@ static int64_t overcommitted(const hf_v1_order_line *line)
                : 0;
 }
 
-static void read_overcommitted(struct verb *verb)
+static void read_overcommitted(struct cli *cli)
 {
-    struct pages pages = pages_of(verb, NULL);
+    struct pages pages = pages_of(cli, NULL);
     while (pages_next(&pages)) {
         hf_stock_list *page;
         hf_verdict verdict =
-            VERB_CALL(verb, hf_list_overcommitted(verb->client, LIMIT_PAGE_ROWS, pages.token,
-                                                  &verb->reading.options, &page));
+            CLI_CALL(cli, hf_list_overcommitted(cli->client, LIMIT_PAGE_ROWS, pages.token,
+                                                &cli->reading.options, &page));
         if (verdict == HF_INVALID_ARGUMENT) { /* the first release has no overcommitted levels */
             hf_free(page);
             pages.more = false;
@@ -98,16 +98,16 @@ static void write_page(struct export *export, const hf_order_list *page)
 
 static void write_all(struct export *export)
 {
-    struct verb *verb = export->verb;
-    struct pages pages = pages_of(verb, export->sheet.out);
+    struct cli *cli = export->cli;
+    struct pages pages = pages_of(cli, export->sheet.out);
     hf_order_list *page;
-    read_overcommitted(verb);
-    pages.more = verb->exit_code == EXIT_CODE_DONE;
+    read_overcommitted(cli);
+    pages.more = cli->exit_code == EXIT_CODE_DONE;
     while (pages_next(&pages)) {
         export_show_progress(export);
         hf_verdict verdict =
-            VERB_CALL(verb, hf_list_orders(verb->client, NULL, LIMIT_PAGE_ROWS, pages.token,
-                                           &export->verb->reading.options, &page));
+            CLI_CALL(cli, hf_list_orders(cli->client, NULL, LIMIT_PAGE_ROWS, pages.token,
+                                         &export->cli->reading.options, &page));
         if (pages_take(&pages, verdict, page)) {
             write_page(export, page);
         }
@@ -116,9 +116,9 @@ static void write_all(struct export *export)
 
 static bool include_closed;
 
-static void run_export(struct verb *verb)
+static void run_export(struct cli *cli)
 {
-    export_run(verb, &include_closed, columns, write_all);
+    export_run(cli, &include_closed, columns, write_all);
 }
 
 const struct subcommand export_orders_subcommand = {

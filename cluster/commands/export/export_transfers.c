@@ -13,14 +13,14 @@ static const char *const columns[] = {
  * after reporting a failed call. */
 static bool write_transfer(struct export *export, const char *id)
 {
-    struct verb *verb = export->verb;
+    struct cli *cli = export->cli;
     struct sheet *sheet = &export->sheet;
     const hf_v1_get_transfer_request get = {.size = sizeof get, .transfer_id = id};
     hf_v1_get_transfer_response *reply;
     hf_verdict verdict =
-        VERB_CALL(verb, hf_v1_get_transfer(verb->client, &get, &verb->reading.options, &reply));
+        CLI_CALL(cli, hf_v1_get_transfer(cli->client, &get, &cli->reading.options, &reply));
     if (verdict < 0) {
-        verb_fail_unanswered(verb, verdict, reply->message, NULL);
+        cli_fail_call(cli, verdict, reply->message, NULL);
     }
     for (size_t i = 0; verdict == HF_OK && i < reply->transfer->lines_count; i++) {
         const hf_v1_transfer_on_its_way *transfer = reply->transfer;
@@ -42,14 +42,14 @@ static bool write_transfer(struct export *export, const char *id)
 
 static void write_all(struct export *export)
 {
-    struct verb *verb = export->verb;
-    struct pages pages = pages_of(verb, export->sheet.out);
+    struct cli *cli = export->cli;
+    struct pages pages = pages_of(cli, export->sheet.out);
     while (pages_next(&pages)) {
         hf_transfer_list *page;
         export_show_progress(export);
         hf_verdict verdict =
-            VERB_CALL(verb, hf_list_transfers(verb->client, LIMIT_PAGE_ROWS, pages.token,
-                                              &verb->reading.options, &page));
+            CLI_CALL(cli, hf_list_transfers(cli->client, LIMIT_PAGE_ROWS, pages.token,
+                                            &cli->reading.options, &page));
         bool good = pages_take(&pages, verdict, page);
         for (size_t i = 0; good && i < page->count; i++) {
             good = write_transfer(export, page->items[i].transfer_id);
@@ -58,9 +58,9 @@ static void write_all(struct export *export)
     }
 }
 
-static void run_export(struct verb *verb)
+static void run_export(struct cli *cli)
 {
-    export_run(verb, NULL, columns, write_all);
+    export_run(cli, NULL, columns, write_all);
 }
 
 const struct subcommand export_transfers_subcommand = {

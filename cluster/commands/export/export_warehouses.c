@@ -32,22 +32,22 @@ static void write_page(struct export *export, const hf_warehouse_list *page)
 
 static void write_all(struct export *export)
 {
-    struct verb *verb = export->verb;
-    struct pages pages = pages_of(verb, export->sheet.out);
+    struct cli *cli = export->cli;
+    struct pages pages = pages_of(cli, export->sheet.out);
     hf_warehouse_list *page;
     while (pages_next(&pages)) {
         hf_verdict verdict =
-            VERB_CALL(verb, hf_list_warehouses(verb->client, LIMIT_PAGE_ROWS, pages.token,
-                                               &export->verb->reading.options, &page));
+            CLI_CALL(cli, hf_list_warehouses(cli->client, LIMIT_PAGE_ROWS, pages.token,
+                                             &export->cli->reading.options, &page));
         if (pages_take(&pages, verdict, page)) {
             write_page(export, page);
         }
     }
 }
 
-static void run_export(struct verb *verb)
+static void run_export(struct cli *cli)
 {
-    export_run(verb, NULL, columns, write_all);
+    export_run(cli, NULL, columns, write_all);
 }
 
 const struct subcommand export_warehouses_subcommand = {

@@ -39,7 +39,7 @@ static void add_orders(struct held_units *held, const struct hold_list *list)
 }
 
 bool held_units_read(struct held_units *held, const struct import *import, const char *path,
-                     struct complaints *complaints)
+                     struct line_errors *line_errors)
 {
     struct import as_holds = *import;
     struct table_form form = *import->form;
@@ -53,15 +53,15 @@ bool held_units_read(struct held_units *held, const struct import *import, const
     *held = (struct held_units){.name = path};
     struct table_file *file = table_file_open_any(path, hold_layouts, &form, &error);
     if (file == NULL) {
-        complaints_add(complaints, 0, error.text);
+        line_errors_add(line_errors, 0, error.text);
         return false;
     }
-    if (hold_list_read(&list, &as_holds, file, complaints)) {
+    if (hold_list_read(&list, &as_holds, file, line_errors)) {
         add_orders(held, &list);
         hold_list_free(&list);
     }
     table_file_close(file);
-    return complaints->count == 0;
+    return line_errors->count == 0;
 }
 
 int64_t held_units_of(struct held_units *held, struct bytes sku, uint32_t warehouse)
@@ -71,7 +71,7 @@ int64_t held_units_of(struct held_units *held, struct bytes sku, uint32_t wareho
     return stock->units;
 }
 
-void held_units_check(const struct held_units *held, struct complaints *complaints)
+void held_units_check(const struct held_units *held, struct line_errors *line_errors)
 {
     for (uint32_t i = 0; i < held->keys.count; i++) {
         const struct held_stock *stock = &held->stocks[i];
@@ -85,7 +85,7 @@ void held_units_check(const struct held_units *held, struct complaints *complain
                       ", which is missing from the stock list; add it with its remaining quantity",
                       held->name, stock->line, (int)name.len, (const char *)name.data,
                       key.warehouse);
-            complaints_add(complaints, stock->line, text.text);
+            line_errors_add(line_errors, stock->line, text.text);
             buffer_free(&name);
         }
     }

@@ -25,13 +25,13 @@ struct held_units {
 
 /* Reads a file of open holds (hold_list.h) and sums their units. Expired holds are included,
  * because the other system has not yet returned their units to stock. On failure, adds the errors
- * to `complaints` and returns false, with nothing left to free. */
+ * to `line_errors` and returns false, with nothing left to free. */
 bool held_units_read(struct held_units *held, const struct import *import, const char *path,
-                     struct complaints *complaints);
+                     struct line_errors *line_errors);
 /* Returns the held units of a stock level, or 0 if it has none, and marks the level as listed. */
 int64_t held_units_of(struct held_units *held, struct bytes sku, uint32_t warehouse);
 /* Adds an error for each stock level that has held units but was never passed to held_units_of. */
-void held_units_check(const struct held_units *held, struct complaints *complaints);
+void held_units_check(const struct held_units *held, struct line_errors *line_errors);
 void held_units_free(struct held_units *held);
 
 #endif

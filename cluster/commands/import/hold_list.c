@@ -215,7 +215,7 @@ static bool take_line(struct reader *reader, const struct head *head, const stru
         error_refuse(error, ERROR_BROKEN, "order %.*s exceeds the limit of %d rows; split it",
                      bytes_shown_len(head->order, 100), (const char *)head->order.data,
                      ORDER_ROWS_MAX);
-        return table_file_place(file, error);
+        return table_file_add_location(file, error);
     }
     return true;
 }
@@ -248,7 +248,7 @@ static bool take_lines(struct reader *reader, const struct head *head,
     reader->list->left_out += lines.len == 0;
     table_file_close(list);
     buffer_free(&lines);
-    return good || table_file_place(file, error);
+    return good || table_file_add_location(file, error);
 }
 
 static bool take_row(void *user, const struct table_file *file, struct error *error)
@@ -314,19 +314,19 @@ static void join_exported(struct exported_line *line, const struct exported_line
 }
 
 static void check_orders(const struct hold_list *list, const struct import *import,
-                         struct complaints *complaints)
+                         struct line_errors *line_errors)
 {
     for (uint32_t i = 0; i < list->ids.count; i++) {
         const struct held_order *order = &list->orders[i];
         const char *id = id_table_text(&list->ids, i);
         if (order->line_count > LIMIT_LINES) {
-            import_add_error(import, complaints, order->line,
+            import_add_error(import, line_errors, order->line,
                              "order %.100s has more than %d lines; split it", id, LIMIT_LINES);
         }
         for (size_t k = 0; k < order->line_count; k++) {
             const hf_line *line = &list->lines[order->first_line + k];
             if (line->quantity > LIMIT_QUANTITY) {
-                import_add_error(import, complaints, order->line,
+                import_add_error(import, line_errors, order->line,
                                  "order %.100s: the total quantity of %.100s exceeds 2^53-1", id,
                                  line->sku);
             }
@@ -346,12 +346,12 @@ static void report_layout(const struct import *import, const struct table_file *
 }
 
 bool hold_list_read(struct hold_list *list, const struct import *import, struct table_file *file,
-                    struct complaints *complaints)
+                    struct line_errors *line_errors)
 {
     struct reader reader = {.list = list, .import = import};
     *list = (struct hold_list){.row_count = 0};
     report_layout(import, file);
-    if (import_read_rows(import, file, take_row, &reader, complaints) && list->row_count > 0) {
+    if (import_read_rows(import, file, take_row, &reader, line_errors) && list->row_count > 0) {
         qsort_r(reader.rows, list->row_count, sizeof *reader.rows, compare_rows, list);
         list->lines = memory_alloc(list->row_count * sizeof *list->lines);
         list->exported = hold_table_is_export(file)
@@ -365,14 +365,14 @@ bool hold_list_read(struct hold_list *list, const struct import *import, struct 
                                   reader.rows[i].exported);
             }
         }
-        check_orders(list, import, complaints);
+        check_orders(list, import, line_errors);
     }
     free(reader.rows);
     buffer_free(&reader.exported);
-    if (complaints->count > 0) {
+    if (line_errors->count > 0) {
         hold_list_free(list);
     }
-    return complaints->count == 0;
+    return line_errors->count == 0;
 }
 
 void hold_list_free(struct hold_list *list)

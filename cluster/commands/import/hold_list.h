@@ -52,10 +52,10 @@ struct hold_list {
 /* Returns the order's expiry time if it is imported at `now_ms`. */
 int64_t held_order_end_ms(const struct held_order *order, int64_t now_ms);
 
-/* Reads and validates the file. On failure, adds the errors to `complaints` and returns false, with
- * nothing left to free. */
+/* Reads and validates the file. On failure, adds the errors to `line_errors` and returns false,
+ * with nothing left to free. */
 bool hold_list_read(struct hold_list *list, const struct import *import, struct table_file *file,
-                    struct complaints *complaints);
+                    struct line_errors *line_errors);
 void hold_list_free(struct hold_list *list);
 
 #endif

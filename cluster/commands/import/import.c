@@ -75,14 +75,14 @@ static void run(struct import *import, const char *path, const struct table_form
     import->form = form;
     struct table_file *file = table_file_open_any(path, layouts, form, &error);
     if (file == NULL) {
-        verb_fail(import->verb, EXIT_CODE_USAGE, "%s", error.text);
+        cli_fail(import->cli, EXIT_CODE_USAGE, "%s", error.text);
         return;
     }
     const struct table_layout *layout = table_file_layout(file);
     if (layout->kind != FILE_STOCK && stock_option(import) != NULL) {
-        verb_fail(import->verb, EXIT_CODE_USAGE,
-                  "%s applies only to a stock list, but %s is read as %s", stock_option(import),
-                  import->name, layout->name);
+        cli_fail(import->cli, EXIT_CODE_USAGE,
+                 "%s applies only to a stock list, but %s is read as %s", stock_option(import),
+                 import->name, layout->name);
     } else {
         kinds[layout->kind].run(import, file);
     }
@@ -98,7 +98,7 @@ static int date_order;
 static const char *as_of;
 static const char *net_of;
 
-static bool take_net_of(struct verb *verb)
+static bool take_net_of(struct cli *cli)
 {
     for (const char *at = net_of; at != NULL; at = strchr(at, ',')) {
         at += *at == ',';
@@ -108,15 +108,15 @@ static bool take_net_of(struct verb *verb)
         } else if (bytes_equal(word, BYTES_LITERAL("unsellable"))) {
             import.net_of_unsellable = true;
         } else {
-            return verb_misused(verb,
-                                "--net-of must be confirmed, unsellable, or both with a comma");
+            return cli_usage_error(cli,
+                                   "--net-of must be confirmed, unsellable, or both with a comma");
         }
     }
     return true;
 }
 
 /* Parses --as-of. Must run after --zone and --dates have been applied, because they affect it. */
-static bool take_as_of(struct verb *verb)
+static bool take_as_of(struct cli *cli)
 {
     struct error error;
     int64_t now_ms = clock_wall_ms();
@@ -124,21 +124,21 @@ static bool take_as_of(struct verb *verb)
         as_of == NULL || (moment_parse(as_of, MOMENT_PAST, now_ms, &import.as_of_ms, &error) &&
                           (import.as_of_ms <= now_ms + IMPORT_AHEAD_MS ||
                            error_set(&error, "is in the future; check the time zone (--zone)")));
-    return good || verb_fail(verb, EXIT_CODE_USAGE, "--as-of \"%s\" %s", as_of, error.text);
+    return good || cli_fail(cli, EXIT_CODE_USAGE, "--as-of \"%s\" %s", as_of, error.text);
 }
 
-static void run_import(struct verb *verb)
+static void run_import(struct cli *cli)
 {
     struct error error;
-    import.verb = verb;
-    locations.verb = verb;
+    import.cli = cli;
+    locations.cli = cli;
     cell_time_set_date_order((enum date_order)date_order);
     if (zone != NULL && !cell_time_set_zone(zone, &error)) {
-        verb_fail(verb, EXIT_CODE_USAGE, "--zone: %s", error.text);
+        cli_fail(cli, EXIT_CODE_USAGE, "--zone: %s", error.text);
     } else if (!locations_check_given(locations.given, &error)) {
-        verb_fail(verb, EXIT_CODE_USAGE, "%s", error.text);
-    } else if (take_as_of(verb) && take_net_of(verb)) {
-        run(&import, verb->arguments.operands[0], &form);
+        cli_fail(cli, EXIT_CODE_USAGE, "%s", error.text);
+    } else if (take_as_of(cli) && take_net_of(cli)) {
+        run(&import, cli->arguments.operands[0], &form);
     }
     locations_free(&locations);
 }

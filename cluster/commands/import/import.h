@@ -6,7 +6,7 @@
 #ifndef CLUSTER_IMPORT_H
 #define CLUSTER_IMPORT_H
 
-#include "files/complaints.h"
+#include "files/line_errors.h"
 #include "files/table_file.h"
 #include "locations.h"
 #include "unread_columns.h"
@@ -18,7 +18,7 @@
 #define IMPORT_AHEAD_MS 300000
 
 struct import {
-    struct verb *verb;
+    struct cli *cli;
     const char *name; /* the file name, for messages */
     bool overwrite;   /* update records that already exist */
     bool dry_run;
@@ -46,15 +46,15 @@ struct import {
  */
 typedef bool (*row_taker)(void *user, const struct table_file *file, struct error *error);
 bool import_read_rows(const struct import *import, struct table_file *file, row_taker take,
-                      void *user, struct complaints *complaints);
-/* Adds a message to `complaints` with the prefix "FILE: line 5: ", or "FILE: " if `line` is 0. */
-void import_add_error(const struct import *import, struct complaints *complaints, uint64_t line,
+                      void *user, struct line_errors *line_errors);
+/* Adds a message to `line_errors` with the prefix "FILE: line 5: ", or "FILE: " if `line` is 0. */
+void import_add_error(const struct import *import, struct line_errors *line_errors, uint64_t line,
                       const char *format, ...) __attribute__((format(printf, 4, 5)));
 /* Reports the file's validation errors and that nothing was changed, and sets the exit code. */
-void import_refuse_file(const struct import *import, const struct complaints *complaints);
+void import_refuse_file(const struct import *import, const struct line_errors *line_errors);
 /* Reports the rows that the ledger refused, or would refuse in a dry run, and sets the exit code.
  * Does nothing if there are none. */
-void import_report_refused(const struct import *import, const struct complaints *complaints);
+void import_report_refused(const struct import *import, const struct line_errors *line_errors);
 
 /* Prints the detected layout, the column mapping, and the columns that are not read. `more` is
  * appended to the first line, unless it is NULL. */

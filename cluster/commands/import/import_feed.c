@@ -35,12 +35,12 @@ struct feed {
     struct stock_list *list;
     char id[IMPORT_ID_BYTES];
     enum outcome *outcomes; /* one for each row; OUTCOME_OPEN until its SetStock has a result */
-    struct complaints refused;
-    struct complaints notes;
+    struct line_errors refused;
+    struct line_errors notes;
 };
 
-#define NOTE(feed, complaints, row, ...)                                                           \
-    stock_list_add_error((feed)->list, (feed)->import, &(feed)->complaints, (row), __VA_ARGS__)
+#define NOTE(feed, line_errors, row, ...)                                                          \
+    stock_list_add_error((feed)->list, (feed)->import, &(feed)->line_errors, (row), __VA_ARGS__)
 
 static enum outcome change_of(const struct stock_row *row)
 {
@@ -157,9 +157,9 @@ static bool send_rows(struct feed *feed)
 {
     size_t count = stock_list_count(feed->list);
     const struct sending sending = {
-        .verb = feed->import->verb,
+        .cli = feed->import->cli,
         .count = count,
-        .what = readable_words(count, "stock level", "stock levels"),
+        .what = readable_plural(count, "stock level", "stock levels"),
         .import_id = feed->id,
         .needs_replies = true,
         .has_final_ids = true,
@@ -217,21 +217,21 @@ static bool predict_batch(void *user, size_t first, const hf_stock_list *levels)
 
 static bool check_version(const struct import *import)
 {
-    struct verb *verb = import->verb;
+    struct cli *cli = import->cli;
     hf_settings *settings;
-    hf_verdict verdict = VERB_CALL(verb, hf_get_settings(verb->client, NULL, &settings));
+    hf_verdict verdict = CLI_CALL(cli, hf_get_settings(cli->client, NULL, &settings));
     bool is_answered = verdict >= 0 || verdict == HF_UNSUPPORTED || verdict == HF_DENIED;
     if (!is_answered) {
-        verb_fail_unanswered(verb, verdict, settings->message, NULL);
+        cli_fail_call(cli, verdict, settings->message, NULL);
     }
     hf_free(settings);
-    unsigned version = is_answered ? import_ledger_version(verb, IMPORT_ID_VERSION) : 0;
+    unsigned version = is_answered ? import_ledger_version(cli, IMPORT_ID_VERSION) : 0;
     return is_answered &&
            (version == 0 || version >= IMPORT_ID_VERSION ||
-            verb_fail(verb, EXIT_CODE_REFUSED,
-                      "a feed requires ledger version %d, but the cluster is at version %u; run "
-                      "holdfast cluster upgrade; nothing was changed",
-                      IMPORT_ID_VERSION, version));
+            cli_fail(cli, EXIT_CODE_REFUSED,
+                     "a feed requires ledger version %d, but the cluster is at version %u; run "
+                     "holdfast cluster upgrade; nothing was changed",
+                     IMPORT_ID_VERSION, version));
 }
 
 static void print_summary(const struct feed *feed, size_t lines, double seconds)
@@ -240,7 +240,7 @@ static void print_summary(const struct feed *feed, size_t lines, double seconds)
     for (size_t i = 0; i < stock_list_count(feed->list); i++) {
         counts[feed->outcomes[i]]++;
     }
-    struct figure figures[] = {
+    struct statistic statistics[] = {
         {"lines", (double)lines, 0},
         {"created", (double)counts[OUTCOME_CREATED], 0},
         {"changed", (double)counts[OUTCOME_CHANGED], 0},
@@ -252,12 +252,12 @@ static void print_summary(const struct feed *feed, size_t lines, double seconds)
         {"undetermined", (double)counts[OUTCOME_UNDETERMINED], 0},
         {"seconds", seconds, 3},
     };
-    size_t count = sizeof figures / sizeof *figures;
+    size_t count = sizeof statistics / sizeof *statistics;
     if (!feed->import->dry_run) {
-        figures[count - 2] = figures[count - 1];
+        statistics[count - 2] = statistics[count - 1];
         count--;
     }
-    import_print_summary(feed->import, figures, count, feed->id);
+    import_print_summary(feed->import, statistics, count, feed->id);
 }
 
 /* Warns if the feed is empty or all of its rows are stale. Such a feed succeeds, but is seldom what
@@ -271,50 +271,50 @@ static void warn_if_unapplied(const struct feed *feed, size_t lines)
     }
     stdout_flush();
     if (lines == 0) {
-        verb_note(import->verb, "warning: %s has no stock levels, so nothing was changed%s",
-                  import->name,
-                  import->zero_missing
-                      ? "; --zero-missing applies only to warehouses that occur in the file"
-                      : "");
+        cli_note(import->cli, "warning: %s has no stock levels, so nothing was changed%s",
+                 import->name,
+                 import->zero_missing
+                     ? "; --zero-missing applies only to warehouses that occur in the file"
+                     : "");
     } else if (stale == lines) {
         char time[READABLE_BYTES];
         bool has_option = import->as_of_ms != 0;
-        verb_note(import->verb,
-                  "warning: every row of %s is skipped, because its stock level has a newer "
-                  "observation; check %s%s",
-                  import->name, has_option ? "--as-of, which was read as " : "the as_of column",
-                  has_option ? readable_time(import->as_of_ms, time) : "");
+        cli_note(import->cli,
+                 "warning: every row of %s is skipped, because its stock level has a newer "
+                 "observation; check %s%s",
+                 import->name, has_option ? "--as-of, which was read as " : "the as_of column",
+                 has_option ? readable_time(import->as_of_ms, time) : "");
     }
 }
 
 void import_feed(const struct import *import, struct stock_list *list)
 {
     struct feed feed = {.import = import, .list = list};
-    struct verb *verb = import->verb;
+    struct cli *cli = import->cli;
     uint64_t start_ns = clock_now_ns();
     size_t lines = stock_list_count(list);
     bool zeroes = import->zero_missing && list->unidentified_line == 0;
     import_id_make(import, list->content, feed.id);
-    if (!verb_connect(verb) || !check_version(import) ||
+    if (!cli_connect(cli) || !check_version(import) ||
         (zeroes && !missing_levels_add(import, list))) {
         return;
     }
     feed.outcomes = memory_zalloc((stock_list_count(list) + 1) * sizeof *feed.outcomes);
-    bool is_done = import->dry_run ? stock_list_look_up(list, verb, NULL, predict_batch, &feed)
+    bool is_done = import->dry_run ? stock_list_look_up(list, cli, NULL, predict_batch, &feed)
                                    : send_rows(&feed);
-    complaints_print(verb, &feed.notes);
+    line_errors_print(cli, &feed.notes);
     if (is_done) {
         print_summary(&feed, lines, (double)(clock_now_ns() - start_ns) / 1e9);
         warn_if_unapplied(&feed, lines);
     }
     import_report_refused(import, &feed.refused);
     if (is_done && import->zero_missing && !zeroes) {
-        verb_fail(verb, EXIT_CODE_REFUSED,
-                  "--zero-missing was not applied, because line %" PRIu64
-                  " has no readable SKU; correct or remove that row",
-                  list->unidentified_line);
+        cli_fail(cli, EXIT_CODE_REFUSED,
+                 "--zero-missing was not applied, because line %" PRIu64
+                 " has no readable SKU; correct or remove that row",
+                 list->unidentified_line);
     }
-    complaints_free(&feed.notes);
-    complaints_free(&feed.refused);
+    line_errors_free(&feed.notes);
+    line_errors_free(&feed.refused);
     free(feed.outcomes);
 }

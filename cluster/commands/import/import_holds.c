@@ -164,13 +164,13 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
  * false after reporting a failure. */
 static bool read_limits(struct holds_import *run, uint64_t *log_index)
 {
-    struct verb *verb = run->import->verb;
+    struct cli *cli = run->import->cli;
     hf_settings *settings;
     /* Older nodes do not report these settings, so start with the defaults. */
     run->longest_ttl_ms = DEFAULT_LONGEST_TTL_DAYS * INT64_C(86400000);
     run->longest_hold_ms = DEFAULT_LONGEST_HOLD_DAYS * INT64_C(86400000);
-    verb_wait(verb);
-    hf_verdict verdict = verb_waited(verb, hf_get_settings(verb->client, NULL, &settings));
+    cli_call_begin(cli);
+    hf_verdict verdict = cli_call_end(cli, hf_get_settings(cli->client, NULL, &settings));
     for (size_t i = 0; verdict == HF_OK && i < settings->count; i++) {
         if (strcmp(settings->items[i].name, "longest_ttl") == 0) {
             run->longest_ttl_ms = settings->items[i].value;
@@ -181,7 +181,7 @@ static bool read_limits(struct holds_import *run, uint64_t *log_index)
     *log_index = settings->log_index;
     bool known = verdict >= 0 || verdict == HF_UNSUPPORTED;
     if (!known) {
-        verb_fail_unanswered(verb, verdict, settings->message, NULL);
+        cli_fail_call(cli, verdict, settings->message, NULL);
     }
     hf_free(settings);
     return known;
@@ -191,7 +191,7 @@ static bool read_limits(struct holds_import *run, uint64_t *log_index)
  * reporting a failure. */
 static bool check_expiry_times(struct holds_import *run, uint64_t *log_index)
 {
-    struct complaints bad = {0};
+    struct line_errors bad = {0};
     char longest[READABLE_BYTES];
     if (!read_limits(run, log_index)) {
         return false;
@@ -213,7 +213,7 @@ static bool check_expiry_times(struct holds_import *run, uint64_t *log_index)
     if (!good) {
         import_refuse_file(run->import, &bad);
     }
-    complaints_free(&bad);
+    line_errors_free(&bad);
     return good;
 }
 
@@ -235,9 +235,9 @@ static size_t set_aside(struct holds_import *run)
 static bool send(struct holds_import *run)
 {
     const struct sending sending = {
-        .verb = run->import->verb,
+        .cli = run->import->cli,
         .count = set_aside(run),
-        .what = readable_words(run->live_count, "order", "orders"),
+        .what = readable_plural(run->live_count, "order", "orders"),
         .user = run,
         .make = make,
         .handle_result = handle_result,
@@ -251,7 +251,7 @@ static bool send(struct holds_import *run)
 static void skip_expired(struct holds_import *run)
 {
     const struct import *import = run->import;
-    struct complaints ended = {0};
+    struct line_errors ended = {0};
     run->live = memory_alloc((run->list.ids.count + 1) * sizeof *run->live);
     for (uint32_t i = 0; i < run->list.ids.count; i++) {
         const struct held_order *order = &run->list.orders[i];
@@ -270,13 +270,13 @@ static void skip_expired(struct holds_import *run)
                          order->is_assumed ? "; for longer holds, use --ttl" : "");
         buffer_free(&id);
     }
-    complaints_print(import->verb, &ended);
-    complaints_free(&ended);
+    line_errors_print(import->cli, &ended);
+    line_errors_free(&ended);
 }
 
 static void print_summary(const struct holds_import *run, double seconds)
 {
-    const struct figure figures[] = {
+    const struct statistic statistics[] = {
         {"lines", (double)run->list.row_count, 0},
         {"orders", (double)run->list.ids.count, 0},
         {"held", (double)run->held, 0},
@@ -286,30 +286,30 @@ static void print_summary(const struct holds_import *run, double seconds)
         {"left_out", (double)run->list.left_out, 0},
         {"seconds", seconds, 3},
     };
-    size_t count = sizeof figures / sizeof *figures;
-    summary_print(run->import->verb, figures, run->import->dry_run ? count - 1 : count);
+    size_t count = sizeof statistics / sizeof *statistics;
+    summary_print(run->import->cli, statistics, run->import->dry_run ? count - 1 : count);
 }
 
 void import_holds(const struct import *import, struct table_file *file)
 {
     struct holds_import run = {.import = import};
-    struct complaints bad = {0};
+    struct line_errors bad = {0};
     if (!hold_list_read(&run.list, import, file, &bad)) {
         import_refuse_file(import, &bad);
-        complaints_free(&bad);
+        line_errors_free(&bad);
         return;
     }
     locations_report(import->locations);
     uint64_t start_ns = clock_now_ns();
     uint64_t log_index;
     skip_expired(&run);
-    if (verb_connect(import->verb) && check_expiry_times(&run, &log_index) &&
+    if (cli_connect(import->cli) && check_expiry_times(&run, &log_index) &&
         handle_existing_holds(&run, log_index) &&
         (import->dry_run ? predict_holds(&run) : send(&run))) {
         print_summary(&run, (double)(clock_now_ns() - start_ns) / 1e9);
     }
     import_report_refused(import, &run.refused);
-    complaints_free(&run.refused);
+    line_errors_free(&run.refused);
     free(run.live);
     hold_list_free(&run.list);
 }

@@ -21,7 +21,7 @@ struct holds_import {
     int64_t longest_hold_ms; /* the setting longest_hold, for orders with backorders */
     uint64_t held;
     uint64_t unchanged;
-    struct complaints refused;
+    struct line_errors refused;
 };
 
 static inline const struct held_order *live_order(const struct holds_import *run, size_t item)

@@ -11,13 +11,13 @@ void import_id_make(const struct import *import, struct hash128 content, char id
     const uint64_t parts[] = {content.low, content.high, import->net_of_confirmed,
                               import->net_of_unsellable};
     struct hash128 hash =
-        hash128_of_pair(bytes_of(parts, sizeof parts), bytes_of_string(import->verb->request_id));
+        hash128_of_pair(bytes_of(parts, sizeof parts), bytes_of_string(import->cli->request_id));
     snprintf(id, IMPORT_ID_BYTES, "%016" PRIx64, hash.low);
 }
 
-void import_print_summary(const struct import *import, const struct figure *figures, size_t count,
-                          const char *id)
+void import_print_summary(const struct import *import, const struct statistic *statistics,
+                          size_t count, const char *id)
 {
-    summary_print_with(import->verb, figures, count - import->dry_run, "import_id",
+    summary_print_with(import->cli, statistics, count - import->dry_run, "import_id",
                        import->dry_run ? NULL : id);
 }

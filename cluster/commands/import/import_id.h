@@ -16,9 +16,9 @@
 /* Derives the id from `content` (the hash of the rows), --net-of and --request-id. */
 void import_id_make(const struct import *import, struct hash128 content, char id[IMPORT_ID_BYTES]);
 
-/* Prints the summary, followed by the id unless it is NULL. The last entry of `figures` must be the
- * duration. A dry run prints neither the duration nor the id. */
-void import_print_summary(const struct import *import, const struct figure *figures, size_t count,
-                          const char *id);
+/* Prints the summary, followed by the id unless it is NULL. The last entry of `statistics` must be
+ * the duration. A dry run prints neither the duration nor the id. */
+void import_print_summary(const struct import *import, const struct statistic *statistics,
+                          size_t count, const char *id);
 
 #endif

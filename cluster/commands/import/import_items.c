@@ -38,7 +38,7 @@ struct items_import {
     struct buffer rows;    /* struct item_row */
     struct buffer to_send; /* the uint32_t indexes of the rows to send */
     uint64_t counts[3];    /* the number of rows that were not refused, indexed by `found` */
-    struct complaints refused;
+    struct line_errors refused;
 };
 
 static struct item_row *row_at(const struct items_import *run, uint32_t number)
@@ -49,7 +49,7 @@ static struct item_row *row_at(const struct items_import *run, uint32_t number)
 static bool take_text(const struct table_file *file, size_t column, char **text,
                       struct error *error)
 {
-    struct bytes words = table_file_words(file, column);
+    struct bytes words = table_file_free_text(file, column);
     *text = memory_zalloc(words.len + 1);
     if (words.len > 0) {
         memcpy(*text, words.data, words.len);
@@ -79,14 +79,14 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
 
 static bool find_existing(struct items_import *run)
 {
-    struct verb *verb = run->import->verb;
-    struct pages pages = pages_of(verb, NULL);
+    struct cli *cli = run->import->cli;
+    struct pages pages = pages_of(cli, NULL);
     bool is_read = true;
     while (pages_next(&pages)) {
         const hf_v1_search_items_request all = {
             .size = sizeof all, .page_size = LIMIT_PAGE_ROWS, .page_token = pages.token};
         hf_v1_search_items_response *page;
-        hf_verdict verdict = VERB_CALL(verb, hf_v1_search_items(verb->client, &all, NULL, &page));
+        hf_verdict verdict = CLI_CALL(cli, hf_v1_search_items(cli->client, &all, NULL, &page));
         is_read = pages_take(&pages, verdict, page);
         for (size_t i = 0; is_read && i < page->count; i++) {
             const hf_v1_item *item = page->items[i];
@@ -150,21 +150,21 @@ static void run_import(struct items_import *run)
             buffer_append(&run->to_send, &i, sizeof i);
         }
     }
-    const struct sending sending = {.verb = import->verb,
+    const struct sending sending = {.cli = import->cli,
                                     .count = run->to_send.len / sizeof(uint32_t),
                                     .what = "items",
                                     .user = run,
                                     .make = make,
                                     .handle_result = handle_result};
     if (sending.count == 0 || sending_run(&sending)) {
-        const struct figure figures[] = {
+        const struct statistic statistics[] = {
             {"lines", (double)run->skus.count, 0},
             {"created", (double)run->counts[ITEM_NEW], 0},
             {"changed", (double)run->counts[ITEM_OTHER], 0},
             {"unchanged", (double)run->counts[ITEM_SAME], 0},
             {"refused", (double)run->refused.count, 0},
         };
-        summary_print(import->verb, figures, sizeof figures / sizeof *figures);
+        summary_print(import->cli, statistics, sizeof statistics / sizeof *statistics);
     }
     import_report_refused(import, &run->refused);
 }
@@ -172,11 +172,11 @@ static void run_import(struct items_import *run)
 void import_items(const struct import *import, struct table_file *file)
 {
     struct items_import run = {.import = import};
-    struct complaints bad = {0};
+    struct line_errors bad = {0};
     import_report_columns(import, file, NULL);
     if (!import_read_rows(import, file, take_row, &run, &bad)) {
         import_refuse_file(import, &bad);
-    } else if (verb_connect(import->verb) && (run.skus.count == 0 || find_existing(&run))) {
+    } else if (cli_connect(import->cli) && (run.skus.count == 0 || find_existing(&run))) {
         run_import(&run);
     }
     for (uint32_t i = 0; i < run.skus.count; i++) {
@@ -186,6 +186,6 @@ void import_items(const struct import *import, struct table_file *file)
     id_table_free(&run.skus);
     buffer_free(&run.rows);
     buffer_free(&run.to_send);
-    complaints_free(&bad);
-    complaints_free(&run.refused);
+    line_errors_free(&bad);
+    line_errors_free(&run.refused);
 }

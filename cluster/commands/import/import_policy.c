@@ -66,17 +66,17 @@ void import_policy_fill(struct import_policy policy, hf_request *request)
     request->backorder_limit = request->has_backorder_limit ? policy.backorder_limit : 0;
 }
 
-unsigned import_ledger_version(struct verb *verb, unsigned enough)
+unsigned import_ledger_version(struct cli *cli, unsigned enough)
 {
     struct endpoints endpoints;
     unsigned version = 0;
     const hf_call_options options = {.timeout_ms = STATUS_TIMEOUT_MS};
-    if (!verb_split_endpoints(verb, &endpoints)) {
+    if (!cli_split_endpoints(cli, &endpoints)) {
         return 0;
     }
     for (size_t i = 0; i < endpoints.count && version < enough; i++) {
         hf_status *status;
-        if (hf_get_status(verb->client, endpoints.each[i], &options, &status) == HF_OK &&
+        if (hf_get_status(cli->client, endpoints.each[i], &options, &status) == HF_OK &&
             status->ledger_version > version) {
             version = status->ledger_version;
         }

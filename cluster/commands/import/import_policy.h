@@ -8,7 +8,7 @@
 #include <holdfast/holdfast.h>
 
 #include "base/bytes.h"
-#include "cli/verb.h"
+#include "cli/cli.h"
 
 /* A member is -1 if the file does not specify it. The ledger then keeps its current value. */
 struct import_policy {
@@ -39,6 +39,6 @@ void import_policy_fill(struct import_policy policy, hf_request *request);
  * that any endpoint reports, because a lagging node may report an old one. It stops once an
  * endpoint reports at least `enough`, and returns 0 if none answers. */
 #define IMPORT_POLICY_VERSION 2
-unsigned import_ledger_version(struct verb *verb, unsigned enough);
+unsigned import_ledger_version(struct cli *cli, unsigned enough);
 
 #endif

@@ -13,7 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "cli/call_room.h"
+#include "cli/batch_size.h"
 #include "cli/completion.h"
 #include "output/readable.h"
 
@@ -80,7 +80,7 @@ static void format_request_id(char id[ID_BYTES], struct hash128 content_hash, ui
  * different import. */
 static struct hash128 mix_in_request_id(const struct sending *sending, struct hash128 content_hash)
 {
-    const char *name = sending->verb->request_id;
+    const char *name = sending->cli->request_id;
     return name == NULL || sending->has_final_ids
                ? content_hash
                : hash128_of_pair(bytes_of_string(name),
@@ -90,7 +90,7 @@ static struct hash128 mix_in_request_id(const struct sending *sending, struct ha
 static bool fill(struct slot *slot)
 {
     const struct sending *sending = slot->run->sending;
-    struct call_room room = {0};
+    struct batch_size room = {0};
     struct attempt attempt;
     slot->count = 0;
     while (slot->count < SENDING_CALL_COMMANDS && next_attempt(slot->run, &attempt)) {
@@ -104,7 +104,7 @@ static bool fill(struct slot *slot)
         if (sending->is_probe) {
             request->command.requested_at_ms = PROBE_TIME_MS;
         }
-        if (!call_room_take(&room, &request->command, SENDING_CALL_COMMANDS)) {
+        if (!batch_size_add(&room, &request->command, SENDING_CALL_COMMANDS)) {
             requeue(slot->run, attempt);
             break;
         }
@@ -143,7 +143,7 @@ static void advance(struct slot *slot)
     if (!more) {
         return;
     }
-    int rc = hf_submit_requests(run->sending->verb->client, slot->requests, slot->count, NULL,
+    int rc = hf_submit_requests(run->sending->cli->client, slot->requests, slot->count, NULL,
                                 on_answer, slot);
     if (rc < 0) {
         pthread_mutex_lock(&run->completion.lock);
@@ -217,19 +217,19 @@ bool sending_run(const struct sending *sending)
         return true;
     }
     if (run.failure_verdict == HF_IMPORT_UNDONE) {
-        return verb_fail(sending->verb, EXIT_CODE_REFUSED,
-                         "IMPORT_UNDONE: this is import %s, which was undone; correct the file, or "
-                         "give it a new --request-id to apply it anyway",
-                         sending->import_id);
+        return cli_fail(sending->cli, EXIT_CODE_REFUSED,
+                        "IMPORT_UNDONE: this is import %s, which was undone; correct the file, or "
+                        "give it a new --request-id to apply it anyway",
+                        sending->import_id);
     }
     char settled[READABLE_BYTES];
     char count[READABLE_BYTES];
     if (sending->import_id != NULL && !sending->is_probe) {
-        verb_note(sending->verb, "the import id is %s", sending->import_id);
+        cli_note(sending->cli, "the import id is %s", sending->import_id);
     }
-    return verb_fail(sending->verb, run.failure_code,
-                     "stopped after %s of %s %s: %s; run the same command again to resume",
-                     readable_number((int64_t)run.settled, settled),
-                     readable_number((int64_t)sending->count, count), sending->what,
-                     run.failure.text);
+    return cli_fail(sending->cli, run.failure_code,
+                    "stopped after %s of %s %s: %s; run the same command again to resume",
+                    readable_number((int64_t)run.settled, settled),
+                    readable_number((int64_t)sending->count, count), sending->what,
+                    run.failure.text);
 }

@@ -12,7 +12,7 @@
 #define CLUSTER_IMPORT_SEND_H
 
 #include "base/hash.h"
-#include "cli/verb.h"
+#include "cli/cli.h"
 
 /* One attempt to send an item. `try` counts from 1 and is part of the request id. */
 struct attempt {
@@ -29,7 +29,7 @@ struct attempt {
 #define SENDING_CALL_COMMANDS 1000
 
 struct sending {
-    struct verb *verb;
+    struct cli *cli;
     size_t count;          /* the number of items; each is one command, or several in sequence */
     const char *what;      /* the name of the items in messages, such as "orders" */
     const char *import_id; /* added to SetStock and SetPolicy commands; may be NULL */

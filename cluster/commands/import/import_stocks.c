@@ -35,8 +35,9 @@ struct stocks_import {
     uint64_t created;
     uint64_t changed;
     uint64_t unchanged;
-    struct complaints refused;
-    struct complaints changes; /* notes on predicted changes, and on changes since an earlier run */
+    struct line_errors refused;
+    struct line_errors
+        changes; /* notes on predicted changes, and on changes since an earlier run */
 };
 
 /* ---- messages ---- */
@@ -56,7 +57,7 @@ static void refuse_held(struct stocks_import *run, size_t row, const hf_stock *s
     NOTE(run, &run->refused, row,
          "has %" PRId64 " %s reserved, more than %" PRId64
          "; release or deduct orders, or use a higher quantity",
-         stock->reserved, readable_words((uint64_t)stock->reserved, "unit", "units"),
+         stock->reserved, readable_plural((uint64_t)stock->reserved, "unit", "units"),
          run->list.rows[row].on_hand);
 }
 
@@ -75,7 +76,7 @@ static void refuse_newer(struct stocks_import *run, size_t row, const hf_stock *
 }
 
 /* Adds a message that compares the stock level's policy with the one in the file. */
-static void note_policy(struct stocks_import *run, struct complaints *notes, size_t row,
+static void note_policy(struct stocks_import *run, struct line_errors *notes, size_t row,
                         struct import_policy present, bool refuses)
 {
     struct import_policy wanted = run->list.rows[row].policy;
@@ -377,7 +378,7 @@ static bool handle_probe_result(void *user, struct attempt attempt, const hf_res
 static bool probe_differences(struct stocks_import *run, size_t first, const hf_stock_list *levels)
 {
     struct probe probe = {run, memory_alloc(levels->count * sizeof *probe.rows)};
-    struct sending sending = {.verb = run->import->verb,
+    struct sending sending = {.cli = run->import->cli,
                               .what = "differences",
                               .import_id = run->id,
                               .is_probe = true,
@@ -428,31 +429,31 @@ static bool check_version(struct stocks_import *run)
             first_set = row;
         }
     }
-    unsigned version = import_ledger_version(run->import->verb, IMPORT_ID_VERSION);
+    unsigned version = import_ledger_version(run->import->cli, IMPORT_ID_VERSION);
     import_id_make(run->import, run->list.content, run->id_text);
     run->id = version == 0 || version >= IMPORT_ID_VERSION ? run->id_text : NULL;
     run->supports_policies = version == 0 || version >= IMPORT_POLICY_VERSION;
     return run->supports_policies || first_set == NULL ||
-           verb_fail(run->import->verb, EXIT_CODE_REFUSED,
-                     "%s: line %" PRIu64
-                     ": low_stock_threshold, safety_stock and backorder_limit require ledger "
-                     "version %d, but the cluster is at version %u; run holdfast cluster upgrade "
-                     "or remove these columns; nothing was changed",
-                     run->import->name, first_set->line, IMPORT_POLICY_VERSION, version);
+           cli_fail(run->import->cli, EXIT_CODE_REFUSED,
+                    "%s: line %" PRIu64
+                    ": low_stock_threshold, safety_stock and backorder_limit require ledger "
+                    "version %d, but the cluster is at version %u; run holdfast cluster upgrade "
+                    "or remove these columns; nothing was changed",
+                    run->import->name, first_set->line, IMPORT_POLICY_VERSION, version);
 }
 
 /* Sets `was_empty`. It stays false if the user may not list all stock levels. This is the import's
  * first call, so it also reports an unreachable cluster, and then returns false. */
 static bool check_empty(struct stocks_import *run)
 {
-    struct verb *verb = run->import->verb;
+    struct cli *cli = run->import->cli;
     hf_stock_list *page;
-    verb_wait(verb);
-    hf_verdict verdict = verb_waited(verb, hf_list_stock(verb->client, 1, "", NULL, &page));
+    cli_call_begin(cli);
+    hf_verdict verdict = cli_call_end(cli, hf_list_stock(cli->client, 1, "", NULL, &page));
     bool is_answered = verdict >= 0 || verdict == HF_DENIED;
     run->was_empty = verdict == HF_OK && page->count == 0 && page->next_page_token[0] == '\0';
     if (!is_answered) {
-        verb_fail_unanswered(verb, verdict, page->message, NULL);
+        cli_fail_call(cli, verdict, page->message, NULL);
     }
     hf_free(page);
     return is_answered;
@@ -467,9 +468,9 @@ static bool send(struct stocks_import *run)
 {
     size_t count = stock_list_count(&run->list);
     const struct sending sending = {
-        .verb = run->import->verb,
+        .cli = run->import->cli,
         .count = count,
-        .what = readable_words(count, "stock level", "stock levels"),
+        .what = readable_plural(count, "stock level", "stock levels"),
         .import_id = run->id,
         .user = run,
         .make = make,
@@ -477,14 +478,14 @@ static bool send(struct stocks_import *run)
     };
     return count == 0 ||
            (sending_run(&sending) && restore_conditions(run->import, &run->list, &run->refused) &&
-            stock_list_look_up(&run->list, sending.verb, run->was_applied, note_all_applied, run));
+            stock_list_look_up(&run->list, sending.cli, run->was_applied, note_all_applied, run));
 }
 
 /* ---- the import ---- */
 
 static void print_summary(const struct stocks_import *run, double seconds)
 {
-    const struct figure figures[] = {
+    const struct statistic statistics[] = {
         {"lines", (double)stock_list_count(&run->list), 0},
         {"created", (double)run->created, 0},
         {"changed", (double)run->changed, 0},
@@ -493,16 +494,16 @@ static void print_summary(const struct stocks_import *run, double seconds)
         {"left_out", (double)run->list.left_out, 0},
         {"seconds", seconds, 3},
     };
-    import_print_summary(run->import, figures, sizeof figures / sizeof *figures, run->id);
+    import_print_summary(run->import, statistics, sizeof statistics / sizeof *statistics, run->id);
 }
 
 void import_stocks(const struct import *import, struct table_file *file)
 {
     struct stocks_import run = {.import = import};
-    struct complaints bad = {0};
+    struct line_errors bad = {0};
     if (!stock_list_read(&run.list, import, file, &bad)) {
         import_refuse_file(import, &bad);
-        complaints_free(&bad);
+        line_errors_free(&bad);
         return;
     }
     if (run.list.is_feed) {
@@ -513,15 +514,15 @@ void import_stocks(const struct import *import, struct table_file *file)
     run.was_applied = memory_zalloc((stock_list_count(&run.list) + 1) * sizeof *run.was_applied);
     uint64_t start_ns = clock_now_ns();
     run.outcomes = memory_zalloc((stock_list_count(&run.list) + 1) * sizeof *run.outcomes);
-    if (verb_connect(import->verb) && begin(&run) &&
-        (import->dry_run ? stock_list_look_up(&run.list, import->verb, NULL, predict_batch, &run)
+    if (cli_connect(import->cli) && begin(&run) &&
+        (import->dry_run ? stock_list_look_up(&run.list, import->cli, NULL, predict_batch, &run)
                          : send(&run))) {
         print_summary(&run, (double)(clock_now_ns() - start_ns) / 1e9);
     }
-    complaints_print(import->verb, &run.changes);
+    line_errors_print(import->cli, &run.changes);
     import_report_refused(import, &run.refused);
-    complaints_free(&run.changes);
-    complaints_free(&run.refused);
+    line_errors_free(&run.changes);
+    line_errors_free(&run.refused);
     free(run.outcomes);
     free(run.was_applied);
     stock_list_free(&run.list);

@@ -58,7 +58,7 @@ struct transfers_import {
     uint64_t rows;
     uint64_t created;
     uint64_t unchanged;
-    struct complaints refused;
+    struct line_errors refused;
 };
 
 static struct transfer *transfer_at(const struct transfers_import *run, uint32_t number)
@@ -130,14 +130,14 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
 /* Looks up an open or closed transfer. Returns HF_OK if an import created it, HF_ALREADY_EXISTS if
  * an unrelated open transfer has the id, and otherwise HF_TRANSFER_STATE. A negative verdict is an
  * error that has already been reported. */
-static hf_verdict look_up(struct verb *verb, const char *id, bool closed)
+static hf_verdict look_up(struct cli *cli, const char *id, bool closed)
 {
     const hf_v1_get_transfer_request get = {
         .size = sizeof get, .transfer_id = id, .closed = closed};
     hf_v1_get_transfer_response *reply;
-    hf_verdict verdict = VERB_CALL(verb, hf_v1_get_transfer(verb->client, &get, NULL, &reply));
+    hf_verdict verdict = CLI_CALL(cli, hf_v1_get_transfer(cli->client, &get, NULL, &reply));
     if (verdict < 0) {
-        verb_fail_unanswered(verb, verdict, reply->message, NULL);
+        cli_fail_call(cli, verdict, reply->message, NULL);
     } else if (verdict == HF_OK && strcmp(reply->transfer->reason, IMPORT_REASON) != 0) {
         verdict = closed ? HF_TRANSFER_STATE : HF_ALREADY_EXISTS;
     }
@@ -145,7 +145,7 @@ static hf_verdict look_up(struct verb *verb, const char *id, bool closed)
     return verdict;
 }
 
-static hf_verdict ship(struct verb *verb, const char *id, const struct transfer *transfer,
+static hf_verdict ship(struct cli *cli, const char *id, const struct transfer *transfer,
                        struct error *why)
 {
     struct restoration restoration = {0};
@@ -162,21 +162,21 @@ static hf_verdict ship(struct verb *verb, const char *id, const struct transfer 
         restoration_need(&restoration, line->sku, line->warehouse, (struct restore_need){0});
     }
     restoration_add(&restoration, &request);
-    return restoration_send(&restoration, verb, why);
+    return restoration_send(&restoration, cli, why);
 }
 
 /* Imports one transfer, or records its refusal. Returns false after reporting a failed call. */
 static bool import_one(struct transfers_import *run, uint32_t number)
 {
-    struct verb *verb = run->import->verb;
+    struct cli *cli = run->import->cli;
     const char *id = id_table_text(&run->ids, number);
     struct error why;
     error_set(&why, "another transfer with this id is in transit");
-    hf_verdict verdict = look_up(verb, id, false);
-    verdict = verdict == HF_TRANSFER_STATE ? look_up(verb, id, true) : verdict;
+    hf_verdict verdict = look_up(cli, id, false);
+    verdict = verdict == HF_TRANSFER_STATE ? look_up(cli, id, true) : verdict;
     run->unchanged += verdict == HF_OK;
     if (verdict == HF_TRANSFER_STATE) {
-        verdict = run->import->dry_run ? HF_OK : ship(verb, id, transfer_at(run, number), &why);
+        verdict = run->import->dry_run ? HF_OK : ship(cli, id, transfer_at(run, number), &why);
         run->created += verdict == HF_OK;
     }
     if (verdict > HF_OK) {
@@ -188,13 +188,13 @@ static bool import_one(struct transfers_import *run, uint32_t number)
 
 static void run_import(struct transfers_import *run)
 {
-    bool good = verb_connect(run->import->verb);
+    bool good = cli_connect(run->import->cli);
     for (uint32_t i = 0; good && i < run->ids.count; i++) {
         progress_show(i, run->ids.count, "transfers");
         good = import_one(run, i);
     }
     progress_clear();
-    const struct figure figures[] = {
+    const struct statistic statistics[] = {
         {"lines", (double)run->rows, 0},
         {"transfers", (double)run->ids.count, 0},
         {"created", (double)run->created, 0},
@@ -202,7 +202,7 @@ static void run_import(struct transfers_import *run)
         {"refused", (double)run->refused.count, 0},
     };
     if (good) {
-        summary_print(run->import->verb, figures, sizeof figures / sizeof *figures);
+        summary_print(run->import->cli, statistics, sizeof statistics / sizeof *statistics);
     }
     import_report_refused(run->import, &run->refused);
 }
@@ -210,7 +210,7 @@ static void run_import(struct transfers_import *run)
 void import_transfers(const struct import *import, struct table_file *file)
 {
     struct transfers_import run = {.import = import};
-    struct complaints bad = {0};
+    struct line_errors bad = {0};
     import_report_columns(import, file, NULL);
     if (import_read_rows(import, file, take_row, &run, &bad)) {
         run_import(&run);
@@ -227,6 +227,6 @@ void import_transfers(const struct import *import, struct table_file *file)
     }
     id_table_free(&run.ids);
     buffer_free(&run.transfers);
-    complaints_free(&bad);
-    complaints_free(&run.refused);
+    line_errors_free(&bad);
+    line_errors_free(&run.refused);
 }

@@ -60,8 +60,8 @@ struct warehouses_import {
     uint64_t created;
     uint64_t changed;
     uint64_t unchanged;
-    struct complaints refused;
-    struct complaints changes; /* notes on the changes that a dry run predicts */
+    struct line_errors refused;
+    struct line_errors changes; /* notes on the changes that a dry run predicts */
 };
 
 /* ---- the file ---- */
@@ -82,7 +82,7 @@ static bool take_enabled(const struct table_file *file, bool *enabled, struct er
 static bool take_text(const struct table_file *file, size_t column, char **text,
                       struct error *error)
 {
-    struct bytes words = table_file_words(file, column);
+    struct bytes words = table_file_free_text(file, column);
     if (words.len > LIMIT_TEXT_BYTES) {
         return table_file_refuse(file, column, error, "is longer than %d bytes", LIMIT_TEXT_BYTES);
     }
@@ -142,7 +142,7 @@ static bool is_met(const struct warehouse_row *row, const hf_warehouse *existing
  * failed call. */
 static bool put(struct warehouses_import *run, const struct warehouse_row *row, uint64_t *count)
 {
-    struct verb *verb = run->import->verb;
+    struct cli *cli = run->import->cli;
     hf_request request = HF_REQUEST(HF_PUT_WAREHOUSE);
     hf_result *result;
     request.command.warehouse = row->warehouse;
@@ -153,10 +153,10 @@ static bool put(struct warehouses_import *run, const struct warehouse_row *row, 
     request.address = row->texts[1];
     request.contact = row->texts[2];
     request.warehouse_kind = row->texts[3];
-    verb_wait(verb);
-    hf_verdict verdict = verb_waited(verb, hf_call_request(verb->client, &request, NULL, &result));
+    cli_call_begin(cli);
+    hf_verdict verdict = cli_call_end(cli, hf_call_request(cli->client, &request, NULL, &result));
     if (verdict < 0) {
-        verb_fail_unanswered(verb, verdict, result->message, result);
+        cli_fail_call(cli, verdict, result->message, result);
     } else if (verdict == HF_OK) {
         ++*count;
     } else {
@@ -197,14 +197,14 @@ static bool apply_row(struct warehouses_import *run, const struct warehouse_row 
 
 static bool import_row(struct warehouses_import *run, const struct warehouse_row *row)
 {
-    struct verb *verb = run->import->verb;
+    struct cli *cli = run->import->cli;
     hf_warehouse_list *list;
-    verb_wait(verb);
+    cli_call_begin(cli);
     hf_verdict verdict =
-        verb_waited(verb, hf_get_warehouse(verb->client, row->warehouse, NULL, &list));
+        cli_call_end(cli, hf_get_warehouse(cli->client, row->warehouse, NULL, &list));
     bool good = verdict >= 0 && apply_row(run, row, verdict == HF_OK ? &list->items[0] : NULL);
     if (verdict < 0) {
-        verb_fail_unanswered(verb, verdict, list->message, NULL);
+        cli_fail_call(cli, verdict, list->message, NULL);
     }
     hf_free(list);
     return good;
@@ -214,31 +214,31 @@ static bool import_row(struct warehouses_import *run, const struct warehouse_row
 
 static void print_summary(const struct warehouses_import *run)
 {
-    const struct figure figures[] = {
+    const struct statistic statistics[] = {
         {"lines", (double)run->numbers.count, 0},   {"created", (double)run->created, 0},
         {"changed", (double)run->changed, 0},       {"unchanged", (double)run->unchanged, 0},
         {"refused", (double)run->refused.count, 0},
     };
-    summary_print(run->import->verb, figures, sizeof figures / sizeof *figures);
+    summary_print(run->import->cli, statistics, sizeof statistics / sizeof *statistics);
 }
 
 static void run_import(struct warehouses_import *run)
 {
-    bool good = verb_connect(run->import->verb);
+    bool good = cli_connect(run->import->cli);
     for (uint32_t i = 0; good && i < run->numbers.count; i++) {
         good = import_row(run, &run->rows[i]);
     }
     if (good) {
         print_summary(run);
     }
-    complaints_print(run->import->verb, &run->changes);
+    line_errors_print(run->import->cli, &run->changes);
     import_report_refused(run->import, &run->refused);
 }
 
 void import_warehouses(const struct import *import, struct table_file *file)
 {
     struct warehouses_import run = {.import = import};
-    struct complaints bad = {0};
+    struct line_errors bad = {0};
     import_report_columns(import, file, NULL);
     if (import_read_rows(import, file, take_row, &run, &bad)) {
         run_import(&run);
@@ -252,7 +252,7 @@ void import_warehouses(const struct import *import, struct table_file *file)
     }
     free(run.rows);
     id_table_free(&run.numbers);
-    complaints_free(&bad);
-    complaints_free(&run.changes);
-    complaints_free(&run.refused);
+    line_errors_free(&bad);
+    line_errors_free(&run.changes);
+    line_errors_free(&run.refused);
 }

@@ -141,7 +141,7 @@ static bool must_send(struct holds_import *run, size_t item, const struct known 
 bool handle_existing_holds(struct holds_import *run, uint64_t log_index)
 {
     struct search found = {run, memory_zalloc((run->live_count + 1) * sizeof *found.known)};
-    const struct order_search search = {.verb = run->import->verb,
+    const struct order_search search = {.cli = run->import->cli,
                                         .count = run->live_count,
                                         .log_index = log_index,
                                         .user = &found,

@@ -75,7 +75,7 @@ static bool refuse(const struct table_file *file, const char *name, const char *
     error_refuse(error, ERROR_BROKEN,
                  "cannot match \"%.*s\" to a warehouse without --location \"%.*s=NUMBER\": %s", len,
                  name, len, name, why);
-    return table_file_place(file, error);
+    return table_file_add_location(file, error);
 }
 
 /* Parses a location name as a warehouse number. In a shop platform's export, even numeric locations
@@ -99,7 +99,7 @@ static bool refuse_second(const struct table_file *file, const char *first, cons
                  "warehouse 1; use --location \"%.*s=NUMBER,%.*s=NUMBER\", or register their names "
                  "with: holdfast warehouse put NUMBER --name NAME",
                  second_len, second, first_len, first, second_len, second);
-    return table_file_place(file, error);
+    return table_file_add_location(file, error);
 }
 
 static bool resolve(struct locations *locations, const struct table_file *file, const char *name,
@@ -114,8 +114,8 @@ static bool resolve(struct locations *locations, const struct table_file *file, 
     if (match == MATCH_EXACT) {
         return true;
     }
-    bool is_registered = warehouse_find_name(locations->verb, name, &registered, &why);
-    if (locations->verb->exit_code != EXIT_CODE_DONE) {
+    bool is_registered = warehouse_find_name(locations->cli, name, &registered, &why);
+    if (locations->cli->exit_code != EXIT_CODE_DONE) {
         return refuse(file, name, why.text, error);
     }
     if (match != MATCH_NONE) {
@@ -181,8 +181,8 @@ void locations_report(const struct locations *locations)
         buffer_printf(&text, ", and %" PRIu32 " more", count - REPORTED_NAMES);
     }
     if (count > 0) {
-        verb_note(locations->verb, "%.*s%s", (int)text.len, (const char *)text.data,
-                  locations->assumed_first ? ", because it is the only location in the file" : "");
+        cli_note(locations->cli, "%.*s%s", (int)text.len, (const char *)text.data,
+                 locations->assumed_first ? ", because it is the only location in the file" : "");
     }
     buffer_free(&text);
 }

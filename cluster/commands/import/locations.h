@@ -5,13 +5,13 @@
 #ifndef CLUSTER_LOCATIONS_H
 #define CLUSTER_LOCATIONS_H
 
-#include "cli/verb.h"
+#include "cli/cli.h"
 #include "files/id_table.h"
 #include "files/table_file.h"
 
-/* Initialize `verb` and `given`, and zero the other members. Free it with locations_free. */
+/* Initialize `cli` and `given`, and zero the other members. Free it with locations_free. */
 struct locations {
-    struct verb *verb;
+    struct cli *cli;
     const char *given; /* the value of --location, such as "North=1,South=2"; or NULL */
 
     /* private */

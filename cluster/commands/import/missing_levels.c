@@ -55,8 +55,8 @@ static void visit(struct search *search, const hf_v1_stock *stock)
 
 static bool visit_all(struct search *search)
 {
-    struct verb *verb = search->import->verb;
-    struct pages pages = pages_of(verb, NULL);
+    struct cli *cli = search->import->cli;
+    struct pages pages = pages_of(cli, NULL);
     bool is_complete = false;
     hf_stock_filter filter = HF_STOCK_FILTER;
     if (search->warehouses.count == 1) { /* no need to read the other warehouses */
@@ -64,8 +64,8 @@ static bool visit_all(struct search *search)
     }
     while (pages_next(&pages)) {
         hf_stock_list *page;
-        hf_verdict verdict = VERB_CALL(
-            verb, hf_find_stock(verb->client, &filter, LIMIT_PAGE_ROWS, pages.token, NULL, &page));
+        hf_verdict verdict = CLI_CALL(
+            cli, hf_find_stock(cli->client, &filter, LIMIT_PAGE_ROWS, pages.token, NULL, &page));
         is_complete = pages_take(&pages, verdict, page);
         for (size_t i = 0; is_complete && i < page->count; i++) {
             visit(search, hf_stock_message_at(page, i));
@@ -82,11 +82,11 @@ static bool check_share(const struct search *search)
         search->missing * 2 > search->stocked ||
         (search->missing > FEW_LEVELS && search->missing * 100 > search->stocked * LARGE_PERCENT);
     return !is_large || search->import->force ||
-           verb_fail(search->import->verb, EXIT_CODE_REFUSED,
-                     "--zero-missing would empty %s of the %s stock levels that have units; check "
-                     "that the file is complete, then add --force; nothing was changed",
-                     readable_number((int64_t)search->missing, missing),
-                     readable_number((int64_t)search->stocked, stocked));
+           cli_fail(search->import->cli, EXIT_CODE_REFUSED,
+                    "--zero-missing would empty %s of the %s stock levels that have units; check "
+                    "that the file is complete, then add --force; nothing was changed",
+                    readable_number((int64_t)search->missing, missing),
+                    readable_number((int64_t)search->stocked, stocked));
 }
 
 bool missing_levels_add(const struct import *import, struct stock_list *list)
@@ -98,12 +98,12 @@ bool missing_levels_add(const struct import *import, struct stock_list *list)
     }
     bool good = visit_all(&search) && check_share(&search);
     if (good && search.kept > 0) {
-        verb_note(import->verb,
-                  "--zero-missing keeps %s %s, such as %s: the SKU is in the file, but has no "
-                  "quantity for that warehouse",
-                  readable_number((int64_t)search.kept, kept),
-                  readable_words(search.kept, "stock level", "stock levels"),
-                  search.first_kept.text);
+        cli_note(import->cli,
+                 "--zero-missing keeps %s %s, such as %s: the SKU is in the file, but has no "
+                 "quantity for that warehouse",
+                 readable_number((int64_t)search.kept, kept),
+                 readable_plural(search.kept, "stock level", "stock levels"),
+                 search.first_kept.text);
     }
     id_table_free(&search.warehouses);
     return good;

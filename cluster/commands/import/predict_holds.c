@@ -21,7 +21,7 @@ struct stocks {
 
 static bool read_stock_levels(struct holds_import *run, struct stocks *stocks)
 {
-    struct verb *verb = run->import->verb;
+    struct cli *cli = run->import->cli;
     uint32_t total = stocks->keys.count;
     hf_stock_key *keys = memory_alloc(LIMIT_QUERY_ITEMS * sizeof *keys);
     hf_verdict verdict = HF_OK;
@@ -34,8 +34,8 @@ static bool read_stock_levels(struct holds_import *run, struct stocks *stocks)
         for (uint32_t i = 0; i < count; i++) {
             keys[i] = stock_keys_at(&stocks->keys, first + i);
         }
-        verb_wait(verb);
-        verdict = verb_waited(verb, hf_get_stocks(verb->client, keys, count, NULL, &list));
+        cli_call_begin(cli);
+        verdict = cli_call_end(cli, hf_get_stocks(cli->client, keys, count, NULL, &list));
         for (uint32_t i = 0; verdict == HF_OK && i < count; i++) {
             const hf_stock_item *item = &list->items[i];
             const hf_stock_details *details = hf_stock_list_details(list, i);
@@ -50,7 +50,7 @@ static bool read_stock_levels(struct holds_import *run, struct stocks *stocks)
             }
         }
         if (verdict != HF_OK) {
-            verb_fail_unanswered(verb, verdict, list->message, NULL);
+            cli_fail_call(cli, verdict, list->message, NULL);
         }
         hf_free(list);
     }

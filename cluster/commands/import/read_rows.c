@@ -38,8 +38,8 @@ static void report_names(const struct import *import, const struct table_file *f
             append_heading(&text, names.each[i]);
         }
         if (text.len > NOTE_BYTES || (text.len > 0 && i + 1 == names.count)) {
-            verb_note(import->verb, "columns %s: %.*s", read ? "read" : "not read", (int)text.len,
-                      (const char *)text.data);
+            cli_note(import->cli, "columns %s: %.*s", read ? "read" : "not read", (int)text.len,
+                     (const char *)text.data);
             buffer_clear(&text);
         }
     }
@@ -69,8 +69,8 @@ void import_report_columns(const struct import *import, const struct table_file 
             between = ", ";
         }
     }
-    verb_note(import->verb, "%.*s%s%s", (int)text.len, (const char *)text.data,
-              more != NULL ? "; " : "", more != NULL ? more : "");
+    cli_note(import->cli, "%.*s%s%s", (int)text.len, (const char *)text.data,
+             more != NULL ? "; " : "", more != NULL ? more : "");
     buffer_free(&text);
     report_names(import, file, true);
     report_names(import, file, false);
@@ -110,7 +110,7 @@ static bool check_limits(const struct table_file *file, uint32_t rows, uint64_t 
 {
     if (rows > LIMIT_CSV_ROWS) {
         error_set(error, "the file exceeds the limit of %u rows; split it", LIMIT_CSV_ROWS);
-        return table_file_place(file, error);
+        return table_file_add_location(file, error);
     }
     if (rows % MEMORY_CHECK_ROWS != 0) {
         return true;
@@ -121,7 +121,7 @@ static bool check_limits(const struct table_file *file, uint32_t rows, uint64_t 
                   "the rows exceed the limit of %" PRIu64 " MiB of memory (a third of what the "
                   "process may use, at most 4 GiB); split the file",
                   budget >> 20);
-        return table_file_place(file, error);
+        return table_file_add_location(file, error);
     }
     return true;
 }
@@ -129,7 +129,7 @@ static bool check_limits(const struct table_file *file, uint32_t rows, uint64_t 
 /* ---- rows ---- */
 
 bool import_read_rows(const struct import *import, struct table_file *file, row_taker take,
-                      void *user, struct complaints *complaints)
+                      void *user, struct line_errors *line_errors)
 {
     struct unread_columns unread = {.is_started = false};
     uint64_t budget = memory_budget();
@@ -137,7 +137,7 @@ bool import_read_rows(const struct import *import, struct table_file *file, row_
     enum table_outcome outcome;
     uint32_t rows = 0;
     bool stop = false;
-    complaints->printer = import->verb;
+    line_errors->printer = import->cli;
     while (!stop && (outcome = table_file_next(file, &error)) != TABLE_FILE_END) {
         bool is_row = outcome == TABLE_FILE_ROW;
         stop = outcome == TABLE_FILE_FAILED || !check_limits(file, ++rows, budget, &error) ||
@@ -145,23 +145,25 @@ bool import_read_rows(const struct import *import, struct table_file *file, row_
         if (!stop && is_row && take(user, file, &error)) {
             continue;
         }
-        if (import->verb->exit_code != EXIT_CODE_DONE) {
-            complaints->printer = NULL; /* a call to the cluster failed; the file is not at fault */
+        if (import->cli->exit_code != EXIT_CODE_DONE) {
+            line_errors->printer =
+                NULL; /* a call to the cluster failed; the file is not at fault */
         }
-        stop = stop || error.kind == ERROR_BROKEN || complaints->count + 1 == ERRORS_MAX;
-        if (stop && complaints->count >= COMPLAINTS_SHOWN && complaints->count + 1 < ERRORS_MAX) {
-            verb_note(import->verb, "%s", error.text); /* the reason for stopping is always shown */
+        stop = stop || error.kind == ERROR_BROKEN || line_errors->count + 1 == ERRORS_MAX;
+        if (stop && line_errors->count >= LINE_ERRORS_SHOWN &&
+            line_errors->count + 1 < ERRORS_MAX) {
+            cli_note(import->cli, "%s", error.text); /* the reason for stopping is always shown */
         }
-        complaints_add(complaints, table_file_line(file), error.text);
+        line_errors_add(line_errors, table_file_line(file), error.text);
     }
-    complaints->is_partial = stop;
+    line_errors->is_partial = stop;
     unread_columns_free(&unread);
-    return complaints->count == 0;
+    return line_errors->count == 0;
 }
 
 /* ---- messages ---- */
 
-void import_add_error(const struct import *import, struct complaints *complaints, uint64_t line,
+void import_add_error(const struct import *import, struct line_errors *line_errors, uint64_t line,
                       const char *format, ...)
 {
     struct error text;
@@ -173,35 +175,35 @@ void import_add_error(const struct import *import, struct complaints *complaints
         error_wrap(&text, "line %" PRIu64, line);
     }
     error_wrap(&text, "%s", import->name);
-    complaints_add(complaints, line, text.text);
+    line_errors_add(line_errors, line, text.text);
 }
 
-void import_refuse_file(const struct import *import, const struct complaints *complaints)
+void import_refuse_file(const struct import *import, const struct line_errors *line_errors)
 {
     char count[READABLE_BYTES];
-    if (import->verb->exit_code != EXIT_CODE_DONE) {
+    if (import->cli->exit_code != EXIT_CODE_DONE) {
         return; /* a failed call to the cluster has already been reported */
     }
-    complaints_print(import->verb, complaints);
-    verb_fail(import->verb, EXIT_CODE_USAGE, "%s%s invalid %s; nothing was changed",
-              complaints->is_partial ? "stopped reading after " : "",
-              readable_number((int64_t)complaints->count, count),
-              readable_words(complaints->count, "line", "lines"));
+    line_errors_print(import->cli, line_errors);
+    cli_fail(import->cli, EXIT_CODE_USAGE, "%s%s invalid %s; nothing was changed",
+             line_errors->is_partial ? "stopped reading after " : "",
+             readable_number((int64_t)line_errors->count, count),
+             readable_plural(line_errors->count, "line", "lines"));
 }
 
-void import_report_refused(const struct import *import, const struct complaints *complaints)
+void import_report_refused(const struct import *import, const struct line_errors *line_errors)
 {
-    struct verb *verb = import->verb;
-    enum exit_code before = verb->exit_code;
+    struct cli *cli = import->cli;
+    enum exit_code before = cli->exit_code;
     char count[READABLE_BYTES];
-    if (complaints->count == 0) {
+    if (line_errors->count == 0) {
         return;
     }
     stdout_flush();
-    complaints_print(verb, complaints);
-    verb_fail(verb, before != EXIT_CODE_DONE ? before : EXIT_CODE_REFUSED,
-              import->dry_run ? "%s would be refused"
-                              : "%s refused; fix the errors and import the same file again "
-                                "(imported lines are not applied twice)",
-              readable_number((int64_t)complaints->count, count));
+    line_errors_print(cli, line_errors);
+    cli_fail(cli, before != EXIT_CODE_DONE ? before : EXIT_CODE_REFUSED,
+             import->dry_run ? "%s would be refused"
+                             : "%s refused; fix the errors and import the same file again "
+                               "(imported lines are not applied twice)",
+             readable_number((int64_t)line_errors->count, count));
 }

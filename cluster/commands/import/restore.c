@@ -110,14 +110,14 @@ static bool takes_units_in(const struct restoration *restoration, uint32_t wareh
 }
 
 static hf_verdict wrap_warehouses(struct wrapping *wrapping, const struct restoration *restoration,
-                                  struct verb *verb)
+                                  struct cli *cli)
 {
-    struct pages pages = pages_of(verb, NULL);
+    struct pages pages = pages_of(cli, NULL);
     hf_verdict verdict = HF_OK;
     while (pages_next(&pages)) {
         hf_warehouse_list *page;
-        verdict = VERB_CALL(
-            verb, hf_list_warehouses(verb->client, LIMIT_PAGE_ROWS, pages.token, NULL, &page));
+        verdict = CLI_CALL(
+            cli, hf_list_warehouses(cli->client, LIMIT_PAGE_ROWS, pages.token, NULL, &page));
         bool is_read = pages_take(&pages, verdict, page);
         for (size_t i = 0; is_read && i < page->count; i++) {
             uint32_t warehouse = page->items[i].warehouse;
@@ -154,18 +154,18 @@ static void explain(const hf_results *results, struct error *why)
     }
 }
 
-static hf_verdict execute(struct verb *verb, const struct buffer *commands, struct error *why)
+static hf_verdict execute(struct cli *cli, const struct buffer *commands, struct error *why)
 {
     hf_results *results;
-    hf_verdict verdict = VERB_CALL(
-        verb, hf_execute_atomic(verb->client, (const hf_request *)(const void *)commands->data,
-                                commands->len / sizeof(hf_request), NULL, 0, NULL, &results));
+    hf_verdict verdict = CLI_CALL(
+        cli, hf_execute_atomic(cli->client, (const hf_request *)(const void *)commands->data,
+                               commands->len / sizeof(hf_request), NULL, 0, NULL, &results));
     if (verdict == HF_INVALID_ARGUMENT) { /* the batch exceeds a size limit */
         error_set(why, "%s", results->items[0].message);
         verdict = HF_LIMIT_EXCEEDED;
     } else if (verdict < 0) {
-        verb_fail(verb, exit_code_of(verdict), "%s; run the same command again to resume",
-                  results->items[0].message);
+        cli_fail(cli, exit_code_of(verdict), "%s; run the same command again to resume",
+                 results->items[0].message);
     } else if (verdict != HF_OK) {
         explain(results, why);
     }
@@ -173,11 +173,11 @@ static hf_verdict execute(struct verb *verb, const struct buffer *commands, stru
     return verdict;
 }
 
-static hf_verdict wrap_and_execute(const struct restoration *restoration, struct verb *verb,
+static hf_verdict wrap_and_execute(const struct restoration *restoration, struct cli *cli,
                                    const hf_stock_list *levels, struct error *why)
 {
     struct wrapping wrapping = {0};
-    hf_verdict verdict = wrap_warehouses(&wrapping, restoration, verb);
+    hf_verdict verdict = wrap_warehouses(&wrapping, restoration, cli);
     for (size_t i = 0; levels != NULL && i < levels->count; i++) {
         if (levels->items[i].verdict == HF_OK) {
             wrap_level(&wrapping, hf_stock_message_at(levels, i), needs_of(restoration)[i]);
@@ -185,13 +185,13 @@ static hf_verdict wrap_and_execute(const struct restoration *restoration, struct
     }
     buffer_append_bytes(&wrapping.lift, buffer_bytes(&restoration->requests));
     buffer_append_bytes(&wrapping.lift, buffer_bytes(&wrapping.put_back));
-    verdict = verdict == HF_OK ? execute(verb, &wrapping.lift, why) : verdict;
+    verdict = verdict == HF_OK ? execute(cli, &wrapping.lift, why) : verdict;
     buffer_free(&wrapping.lift);
     buffer_free(&wrapping.put_back);
     return verdict;
 }
 
-hf_verdict restoration_send(struct restoration *restoration, struct verb *verb, struct error *why)
+hf_verdict restoration_send(struct restoration *restoration, struct cli *cli, struct error *why)
 {
     uint32_t count = restoration->keys.count;
     hf_stock_key *keys = memory_alloc((count + 1) * sizeof *keys);
@@ -200,12 +200,11 @@ hf_verdict restoration_send(struct restoration *restoration, struct verb *verb, 
         keys[i] = stock_keys_at(&restoration->keys, i);
     }
     hf_verdict verdict =
-        count == 0 ? HF_OK
-                   : VERB_CALL(verb, hf_get_stocks(verb->client, keys, count, NULL, &levels));
+        count == 0 ? HF_OK : CLI_CALL(cli, hf_get_stocks(cli->client, keys, count, NULL, &levels));
     if (verdict == HF_OK) {
-        verdict = wrap_and_execute(restoration, verb, levels, why);
+        verdict = wrap_and_execute(restoration, cli, levels, why);
     } else {
-        verb_fail_unanswered(verb, verdict, levels->message, NULL);
+        cli_fail_call(cli, verdict, levels->message, NULL);
     }
     hf_free(levels);
     free(keys);

@@ -11,7 +11,7 @@
 #ifndef CLUSTER_RESTORE_H
 #define CLUSTER_RESTORE_H
 
-#include "cli/verb.h"
+#include "cli/cli.h"
 #include "files/id_table.h"
 
 /* A batch under construction. Must be zero-initialized. */
@@ -35,6 +35,6 @@ void restoration_add(struct restoration *restoration, const hf_request *command)
 
 /* Applies all commands or none, and empties the restoration. If the ledger refuses them, `why` has
  * the explanation. A negative verdict is an error that has already been reported. */
-hf_verdict restoration_send(struct restoration *restoration, struct verb *verb, struct error *why);
+hf_verdict restoration_send(struct restoration *restoration, struct cli *cli, struct error *why);
 
 #endif

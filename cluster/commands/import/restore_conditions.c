@@ -13,7 +13,7 @@ enum step { STEP_DAMAGED, STEP_INSPECTION, STEP_RETIRE };
 struct pass {
     const struct import *import;
     const struct stock_list *list;
-    struct complaints *refused;
+    struct line_errors *refused;
     enum step step;
     struct buffer rows; /* the size_t indexes of the rows that this step applies to */
 };
@@ -67,7 +67,7 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
 }
 
 bool restore_conditions(const struct import *import, const struct stock_list *list,
-                        struct complaints *refused)
+                        struct line_errors *refused)
 {
     struct pass pass = {.import = import, .list = list, .refused = refused};
     bool good = true;
@@ -82,7 +82,7 @@ bool restore_conditions(const struct import *import, const struct stock_list *li
                 has_unused = true;
             }
         }
-        const struct sending sending = {.verb = import->verb,
+        const struct sending sending = {.cli = import->cli,
                                         .count = pass.rows.len / sizeof(size_t),
                                         .what = "stock levels to mark or retire",
                                         .user = &pass,
@@ -91,10 +91,10 @@ bool restore_conditions(const struct import *import, const struct stock_list *li
         good = sending.count == 0 || sending_run(&sending);
     }
     if (has_unused) {
-        verb_note(import->verb,
-                  "%s: damaged and inspection were not applied to stock levels that already "
-                  "existed; to change them, use holdfast stock mark",
-                  import->name);
+        cli_note(import->cli,
+                 "%s: damaged and inspection were not applied to stock levels that already "
+                 "existed; to change them, use holdfast stock mark",
+                 import->name);
     }
     buffer_free(&pass.rows);
     return good;

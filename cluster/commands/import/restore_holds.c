@@ -128,8 +128,7 @@ static bool send_steps(struct holds_import *run, const struct step *steps, size_
             lines[added++] = add_step(run, &restoration, steps[i]);
         }
     }
-    hf_verdict verdict =
-        added > 0 ? restoration_send(&restoration, run->import->verb, &why) : HF_OK;
+    hf_verdict verdict = added > 0 ? restoration_send(&restoration, run->import->cli, &why) : HF_OK;
     while (added > 0) {
         free(lines[--added]);
     }

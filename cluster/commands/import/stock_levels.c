@@ -63,7 +63,7 @@ void stock_list_sort(struct stock_list *list)
 }
 
 void stock_list_add_error(const struct stock_list *list, const struct import *import,
-                          struct complaints *complaints, size_t row, const char *format, ...)
+                          struct line_errors *line_errors, size_t row, const char *format, ...)
 {
     hf_stock_key key = stock_list_key(list, row);
     struct buffer name = {0};
@@ -76,12 +76,12 @@ void stock_list_add_error(const struct stock_list *list, const struct import *im
     if (key.warehouse != 1) {
         buffer_printf(&name, " in warehouse %" PRIu32, key.warehouse);
     }
-    import_add_error(import, complaints, list->rows[row].line, "%.*s %s", (int)name.len,
+    import_add_error(import, line_errors, list->rows[row].line, "%.*s %s", (int)name.len,
                      (const char *)name.data, rest.text);
     buffer_free(&name);
 }
 
-bool stock_list_look_up(const struct stock_list *list, struct verb *verb, const bool *wanted,
+bool stock_list_look_up(const struct stock_list *list, struct cli *cli, const bool *wanted,
                         level_visitor visit, void *user)
 {
     hf_stock_key *keys = memory_alloc(LIMIT_QUERY_ITEMS * sizeof *keys);
@@ -97,10 +97,9 @@ bool stock_list_look_up(const struct stock_list *list, struct verb *verb, const 
             continue;
         }
         hf_stock_list *levels;
-        hf_verdict verdict =
-            VERB_CALL(verb, hf_get_stocks(verb->client, keys, count, NULL, &levels));
+        hf_verdict verdict = CLI_CALL(cli, hf_get_stocks(cli->client, keys, count, NULL, &levels));
         if (verdict != HF_OK) {
-            verb_fail_unanswered(verb, verdict, levels->message, NULL);
+            cli_fail_call(cli, verdict, levels->message, NULL);
         }
         good = verdict == HF_OK && visit(user, first, levels);
         hf_free(levels);

@@ -72,9 +72,9 @@ static void report_rows(const struct reader *reader, const struct noted_rows *ro
                       readable_number((int64_t)(rows->count - NOTED_LINES), count));
     }
     if (rows->count > 0) {
-        verb_note(reader->import->verb, "%s: %s %.*s: %s", reader->import->name,
-                  readable_words(rows->count, "line", "lines"), (int)lines.len,
-                  (const char *)lines.data, what);
+        cli_note(reader->import->cli, "%s: %s %.*s: %s", reader->import->name,
+                 readable_plural(rows->count, "line", "lines"), (int)lines.len,
+                 (const char *)lines.data, what);
     }
     buffer_free(&lines);
 }
@@ -286,7 +286,7 @@ static bool take_locations(struct reader *reader, struct error *error)
     if (table_file_name_changes(reader->file) > 0) {
         error_refuse(error, ERROR_BROKEN,
                      "the object has other fields than the first; export the file as CSV");
-        return table_file_place(reader->file, error);
+        return table_file_add_location(reader->file, error);
     }
     for (size_t i = 0; i < reader->location_count; i++) {
         select_location(reader, &reader->locations[i]);
@@ -453,30 +453,30 @@ static void report_layout(const struct reader *reader)
     buffer_free(&text);
 }
 
-static bool check_header(const struct reader *reader, struct complaints *complaints)
+static bool check_header(const struct reader *reader, struct line_errors *line_errors)
 {
     const struct import *import = reader->import;
     const struct table_file *file = reader->file;
     uint64_t line = table_file_line(file) > 0 ? table_file_line(file) : 1;
     if (reader->layout->refusal != NULL) {
-        import_add_error(import, complaints, line, "%s", reader->layout->refusal);
+        import_add_error(import, line_errors, line, "%s", reader->layout->refusal);
     } else if (table_file_position(file, STOCK_QUANTITY) == TABLE_NO_CELL) {
-        import_add_error(import, complaints, line,
+        import_add_error(import, line_errors, line,
                          "this looks like %s, but it has no quantities; use --map on_hand=COLUMN",
                          reader->layout->table.name);
     } else if ((import->net_of_confirmed || import->net_of_unsellable) && !reader->list->is_feed) {
-        import_add_error(import, complaints, 0, "--net-of needs --as-of or an as_of column");
+        import_add_error(import, line_errors, 0, "--net-of needs --as-of or an as_of column");
     } else if (import->net_of_confirmed && (reader->adds_held || import->held != NULL)) {
-        import_add_error(import, complaints, 0,
+        import_add_error(import, line_errors, 0,
                          "--net-of confirmed would add held units twice; omit it, or %s",
                          reader->adds_held ? "--ignore the column of held units" : "--held");
     } else if (import->held != NULL &&
                (reader->adds_held || includes_held(quantity_name(reader)))) {
         import_add_error(
-            import, complaints, line, "%s already accounts for reserved units; omit --held",
+            import, line_errors, line, "%s already accounts for reserved units; omit --held",
             reader->adds_held ? table_file_column_name(file, STOCK_HELD) : quantity_name(reader));
     }
-    return complaints->count == 0;
+    return line_errors->count == 0;
 }
 
 /* ---- the list ---- */
@@ -495,7 +495,7 @@ static void report(const struct reader *reader)
 }
 
 bool stock_list_read(struct stock_list *list, const struct import *import, struct table_file *file,
-                     struct complaints *complaints)
+                     struct line_errors *line_errors)
 {
     struct held_units held = {.name = NULL};
     struct reader reader = {
@@ -508,16 +508,16 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
     };
     *list = (struct stock_list){.rows = NULL};
     choose_columns(&reader);
-    if (check_header(&reader, complaints) &&
-        (import->held == NULL || held_units_read(&held, import, import->held, complaints))) {
+    if (check_header(&reader, line_errors) &&
+        (import->held == NULL || held_units_read(&held, import, import->held, line_errors))) {
         reader.held = import->held != NULL ? &held : NULL;
         report_layout(&reader);
-        import_read_rows(import, file, take_row, &reader, complaints);
-        if (!complaints->is_partial) {
-            held_units_check(&held, complaints);
+        import_read_rows(import, file, take_row, &reader, line_errors);
+        if (!line_errors->is_partial) {
+            held_units_check(&held, line_errors);
         }
     }
-    if (complaints->count > 0) {
+    if (line_errors->count > 0) {
         stock_list_free(list);
     } else {
         report(&reader);
@@ -525,7 +525,7 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
     }
     held_units_free(&held);
     free(reader.locations);
-    return complaints->count == 0;
+    return line_errors->count == 0;
 }
 
 void stock_list_free(struct stock_list *list)

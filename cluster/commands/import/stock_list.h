@@ -47,10 +47,10 @@ static inline hf_stock_key stock_list_key(const struct stock_list *list, size_t 
     return stock_keys_at(&list->keys, (uint32_t)row);
 }
 
-/* Reads and validates the file. On failure, adds the errors to `complaints` and returns false, with
- * nothing left to free. */
+/* Reads and validates the file. On failure, adds the errors to `line_errors` and returns false,
+ * with nothing left to free. */
 bool stock_list_read(struct stock_list *list, const struct import *import, struct table_file *file,
-                     struct complaints *complaints);
+                     struct line_errors *line_errors);
 /* Appends a row for a stock level that is not in the list yet. Does not change `content`. */
 void stock_list_add(struct stock_list *list, struct bytes sku, uint32_t warehouse,
                     const struct stock_row *row);
@@ -62,11 +62,11 @@ void stock_list_sort(struct stock_list *list);
 /* Applies the damaged, inspection and retired columns to the stock levels that the import created.
  * Returns false after reporting an error. */
 bool restore_conditions(const struct import *import, const struct stock_list *list,
-                        struct complaints *refused);
+                        struct line_errors *refused);
 
-/* Adds a message to `complaints` with a prefix such as "FILE: line 5: apple in warehouse 2 ". */
+/* Adds a message to `line_errors` with a prefix such as "FILE: line 5: apple in warehouse 2 ". */
 void stock_list_add_error(const struct stock_list *list, const struct import *import,
-                          struct complaints *complaints, size_t row, const char *format, ...)
+                          struct line_errors *line_errors, size_t row, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
 
 /* stock_list_look_up reads the rows' stock levels from the ledger in batches, and passes each batch
@@ -74,7 +74,7 @@ void stock_list_add_error(const struct stock_list *list, const struct import *im
  * batch without a flagged row is skipped. Returns false after reporting a failure, or if `visit`
  * returns false. */
 typedef bool (*level_visitor)(void *user, size_t first, const hf_stock_list *levels);
-bool stock_list_look_up(const struct stock_list *list, struct verb *verb, const bool *wanted,
+bool stock_list_look_up(const struct stock_list *list, struct cli *cli, const bool *wanted,
                         level_visitor visit, void *user);
 
 /* Applies a feed, which is a stock list with observation times. Reports the outcome and sets the

@@ -12,28 +12,28 @@
 
 static const char *import_id;
 
-static void report_skipped(struct verb *verb, const hf_failed_line *line)
+static void report_skipped(struct cli *cli, const hf_failed_line *line)
 {
     struct buffer sku = {0};
     append_name(&sku, bytes_of_string(line->sku));
     buffer_append(&sku, "", 1);
     if (line->reason == HF_COUNT_STALE) {
-        verb_note(verb,
-                  "%s in warehouse %" PRIu32 " stays at %" PRId64
-                  " on hand, because it was set or counted after the import",
-                  (const char *)sku.data, line->warehouse, line->available);
+        cli_note(cli,
+                 "%s in warehouse %" PRIu32 " stays at %" PRId64
+                 " on hand, because it was set or counted after the import",
+                 (const char *)sku.data, line->warehouse, line->available);
     } else {
-        verb_fail(verb, EXIT_CODE_REFUSED,
-                  "%s in warehouse %" PRIu32 " cannot be restored (%s) and stays at %" PRId64
-                  " on hand; count it",
-                  (const char *)sku.data, line->warehouse, hf_verdict_name(line->reason),
-                  line->available);
+        cli_fail(cli, EXIT_CODE_REFUSED,
+                 "%s in warehouse %" PRIu32 " cannot be restored (%s) and stays at %" PRId64
+                 " on hand; count it",
+                 (const char *)sku.data, line->warehouse, hf_verdict_name(line->reason),
+                 line->available);
     }
     buffer_free(&sku);
 }
 
 /* Undoes the next batch and updates *totals. Returns false after reporting a failure. */
-static bool undo_batch(struct verb *verb, hf_v1_undo_totals *totals)
+static bool undo_batch(struct cli *cli, hf_v1_undo_totals *totals)
 {
     hf_request batch = HF_REQUEST(HF_UNDO_IMPORT);
     hf_result *result;
@@ -41,49 +41,50 @@ static bool undo_batch(struct verb *verb, hf_v1_undo_totals *totals)
     batch.command.actor = request.command.actor;
     batch.command.reason = request.command.reason != NULL ? request.command.reason : "UNDO";
     batch.command.remark = request.command.remark;
-    hf_verdict verdict = VERB_CALL(verb, hf_call_request(verb->client, &batch, NULL, &result));
+    hf_verdict verdict = CLI_CALL(cli, hf_call_request(cli->client, &batch, NULL, &result));
     progress_clear();
     const hf_v1_undo_totals *reported = verdict == HF_OK ? hf_result_message(result)->undo : NULL;
     if (verdict == HF_OK) {
         *totals = reported != NULL ? *reported : *totals;
         for (size_t i = 0; i < result->failed_line_count; i++) {
-            report_skipped(verb, &result->failed_lines[i]);
+            report_skipped(cli, &result->failed_lines[i]);
         }
     } else if (verdict == HF_IMPORT_NOT_FOUND) {
-        verb_fail(verb, EXIT_CODE_REFUSED,
-                  "IMPORT_NOT_FOUND: the id %s is unknown, the import changed nothing, or it is "
-                  "older than the setting order_retention",
-                  import_id);
+        cli_fail(cli, EXIT_CODE_REFUSED,
+                 "IMPORT_NOT_FOUND: the id %s is unknown, the import changed nothing, or it is "
+                 "older than the setting order_retention",
+                 import_id);
     } else if (verdict > 0) {
-        verb_fail(verb, EXIT_CODE_REFUSED, "%s: %s", hf_verdict_name(verdict), result->message);
+        cli_fail(cli, EXIT_CODE_REFUSED, "%s: %s", hf_verdict_name(verdict), result->message);
     } else {
-        verb_fail_unanswered(verb, verdict, result->message, NULL);
+        cli_fail_call(cli, verdict, result->message, NULL);
     }
     hf_free(result);
     return verdict == HF_OK;
 }
 
-static void run_undo(struct verb *verb)
+static void run_undo(struct cli *cli)
 {
     hf_v1_undo_totals totals = {.done = false};
-    bool good = verb_connect(verb);
+    bool good = cli_connect(cli);
     while (good && !totals.done) {
         char restored[READABLE_BYTES];
-        good = undo_batch(verb, &totals);
+        good = undo_batch(cli, &totals);
         progress_line("%s stock levels restored",
                       readable_number((int64_t)totals.restored, restored));
     }
     progress_clear();
     if (good) {
-        const struct figure figures[] = {{"restored", (double)totals.restored, 0},
-                                         {"skipped", (double)totals.skipped, 0}};
-        summary_print_with(verb, figures, sizeof figures / sizeof *figures, "import_id", import_id);
+        const struct statistic statistics[] = {{"restored", (double)totals.restored, 0},
+                                               {"skipped", (double)totals.skipped, 0}};
+        summary_print_with(cli, statistics, sizeof statistics / sizeof *statistics, "import_id",
+                           import_id);
     }
     if (good && totals.restored == 0 && totals.skipped == 0) {
         stdout_flush();
-        verb_note(verb, "this import changed no stock level; if the quantities are wrong, an "
-                        "earlier import may be the one to undo. To find its id, run: holdfast "
-                        "stock history SKU -o json");
+        cli_note(cli, "this import changed no stock level; if the quantities are wrong, an "
+                      "earlier import may be the one to undo. To find its id, run: holdfast "
+                      "stock history SKU -o json");
     }
 }
 

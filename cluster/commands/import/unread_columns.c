@@ -201,7 +201,7 @@ static bool refuse(const struct table_file *file, const struct suspect *suspect,
     error_set(error, "%.*s or use --ignore \"%.*s\"", (int)text.len, (const char *)text.data, len,
               (const char *)name.data);
     buffer_free(&text);
-    return table_file_place(file, error);
+    return table_file_add_location(file, error);
 }
 
 bool unread_columns_check(struct unread_columns *unread, const struct table_file *file,

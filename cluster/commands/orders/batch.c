@@ -15,7 +15,7 @@
 #include "base/text_reader.h"
 #include "cli/change.h"
 #include "cli/subcommand.h"
-#include "cli/verbs.h"
+#include "cli/subcommand_table.h"
 #include "cli/words.h"
 #include "files/input_file.h"
 #include "output/render.h"
@@ -26,7 +26,7 @@
 #define BAD_LINES 10
 
 struct batch {
-    struct verb *verb;
+    struct cli *cli;
     const char *file; /* the file's name in error messages */
     struct buffer text;
     struct words words;
@@ -83,8 +83,8 @@ static void take_request(void *user, const hf_request *given)
 
 static bool refuse_line(struct batch *batch, const char *text)
 {
-    return verb_fail(batch->verb, EXIT_CODE_USAGE, "%s:%" PRIu32 ": %s", batch->file, batch->line,
-                     text);
+    return cli_fail(batch->cli, EXIT_CODE_USAGE, "%s:%" PRIu32 ": %s", batch->file, batch->line,
+                    text);
 }
 
 /* Parses one line and collects its request. A leading "holdfast" is ignored, so that lines can be
@@ -103,15 +103,15 @@ static bool read_command(struct batch *batch, char *line)
         words++;
         count--;
     }
-    const struct subcommand *entry = verbs_find(count, words, &name_words);
+    const struct subcommand *entry = subcommand_find(count, words, &name_words);
     if (entry == NULL) {
         return refuse_line(batch,
                            "unknown command; expected a line such as: stock adjust apple +5");
     }
     snprintf(where, sizeof where, "holdfast batch: %s:%" PRIu32, batch->file, batch->line);
-    const struct collector collector = {take_request, batch, where, batch->verb};
+    const struct collector collector = {take_request, batch, where, batch->cli};
     enum exit_code code = subcommand_run(entry, count - name_words, words + name_words, &collector);
-    batch->verb->exit_code = code != EXIT_CODE_DONE ? code : batch->verb->exit_code;
+    batch->cli->exit_code = code != EXIT_CODE_DONE ? code : batch->cli->exit_code;
     return code == EXIT_CODE_DONE;
 }
 
@@ -136,19 +136,19 @@ static bool read_commands(struct batch *batch)
             continue;
         }
         batch->bad_lines += !read_command(batch, line);
-        if (batch->verb->exit_code == EXIT_CODE_UNREACHED) { /* a warehouse lookup failed */
+        if (batch->cli->exit_code == EXIT_CODE_UNREACHED) { /* a warehouse lookup failed */
             return false;
         }
         if (batch->bad_lines == BAD_LINES) {
-            return verb_fail(batch->verb, EXIT_CODE_USAGE,
-                             "too many errors, skipping the remaining lines; nothing was changed");
+            return cli_fail(batch->cli, EXIT_CODE_USAGE,
+                            "too many errors, skipping the remaining lines; nothing was changed");
         }
     }
     if (batch->bad_lines > 0) {
-        return verb_fail(batch->verb, EXIT_CODE_USAGE, "nothing was changed");
+        return cli_fail(batch->cli, EXIT_CODE_USAGE, "nothing was changed");
     }
     if (batch->count == 0) {
-        verb_fail(batch->verb, EXIT_CODE_USAGE, "%s contains no commands", batch->file);
+        cli_fail(batch->cli, EXIT_CODE_USAGE, "%s contains no commands", batch->file);
         return false;
     }
     return true;
@@ -170,15 +170,15 @@ static bool read_text(struct batch *batch, const char *path)
     text_reader_close(text);
     input_file_close(input);
     if (len < 0) {
-        return verb_fail(batch->verb, EXIT_CODE_USAGE, "%s: %s", batch->file, error.text);
+        return cli_fail(batch->cli, EXIT_CODE_USAGE, "%s: %s", batch->file, error.text);
     }
     if (len > 0) {
-        return verb_fail(batch->verb, EXIT_CODE_USAGE, "%s exceeds the maximum size of a batch",
-                         batch->file);
+        return cli_fail(batch->cli, EXIT_CODE_USAGE, "%s exceeds the maximum size of a batch",
+                        batch->file);
     }
     if (memchr(batch->text.data, 0, batch->text.len) != NULL) {
-        return verb_fail(batch->verb, EXIT_CODE_USAGE,
-                         "%s is not a text file: it contains NUL bytes", batch->file);
+        return cli_fail(batch->cli, EXIT_CODE_USAGE, "%s is not a text file: it contains NUL bytes",
+                        batch->file);
     }
     buffer_append(&batch->text, "", 1);
     return true;
@@ -205,7 +205,7 @@ static void print_table(const struct batch *batch, const hf_results *results)
         }
         buffer_printf(&line, "line %" PRIu32 ": ", batch->lines[i]);
         change_append_outcome(&line, &batch->requests[i], result, hf_result_message_at(results, i));
-        verb_print_line(&line);
+        cli_print_line(&line);
         change_print_lines(hf_result_message_at(results, i));
     }
     if (results->verdict != HF_OK) {
@@ -227,37 +227,35 @@ static void report_failed_call(struct batch *batch, const hf_results *results)
         why = end + strspn(end, "]: ");
     }
     if (results->verdict == HF_INVALID_ARGUMENT && number < batch->count) {
-        verb_fail(batch->verb, EXIT_CODE_USAGE, "%s:%" PRIu32 ": %s; nothing was changed",
-                  batch->file, batch->lines[number], why);
+        cli_fail(batch->cli, EXIT_CODE_USAGE, "%s:%" PRIu32 ": %s; nothing was changed",
+                 batch->file, batch->lines[number], why);
     } else {
-        verb_fail_unanswered(batch->verb, results->verdict, results->items[0].message,
-                             &results->items[0]);
+        cli_fail_call(batch->cli, results->verdict, results->items[0].message, &results->items[0]);
     }
 }
 
 static void send(struct batch *batch)
 {
-    struct verb *verb = batch->verb;
+    struct cli *cli = batch->cli;
     hf_results *results;
-    if (!verb_connect(verb)) {
+    if (!cli_connect(cli)) {
         return;
     }
-    hf_verdict verdict =
-        VERB_CALL(verb, hf_execute_atomic(verb->client, batch->requests, batch->count,
-                                          verb->request_id, 0, NULL, &results));
+    hf_verdict verdict = CLI_CALL(cli, hf_execute_atomic(cli->client, batch->requests, batch->count,
+                                                         cli->request_id, 0, NULL, &results));
     if (verdict < 0) {
         report_failed_call(batch, results);
     } else {
-        verb->exit_code = exit_code_of(verdict);
-        verb->output == OUTPUT_JSON ? print_json(results) : print_table(batch, results);
+        cli->exit_code = exit_code_of(verdict);
+        cli->output == OUTPUT_JSON ? print_json(results) : print_table(batch, results);
     }
     hf_free(results);
 }
 
-static void run_batch(struct verb *verb)
+static void run_batch(struct cli *cli)
 {
-    struct batch batch = {.verb = verb};
-    const char *path = verb->arguments.operands[0];
+    struct batch batch = {.cli = cli};
+    const char *path = cli->arguments.operands[0];
     batch.file = strcmp(path, "-") == 0 ? "standard input" : path;
     if (read_text(&batch, path) && read_commands(&batch)) {
         send(&batch);

@@ -15,7 +15,7 @@
 #include "output/table.h"
 
 struct order_run {
-    struct verb *verb;
+    struct cli *cli;
     const char *order_id;
 
     hf_history **pages;
@@ -28,19 +28,19 @@ struct order_run {
  * reporting an error. */
 static bool read_pages(struct order_run *run, const hf_history_filter *filter)
 {
-    struct pages pages = pages_of(run->verb, NULL);
+    struct pages pages = pages_of(run->cli, NULL);
     hf_verdict verdict = HF_OK;
     pages.are_kept = true;
     while (pages_next(&pages)) {
         hf_history *page;
         verdict =
-            VERB_CALL(run->verb, hf_find_history(run->verb->client, filter, LIMIT_PAGE_ROWS,
-                                                 pages.token, &run->verb->reading.options, &page));
+            CLI_CALL(run->cli, hf_find_history(run->cli->client, filter, LIMIT_PAGE_ROWS,
+                                               pages.token, &run->cli->reading.options, &page));
         run->pages = memory_realloc(run->pages, (run->page_count + 1) * sizeof(hf_history *));
         run->pages[run->page_count++] = page;
         if (!pages_take(&pages, verdict, page) && verdict > 0) {
-            verb_fail(run->verb, EXIT_CODE_REFUSED, "%s: %s", hf_verdict_name(verdict),
-                      hf_verdict_text(verdict));
+            cli_fail(run->cli, EXIT_CODE_REFUSED, "%s: %s", hf_verdict_name(verdict),
+                     hf_verdict_text(verdict));
         }
     }
     assert(run->pages != NULL); /* a list has at least one page */
@@ -52,10 +52,10 @@ static bool read_pages(struct order_run *run, const hf_history_filter *filter)
 static bool read_sku_histories(struct order_run *run, int64_t until_ms)
 {
     hf_order *order;
-    hf_verdict verdict = VERB_CALL(run->verb, hf_get_order(run->verb->client, run->order_id,
-                                                           &run->verb->reading.options, &order));
+    hf_verdict verdict = CLI_CALL(run->cli, hf_get_order(run->cli->client, run->order_id,
+                                                         &run->cli->reading.options, &order));
     if (verdict < 0) {
-        verb_fail_unanswered(run->verb, verdict, order->message, NULL);
+        cli_fail_call(run->cli, verdict, order->message, NULL);
     }
     bool good = verdict >= 0;
     for (size_t i = 0; good && verdict == HF_OK && i < order->line_count; i++) {
@@ -103,7 +103,7 @@ static void show_rows(struct order_run *run)
         }
     }
     qsort(found, count, sizeof *found, compare_log_position);
-    history_rows_begin(&rows, run->verb, true);
+    history_rows_begin(&rows, run->cli, true);
     rows.incomplete_until_ms = run->incomplete_until_ms;
     for (size_t i = 0; i < count; i++) {
         if (i == 0 || compare_log_position(&found[i - 1], &found[i]) != 0) {
@@ -115,9 +115,9 @@ static void show_rows(struct order_run *run)
     free(found);
 }
 
-static void run_history(struct verb *verb)
+static void run_history(struct cli *cli)
 {
-    struct order_run run = {.verb = verb, .order_id = request.command.order_id};
+    struct order_run run = {.cli = cli, .order_id = request.command.order_id};
     hf_history_filter filter = HF_HISTORY_FILTER;
     filter.order_id = run.order_id;
     if (read_pages(&run, &filter)) {

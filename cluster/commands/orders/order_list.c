@@ -28,7 +28,7 @@ static void tabulate_order(struct table *table, const hf_v1_order *order)
     table_text(table, hf_order_state_name(order->state));
     table_int(table, (int64_t)order->lines_count);
     table_int(table, held);
-    table_some(table, backordered);
+    table_nonzero(table, backordered);
     table_int(table, sold);
     table_text(table, order->state != HF_STATE_ACTIVE ? ""
                       : order->confirmed_at_ms != 0
@@ -43,21 +43,21 @@ static hf_v1_list_orders_request filter = {.size = sizeof filter, .page_size = L
 static int state = HF_STATE_ACTIVE;
 static int64_t within_ms;
 
-static bool check_filter(struct verb *verb)
+static bool check_filter(struct cli *cli)
 {
     filter.state = (hf_order_state)state;
     filter.expires_before_ms = within_ms != 0 ? clock_wall_ms() + within_ms : 0;
     if (filter.confirmed_only && state != HF_STATE_ACTIVE) {
-        return verb_misused(verb, "--confirmed applies only to active orders; omit --state");
+        return cli_usage_error(cli, "--confirmed applies only to active orders; omit --state");
     }
     return within_ms == 0 || state == HF_STATE_ACTIVE ||
-           verb_misused(verb, "--expires-within applies only to active orders; omit --state");
+           cli_usage_error(cli, "--expires-within applies only to active orders; omit --state");
 }
 
-static hf_verdict fetch_orders(struct verb *verb, const char *token, void *page)
+static hf_verdict fetch_orders(struct cli *cli, const char *token, void *page)
 {
     filter.page_token = token;
-    return hf_v1_list_orders(verb->client, &filter, &verb->reading.options, page);
+    return hf_v1_list_orders(cli->client, &filter, &cli->reading.options, page);
 }
 
 static void print_order(struct table *table, const void *page, size_t at)

@@ -34,7 +34,7 @@ static void look_up_share(void *item)
             continue;
         }
         hf_order *order;
-        hf_verdict verdict = hf_get_order(search->verb->client, id, &options, &order);
+        hf_verdict verdict = hf_get_order(search->cli->client, id, &options, &order);
         if (verdict < 0) {
             share->failure = verdict;
             share->failed = order;
@@ -58,12 +58,12 @@ bool order_search_run(const struct order_search *search)
                                    .failure = HF_OK};
     }
     progress_show(0, search->count,
-                  readable_words(search->count, "order checked", "orders checked"));
+                  readable_plural(search->count, "order checked", "orders checked"));
     nodes_ask_each(look_up_share, shares, SHARES, sizeof shares[0]);
     progress_clear();
     for (size_t i = 0; i < SHARES; i++) {
         if (shares[i].failure != HF_OK && answered) {
-            verb_fail_unanswered(search->verb, shares[i].failure, shares[i].failed->message, NULL);
+            cli_fail_call(search->cli, shares[i].failure, shares[i].failed->message, NULL);
             answered = false;
         }
         hf_free(shares[i].failed);

@@ -5,10 +5,10 @@
 #ifndef CLUSTER_ORDER_SEARCH_H
 #define CLUSTER_ORDER_SEARCH_H
 
-#include "cli/verb.h"
+#include "cli/cli.h"
 
 struct order_search {
-    struct verb *verb;
+    struct cli *cli;
     size_t count; /* the number of items to look up */
     /* The log index of an earlier reply. The lookups see the state at this index or later. If it is
      * 0, they are linearizable reads. */

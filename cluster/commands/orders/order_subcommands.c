@@ -42,28 +42,28 @@ static const char ttl_help[] =
  * Programs rely on this. An interactive user has more likely mistyped the id, so the subcommands
  * look the order up first.
  */
-static bool is_known(struct verb *verb, const char *order_id, const char *hint)
+static bool is_known(struct cli *cli, const char *order_id, const char *hint)
 {
     hf_order *order;
-    if (!verb_connect(verb)) {
+    if (!cli_connect(cli)) {
         return false;
     }
-    hf_verdict verdict = VERB_CALL(verb, hf_get_order(verb->client, order_id, NULL, &order));
+    hf_verdict verdict = CLI_CALL(cli, hf_get_order(cli->client, order_id, NULL, &order));
     if (verdict == HF_ORDER_NOT_FOUND) {
-        verb_fail(verb, EXIT_CODE_REFUSED, "order %s not found; nothing was changed; %s", order_id,
-                  hint);
+        cli_fail(cli, EXIT_CODE_REFUSED, "order %s not found; nothing was changed; %s", order_id,
+                 hint);
     } else if (verdict < 0) {
-        verb_fail_unanswered(verb, verdict, order->message, NULL);
+        cli_fail_call(cli, verdict, order->message, NULL);
     }
     hf_free(order);
     return verdict == HF_OK;
 }
 
-static bool check_places(struct verb *verb)
+static bool check_places(struct cli *cli)
 {
-    return take_sources(verb) &&
-           (request.replaces == NULL || !verb_is_watched(verb) ||
-            is_known(verb, request.replaces, "to continue without it, omit --replaces"));
+    return take_sources(cli) &&
+           (request.replaces == NULL || !cli_is_interactive(cli) ||
+            is_known(cli, request.replaces, "to continue without it, omit --replaces"));
 }
 
 const struct subcommand order_reserve_subcommand = {
@@ -173,10 +173,10 @@ static bool unseen;
 
 /* In interactive use, refuses to release or cancel an unknown order without --unseen. The ledger
  * would accept the command and block the order id. */
-static bool check_seen(struct verb *verb)
+static bool check_seen(struct cli *cli)
 {
-    return request.command.line_count > 0 || unseen || !verb_is_watched(verb) ||
-           is_known(verb, request.command.order_id,
+    return request.command.line_count > 0 || unseen || !cli_is_interactive(cli) ||
+           is_known(cli, request.command.order_id,
                     "to block this id so that a later reservation is refused, use --unseen");
 }
 
@@ -254,7 +254,7 @@ static void print_order_field(const char *name, const char *value)
     if (value != NULL && *value != '\0') {
         buffer_printf(&line, "%-9s ", name);
         append_name(&line, bytes_of_string(value));
-        verb_print_line(&line);
+        cli_print_line(&line);
     }
     buffer_free(&line);
 }
@@ -274,7 +274,7 @@ static void print_backorders(const hf_v1_order *order)
         units += order->lines[i]->backordered;
     }
     snprintf(text, sizeof text, "%s backordered %s%s", readable_number(units, number),
-             readable_words((uint64_t)units, "unit", "units"),
+             readable_plural((uint64_t)units, "unit", "units"),
              order->confirmed_at_ms == 0 ? "; to wait longer, use order extend --ttl" : "");
     print_order_field("pending", units > 0 ? text : NULL);
 }
@@ -285,7 +285,7 @@ static void print_order_table(const hf_v1_get_order_response *reply)
     if (reply->verdict != HF_OK) {
         struct buffer line = {0};
         buffer_printf(&line, "%s: %s", hf_verdict_name(reply->verdict), reply->message);
-        verb_print_line(&line);
+        cli_print_line(&line);
         buffer_free(&line);
         return;
     }
@@ -307,15 +307,15 @@ static void print_order_table(const hf_v1_get_order_response *reply)
     table_end(&table);
 }
 
-static void run_get(struct verb *verb)
+static void run_get(struct cli *cli)
 {
     const hf_v1_get_order_request get = {.size = sizeof get, .order_id = request.command.order_id};
     hf_v1_get_order_response *reply;
     hf_verdict verdict =
-        VERB_CALL(verb, hf_v1_get_order(verb->client, &get, &verb->reading.options, &reply));
-    if (reply_take(verb, verdict, reply)) {
-        verb->output == OUTPUT_JSON ? PRINT_JSON(render_get_order_response, reply)
-                                    : print_order_table(reply);
+        CLI_CALL(cli, hf_v1_get_order(cli->client, &get, &cli->reading.options, &reply));
+    if (reply_take(cli, verdict, reply)) {
+        cli->output == OUTPUT_JSON ? PRINT_JSON(render_get_order_response, reply)
+                                   : print_order_table(reply);
     }
     hf_free(reply);
 }

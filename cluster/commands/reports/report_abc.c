@@ -33,7 +33,7 @@ static void explain(const hf_v1_get_report_response *page)
         const hf_v1_report_class *sum = page->classes[i];
         char skus[READABLE_BYTES];
         printf("Class %s: %s %s with %.1f %% of the units sold\n", sum->abc_class,
-               readable_number((int64_t)sum->skus, skus), readable_words(sum->skus, "SKU", "SKUs"),
+               readable_number((int64_t)sum->skus, skus), readable_plural(sum->skus, "SKU", "SKUs"),
                total > 0 ? 100 * (double)sum->net_sold / total : 0);
     }
 }
@@ -45,19 +45,19 @@ static void take_sku(const hf_v1_report_row *row)
     }
 }
 
-static void open_count(struct verb *verb)
+static void open_count(struct cli *cli)
 {
     /* A count without lines would cover the whole warehouse. */
     if (to_count.count == 0) {
-        verb_fail(verb, EXIT_CODE_REFUSED, "class %s has no SKU to count; no count was opened",
-                  classes[chosen_class]);
+        cli_fail(cli, EXIT_CODE_REFUSED, "class %s has no SKU to count; no count was opened",
+                 classes[chosen_class]);
         return;
     }
     if (to_count.count > LIMIT_LINES) {
-        verb_fail(verb, EXIT_CODE_REFUSED,
-                  "the class has more than the %d SKUs that a count can list; no count was "
-                  "opened. Select fewer with --limit or --sku-prefix",
-                  LIMIT_LINES);
+        cli_fail(cli, EXIT_CODE_REFUSED,
+                 "the class has more than the %d SKUs that a count can list; no count was "
+                 "opened. Select fewer with --limit or --sku-prefix",
+                 LIMIT_LINES);
         return;
     }
     hf_line *lines = memory_zalloc(to_count.count * sizeof *lines);
@@ -70,19 +70,19 @@ static void open_count(struct verb *verb)
                                    .line_count = to_count.count,
                                    .reason = "cycle count"};
     request.count_id = count_id;
-    change_run_request(verb, &request);
+    change_run_request(cli, &request);
 }
 
-static bool check(struct verb *verb)
+static bool check(struct cli *cli)
 {
     report_options.request.abc_class = has_class ? classes[chosen_class] : NULL;
     if (count_id != NULL && report_options.request.warehouse == 0) {
-        return verb_misused(verb, "--open-count requires --warehouse");
+        return cli_usage_error(cli, "--open-count requires --warehouse");
     }
-    return report_check_period(verb);
+    return report_check_period(cli);
 }
 
-static void run(struct verb *verb)
+static void run(struct cli *cli)
 {
     static const struct report_column columns[] = {
         {"sku", "SKU"},          {"abc_class", "CLASS"}, {"net_sold", ">NET SOLD"},
@@ -93,8 +93,8 @@ static void run(struct verb *verb)
                                      .explain = explain,
                                      .take = count_id != NULL ? take_sku : NULL,
                                      .needs_all_rows = count_id != NULL};
-    if (report_show(verb, &view) && count_id != NULL) {
-        open_count(verb);
+    if (report_show(cli, &view) && count_id != NULL) {
+        open_count(cli);
     }
     id_table_free(&to_count);
 }

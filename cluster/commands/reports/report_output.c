@@ -17,26 +17,26 @@ static void write_sheet(struct export *export)
 {
     const struct writer *writer = export->user;
     struct report_output output = {
-        .verb = export->verb, .sheet = &export->sheet, .out = export->sheet.out};
+        .cli = export->cli, .sheet = &export->sheet, .out = export->sheet.out};
     writer->write(&output, writer->context);
 }
 
-void report_output_run(struct verb *verb, const struct report_column *columns,
+void report_output_run(struct cli *cli, const struct report_column *columns,
                        void (*write)(struct report_output *output, void *context), void *context)
 {
-    bool as_table = verb->output == OUTPUT_TABLE && verb->arguments.operand_count == 0;
+    bool as_table = cli->output == OUTPUT_TABLE && cli->arguments.operand_count == 0;
     const char *names[TABLE_COLUMNS + 1] = {0};
     for (size_t i = 0; columns[i].key != NULL; i++) {
         assert(i < TABLE_COLUMNS);
         names[i] = as_table ? columns[i].heading : columns[i].key;
     }
     if (!as_table) {
-        export_run(verb, &(struct writer){write, context}, names, write_sheet);
+        export_run(cli, &(struct writer){write, context}, names, write_sheet);
         return;
     }
     struct table table;
     table_begin(&table, stdout, names);
-    write(&(struct report_output){.verb = verb, .table = &table, .out = stdout}, context);
+    write(&(struct report_output){.cli = cli, .table = &table, .out = stdout}, context);
     table_free(&table);
 }
 

@@ -5,7 +5,7 @@
 #ifndef CLUSTER_REPORT_OUTPUT_H
 #define CLUSTER_REPORT_OUTPUT_H
 
-#include "cli/verb.h"
+#include "cli/cli.h"
 #include "files/sheet.h"
 #include "output/table.h"
 
@@ -21,7 +21,7 @@ struct report_column {
 
 /* The destination of the rows. Exactly one of `table` and `sheet` is set. */
 struct report_output {
-    struct verb *verb;
+    struct cli *cli;
     struct table *table;
     struct sheet *sheet;
     FILE *out;
@@ -29,7 +29,7 @@ struct report_output {
 
 /* Opens the output that the FILE operand and the -o option select, calls `write`, and closes the
  * output. If the output is a table, `write` must flush it. */
-void report_output_run(struct verb *verb, const struct report_column *columns,
+void report_output_run(struct cli *cli, const struct report_column *columns,
                        void (*write)(struct report_output *output, void *context), void *context);
 
 void report_text(struct report_output *output, const char *text);

@@ -14,10 +14,10 @@ struct showing {
     bool is_complete;
 };
 
-bool report_check_period(struct verb *verb)
+bool report_check_period(struct cli *cli)
 {
     hf_v1_get_report_request *asked = &report_options.request;
-    return take_period(verb, &report_options.period, &asked->since_ms, &asked->until_ms);
+    return take_period(cli, &report_options.period, &asked->since_ms, &asked->until_ms);
 }
 
 static uint64_t wanted_rows(const struct report_output *output, const struct report_view *view)
@@ -65,11 +65,10 @@ static void write_end(struct report_output *output, const struct report_view *vi
     }
     if (page->incomplete_until_ms != 0) {
         stdout_flush();
-        verb_note(output->verb,
-                  "%s only after %s, so the figures cover only that part of the period",
-                  view->kind == HF_V1_REPORT_KIND_ACCURACY ? "counts are retained"
-                                                           : "history is retained",
-                  readable_time(page->incomplete_until_ms, first));
+        cli_note(output->cli, "%s only after %s, so the figures cover only that part of the period",
+                 view->kind == HF_V1_REPORT_KIND_ACCURACY ? "counts are retained"
+                                                          : "history is retained",
+                 readable_time(page->incomplete_until_ms, first));
     }
 }
 
@@ -77,9 +76,9 @@ static void write_pages(struct report_output *output, void *context)
 {
     struct showing *showing = context;
     const struct report_view *view = showing->view;
-    struct verb *verb = output->verb;
+    struct cli *cli = output->cli;
     hf_v1_get_report_request *asked = &report_options.request;
-    struct pages pages = pages_of(verb, output->out);
+    struct pages pages = pages_of(cli, output->out);
     uint64_t wanted = wanted_rows(output, view);
     uint64_t shown = 0;
     asked->kind = view->kind;
@@ -89,7 +88,7 @@ static void write_pages(struct report_output *output, void *context)
         asked->max_rows = left < LIMIT_REPORT_ROWS ? (int32_t)left : LIMIT_REPORT_ROWS;
         asked->page_token = pages.token;
         hf_verdict verdict =
-            VERB_CALL(verb, hf_v1_get_report(verb->client, asked, &verb->reading.options, &page));
+            CLI_CALL(cli, hf_v1_get_report(cli->client, asked, &cli->reading.options, &page));
         if (!pages_take(&pages, verdict, page)) {
             continue;
         }
@@ -106,10 +105,10 @@ static void write_pages(struct report_output *output, void *context)
     }
 }
 
-bool report_show(struct verb *verb, const struct report_view *view)
+bool report_show(struct cli *cli, const struct report_view *view)
 {
     struct showing showing = {.view = view};
-    report_output_run(verb, view->columns, write_pages, &showing);
+    report_output_run(cli, view->columns, write_pages, &showing);
     stdout_flush();
-    return showing.is_complete && verb->exit_code == EXIT_CODE_DONE;
+    return showing.is_complete && cli->exit_code == EXIT_CODE_DONE;
 }

@@ -46,9 +46,9 @@ struct report_view {
     bool needs_all_rows;
 };
 
-bool report_check_period(struct verb *verb);
+bool report_check_period(struct cli *cli);
 /* Fetches and writes the report. Returns false after reporting an error, or if the output was
  * closed before all rows were written. */
-bool report_show(struct verb *verb, const struct report_view *view);
+bool report_show(struct cli *cli, const struct report_view *view);
 
 #endif

@@ -25,7 +25,7 @@ static struct {
     uint64_t sold_out;
     uint64_t refused;
     int64_t run_ms;
-    struct verb *verb;
+    struct cli *cli;
 } changes;
 
 static void write_row(struct report_output *output, const hf_v1_report_row *row)
@@ -97,61 +97,61 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
     hf_stock_key key = stock_keys_at(&changes.levels, (uint32_t)attempt.item);
     (void)user;
     if (result->verdict != HF_OK && changes.refused++ == 0) {
-        verb_fail(changes.verb, EXIT_CODE_REFUSED,
-                  "the policy of %s in warehouse %" PRIu32 " was refused: %s: %s", key.sku,
-                  key.warehouse, hf_verdict_name(result->verdict), result->message);
+        cli_fail(changes.cli, EXIT_CODE_REFUSED,
+                 "the policy of %s in warehouse %" PRIu32 " was refused: %s: %s", key.sku,
+                 key.warehouse, hf_verdict_name(result->verdict), result->message);
     }
     return true;
 }
 
-static void apply_changes(struct verb *verb)
+static void apply_changes(struct cli *cli)
 {
     char id[32];
     if (changes.sold_out > 0 && !force) {
-        verb_fail(verb, EXIT_CODE_REFUSED,
-                  "safety stock is withheld from sale, and the suggested amounts would leave "
-                  "%" PRIu64 " stock %s with nothing available; nothing was changed. Use "
-                  "--keep-safety-stock to set only the thresholds, or --force",
-                  changes.sold_out, readable_words(changes.sold_out, "level", "levels"));
+        cli_fail(cli, EXIT_CODE_REFUSED,
+                 "safety stock is withheld from sale, and the suggested amounts would leave "
+                 "%" PRIu64 " stock %s with nothing available; nothing was changed. Use "
+                 "--keep-safety-stock to set only the thresholds, or --force",
+                 changes.sold_out, readable_plural(changes.sold_out, "level", "levels"));
         return;
     }
     if (changes.levels.count == 0) {
-        verb_note(verb, "all policies are already as suggested");
+        cli_note(cli, "all policies are already as suggested");
         return;
     }
-    changes.verb = verb;
+    changes.cli = cli;
     changes.run_ms = clock_wall_ms();
     snprintf(id, sizeof id, "reorder-%" PRId64, changes.run_ms);
-    bool can_undo = import_ledger_version(verb, IMPORT_ID_VERSION) >= IMPORT_ID_VERSION;
-    const struct sending sending = {.verb = verb,
+    bool can_undo = import_ledger_version(cli, IMPORT_ID_VERSION) >= IMPORT_ID_VERSION;
+    const struct sending sending = {.cli = cli,
                                     .count = changes.levels.count,
                                     .what = "policies",
                                     .import_id = can_undo ? id : NULL,
                                     .make = make_command,
                                     .handle_result = handle_result};
     if (sending_run(&sending)) {
-        verb_note(verb, "changed %" PRIu64 " of %" PRIu32 " policies",
-                  changes.levels.count - changes.refused, changes.levels.count);
+        cli_note(cli, "changed %" PRIu64 " of %" PRIu32 " policies",
+                 changes.levels.count - changes.refused, changes.levels.count);
     }
     if (can_undo) {
-        verb_note(verb, "to restore the previous policies, run: holdfast undo %s", id);
+        cli_note(cli, "to restore the previous policies, run: holdfast undo %s", id);
     }
 }
 
-static bool check(struct verb *verb)
+static bool check(struct cli *cli)
 {
     if (service_level != NULL) {
         char *end;
         double percent = strtod(service_level, &end);
         if (*end != '\0' || !(percent >= 50 && percent <= 99.99)) {
-            return verb_misused(verb, "--service-level must be a percentage from 50 to 99.99");
+            return cli_usage_error(cli, "--service-level must be a percentage from 50 to 99.99");
         }
         report_options.request.service_level = percent < 99.99 ? percent / 100 : 0.9999;
     }
-    return report_check_period(verb);
+    return report_check_period(cli);
 }
 
-static void run(struct verb *verb)
+static void run(struct cli *cli)
 {
     static const struct report_column columns[] = {{"sku", "SKU"},
                                                    {"warehouse", ">WAREHOUSE"},
@@ -173,8 +173,8 @@ static void run(struct verb *verb)
                                      .explain = explain,
                                      .take = apply ? take_change : NULL,
                                      .needs_all_rows = apply};
-    if (report_show(verb, &view) && apply) {
-        apply_changes(verb);
+    if (report_show(cli, &view) && apply) {
+        apply_changes(cli);
     }
     id_table_free(&changes.levels);
     buffer_free(&changes.policies);

@@ -13,7 +13,7 @@ static void write_best_seller(struct report_output *output, const hf_v1_report_r
     report_text(output, row->name);
 }
 
-static void run_best_sellers(struct verb *verb)
+static void run_best_sellers(struct cli *cli)
 {
     static const struct report_column columns[] = {{"sku", "SKU"},
                                                    {"sold", ">SOLD"},
@@ -22,9 +22,9 @@ static void run_best_sellers(struct verb *verb)
                                                    {"available", ">AVAILABLE"},
                                                    {"name", "?~NAME"},
                                                    {NULL, NULL}};
-    report_show(verb, &(struct report_view){.kind = HF_V1_REPORT_KIND_BEST_SELLERS,
-                                            .columns = columns,
-                                            .write = write_best_seller});
+    report_show(cli, &(struct report_view){.kind = HF_V1_REPORT_KIND_BEST_SELLERS,
+                                           .columns = columns,
+                                           .write = write_best_seller});
 }
 
 const struct subcommand report_best_sellers_subcommand = {
@@ -57,7 +57,7 @@ static void write_turnover(struct report_output *output, const hf_v1_report_row 
     report_text(output, row->name);
 }
 
-static void run_turnover(struct verb *verb)
+static void run_turnover(struct cli *cli)
 {
     static const struct report_column columns[] = {{"sku", "SKU"},
                                                    {"net_sold", ">NET SOLD"},
@@ -67,9 +67,9 @@ static void run_turnover(struct verb *verb)
                                                    {"days_of_cover", ">DAYS OF COVER"},
                                                    {"name", "?~NAME"},
                                                    {NULL, NULL}};
-    report_show(verb, &(struct report_view){.kind = HF_V1_REPORT_KIND_TURNOVER,
-                                            .columns = columns,
-                                            .write = write_turnover});
+    report_show(cli, &(struct report_view){.kind = HF_V1_REPORT_KIND_TURNOVER,
+                                           .columns = columns,
+                                           .write = write_turnover});
 }
 
 const struct subcommand report_turnover_subcommand = {
@@ -104,7 +104,7 @@ static void write_accuracy(struct report_output *output, const hf_v1_report_row 
     report_int(output, count->units_short);
 }
 
-static void run_accuracy(struct verb *verb)
+static void run_accuracy(struct cli *cli)
 {
     static const struct report_column columns[] = {{"count_id", "COUNT"},
                                                    {"warehouse", ">WAREHOUSE"},
@@ -114,9 +114,9 @@ static void run_accuracy(struct verb *verb)
                                                    {"units_over", ">UNITS OVER"},
                                                    {"units_short", ">UNITS SHORT"},
                                                    {NULL, NULL}};
-    report_show(verb, &(struct report_view){.kind = HF_V1_REPORT_KIND_ACCURACY,
-                                            .columns = columns,
-                                            .write = write_accuracy});
+    report_show(cli, &(struct report_view){.kind = HF_V1_REPORT_KIND_ACCURACY,
+                                           .columns = columns,
+                                           .write = write_accuracy});
 }
 
 const struct subcommand report_accuracy_subcommand = {
@@ -144,7 +144,7 @@ static void write_rates(struct report_output *output, const hf_v1_report_row *ro
     report_text(output, row->name);
 }
 
-static void run_rates(struct verb *verb)
+static void run_rates(struct cli *cli)
 {
     static const struct report_column columns[] = {{"sku", "SKU"},
                                                    {"stock_out_rate", ">STOCK-OUT RATE"},
@@ -153,9 +153,9 @@ static void run_rates(struct verb *verb)
                                                    {"expiry_rate", ">EXPIRY RATE"},
                                                    {"name", "?~NAME"},
                                                    {NULL, NULL}};
-    report_show(verb, &(struct report_view){.kind = HF_V1_REPORT_KIND_RATES,
-                                            .columns = columns,
-                                            .write = write_rates});
+    report_show(cli, &(struct report_view){.kind = HF_V1_REPORT_KIND_RATES,
+                                           .columns = columns,
+                                           .write = write_rates});
 }
 
 const struct subcommand report_rates_subcommand = {

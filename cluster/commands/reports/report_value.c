@@ -53,7 +53,7 @@ static void add_level(struct valuation *sum, const char *sku, uint32_t warehouse
 
 static void add_current_page(struct valuation *sum, struct pages *pages)
 {
-    struct verb *verb = sum->output->verb;
+    struct cli *cli = sum->output->cli;
     const hf_v1_list_stock_request asked = {.size = sizeof asked,
                                             .page_size = LIMIT_PAGE_ROWS,
                                             .page_token = pages->token,
@@ -62,7 +62,7 @@ static void add_current_page(struct valuation *sum, struct pages *pages)
                                             .retired_too = true};
     hf_v1_list_stock_response *page;
     hf_verdict verdict =
-        VERB_CALL(verb, hf_v1_list_stock(verb->client, &asked, &verb->reading.options, &page));
+        CLI_CALL(cli, hf_v1_list_stock(cli->client, &asked, &cli->reading.options, &page));
     bool is_read = pages_take(pages, verdict, page);
     for (size_t i = 0; is_read && i < page->count; i++) {
         add_level(sum, page->items[i]->sku, page->items[i]->warehouse, page->items[i]->on_hand);
@@ -71,14 +71,14 @@ static void add_current_page(struct valuation *sum, struct pages *pages)
 
 static void add_past_page(struct valuation *sum, struct pages *pages)
 {
-    struct verb *verb = sum->output->verb;
+    struct cli *cli = sum->output->cli;
     const hf_v1_list_past_stock_request asked = {.size = sizeof asked,
                                                  .at_ms = at_ms,
                                                  .page_size = LIMIT_PAGE_ROWS,
                                                  .page_token = pages->token};
     hf_v1_list_past_stock_response *page;
     hf_verdict verdict =
-        VERB_CALL(verb, hf_v1_list_past_stock(verb->client, &asked, &verb->reading.options, &page));
+        CLI_CALL(cli, hf_v1_list_past_stock(cli->client, &asked, &cli->reading.options, &page));
     bool is_read = pages_take(pages, verdict, page);
     for (size_t i = 0; is_read && i < page->count; i++) {
         add_level(sum, page->items[i]->sku, page->items[i]->warehouse, page->items[i]->on_hand);
@@ -101,9 +101,9 @@ static void write_total(const struct valuation *sum)
 
 static void write_levels(struct report_output *output, void *context)
 {
-    struct verb *verb = output->verb;
+    struct cli *cli = output->cli;
     struct valuation sum = {.output = output};
-    struct pages pages = pages_of(verb, output->out);
+    struct pages pages = pages_of(cli, output->out);
     (void)context;
     while (pages_next(&pages)) {
         (at_ms != 0 ? add_past_page : add_current_page)(&sum, &pages);
@@ -112,9 +112,9 @@ static void write_levels(struct report_output *output, void *context)
         }
     }
     if (sum.overflowed) {
-        verb_fail(verb, EXIT_CODE_USAGE, "the total is too large; check the quantities and costs");
+        cli_fail(cli, EXIT_CODE_USAGE, "the total is too large; check the quantities and costs");
     }
-    if (verb->exit_code != EXIT_CODE_DONE) {
+    if (cli->exit_code != EXIT_CODE_DONE) {
         return;
     }
     if (output->table != NULL || report_options.totals_only) {
@@ -122,13 +122,13 @@ static void write_levels(struct report_output *output, void *context)
     }
     if (sum.levels_without_cost > 0) {
         stdout_flush();
-        verb_note(verb, "%s has no cost for %" PRIu64 " stock %s; the total leaves out their units",
-                  costs_path, sum.levels_without_cost,
-                  readable_words(sum.levels_without_cost, "level", "levels"));
+        cli_note(cli, "%s has no cost for %" PRIu64 " stock %s; the total leaves out their units",
+                 costs_path, sum.levels_without_cost,
+                 readable_plural(sum.levels_without_cost, "level", "levels"));
     }
 }
 
-static void run(struct verb *verb)
+static void run(struct cli *cli)
 {
     static const struct report_column columns[] = {
         {"sku", "SKU"},          {"warehouse", ">WAREHOUSE"},
@@ -136,9 +136,9 @@ static void run(struct verb *verb)
         {"value", ">VALUE"},     {NULL, NULL}};
     struct error error;
     if (unit_costs_read(&costs, costs_path, &form, &error)) {
-        report_output_run(verb, columns, write_levels, NULL);
+        report_output_run(cli, columns, write_levels, NULL);
     } else {
-        verb_fail(verb, EXIT_CODE_USAGE, "%s", error.text);
+        cli_fail(cli, EXIT_CODE_USAGE, "%s", error.text);
     }
     unit_costs_free(&costs);
 }

@@ -12,11 +12,11 @@
 
 /* ---- waiting ---- */
 
-static hf_verdict fetch_adjustments(struct verb *verb, const char *token, void *page)
+static hf_verdict fetch_adjustments(struct cli *cli, const char *token, void *page)
 {
     const hf_v1_list_waiting_adjustments_request list = {
         .size = sizeof list, .page_size = LIMIT_PAGE_ROWS, .page_token = token};
-    return hf_v1_list_waiting_adjustments(verb->client, &list, &verb->reading.options, page);
+    return hf_v1_list_waiting_adjustments(cli->client, &list, &cli->reading.options, page);
 }
 
 static void print_adjustment(struct table *table, const void *page, size_t at)
@@ -40,13 +40,13 @@ const struct subcommand stock_waiting_subcommand = {
 
 /* ---- approve, reject ---- */
 
-static bool take_adjustment(struct verb *verb)
+static bool take_adjustment(struct cli *cli)
 {
     int64_t number;
     struct error error;
-    if (!parse_number("the adjustment number", verb->arguments.operands[0], 1, INT64_MAX, &number,
+    if (!parse_number("the adjustment number", cli->arguments.operands[0], 1, INT64_MAX, &number,
                       &error)) {
-        return verb_misused(verb, error.text);
+        return cli_usage_error(cli, error.text);
     }
     request.adjustment = (uint64_t)number;
     return true;

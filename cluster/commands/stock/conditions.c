@@ -15,30 +15,30 @@ static hf_v1_condition condition_of(int choice)
     return (hf_v1_condition)(HF_V1_CONDITION_SELLABLE + choice);
 }
 
-bool check_arrival(struct verb *verb)
+bool check_arrival(struct cli *cli)
 {
     request.condition = condition_of(condition_choice);
     bool is_redirected =
         request.has_destination || request.discard || request.condition > HF_V1_CONDITION_SELLABLE;
     return request.hold_again == NULL || !is_redirected ||
-           verb_misused(verb, "--hold-again cannot be used with --to, --as or --discard");
+           cli_usage_error(cli, "--hold-again cannot be used with --to, --as or --discard");
 }
 
-static bool check_mark(struct verb *verb)
+static bool check_mark(struct cli *cli)
 {
     request.condition = condition_of(condition_choice);
     request.from_condition = condition_of(from_choice);
-    if (!take_quantity(verb, 1, 1, &request.command.quantity)) {
+    if (!take_quantity(cli, 1, 1, &request.command.quantity)) {
         return false;
     }
     if (!has_condition && !request.discard) {
-        return verb_misused(verb, "--as or --discard is required");
+        return cli_usage_error(cli, "--as or --discard is required");
     }
     if (from_choice < 0 && request.condition <= HF_V1_CONDITION_SELLABLE) {
-        return verb_misused(verb, "--from is required with --as sellable and with --discard: "
-                                  "specify the units' current condition");
+        return cli_usage_error(cli, "--from is required with --as sellable and with --discard: "
+                                    "specify the units' current condition");
     }
-    return from_choice != condition_choice || verb_misused(verb, "--as must differ from --from");
+    return from_choice != condition_choice || cli_usage_error(cli, "--as must differ from --from");
 }
 
 const struct subcommand stock_mark_subcommand = {

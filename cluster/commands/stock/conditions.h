@@ -23,6 +23,6 @@ extern bool has_condition;
                     .excludes = "as")
 
 /* Validates ARRIVAL_OPTIONS and sets request.condition. Use it as the subcommand's `check`. */
-bool check_arrival(struct verb *verb);
+bool check_arrival(struct cli *cli);
 
 #endif

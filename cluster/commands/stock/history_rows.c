@@ -5,15 +5,15 @@
 #include "output/render.h"
 #include "output/tabulate.h"
 
-void history_rows_begin(struct history_rows *rows, struct verb *verb, bool multiple_levels)
+void history_rows_begin(struct history_rows *rows, struct cli *cli, bool multiple_levels)
 {
-    *rows = (struct history_rows){.verb = verb, .multiple_levels = multiple_levels};
+    *rows = (struct history_rows){.cli = cli, .multiple_levels = multiple_levels};
     table_begin(&rows->table, stdout, multiple_levels ? change_headings : history_headings);
 }
 
 void history_rows_add(struct history_rows *rows, const hf_v1_history_row *row)
 {
-    if (rows->verb->output == OUTPUT_TABLE) {
+    if (rows->cli->output == OUTPUT_TABLE) {
         tabulate_history_row(&rows->table, rows->multiple_levels, row);
         return;
     }
@@ -31,23 +31,23 @@ void history_rows_add_page(struct history_rows *rows, const hf_history *page, bo
 
 void history_rows_flush(struct history_rows *rows)
 {
-    if (rows->verb->output == OUTPUT_TABLE && rows->table.cell_count > 0) {
+    if (rows->cli->output == OUTPUT_TABLE && rows->table.cell_count > 0) {
         table_flush(&rows->table);
     }
 }
 
 void history_rows_end(struct history_rows *rows)
 {
-    const struct verb *verb = rows->verb;
+    const struct cli *cli = rows->cli;
     char time[READABLE_BYTES];
-    if (verb->output == OUTPUT_TABLE && verb->exit_code == EXIT_CODE_DONE && !rows->table.headed) {
+    if (cli->output == OUTPUT_TABLE && cli->exit_code == EXIT_CODE_DONE && !rows->table.headed) {
         table_flush(&rows->table);
     }
     table_free(&rows->table);
     if (rows->incomplete_until_ms != 0) {
         stdout_flush();
-        verb_note(
-            verb,
+        cli_note(
+            cli,
             "changes up to %s may be missing: they were purged, or they were made before ledger "
             "version 2. To see changes made before version 2, list the history of one SKU",
             readable_time(rows->incomplete_until_ms, time));

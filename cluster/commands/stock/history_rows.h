@@ -4,17 +4,17 @@
 
 #include <holdfast/messages.h>
 
-#include "cli/verb.h"
+#include "cli/cli.h"
 #include "output/table.h"
 
 struct history_rows {
-    struct verb *verb;
+    struct cli *cli;
     bool multiple_levels; /* true if the rows span stock levels, so each row names its SKU */
     struct table table;
     int64_t incomplete_until_ms; /* from the page that was added last */
 };
 
-void history_rows_begin(struct history_rows *rows, struct verb *verb, bool multiple_levels);
+void history_rows_begin(struct history_rows *rows, struct cli *cli, bool multiple_levels);
 void history_rows_add(struct history_rows *rows, const hf_v1_history_row *row);
 /* Adds the rows of a page, in reverse order if `backwards` is true. */
 void history_rows_add_page(struct history_rows *rows, const hf_history *page, bool backwards);

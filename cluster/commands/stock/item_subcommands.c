@@ -8,10 +8,10 @@
     OPTION_ROW(OPTION_ANY_TEXT, const char **, name, target, .value_name = (value),                \
                .max = LIMIT_TEXT_BYTES, .help = (words))
 
-static bool check_put(struct verb *verb)
+static bool check_put(struct cli *cli)
 {
     return request.name != NULL || request.barcode != NULL ||
-           verb_fail(verb, EXIT_CODE_USAGE, "nothing to change: specify --name or --barcode");
+           cli_fail(cli, EXIT_CODE_USAGE, "nothing to change: specify --name or --barcode");
 }
 
 const struct subcommand item_put_subcommand = {
@@ -43,14 +43,14 @@ static void tabulate_item(struct table *table, const hf_v1_item *item)
 
 static hf_v1_get_item_request get = {.size = sizeof get};
 
-static void run_get(struct verb *verb)
+static void run_get(struct cli *cli)
 {
     hf_v1_get_item_response *reply;
     hf_verdict verdict =
-        VERB_CALL(verb, hf_v1_get_item(verb->client, &get, &verb->reading.options, &reply));
-    if (!reply_take(verb, verdict, reply)) {
+        CLI_CALL(cli, hf_v1_get_item(cli->client, &get, &cli->reading.options, &reply));
+    if (!reply_take(cli, verdict, reply)) {
         /* reply_take has reported the error. */
-    } else if (verb->output != OUTPUT_TABLE) {
+    } else if (cli->output != OUTPUT_TABLE) {
         PRINT_JSON(render_get_item_response, reply);
     } else if (verdict == HF_OK) {
         struct table table;
@@ -58,9 +58,9 @@ static void run_get(struct verb *verb)
         tabulate_item(&table, reply->item);
         table_end(&table);
     } else {
-        verb_fail(verb, EXIT_CODE_REFUSED,
-                  "%s: the SKU has no name and no barcode; to set them, use holdfast item put",
-                  hf_verdict_name(verdict));
+        cli_fail(cli, EXIT_CODE_REFUSED,
+                 "%s: the SKU has no name and no barcode; to set them, use holdfast item put",
+                 hf_verdict_name(verdict));
     }
     hf_free(reply);
 }
@@ -80,16 +80,16 @@ const struct subcommand item_get_subcommand = {
 
 static hf_v1_search_items_request search = {.size = sizeof search, .page_size = LIMIT_PAGE_ROWS};
 
-static hf_verdict fetch_items(struct verb *verb, const char *token, void *page)
+static hf_verdict fetch_items(struct cli *cli, const char *token, void *page)
 {
     struct buffer query = {0};
-    for (int i = 0; i < verb->arguments.operand_count; i++) {
-        buffer_printf(&query, "%s%s", i > 0 ? " " : "", verb->arguments.operands[i]);
+    for (int i = 0; i < cli->arguments.operand_count; i++) {
+        buffer_printf(&query, "%s%s", i > 0 ? " " : "", cli->arguments.operands[i]);
     }
     buffer_append(&query, "", 1);
     search.query = (const char *)query.data;
     search.page_token = token;
-    hf_verdict verdict = hf_v1_search_items(verb->client, &search, &verb->reading.options, page);
+    hf_verdict verdict = hf_v1_search_items(cli->client, &search, &cli->reading.options, page);
     buffer_free(&query);
     return verdict;
 }

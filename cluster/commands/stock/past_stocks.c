@@ -12,18 +12,18 @@
 #include "stock_common.h"
 
 /* Reports that a stock level has no data for the requested time, or does not exist at all. */
-static void fail_missing(struct verb *verb, const hf_past_stock *stock)
+static void fail_missing(struct cli *cli, const hf_past_stock *stock)
 {
     char time[READABLE_BYTES];
     struct buffer name = {0};
     if (stock->created_at_ms == 0) {
-        fail_missing_stock(verb, stock->sku, stock->verdict);
+        fail_missing_stock(cli, stock->sku, stock->verdict);
         return;
     }
     append_name(&name, bytes_of_string(stock->sku));
-    verb_fail(verb, EXIT_CODE_REFUSED, "%.*s: %s: no data for that time; its history starts at %s",
-              (int)name.len, (const char *)name.data, hf_verdict_name(stock->verdict),
-              readable_time(stock->created_at_ms, time));
+    cli_fail(cli, EXIT_CODE_REFUSED, "%.*s: %s: no data for that time; its history starts at %s",
+             (int)name.len, (const char *)name.data, hf_verdict_name(stock->verdict),
+             readable_time(stock->created_at_ms, time));
     buffer_free(&name);
 }
 
@@ -36,7 +36,7 @@ static bool matches_filter(const hf_past_stock *stock, const hf_stock_filter *fi
            strncmp(stock->sku, prefix, strlen(prefix)) == 0;
 }
 
-static void print_page(struct verb *verb, const hf_past_stock_list *page,
+static void print_page(struct cli *cli, const hf_past_stock_list *page,
                        const hf_stock_filter *filter, struct table *table)
 {
     for (size_t i = 0; i < page->count; i++) {
@@ -45,14 +45,14 @@ static void print_page(struct verb *verb, const hf_past_stock_list *page,
             continue;
         }
         if (stock->verdict != HF_OK) {
-            verb->exit_code = exit_code_of(stock->verdict);
+            cli->exit_code = exit_code_of(stock->verdict);
         }
-        if (verb->output == OUTPUT_JSON) {
+        if (cli->output == OUTPUT_JSON) {
             PRINT_JSON(render_hf_past_stock, stock);
         } else if (stock->verdict == HF_OK) {
             tabulate_past_stock(table, stock);
         } else {
-            fail_missing(verb, stock);
+            fail_missing(cli, stock);
         }
     }
     if (table->cell_count > 0) {
@@ -60,26 +60,26 @@ static void print_page(struct verb *verb, const hf_past_stock_list *page,
     }
 }
 
-void show_past_stocks(struct verb *verb, int64_t at_ms, const hf_stock_key *keys, size_t count,
+void show_past_stocks(struct cli *cli, int64_t at_ms, const hf_stock_key *keys, size_t count,
                       const hf_stock_filter *filter)
 {
-    struct pages pages = pages_of(verb, stdout);
+    struct pages pages = pages_of(cli, stdout);
     struct table table;
     hf_past_stock_list *page;
     size_t asked = 0;
     table_begin(&table, stdout, past_stock_headings);
     while (pages_next(&pages)) {
         size_t part = count - asked < LIMIT_PAGE_ROWS ? count - asked : LIMIT_PAGE_ROWS;
-        hf_verdict verdict = VERB_CALL(
-            verb, hf_list_past_stock(verb->client, at_ms, keys != NULL ? keys + asked : NULL, part,
-                                     LIMIT_PAGE_ROWS, pages.token, &verb->reading.options, &page));
+        hf_verdict verdict = CLI_CALL(
+            cli, hf_list_past_stock(cli->client, at_ms, keys != NULL ? keys + asked : NULL, part,
+                                    LIMIT_PAGE_ROWS, pages.token, &cli->reading.options, &page));
         asked += part;
         if (pages_take(&pages, verdict, page)) {
-            print_page(verb, page, filter, &table);
+            print_page(cli, page, filter, &table);
             pages.more = pages.more || asked < count;
         }
     }
-    if (verb->output == OUTPUT_TABLE && verb->exit_code == EXIT_CODE_DONE && !table.headed) {
+    if (cli->output == OUTPUT_TABLE && cli->exit_code == EXIT_CODE_DONE && !table.headed) {
         table_flush(&table);
     }
     table_free(&table);

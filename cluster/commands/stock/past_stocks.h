@@ -9,7 +9,7 @@
 
 /* Prints the stock levels in `keys` as they were at `at_ms`. If `keys` is NULL, prints all levels
  * that match the warehouse and SKU prefix of `filter`. The client must already be connected. */
-void show_past_stocks(struct verb *verb, int64_t at_ms, const hf_stock_key *keys, size_t count,
+void show_past_stocks(struct cli *cli, int64_t at_ms, const hf_stock_key *keys, size_t count,
                       const hf_stock_filter *filter);
 
 #endif

@@ -9,26 +9,26 @@
 #include "output/table.h"
 #include "warehouse.h"
 
-bool check_skus(struct verb *verb)
+bool check_skus(struct cli *cli)
 {
     struct error error;
-    for (int i = 0; i < verb->arguments.operand_count; i++) {
-        if (!check_id("the SKU", bytes_of_string(verb->arguments.operands[i]), &error)) {
-            return verb_misused(verb, error.text);
+    for (int i = 0; i < cli->arguments.operand_count; i++) {
+        if (!check_id("the SKU", bytes_of_string(cli->arguments.operands[i]), &error)) {
+            return cli_usage_error(cli, error.text);
         }
     }
     return true;
 }
 
-bool take_quantity(struct verb *verb, int operand, int64_t min, int64_t *quantity)
+bool take_quantity(struct cli *cli, int operand, int64_t min, int64_t *quantity)
 {
     struct error error;
-    return parse_number("the quantity", verb->arguments.operands[operand], min, LIMIT_QUANTITY,
+    return parse_number("the quantity", cli->arguments.operands[operand], min, LIMIT_QUANTITY,
                         quantity, &error) ||
-           verb_misused(verb, error.text);
+           cli_usage_error(cli, error.text);
 }
 
-bool take_net_of(struct verb *verb, const char *text, bool *confirmed, bool *unsellable)
+bool take_net_of(struct cli *cli, const char *text, bool *confirmed, bool *unsellable)
 {
     for (const char *at = text; at != NULL; at = strchr(at, ',')) {
         at += *at == ',';
@@ -38,14 +38,14 @@ bool take_net_of(struct verb *verb, const char *text, bool *confirmed, bool *uns
         } else if (bytes_equal(word, BYTES_LITERAL("unsellable"))) {
             *unsellable = true;
         } else {
-            return verb_misused(verb,
-                                "--net-of must be confirmed, unsellable, or both with a comma");
+            return cli_usage_error(cli,
+                                   "--net-of must be confirmed, unsellable, or both with a comma");
         }
     }
     return true;
 }
 
-void fail_missing_stock(struct verb *verb, const char *sku, hf_verdict verdict)
+void fail_missing_stock(struct cli *cli, const char *sku, hf_verdict verdict)
 {
     struct buffer text = {0};
     append_name(&text, bytes_of_string(sku));
@@ -56,6 +56,6 @@ void fail_missing_stock(struct verb *verb, const char *sku, hf_verdict verdict)
         buffer_printf(&text,
                       "; to search all warehouses, run: holdfast stock get SKU --all-warehouses");
     }
-    verb_fail(verb, EXIT_CODE_REFUSED, "%.*s", (int)text.len, (const char *)text.data);
+    cli_fail(cli, EXIT_CODE_REFUSED, "%.*s", (int)text.len, (const char *)text.data);
     buffer_free(&text);
 }

@@ -12,7 +12,7 @@
 #include "warehouse.h"
 
 struct history_run {
-    struct verb *verb;
+    struct cli *cli;
     hf_history_filter filter;
 
     struct history_rows rows;
@@ -24,18 +24,18 @@ struct history_run {
 static bool read_page(struct history_run *run, struct pages *pages, size_t size, hf_history **page)
 {
     hf_verdict verdict =
-        VERB_CALL(run->verb, hf_find_history(run->verb->client, &run->filter, (uint32_t)size,
-                                             pages->token, &run->verb->reading.options, page));
+        CLI_CALL(run->cli, hf_find_history(run->cli->client, &run->filter, (uint32_t)size,
+                                           pages->token, &run->cli->reading.options, page));
     bool good = pages_take(pages, verdict, *page);
     if (!good && verdict > 0) {
-        fail_missing_stock(run->verb, run->filter.sku, verdict);
+        fail_missing_stock(run->cli, run->filter.sku, verdict);
     }
     return good;
 }
 
 static void show_all(struct history_run *run)
 {
-    struct pages pages = pages_of(run->verb, stdout);
+    struct pages pages = pages_of(run->cli, stdout);
     hf_history *page;
     while (pages_next(&pages)) {
         if (read_page(run, &pages, LIMIT_PAGE_ROWS, &page)) {
@@ -49,7 +49,7 @@ static void show_all(struct history_run *run)
  * printed in the requested order. */
 static void show_last(struct history_run *run)
 {
-    struct pages pages = pages_of(run->verb, NULL);
+    struct pages pages = pages_of(run->cli, NULL);
     size_t left = (size_t)run->last;
     hf_history **kept = NULL;
     size_t count = 0;
@@ -62,7 +62,7 @@ static void show_last(struct history_run *run)
     }
     for (size_t i = 0; i < count; i++) {
         size_t at = run->newest_first ? i : count - 1 - i;
-        if (run->verb->exit_code == EXIT_CODE_DONE) {
+        if (run->cli->exit_code == EXIT_CODE_DONE) {
             history_rows_add_page(&run->rows, kept[at], !run->newest_first);
         }
         hf_free(kept[at]);
@@ -74,16 +74,16 @@ static void show_last(struct history_run *run)
 static struct history_run run = {.filter = HF_HISTORY_FILTER};
 static struct period period;
 
-static bool check_period(struct verb *verb)
+static bool check_period(struct cli *cli)
 {
-    return take_period(verb, &period, &run.filter.since_ms, &run.filter.until_ms);
+    return take_period(cli, &period, &run.filter.since_ms, &run.filter.until_ms);
 }
 
-static void show_history(struct verb *verb)
+static void show_history(struct cli *cli)
 {
-    run.verb = verb;
+    run.cli = cli;
     run.filter.newest_first = run.newest_first || run.last > 0;
-    history_rows_begin(&run.rows, verb, run.filter.sku == NULL);
+    history_rows_begin(&run.rows, cli, run.filter.sku == NULL);
     if (run.last > 0) {
         show_last(&run);
     } else {

@@ -15,9 +15,9 @@
 static hf_v1_sum_history_request filter = {.size = sizeof filter, .page_size = LIMIT_PAGE_ROWS};
 static struct period period;
 
-static bool check_period(struct verb *verb)
+static bool check_period(struct cli *cli)
 {
-    bool valid = take_period(verb, &period, &filter.since_ms, &filter.until_ms);
+    bool valid = take_period(cli, &period, &filter.since_ms, &filter.until_ms);
     int64_t now_ms = clock_wall_ms();
     if (filter.until_ms == 0 || filter.until_ms > now_ms) {
         filter.until_ms = now_ms;
@@ -25,10 +25,10 @@ static bool check_period(struct verb *verb)
     return valid;
 }
 
-static hf_verdict fetch_movements(struct verb *verb, const char *token, void *page)
+static hf_verdict fetch_movements(struct cli *cli, const char *token, void *page)
 {
     filter.page_token = token;
-    return hf_v1_sum_history(verb->client, &filter, &verb->reading.options, page);
+    return hf_v1_sum_history(cli->client, &filter, &cli->reading.options, page);
 }
 
 static void print_movement(struct table *table, const void *page, size_t at)
@@ -42,9 +42,9 @@ static void print_movement(struct table *table, const void *page, size_t at)
     }
 }
 
-static void refuse_sku(struct verb *verb, hf_verdict verdict)
+static void refuse_sku(struct cli *cli, hf_verdict verdict)
 {
-    fail_missing_stock(verb, filter.sku, verdict);
+    fail_missing_stock(cli, filter.sku, verdict);
 }
 
 const struct subcommand stock_movements_subcommand = {

@@ -4,12 +4,12 @@
  */
 #include "cli/subcommand.h"
 
-static bool check_policy(struct verb *verb)
+static bool check_policy(struct cli *cli)
 {
     return request.has_safety_stock || request.has_low_stock_threshold ||
            request.has_backorder_limit ||
-           verb_misused(
-               verb,
+           cli_usage_error(
+               cli,
                "at least one of --safety-stock, --low-stock and --backorder-limit is required");
 }
 

@@ -23,39 +23,40 @@
 
 /* Parses the quantity of `stock set`. A sign is refused, because a user who writes "+7" wants to
  * add 7 units, not to set the level to 7. */
-static bool take_count(struct verb *verb, const char *sku, int64_t *quantity)
+static bool take_count(struct cli *cli, const char *sku, int64_t *quantity)
 {
-    const char *word = verb->arguments.operands[1];
+    const char *word = cli->arguments.operands[1];
     if ((*word == '+' || *word == '-') && word[1] != '\0') {
-        return verb_fail(verb, EXIT_CODE_USAGE,
-                         "%s is a relative change, but stock set takes the total on hand; use: "
-                         "holdfast stock adjust %s %s --reason REASON",
-                         word, sku, word);
+        return cli_fail(cli, EXIT_CODE_USAGE,
+                        "%s is a relative change, but stock set takes the total on hand; use: "
+                        "holdfast stock adjust %s %s --reason REASON",
+                        word, sku, word);
     }
-    return take_quantity(verb, 1, 0, quantity);
+    return take_quantity(cli, 1, 0, quantity);
 }
 
 /* Keeps a user at a terminal from creating a SKU such as "apple@2", which is usually a mistake for
  * warehouse 2 (warehouse.h). Scripts are not checked. Returns false after reporting an error. */
-static bool check_new_sku(struct verb *verb, const hf_command *command)
+static bool check_new_sku(struct cli *cli, const hf_command *command)
 {
-    if (command->warehouse != 0 || !warehouse_seems_named(command->sku) || !verb_is_watched(verb)) {
+    if (command->warehouse != 0 || !warehouse_seems_named(command->sku) ||
+        !cli_is_interactive(cli)) {
         return true;
     }
     hf_stock_list *list;
-    if (!verb_connect(verb)) {
+    if (!cli_connect(cli)) {
         return false;
     }
-    hf_verdict verdict = VERB_CALL(verb, hf_get_stock(verb->client, command->sku, 0, NULL, &list));
+    hf_verdict verdict = CLI_CALL(cli, hf_get_stock(cli->client, command->sku, 0, NULL, &list));
     if (verdict == HF_SKU_NOT_FOUND) {
         struct buffer hint = {0};
         warehouse_append_hint(&hint, command->sku);
-        verb_fail(verb, EXIT_CODE_USAGE,
-                  "SKU %s not found%.*s; to create a SKU with that name, add --warehouse 1",
-                  command->sku, (int)hint.len, (const char *)hint.data);
+        cli_fail(cli, EXIT_CODE_USAGE,
+                 "SKU %s not found%.*s; to create a SKU with that name, add --warehouse 1",
+                 command->sku, (int)hint.len, (const char *)hint.data);
         buffer_free(&hint);
     } else if (verdict != HF_OK) {
-        verb_fail_unanswered(verb, verdict, list->message, NULL);
+        cli_fail_call(cli, verdict, list->message, NULL);
     }
     hf_free(list);
     return verdict == HF_OK;
@@ -72,13 +73,13 @@ static int64_t expected_version;
 
 static const char *net_of;
 
-static bool check_set(struct verb *verb)
+static bool check_set(struct cli *cli)
 {
     hf_command *command = &request.command;
     command->expected_version = (uint64_t)expected_version;
-    return take_count(verb, command->sku, &command->quantity) &&
-           take_net_of(verb, net_of, &request.net_of_confirmed, &request.net_of_unsellable) &&
-           check_new_sku(verb, command);
+    return take_count(cli, command->sku, &command->quantity) &&
+           take_net_of(cli, net_of, &request.net_of_confirmed, &request.net_of_unsellable) &&
+           check_new_sku(cli, command);
 }
 
 const struct subcommand stock_set_subcommand = {
@@ -105,14 +106,15 @@ const struct subcommand stock_set_subcommand = {
     .sends = HF_SET_STOCK,
 };
 
-static bool check_adjust(struct verb *verb)
+static bool check_adjust(struct cli *cli)
 {
     hf_command *command = &request.command;
     command->expected_version = (uint64_t)expected_version;
-    return take_quantity(verb, 1, -LIMIT_QUANTITY, &command->quantity) &&
-           (command->quantity != 0 || verb_misused(verb, "the adjustment must not be 0")) &&
+    return take_quantity(cli, 1, -LIMIT_QUANTITY, &command->quantity) &&
+           (command->quantity != 0 || cli_usage_error(cli, "the adjustment must not be 0")) &&
            (command->reason != NULL ||
-            verb_misused(verb, "--reason is required, such as RECEIVE, ADJUST, DAMAGE or RETURN"));
+            cli_usage_error(cli,
+                            "--reason is required, such as RECEIVE, ADJUST, DAMAGE or RETURN"));
 }
 
 const struct subcommand stock_adjust_subcommand = {
@@ -130,7 +132,7 @@ const struct subcommand stock_adjust_subcommand = {
 
 /* ---- get ---- */
 
-static void print_stocks_table(struct verb *verb, const hf_stock_list *list)
+static void print_stocks_table(struct cli *cli, const hf_stock_list *list)
 {
     struct table table;
     size_t found = 0;
@@ -140,7 +142,7 @@ static void print_stocks_table(struct verb *verb, const hf_stock_list *list)
             found++;
             tabulate_stock(&table, hf_stock_message_at(list, i));
         } else {
-            fail_missing_stock(verb, list->items[i].stock.sku, list->items[i].verdict);
+            fail_missing_stock(cli, list->items[i].stock.sku, list->items[i].verdict);
         }
     }
     if (found > 0) {
@@ -149,20 +151,20 @@ static void print_stocks_table(struct verb *verb, const hf_stock_list *list)
     table_free(&table);
 }
 
-static void get_stocks(struct verb *verb, const hf_stock_key *keys, size_t count)
+static void get_stocks(struct cli *cli, const hf_stock_key *keys, size_t count)
 {
     hf_stock_list *list;
     hf_verdict verdict =
-        VERB_CALL(verb, hf_get_stocks(verb->client, keys, count, &verb->reading.options, &list));
-    if (reply_take(verb, verdict, list)) {
-        for (size_t i = 0; i < list->count && verb->exit_code == EXIT_CODE_DONE; i++) {
-            verb->exit_code = exit_code_of(list->items[i].verdict);
+        CLI_CALL(cli, hf_get_stocks(cli->client, keys, count, &cli->reading.options, &list));
+    if (reply_take(cli, verdict, list)) {
+        for (size_t i = 0; i < list->count && cli->exit_code == EXIT_CODE_DONE; i++) {
+            cli->exit_code = exit_code_of(list->items[i].verdict);
         }
-        for (size_t i = 0; i < list->count && verb->output == OUTPUT_JSON; i++) {
+        for (size_t i = 0; i < list->count && cli->output == OUTPUT_JSON; i++) {
             PRINT_JSON(render_stock_item, list, i);
         }
-        if (verb->output == OUTPUT_TABLE) {
-            print_stocks_table(verb, list);
+        if (cli->output == OUTPUT_TABLE) {
+            print_stocks_table(cli, list);
         }
     }
     hf_free(list);
@@ -176,26 +178,26 @@ static int64_t at_ms;
     PAST_OPTION("at", &at_ms,                                                                      \
                 "Show stock as of this time, " MOMENT_HELP "; a date means the start of that day")
 
-static bool check_get(struct verb *verb)
+static bool check_get(struct cli *cli)
 {
-    return check_skus(verb) &&
+    return check_skus(cli) &&
            (!all_warehouses || at_ms == 0 ||
-            verb_misused(verb, "--all-warehouses cannot be used with --at; use --warehouse"));
+            cli_usage_error(cli, "--all-warehouses cannot be used with --at; use --warehouse"));
 }
 
-static void run_get(struct verb *verb)
+static void run_get(struct cli *cli)
 {
-    size_t count = (size_t)verb->arguments.operand_count;
+    size_t count = (size_t)cli->arguments.operand_count;
     hf_stock_key *keys = memory_alloc(count * sizeof *keys);
     for (size_t i = 0; i < count; i++) {
-        keys[i] = (hf_stock_key){verb->arguments.operands[i], filter.warehouse};
+        keys[i] = (hf_stock_key){cli->arguments.operands[i], filter.warehouse};
     }
     if (at_ms != 0) {
-        show_past_stocks(verb, at_ms, keys, count, NULL);
+        show_past_stocks(cli, at_ms, keys, count, NULL);
     } else if (all_warehouses) {
-        show_stock_sums(verb, 0);
+        show_stock_sums(cli, 0);
     } else {
-        get_stocks(verb, keys, count);
+        get_stocks(cli, keys, count);
     }
     free(keys);
 }
@@ -220,10 +222,9 @@ const struct subcommand stock_get_subcommand = {
 
 /* ---- list ---- */
 
-static hf_verdict fetch_stocks(struct verb *verb, const char *token, void *page)
+static hf_verdict fetch_stocks(struct cli *cli, const char *token, void *page)
 {
-    return hf_find_stock(verb->client, &filter, LIMIT_PAGE_ROWS, token, &verb->reading.options,
-                         page);
+    return hf_find_stock(cli->client, &filter, LIMIT_PAGE_ROWS, token, &cli->reading.options, page);
 }
 
 static void print_stock(struct table *table, const void *page, size_t at)
@@ -233,18 +234,18 @@ static void print_stock(struct table *table, const void *page, size_t at)
                   : PRINT_JSON(render_stock, hf_stock_message_at(list, at));
 }
 
-static bool check_list(struct verb *verb)
+static bool check_list(struct cli *cli)
 {
     return !(filter.low_only || filter.overcommitted_only) || at_ms == 0 ||
-           verb_misused(verb, "--low and --overcommitted cannot be used with --at");
+           cli_usage_error(cli, "--low and --overcommitted cannot be used with --at");
 }
 
-static void run_list(struct verb *verb)
+static void run_list(struct cli *cli)
 {
     if (at_ms != 0) {
-        show_past_stocks(verb, at_ms, NULL, 0, &filter);
+        show_past_stocks(cli, at_ms, NULL, 0, &filter);
     } else {
-        listing_print(verb, &(struct listing){fetch_stocks, stock_headings, print_stock, NULL});
+        listing_print(cli, &(struct listing){fetch_stocks, stock_headings, print_stock, NULL});
     }
 }
 
@@ -272,10 +273,10 @@ const struct subcommand stock_list_subcommand = {
 
 static hf_v1_check_stock_request check = {.size = sizeof check};
 
-static void print_availability(const struct verb *verb,
+static void print_availability(const struct cli *cli,
                                const hf_v1_check_stock_response *availability)
 {
-    if (verb->output == OUTPUT_JSON) {
+    if (cli->output == OUTPUT_JSON) {
         PRINT_JSON(render_check_stock_response, availability);
         return;
     }
@@ -294,7 +295,7 @@ static void print_availability(const struct verb *verb,
     table_end(&table);
 }
 
-static void run_check(struct verb *verb)
+static void run_check(struct cli *cli)
 {
     hf_v1_check_stock_response *availability;
     check.lines = request.command.lines;
@@ -303,11 +304,11 @@ static void run_check(struct verb *verb)
     check.sources_count = request.source_count;
     check.split = request.split;
     check.split_lines = request.split_lines;
-    hf_verdict verdict = VERB_CALL(
-        verb, hf_v1_check_stock(verb->client, &check, &verb->reading.options, &availability));
-    if (reply_take(verb, verdict, availability)) {
-        verb->exit_code = availability->available ? EXIT_CODE_DONE : EXIT_CODE_REFUSED;
-        print_availability(verb, availability);
+    hf_verdict verdict =
+        CLI_CALL(cli, hf_v1_check_stock(cli->client, &check, &cli->reading.options, &availability));
+    if (reply_take(cli, verdict, availability)) {
+        cli->exit_code = availability->available ? EXIT_CODE_DONE : EXIT_CODE_REFUSED;
+        print_availability(cli, availability);
     }
     hf_free(availability);
 }

@@ -76,7 +76,7 @@ static void tabulate_place(struct table *table, const hf_v1_stock_place *place, 
     table_int(table, promises ? available : stock->on_hand);
     table_int(table, promises ? place->arriving : stock->reserved);
     if (promises) {
-        table_some(table, place->stock->backordered);
+        table_nonzero(table, place->stock->backordered);
     }
     table_int(table, promises ? place->promisable : available);
     tabulate_remark(table, place, place->stock->incoming, place->overdue, place->undated, promises);
@@ -96,7 +96,7 @@ static void tabulate_sum(struct table *table, const hf_v1_stock_sum *sum, bool p
     table_int(table, promises ? sum->available : sum->on_hand);
     table_int(table, promises ? sum->arriving : sum->reserved);
     if (promises) {
-        table_some(table, backordered);
+        table_nonzero(table, backordered);
     }
     table_int(table, promises ? sum->promisable : sum->available);
     tabulate_remark(table, NULL, sum->incoming, sum->overdue, sum->undated, promises);
@@ -131,22 +131,22 @@ static void print_arrivals(const hf_v1_sum_stock_response *sums)
     table_free(&table);
 }
 
-static void print_sums(struct verb *verb, const hf_v1_sum_stock_response *sums, bool promises)
+static void print_sums(struct cli *cli, const hf_v1_sum_stock_response *sums, bool promises)
 {
     struct table table;
     bool found = false;
     table_begin(&table, stdout, promises ? promise_headings : sum_headings);
     for (size_t i = 0; i < sums->sums_count; i++) {
         const hf_v1_stock_sum *sum = sums->sums[i];
-        if (verb->output == OUTPUT_JSON) {
+        if (cli->output == OUTPUT_JSON) {
             PRINT_JSON(render_sum, sum, sums);
-            verb->exit_code = sum->verdict != HF_OK ? exit_code_of(sum->verdict) : verb->exit_code;
+            cli->exit_code = sum->verdict != HF_OK ? exit_code_of(sum->verdict) : cli->exit_code;
         } else if (sum->verdict == HF_OK) {
             tabulate_sum(&table, sum, promises);
             found = true;
         } else {
-            verb_fail(verb, EXIT_CODE_REFUSED, "%s: %s: the SKU does not exist in any warehouse",
-                      sum->sku, hf_verdict_name(sum->verdict));
+            cli_fail(cli, EXIT_CODE_REFUSED, "%s: %s: the SKU does not exist in any warehouse",
+                     sum->sku, hf_verdict_name(sum->verdict));
         }
     }
     if (found) {
@@ -156,18 +156,18 @@ static void print_sums(struct verb *verb, const hf_v1_sum_stock_response *sums, 
     table_free(&table);
 }
 
-void show_stock_sums(struct verb *verb, int64_t promise_by_ms)
+void show_stock_sums(struct cli *cli, int64_t promise_by_ms)
 {
     hf_v1_sum_stock_response *sums;
     const hf_v1_sum_stock_request sum = {.size = sizeof sum,
-                                         .skus = (const char *const *)verb->arguments.operands,
-                                         .skus_count = (size_t)verb->arguments.operand_count,
+                                         .skus = (const char *const *)cli->arguments.operands,
+                                         .skus_count = (size_t)cli->arguments.operand_count,
                                          .promise_by_ms = promise_by_ms};
     render_options.promise = promise_by_ms != 0;
     hf_verdict verdict =
-        VERB_CALL(verb, hf_v1_sum_stock(verb->client, &sum, &verb->reading.options, &sums));
-    if (reply_take(verb, verdict, sums)) {
-        print_sums(verb, sums, promise_by_ms != 0);
+        CLI_CALL(cli, hf_v1_sum_stock(cli->client, &sum, &cli->reading.options, &sums));
+    if (reply_take(cli, verdict, sums)) {
+        print_sums(cli, sums, promise_by_ms != 0);
     }
     hf_free(sums);
 }
@@ -176,9 +176,9 @@ void show_stock_sums(struct verb *verb, int64_t promise_by_ms)
 
 static int64_t by_ms;
 
-static void run_promise(struct verb *verb)
+static void run_promise(struct cli *cli)
 {
-    show_stock_sums(verb, by_ms);
+    show_stock_sums(cli, by_ms);
 }
 
 const struct subcommand stock_promise_subcommand = {

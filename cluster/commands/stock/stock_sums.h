@@ -4,10 +4,10 @@
 #ifndef CLUSTER_STOCK_SUMS_H
 #define CLUSTER_STOCK_SUMS_H
 
-#include "cli/verb.h"
+#include "cli/cli.h"
 
 /* Prints the stock of each SKU operand, per warehouse and in total. If promise_by_ms is 0, prints
  * the current quantities. Otherwise prints the units that can be promised by that time. */
-void show_stock_sums(struct verb *verb, int64_t promise_by_ms);
+void show_stock_sums(struct cli *cli, int64_t promise_by_ms);
 
 #endif

@@ -27,10 +27,10 @@ static void print_lines(const hf_v1_transfer_on_its_way *transfer, size_t max_li
 }
 
 /* Prints the outstanding lines of a transfer. This is only a courtesy, so errors are ignored. */
-static void print_outstanding_lines(struct verb *verb, const char *transfer_id)
+static void print_outstanding_lines(struct cli *cli, const char *transfer_id)
 {
     hf_transfer_list *list;
-    hf_verdict verdict = VERB_CALL(verb, hf_get_transfer(verb->client, transfer_id, NULL, &list));
+    hf_verdict verdict = CLI_CALL(cli, hf_get_transfer(cli->client, transfer_id, NULL, &list));
     if (verdict == HF_TRANSFER_STATE) {
         puts("the transfer is complete");
     } else if (verdict == HF_OK) {
@@ -42,9 +42,9 @@ static void print_outstanding_lines(struct verb *verb, const char *transfer_id)
             struct buffer line = {0};
             buffer_printf(&line, "and %s more %s; to see them, run: holdfast transfer list ",
                           readable_number((int64_t)more, number),
-                          readable_words(more, "line", "lines"));
+                          readable_plural(more, "line", "lines"));
             append_name(&line, bytes_of_string(transfer_id));
-            verb_print_line(&line);
+            cli_print_line(&line);
             buffer_free(&line);
         }
     }
@@ -73,12 +73,12 @@ const struct subcommand transfer_ship_subcommand = {
     .sends = HF_SHIP_TRANSFER,
 };
 
-static void run_receive(struct verb *verb)
+static void run_receive(struct cli *cli)
 {
-    change_run_request(verb, &request);
-    if (request.command.line_count > 0 && verb->exit_code == EXIT_CODE_DONE &&
-        verb->output == OUTPUT_TABLE && verb->collector == NULL) {
-        print_outstanding_lines(verb, request.transfer_id);
+    change_run_request(cli, &request);
+    if (request.command.line_count > 0 && cli->exit_code == EXIT_CODE_DONE &&
+        cli->output == OUTPUT_TABLE && cli->collector == NULL) {
+        print_outstanding_lines(cli, request.transfer_id);
     }
 }
 
@@ -104,15 +104,15 @@ const struct subcommand transfer_receive_subcommand = {
 
 /* Warns if --reason LOST is given without --lost. This is not an error, because existing scripts
  * rely on the reason having no effect. */
-static bool warn_of_lost_reason(struct verb *verb)
+static bool warn_of_lost_reason(struct cli *cli)
 {
     const char *reason = request.command.reason;
     if (!request.lost && reason != NULL && strcasecmp(reason, "LOST") == 0) {
-        verb_note(verb,
-                  "warning: --reason %s writes nothing off; without --lost, outstanding units go "
-                  "back on sale in their source warehouse. To remove them afterwards, use "
-                  "holdfast stock adjust",
-                  reason);
+        cli_note(cli,
+                 "warning: --reason %s writes nothing off; without --lost, outstanding units go "
+                 "back on sale in their source warehouse. To remove them afterwards, use "
+                 "holdfast stock adjust",
+                 reason);
     }
     return true;
 }
@@ -140,11 +140,11 @@ const struct subcommand transfer_cancel_subcommand = {
 static const char *only;
 static bool closed;
 
-static hf_verdict fetch_transfers(struct verb *verb, const char *token, void *page)
+static hf_verdict fetch_transfers(struct cli *cli, const char *token, void *page)
 {
-    return only != NULL ? hf_get_transfer(verb->client, only, &verb->reading.options, page)
-                        : hf_list_transfers(verb->client, LIMIT_PAGE_ROWS, token,
-                                            &verb->reading.options, page);
+    return only != NULL ? hf_get_transfer(cli->client, only, &cli->reading.options, page)
+                        : hf_list_transfers(cli->client, LIMIT_PAGE_ROWS, token,
+                                            &cli->reading.options, page);
 }
 
 static void print_transfer(struct table *table, const void *page, size_t at)
@@ -158,10 +158,9 @@ static void print_transfer(struct table *table, const void *page, size_t at)
     }
 }
 
-static void refuse_transfer(struct verb *verb, hf_verdict verdict)
+static void refuse_transfer(struct cli *cli, hf_verdict verdict)
 {
-    verb_fail(verb, EXIT_CODE_REFUSED, "%s: no open transfer has this id",
-              hf_verdict_name(verdict));
+    cli_fail(cli, EXIT_CODE_REFUSED, "%s: no open transfer has this id", hf_verdict_name(verdict));
 }
 
 /* ---- list --closed ---- */
@@ -175,8 +174,8 @@ static void tabulate_progress(struct table *table, const hf_v1_transfer_progress
 {
     table_int(table, progress->shipped);
     table_int(table, progress->received);
-    table_some(table, progress->lost);
-    table_some(table, progress->cancelled);
+    table_nonzero(table, progress->lost);
+    table_nonzero(table, progress->cancelled);
 }
 
 static void print_closed(struct table *table, const hf_v1_transfer_on_its_way *transfer)
@@ -192,11 +191,11 @@ static void print_closed(struct table *table, const hf_v1_transfer_on_its_way *t
     tabulate_progress(table, transfer->total);
 }
 
-static hf_verdict fetch_closed(struct verb *verb, const char *token, void *page)
+static hf_verdict fetch_closed(struct cli *cli, const char *token, void *page)
 {
     const hf_v1_list_transfers_request list = {
         .size = sizeof list, .page_size = LIMIT_PAGE_ROWS, .page_token = token, .closed = true};
-    return hf_v1_list_transfers(verb->client, &list, &verb->reading.options, page);
+    return hf_v1_list_transfers(cli->client, &list, &cli->reading.options, page);
 }
 
 static void print_listed_closed(struct table *table, const void *page, size_t at)
@@ -219,17 +218,17 @@ static void tabulate_closed_lines(const hf_v1_transfer_on_its_way *transfer)
     table_end(&table);
 }
 
-static void show_closed(struct verb *verb)
+static void show_closed(struct cli *cli)
 {
     const hf_v1_get_transfer_request get = {
         .size = sizeof get, .transfer_id = only, .closed = true};
     hf_v1_get_transfer_response *reply;
     hf_verdict verdict =
-        VERB_CALL(verb, hf_v1_get_transfer(verb->client, &get, &verb->reading.options, &reply));
-    if (reply_take(verb, verdict, reply) && verdict != HF_OK) {
-        verb_fail(verb, EXIT_CODE_REFUSED, "%s: no closed transfer has this id",
-                  hf_verdict_name(verdict));
-    } else if (verdict == HF_OK && verb->output == OUTPUT_JSON) {
+        CLI_CALL(cli, hf_v1_get_transfer(cli->client, &get, &cli->reading.options, &reply));
+    if (reply_take(cli, verdict, reply) && verdict != HF_OK) {
+        cli_fail(cli, EXIT_CODE_REFUSED, "%s: no closed transfer has this id",
+                 hf_verdict_name(verdict));
+    } else if (verdict == HF_OK && cli->output == OUTPUT_JSON) {
         print_closed(NULL, reply->transfer);
     } else if (verdict == HF_OK) {
         tabulate_closed_lines(reply->transfer);
@@ -237,16 +236,16 @@ static void show_closed(struct verb *verb)
     hf_free(reply);
 }
 
-static void run_list(struct verb *verb)
+static void run_list(struct cli *cli)
 {
     static const struct listing open_ones = {fetch_transfers, transfer_headings, print_transfer,
                                              refuse_transfer};
     static const struct listing closed_ones = {fetch_closed, closed_headings, print_listed_closed,
                                                NULL};
     if (closed && only != NULL) {
-        show_closed(verb);
+        show_closed(cli);
     } else {
-        listing_print(verb, closed ? &closed_ones : &open_ones);
+        listing_print(cli, closed ? &closed_ones : &open_ones);
     }
 }
 

@@ -15,10 +15,10 @@
 
 static bool disable;
 
-static bool check_put(struct verb *verb)
+static bool check_put(struct cli *cli)
 {
     request.has_enabled = request.enabled || disable;
-    return take_warehouse(verb, "the warehouse", verb->arguments.operands[0], 1,
+    return take_warehouse(cli, "the warehouse", cli->arguments.operands[0], 1,
                           &request.command.warehouse);
 }
 
@@ -48,17 +48,17 @@ const struct subcommand warehouse_put_subcommand = {
 
 static uint32_t only;
 
-static bool check_list(struct verb *verb)
+static bool check_list(struct cli *cli)
 {
-    return verb->arguments.operand_count == 0 ||
-           take_warehouse(verb, "the warehouse", verb->arguments.operands[0], 1, &only);
+    return cli->arguments.operand_count == 0 ||
+           take_warehouse(cli, "the warehouse", cli->arguments.operands[0], 1, &only);
 }
 
-static hf_verdict fetch_warehouses(struct verb *verb, const char *token, void *page)
+static hf_verdict fetch_warehouses(struct cli *cli, const char *token, void *page)
 {
-    return only != 0 ? hf_get_warehouse(verb->client, only, &verb->reading.options, page)
-                     : hf_list_warehouses(verb->client, LIMIT_PAGE_ROWS, token,
-                                          &verb->reading.options, page);
+    return only != 0 ? hf_get_warehouse(cli->client, only, &cli->reading.options, page)
+                     : hf_list_warehouses(cli->client, LIMIT_PAGE_ROWS, token,
+                                          &cli->reading.options, page);
 }
 
 static void print_warehouse(struct table *table, const void *page, size_t at)
@@ -68,11 +68,11 @@ static void print_warehouse(struct table *table, const void *page, size_t at)
                   : PRINT_JSON(render_hf_warehouse, &list->items[at]);
 }
 
-static void refuse_warehouse(struct verb *verb, hf_verdict verdict)
+static void refuse_warehouse(struct cli *cli, hf_verdict verdict)
 {
-    verb_fail(verb, EXIT_CODE_REFUSED,
-              "%s: warehouse %u is not registered; it accepts holds by default",
-              hf_verdict_name(verdict), only);
+    cli_fail(cli, EXIT_CODE_REFUSED,
+             "%s: warehouse %u is not registered; it accepts holds by default",
+             hf_verdict_name(verdict), only);
 }
 
 const struct subcommand warehouse_list_subcommand = {

@@ -24,7 +24,7 @@
 #define LAST_OP 63
 
 struct watch_run {
-    struct verb *verb;
+    struct cli *cli;
     struct table table;
     hf_watch_options options;
     hf_history_op ops[LIMIT_WATCHED];
@@ -63,7 +63,7 @@ static void tabulate_change(struct table *table, const hf_event *event)
     table_int(table, row->on_hand_after);
     table_change(table, row->reserved_change);
     table_int(table, row->reserved_after);
-    tabulate_about(table, row);
+    tabulate_history_details(table, row);
 }
 
 static void tabulate_expiring(struct table *table, const hf_order *order)
@@ -103,7 +103,7 @@ static void show(struct watch_run *run, const hf_event *event)
         run->position = memory_strdup(event->position);
     }
     run->shown += is_event;
-    if (run->verb->output == OUTPUT_JSON) {
+    if (run->cli->output == OUTPUT_JSON) {
         if (is_event || has_moved) { /* a consumer can resume from a position without an event */
             PRINT_JSON(render_watch_event,
                        is_event ? message : &(hf_v1_watch_event){.position = event->position});
@@ -129,12 +129,12 @@ static void show(struct watch_run *run, const hf_event *event)
 static bool keep_waiting(struct watch_run *run, const hf_event *event)
 {
     uint64_t waited_ms = (clock_now_ns() - run->outage_start_ns) / 1000000;
-    if (run->position[0] == '\0' && waited_ms >= (uint64_t)run->verb->timeout_ms) {
-        verb_fail_unanswered(run->verb, event->verdict, event->message, NULL);
+    if (run->position[0] == '\0' && waited_ms >= (uint64_t)run->cli->timeout_ms) {
+        cli_fail_call(run->cli, event->verdict, event->message, NULL);
         return false;
     }
     if (run->position[0] != '\0' && !run->reported_outage && waited_ms >= 1000) {
-        verb_note(run->verb, "the change feed is unavailable (%s); retrying", event->message);
+        cli_note(run->cli, "the change feed is unavailable (%s); retrying", event->message);
         run->reported_outage = true;
     }
     return true;
@@ -154,7 +154,7 @@ static bool take(struct watch_run *run, hf_watch *watch)
         run->is_served = false;
         goes_on = keep_waiting(run, event);
     } else {
-        verb_fail_unanswered(run->verb, verdict, event->message, NULL);
+        cli_fail_call(run->cli, verdict, event->message, NULL);
         goes_on = false;
     }
     hf_free(event);
@@ -164,9 +164,9 @@ static bool take(struct watch_run *run, hf_watch *watch)
 static void follow(struct watch_run *run)
 {
     const struct sigaction ends = {.sa_handler = on_signal};
-    hf_watch *watch = hf_watch_open(run->verb->client, &run->options);
+    hf_watch *watch = hf_watch_open(run->cli->client, &run->options);
     if (watch == NULL) {
-        verb_fail(run->verb, EXIT_CODE_USAGE, "%s", hf_last_error());
+        cli_fail(run->cli, EXIT_CODE_USAGE, "%s", hf_last_error());
         return;
     }
     sigaction(SIGINT, &ends, NULL);
@@ -184,7 +184,7 @@ static void follow(struct watch_run *run)
     table_free(&run->table);
     if (run->position[0] != '\0') {
         stdout_flush();
-        verb_note(run->verb, "to resume, use: --from %s", run->position);
+        cli_note(run->cli, "to resume, use: --from %s", run->position);
     }
     free(run->position);
 }
@@ -202,7 +202,7 @@ static bool is_op(int op)
     return strcmp(op_name(op), op_name(-1)) != 0;
 }
 
-static bool refuse_op(struct verb *verb, const char *word, size_t len)
+static bool refuse_op(struct cli *cli, const char *word, size_t len)
 {
     struct buffer text = {0};
     buffer_printf(&text, "--op: invalid value \"%.*s\"; expected one of ", (int)len, word);
@@ -212,7 +212,7 @@ static bool refuse_op(struct verb *verb, const char *word, size_t len)
         }
     }
     buffer_append(&text, "", 1);
-    verb_misused(verb, (const char *)text.data);
+    cli_usage_error(cli, (const char *)text.data);
     buffer_free(&text);
     return false;
 }
@@ -228,10 +228,10 @@ static bool take_ops(struct watch_run *run, const char *text)
             op++;
         }
         if (op > LAST_OP) {
-            return refuse_op(run->verb, at, len);
+            return refuse_op(run->cli, at, len);
         }
         if (run->options.op_count == LIMIT_WATCHED) {
-            return verb_misused(run->verb, "--op lists too many operations");
+            return cli_usage_error(run->cli, "--op lists too many operations");
         }
         run->ops[run->options.op_count++] = (hf_history_op)op;
         at = at[len] == ',' ? at + len + 1 : NULL;
@@ -249,7 +249,7 @@ static bool take_expiring(struct watch_run *run)
         is_named = is_named || run->ops[i] == HF_OP_EXPIRING;
     }
     if (run->options.expiring_ahead_ms == 0) {
-        return !is_named || verb_misused(run->verb, "--op expiring requires --expiring TIME");
+        return !is_named || cli_usage_error(run->cli, "--op expiring requires --expiring TIME");
     }
     if (run->options.op_count > 0 && !is_named && run->options.op_count < LIMIT_WATCHED) {
         run->ops[run->options.op_count++] = HF_OP_EXPIRING;
@@ -261,14 +261,14 @@ static struct watch_run run = {.options = HF_WATCH_OPTIONS};
 static const char *ops;
 static uint32_t warehouse;
 
-static void run_watch(struct verb *verb)
+static void run_watch(struct cli *cli)
 {
-    run.verb = verb;
-    run.options.skus = (const char *const *)verb->arguments.operands;
-    run.options.sku_count = (size_t)verb->arguments.operand_count;
+    run.cli = cli;
+    run.options.skus = (const char *const *)cli->arguments.operands;
+    run.options.sku_count = (size_t)cli->arguments.operand_count;
     run.options.warehouses = &warehouse;
     run.options.warehouse_count = warehouse != 0;
-    if (take_ops(&run, ops) && take_expiring(&run) && verb_connect(verb)) {
+    if (take_ops(&run, ops) && take_expiring(&run) && cli_connect(cli)) {
         follow(&run);
     }
 }

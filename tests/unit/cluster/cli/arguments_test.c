@@ -48,7 +48,7 @@ static bool parse(struct options *options, struct arguments *out, struct error *
         {.kind = OPTION_END},
     };
     const struct command_syntax syntax = {
-        .verb = "test",
+        .name = "test",
         .operands = "A B",
         .options = own,
         .common = common,

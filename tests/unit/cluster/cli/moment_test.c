@@ -52,7 +52,7 @@ static void the_same_words(void **state)
         for (int sense = MOMENT_PAST; sense <= MOMENT_AHEAD; sense++) {
             const char *expected = cases[i].in_sense[sense];
             bool taken =
-                moment_parse(cases[i].text, (enum moment_sense)sense, now_ms, &time_ms, &error);
+                moment_parse(cases[i].text, (enum moment_kind)sense, now_ms, &time_ms, &error);
             if (taken != (expected != NULL) || (taken && time_ms != at(expected))) {
                 fail_msg("%s in sense %d is %lld, and not %s", cases[i].text, sense,
                          (long long)time_ms, expected);
@@ -64,7 +64,7 @@ static void the_same_words(void **state)
     }
     for (size_t i = 0; i < sizeof none / sizeof *none; i++) {
         for (int sense = MOMENT_PAST; sense <= MOMENT_AHEAD; sense++) {
-            if (moment_parse(none[i], (enum moment_sense)sense, now_ms, &time_ms, &error)) {
+            if (moment_parse(none[i], (enum moment_kind)sense, now_ms, &time_ms, &error)) {
                 fail_msg("%s is taken in sense %d", none[i], sense);
             }
         }

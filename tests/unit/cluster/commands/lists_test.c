@@ -16,10 +16,10 @@
 #define MINUTE INT64_C(60000)
 
 static const struct table_form usual = {.guarded_ids = true};
-static const struct command_syntax syntax = {.verb = "import"};
-static struct verb verb = {.syntax = &syntax};
-static struct locations locations = {.verb = &verb};
-static const struct import import = {.verb = &verb,
+static const struct command_syntax syntax = {.name = "import"};
+static struct cli cli = {.syntax = &syntax};
+static struct locations locations = {.cli = &cli};
+static const struct import import = {.cli = &cli,
                                      .locations = &locations,
                                      .name = "x",
                                      .form = &usual,
@@ -45,11 +45,11 @@ static struct hash128 assert_stocks(const char *text, const char *expected)
 {
     struct memory_source source;
     struct stock_list list;
-    struct complaints complaints = {0};
+    struct line_errors line_errors = {0};
     struct buffer rows = {0};
     struct table_file *file = open_text(&source, text, stock_layouts);
-    if (!stock_list_read(&list, &import, file, &complaints)) {
-        fail_msg("%s", complaints.first[0].text);
+    if (!stock_list_read(&list, &import, file, &line_errors)) {
+        fail_msg("%s", line_errors.first[0].text);
     }
     for (size_t i = 0; i < stock_list_count(&list); i++) {
         hf_stock_key key = stock_list_key(&list, i);
@@ -99,15 +99,15 @@ static void assert_complaints(const char *text, const struct table_layout *const
     struct memory_source source;
     struct stock_list stocks;
     struct hold_list holds;
-    struct complaints complaints = {0};
+    struct line_errors line_errors = {0};
     struct table_file *file = open_text(&source, text, layouts);
-    assert_false(layouts == stock_layouts ? stock_list_read(&stocks, &import, file, &complaints)
-                                          : hold_list_read(&holds, &import, file, &complaints));
-    if (complaints.count != count || strstr(complaints.first[count - 1].text, words) == NULL) {
-        fail_msg("%zu, not %zu; \"%s\" does not say \"%s\"", complaints.count, count,
-                 complaints.first[0].text, words);
+    assert_false(layouts == stock_layouts ? stock_list_read(&stocks, &import, file, &line_errors)
+                                          : hold_list_read(&holds, &import, file, &line_errors));
+    if (line_errors.count != count || strstr(line_errors.first[count - 1].text, words) == NULL) {
+        fail_msg("%zu, not %zu; \"%s\" does not say \"%s\"", line_errors.count, count,
+                 line_errors.first[0].text, words);
     }
-    complaints_free(&complaints);
+    line_errors_free(&line_errors);
     table_file_close(file);
 }
 
@@ -136,18 +136,18 @@ static void stocks_that_are_none(void **state)
 static void many_mistakes_are_counted_and_the_first_are_kept(void **state)
 {
     (void)state;
-    struct complaints complaints = {0};
+    struct line_errors line_errors = {0};
     for (uint64_t line = 100; line > 0; line--) {
         char text[16];
         snprintf(text, sizeof text, "%d", (int)line);
-        complaints_add(&complaints, line, text);
+        line_errors_add(&line_errors, line, text);
     }
-    assert_int_equal(complaints.count, 100);
-    for (size_t i = 0; i < COMPLAINTS_SHOWN; i++) {
-        assert_int_equal(complaints.first[i].line, i + 1);
-        assert_int_equal(atoi(complaints.first[i].text), i + 1);
+    assert_int_equal(line_errors.count, 100);
+    for (size_t i = 0; i < LINE_ERRORS_SHOWN; i++) {
+        assert_int_equal(line_errors.first[i].line, i + 1);
+        assert_int_equal(atoi(line_errors.first[i].text), i + 1);
     }
-    complaints_free(&complaints);
+    line_errors_free(&line_errors);
 }
 
 /* ---- holds ---- */
@@ -157,11 +157,11 @@ static void assert_holds(const char *text, const char *expected)
 {
     struct memory_source source;
     struct hold_list list;
-    struct complaints complaints = {0};
+    struct line_errors line_errors = {0};
     struct buffer orders = {0};
     struct table_file *file = open_text(&source, text, hold_layouts);
-    if (!hold_list_read(&list, &import, file, &complaints)) {
-        fail_msg("%s", complaints.first[0].text);
+    if (!hold_list_read(&list, &import, file, &line_errors)) {
+        fail_msg("%s", line_errors.first[0].text);
     }
     for (uint32_t i = 0; i < list.ids.count; i++) {
         const struct held_order *order = &list.orders[i];

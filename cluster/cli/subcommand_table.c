@@ -1,12 +1,12 @@
 /*
- * verbs.c - see verbs.h.
+ * subcommand_table.c - see subcommand_table.h.
  */
-#include "verbs.h"
+#include "subcommand_table.h"
 
 #include <stdio.h>
 
+#include "cli.h"
 #include "spelling.h"
-#include "verb.h"
 
 /* The list of subcommands, in the order in which a new user needs them. X(topic, name) refers to
  * the variable <name>_subcommand. */
@@ -107,7 +107,7 @@
 #define DECLARE(topic, name) extern const struct subcommand name##_subcommand;
 #define ENTRY(topic, name)   {topic, &name##_subcommand},
 SUBCOMMANDS(DECLARE)
-const struct verb_entry verbs[] = {SUBCOMMANDS(ENTRY){NULL, NULL}};
+const struct subcommand_entry subcommand_table[] = {SUBCOMMANDS(ENTRY){NULL, NULL}};
 
 /* Returns the name without its noun: "set" for "stock set", and "watch" for "watch". */
 static const char *without_noun(const struct subcommand *subcommand)
@@ -116,17 +116,18 @@ static const char *without_noun(const struct subcommand *subcommand)
     return blank != NULL ? blank + 1 : subcommand->name;
 }
 
-bool verb_has_noun(const struct subcommand *subcommand, const char *noun)
+bool subcommand_has_noun(const struct subcommand *subcommand, const char *noun)
 {
     size_t length = strlen(noun);
     return strncmp(subcommand->name, noun, length) == 0 &&
            without_noun(subcommand) == subcommand->name + length + 1;
 }
 
-bool verbs_have_noun(const char *word)
+bool subcommands_have_noun(const char *word)
 {
-    for (const struct verb_entry *entry = verbs; entry->subcommand != NULL; entry++) {
-        if (verb_has_noun(entry->subcommand, word)) {
+    for (const struct subcommand_entry *entry = subcommand_table; entry->subcommand != NULL;
+         entry++) {
+        if (subcommand_has_noun(entry->subcommand, word)) {
             return true;
         }
     }
@@ -150,11 +151,12 @@ static int words_of(const char *name, int argc, char *const *argv)
 }
 
 /* Prefers the longest matching name, such as "archive list" over "archive". */
-const struct subcommand *verbs_find(int argc, char *const *argv, int *words)
+const struct subcommand *subcommand_find(int argc, char *const *argv, int *words)
 {
     const struct subcommand *found = NULL;
     *words = 0;
-    for (const struct verb_entry *entry = verbs; entry->subcommand != NULL; entry++) {
+    for (const struct subcommand_entry *entry = subcommand_table; entry->subcommand != NULL;
+         entry++) {
         int count = words_of(entry->subcommand->name, argc, argv);
         if (count > *words) {
             found = entry->subcommand;
@@ -169,8 +171,9 @@ static const struct subcommand *nearest_of_noun(const char *noun, const char *wo
 {
     const struct subcommand *nearest = NULL;
     struct spelling spelling = spelling_of(word);
-    for (const struct verb_entry *entry = verbs; entry->subcommand != NULL; entry++) {
-        if (verb_has_noun(entry->subcommand, noun) &&
+    for (const struct subcommand_entry *entry = subcommand_table; entry->subcommand != NULL;
+         entry++) {
+        if (subcommand_has_noun(entry->subcommand, noun) &&
             spelling_nearer(&spelling, without_noun(entry->subcommand))) {
             nearest = entry->subcommand;
         }
@@ -182,13 +185,14 @@ static const struct subcommand *nearest_of_noun(const char *noun, const char *wo
  * over a name that lacks its noun ("reserve"). */
 static const struct subcommand *nearest_of_all(const char *first, const char *second)
 {
-    char two_words[2 * VERB_NAME_BYTES];
+    char two_words[2 * SUBCOMMAND_NAME_BYTES];
     snprintf(two_words, sizeof two_words, "%s %s", first, second);
     struct spelling one = spelling_of(first);
     struct spelling two = spelling_of(two_words);
     const struct subcommand *by_one = NULL;
     const struct subcommand *by_two = NULL;
-    for (const struct verb_entry *entry = verbs; entry->subcommand != NULL; entry++) {
+    for (const struct subcommand_entry *entry = subcommand_table; entry->subcommand != NULL;
+         entry++) {
         const struct subcommand *each = entry->subcommand;
         by_one = spelling_nearer(&one, without_noun(each)) ? each : by_one;
         if (without_noun(each) != each->name && spelling_nearer(&two, each->name)) {
@@ -198,40 +202,42 @@ static const struct subcommand *nearest_of_all(const char *first, const char *se
     return by_two != NULL ? by_two : by_one;
 }
 
-static bool nearest_noun(const char *word, char nearest[VERB_NAME_BYTES])
+static bool nearest_noun(const char *word, char nearest[SUBCOMMAND_NAME_BYTES])
 {
     struct spelling spelling = spelling_of(word);
     *nearest = '\0';
-    for (const struct verb_entry *entry = verbs; entry->subcommand != NULL; entry++) {
+    for (const struct subcommand_entry *entry = subcommand_table; entry->subcommand != NULL;
+         entry++) {
         const char *name = entry->subcommand->name;
-        char noun[VERB_NAME_BYTES];
+        char noun[SUBCOMMAND_NAME_BYTES];
         snprintf(noun, sizeof noun, "%.*s", (int)strcspn(name, " "), name);
-        if (verb_has_noun(entry->subcommand, noun) && spelling_nearer(&spelling, noun)) {
+        if (subcommand_has_noun(entry->subcommand, noun) && spelling_nearer(&spelling, noun)) {
             memcpy(nearest, noun, sizeof noun);
         }
     }
     return *nearest != '\0';
 }
 
-bool verbs_nearest(int argc, char *const *argv, char name[VERB_NAME_BYTES])
+bool subcommand_find_closest(int argc, char *const *argv, char name[SUBCOMMAND_NAME_BYTES])
 {
     if (argc == 0) {
         return false;
     }
     /* Try the nouns first, so that "stokc" suggests "stock" rather than "export stock". */
-    if (argc == 1 && !verbs_have_noun(argv[0]) && nearest_noun(argv[0], name)) {
+    if (argc == 1 && !subcommands_have_noun(argv[0]) && nearest_noun(argv[0], name)) {
         return true;
     }
     const char *second = argc > 1 ? argv[1] : "";
-    const struct subcommand *verb = verbs_have_noun(argv[0]) ? nearest_of_noun(argv[0], second)
-                                                             : nearest_of_all(argv[0], second);
-    if (verb == NULL && argc > 1) { /* try the words in reverse order, as in "stock export" */
-        char *const turned[] = {argv[1], argv[0]};
+    const struct subcommand *match = subcommands_have_noun(argv[0])
+                                         ? nearest_of_noun(argv[0], second)
+                                         : nearest_of_all(argv[0], second);
+    if (match == NULL && argc > 1) { /* try the words in reverse order, as in "stock export" */
+        char *const swapped[] = {argv[1], argv[0]};
         int words;
-        verb = verbs_find(2, turned, &words);
+        match = subcommand_find(2, swapped, &words);
     }
-    if (verb != NULL) {
-        snprintf(name, VERB_NAME_BYTES, "%s", verb->name);
+    if (match != NULL) {
+        snprintf(name, SUBCOMMAND_NAME_BYTES, "%s", match->name);
     }
-    return verb != NULL;
+    return match != NULL;
 }

@@ -1,7 +1,7 @@
 /*
- * call_room.c - see call_room.h.
+ * batch_size.c - see batch_size.h.
  */
-#include "call_room.h"
+#include "batch_size.h"
 
 #include <string.h>
 
@@ -12,24 +12,24 @@
 #define COMMAND_OVERHEAD_BYTES 192
 #define LINE_OVERHEAD_BYTES    32
 
-bool call_room_take(struct call_room *room, const hf_command *command, size_t most)
+bool batch_size_add(struct batch_size *size, const hf_command *command, size_t max_commands)
 {
     const char *id = command->order_id != NULL ? command->order_id : command->sku;
-    struct call_room with = {
-        .commands = room->commands + 1,
-        .lines = room->lines + (command->line_count > 0 ? command->line_count : 1),
+    struct batch_size with = {
+        .commands = size->commands + 1,
+        .lines = size->lines + (command->line_count > 0 ? command->line_count : 1),
         /* Some ids, such as a count's, are not in hf_command. Assume the maximum length for
          * those. */
-        .bytes = room->bytes + COMMAND_OVERHEAD_BYTES + (id != NULL ? strlen(id) : LIMIT_ID_BYTES),
+        .bytes = size->bytes + COMMAND_OVERHEAD_BYTES + (id != NULL ? strlen(id) : LIMIT_ID_BYTES),
     };
     for (size_t i = 0; i < command->line_count; i++) {
         with.bytes += strlen(command->lines[i].sku) + LINE_OVERHEAD_BYTES;
     }
-    bool fits =
-        with.commands <= most && with.lines <= LIMIT_LINES && with.bytes <= LIMIT_MESSAGE_BYTES;
-    if (room->commands > 0 && !fits) {
+    bool fits = with.commands <= max_commands && with.lines <= LIMIT_LINES &&
+                with.bytes <= LIMIT_MESSAGE_BYTES;
+    if (size->commands > 0 && !fits) {
         return false;
     }
-    *room = with;
+    *size = with;
     return true;
 }

@@ -1,7 +1,7 @@
 /*
- * verb_token.c - see verb_token.h.
+ * cli_token.c - see cli_token.h.
  */
-#include "verb_token.h"
+#include "cli_token.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -32,55 +32,55 @@ static bool read_token(const char *path, char token[LINE_BYTES], struct error *e
     return is_read;
 }
 
-static bool use_token(const struct verb *verb, const char *token, struct error *error)
+static bool use_token(const struct cli *cli, const char *token, struct error *error)
 {
-    return *token == '\0' || hf_client_set_token(verb->client, token) == HF_OK ||
-           error_set(error, "%s: %s", verb_token_source(verb), hf_last_error());
+    return *token == '\0' || hf_client_set_token(cli->client, token) == HF_OK ||
+           error_set(error, "%s: %s", cli_token_source(cli), hf_last_error());
 }
 
-const char *verb_token_source(const struct verb *verb)
+const char *cli_token_source(const struct cli *cli)
 {
     const char *token = getenv("HOLDFAST_TOKEN");
-    if (verb->token_file != NULL && (token == NULL || verb->token_given)) {
-        return verb->token_file;
+    if (cli->token_file != NULL && (token == NULL || cli->token_given)) {
+        return cli->token_file;
     }
     return token != NULL && *token != '\0' ? "HOLDFAST_TOKEN" : NULL;
 }
 
-static bool is_from_file(const struct verb *verb)
+static bool is_from_file(const struct cli *cli)
 {
-    return verb->token_file != NULL && verb_token_source(verb) == verb->token_file;
+    return cli->token_file != NULL && cli_token_source(cli) == cli->token_file;
 }
 
-bool verb_load_token(struct verb *verb)
+bool cli_load_token(struct cli *cli)
 {
     char line[LINE_BYTES];
     struct error error;
-    const char *token = is_from_file(verb) ? line : getenv("HOLDFAST_TOKEN");
+    const char *token = is_from_file(cli) ? line : getenv("HOLDFAST_TOKEN");
     if (token == NULL) {
         return true;
     }
-    if ((token == line && !read_token(verb->token_file, line, &error)) ||
-        !use_token(verb, token, &error)) {
-        return verb_fail(verb, EXIT_CODE_USAGE, "%s", error.text);
+    if ((token == line && !read_token(cli->token_file, line, &error)) ||
+        !use_token(cli, token, &error)) {
+        return cli_fail(cli, EXIT_CODE_USAGE, "%s", error.text);
     }
-    verb->token_is_malformed = verb_token_source(verb) != NULL && !token_is_well_formed(token);
+    cli->token_is_malformed = cli_token_source(cli) != NULL && !token_is_well_formed(token);
     return true;
 }
 
-void verb_reload_token(struct verb *verb)
+void cli_reload_token(struct cli *cli)
 {
     static bool has_warned;
     char token[LINE_BYTES];
     struct error error;
     struct stat status;
     /* A pipe can be read only once. */
-    if (!is_from_file(verb) || (stat(verb->token_file, &status) == 0 && !S_ISREG(status.st_mode))) {
+    if (!is_from_file(cli) || (stat(cli->token_file, &status) == 0 && !S_ISREG(status.st_mode))) {
         return;
     }
-    bool is_loaded = read_token(verb->token_file, token, &error) && use_token(verb, token, &error);
+    bool is_loaded = read_token(cli->token_file, token, &error) && use_token(cli, token, &error);
     if (!is_loaded && !has_warned) {
-        verb_note(verb, "warning: cannot load a new token: %s", error.text);
+        cli_note(cli, "warning: cannot load a new token: %s", error.text);
     }
     has_warned = !is_loaded;
 }

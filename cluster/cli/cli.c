@@ -1,10 +1,10 @@
 /*
- * verb.c - a subcommand's messages on stderr, its output on stdout, and its exit code.
- * verb_client.c handles the connection to the cluster.
+ * cli.c - a subcommand's messages on stderr, its output on stdout, and its exit code.
+ * cli_client.c handles the connection to the cluster.
  *
  * A failed write to stdout, such as on a full disk, has the same exit code as a usage error (2).
  */
-#include "verb.h"
+#include "cli.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -24,9 +24,9 @@ static void print_buffer(FILE *out, struct buffer *text)
     buffer_free(text);
 }
 
-void verb_note_reply(struct verb *verb, uint64_t log_index, int64_t age_ms)
+void cli_record_reply(struct cli *cli, uint64_t log_index, int64_t age_ms)
 {
-    struct reading *reading = &verb->reading;
+    struct reading *reading = &cli->reading;
     reading->log_index = log_index;
     reading->age_ms = age_ms > reading->age_ms ? age_ms : reading->age_ms;
     if (log_index > reading->options.min_log_index) {
@@ -34,50 +34,50 @@ void verb_note_reply(struct verb *verb, uint64_t log_index, int64_t age_ms)
     }
 }
 
-bool verb_is_watched(const struct verb *verb)
+bool cli_is_interactive(const struct cli *cli)
 {
-    return verb->collector == NULL && verb->output == OUTPUT_TABLE && isatty(STDIN_FILENO) == 1 &&
+    return cli->collector == NULL && cli->output == OUTPUT_TABLE && isatty(STDIN_FILENO) == 1 &&
            isatty(STDOUT_FILENO) == 1 && isatty(STDERR_FILENO) == 1;
 }
 
-static void say(const struct verb *verb, const char *format, va_list arguments)
+static void print_message(const struct cli *cli, const char *format, va_list arguments)
 {
     struct buffer line = {0};
     char text[2048];
     vsnprintf(text, sizeof text, format, arguments);
-    if (verb->collector != NULL) {
-        buffer_printf(&line, "%s: ", verb->collector->where);
+    if (cli->collector != NULL) {
+        buffer_printf(&line, "%s: ", cli->collector->where);
     } else {
-        buffer_printf(&line, "holdfast %s: ", verb->syntax->verb);
+        buffer_printf(&line, "holdfast %s: ", cli->syntax->name);
     }
     append_printable(&line, bytes_of_string(text));
     buffer_append(&line, "\n", 1);
     print_buffer(stderr, &line);
 }
 
-bool verb_fail(struct verb *verb, enum exit_code code, const char *format, ...)
+bool cli_fail(struct cli *cli, enum exit_code code, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
-    say(verb, format, arguments);
+    print_message(cli, format, arguments);
     va_end(arguments);
-    verb->exit_code = code;
+    cli->exit_code = code;
     return false;
 }
 
-void verb_note(const struct verb *verb, const char *format, ...)
+void cli_note(const struct cli *cli, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
-    say(verb, format, arguments);
+    print_message(cli, format, arguments);
     va_end(arguments);
 }
 
-bool verb_misused(struct verb *verb, const char *text)
+bool cli_usage_error(struct cli *cli, const char *text)
 {
     struct buffer usage = {0};
-    verb_fail(verb, EXIT_CODE_USAGE, "%s", text);
-    help_usage(verb->syntax, &usage);
+    cli_fail(cli, EXIT_CODE_USAGE, "%s", text);
+    help_usage(cli->syntax, &usage);
     print_buffer(stderr, &usage);
     return false;
 }
@@ -102,7 +102,7 @@ enum exit_code exit_code_of(hf_verdict verdict)
     }
 }
 
-void verb_print_line(struct buffer *line)
+void cli_print_line(struct buffer *line)
 {
     buffer_append(line, "\n", 1);
     if (fwrite(line->data, 1, line->len, stdout) != line->len) {
@@ -122,7 +122,7 @@ struct json *json_line_begin(void)
 
 void json_line_end(void)
 {
-    verb_print_line(&json_line);
+    cli_print_line(&json_line);
 }
 
 /* Returns true if stdout is a pipe or socket whose other end has been closed. */
@@ -155,18 +155,18 @@ enum exit_code stdout_end(const char *name, enum exit_code code)
     return EXIT_CODE_USAGE;
 }
 
-void verb_disconnect(struct verb *verb)
+void cli_disconnect(struct cli *cli)
 {
-    hf_client_close(verb->client);
-    verb->client = NULL;
+    hf_client_close(cli->client);
+    cli->client = NULL;
 }
 
-int verb_end(struct verb *verb)
+int cli_end(struct cli *cli)
 {
-    verb_disconnect(verb);
-    verb->exit_code = stdout_end(verb->syntax->verb, verb->exit_code);
-    verb_end_if_interrupted();
-    return verb->exit_code;
+    cli_disconnect(cli);
+    cli->exit_code = stdout_end(cli->syntax->name, cli->exit_code);
+    cli_end_if_interrupted();
+    return cli->exit_code;
 }
 
 uint64_t clock_now_ns(void)

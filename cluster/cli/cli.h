@@ -1,11 +1,11 @@
 /*
- * verb.h - the state of a running subcommand: its global options, its client (opened on demand),
+ * cli.h - the state of a running subcommand: its global options, its client (opened on demand),
  * its messages and its exit code. subcommand.h describes how a subcommand is declared.
  *
  * Results go to stdout, and all other output goes to stderr.
  */
-#ifndef CLUSTER_VERB_H
-#define CLUSTER_VERB_H
+#ifndef CLUSTER_CLI_H
+#define CLUSTER_CLI_H
 
 #include <holdfast/holdfast.h>
 
@@ -40,10 +40,10 @@ struct collector {
     void (*take)(void *user, const hf_request *request);
     void *user;
     const char *where; /* the prefix of messages */
-    struct verb *verb; /* the batch subcommand, which owns the connection */
+    struct cli *cli;   /* the batch subcommand, which owns the connection */
 };
 
-struct verb {
+struct cli {
     const struct command_syntax *syntax;
     const struct collector *collector; /* NULL unless this is a line of a batch */
     struct reading reading;
@@ -64,68 +64,68 @@ struct verb {
     bool wide;               /* true if tables show all their columns */
     hf_client *client;       /* NULL until the client is opened */
     struct ticker waiting;
-    bool told_waiting; /* true once the warning that no node is reachable has been printed */
+    bool has_warned_unreachable; /* true once the warning that no node is reachable has been printed
+                                  */
     enum exit_code exit_code;
 };
 
 /* Returns true if the subcommand runs interactively: on a terminal, with table output, and not in a
  * batch. An interactive subcommand may reject a likely mistake and explain how to force it. Scripts
  * are exempt from such checks. */
-bool verb_is_watched(const struct verb *verb);
+bool cli_is_interactive(const struct cli *cli);
 
 /* Opens the client unless it is already open. On failure, reports the error, sets the exit code and
  * returns false. */
-bool verb_open(struct verb *verb);
-/* Like verb_open, for a subcommand that needs an answer from any one endpoint. In interactive use
+bool cli_open(struct cli *cli);
+/* Like cli_open, for a subcommand that needs an answer from any one endpoint. In interactive use
  * without --timeout, fails after a few seconds if nothing listens at any endpoint. */
-bool verb_connect(struct verb *verb);
+bool cli_connect(struct cli *cli);
 
 /* Splits the endpoints, for a subcommand that queries each node. On failure, reports the error,
  * sets the exit code and returns false. */
-bool verb_split_endpoints(struct verb *verb, struct endpoints *endpoints);
+bool cli_split_endpoints(struct cli *cli, struct endpoints *endpoints);
 
 /* Makes a blocking call to the cluster, and returns its verdict. During the call, a terminal shows
  * the elapsed time, and one warning is printed if no node is reachable. */
-#define VERB_CALL(verb, call) (verb_wait(verb), verb_waited((verb), (call)))
-void verb_wait(struct verb *verb);
-hf_verdict verb_waited(struct verb *verb, hf_verdict verdict);
+#define CLI_CALL(cli, call) (cli_call_begin(cli), cli_call_end((cli), (call)))
+void cli_call_begin(struct cli *cli);
+hf_verdict cli_call_end(struct cli *cli, hf_verdict verdict);
 /* Records a reply's log index and age, so that the next read cannot return older data and --stale
  * can report the age. */
-void verb_note_reply(struct verb *verb, uint64_t log_index, int64_t age_ms);
+void cli_record_reply(struct cli *cli, uint64_t log_index, int64_t age_ms);
 /* Terminates the program with SIGINT if Ctrl-C interrupted a call. Call this after all cleanup. */
-void verb_end_if_interrupted(void);
+void cli_end_if_interrupted(void);
 
 /* Prints an error such as "holdfast stock set: text" to stderr, and sets the exit code to `code`.
  * Returns false. */
-bool verb_fail(struct verb *verb, enum exit_code code, const char *format, ...)
+bool cli_fail(struct cli *cli, enum exit_code code, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/* Prints a message like verb_fail, but does not change the exit code. */
-void verb_note(const struct verb *verb, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-/* Like verb_fail with EXIT_CODE_USAGE, but also prints the usage line. */
-bool verb_misused(struct verb *verb, const char *text);
+/* Prints a message like cli_fail, but does not change the exit code. */
+void cli_note(const struct cli *cli, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Like cli_fail with EXIT_CODE_USAGE, but also prints the usage line. */
+bool cli_usage_error(struct cli *cli, const char *text);
 
 /* Finds the root cause in an error message of the client library. The cause follows the last ": ",
  * and ends before any closing parenthesis. Points *cause at it, and returns its length. */
-int verb_cause_of(const char *message, const char **cause);
+int cli_error_cause(const char *message, const char **cause);
 
 /* Reports a failed call (a negative verdict), and sets the exit code. `result` may be NULL if the
  * call has no request id, as with reads. */
-void verb_fail_unanswered(struct verb *verb, hf_verdict verdict, const char *message,
-                          const hf_result *result);
+void cli_fail_call(struct cli *cli, hf_verdict verdict, const char *message,
+                   const hf_result *result);
 
 /* Reports that a call to one node failed, and appends `more` to the message. Sets the exit code to
  * EXIT_CODE_USAGE or EXIT_CODE_UNREACHED. An earlier EXIT_CODE_USAGE takes precedence. */
-void verb_fail_node(struct verb *verb, const char *node, hf_verdict verdict, const char *message,
-                    const char *more);
-/* Prints advice after verb_fail_node has been called for every endpoint. Returns false. */
-bool verb_fail_all_nodes(struct verb *verb, const struct endpoints *endpoints);
+void cli_fail_node(struct cli *cli, const char *node, hf_verdict verdict, const char *message,
+                   const char *more);
+/* Prints advice after cli_fail_node has been called for every endpoint. Returns false. */
+bool cli_fail_all_nodes(struct cli *cli, const struct endpoints *endpoints);
 
 /* Returns the exit code for a verdict. */
 enum exit_code exit_code_of(hf_verdict verdict);
 
 /* Writes one line to stdout and empties the buffer. */
-void verb_print_line(struct buffer *line);
+void cli_print_line(struct buffer *line);
 
 /* Prints one line of JSON, which render(json, ...) writes. */
 #define PRINT_JSON(render, ...) (render(json_line_begin(), __VA_ARGS__), json_line_end())
@@ -133,9 +133,9 @@ struct json *json_line_begin(void);
 void json_line_end(void);
 
 /* Closes the client, which ends its thread and its callbacks. */
-void verb_disconnect(struct verb *verb);
+void cli_disconnect(struct cli *cli);
 /* Closes the client, checks that all output was written, and returns the exit code. */
-int verb_end(struct verb *verb);
+int cli_end(struct cli *cli);
 /* Flushes stdout. Call this before printing a note about the result to stderr, so that both appear
  * in order on a terminal. */
 void stdout_flush(void);

@@ -1,20 +1,20 @@
 /*
- * verb_token.h - loads the access token of a subcommand's client. The token comes from
+ * cli_token.h - loads the access token of a subcommand's client. The token comes from
  * --token-file, HOLDFAST_TOKEN or HOLDFAST_TOKEN_FILE, in that order of precedence. No option takes
  * the token itself, because other users can read a process's arguments.
  */
-#ifndef CLUSTER_VERB_TOKEN_H
-#define CLUSTER_VERB_TOKEN_H
+#ifndef CLUSTER_CLI_TOKEN_H
+#define CLUSTER_CLI_TOKEN_H
 
-#include "verb.h"
+#include "cli.h"
 
 /* Returns the name of the file or variable that the token comes from, or NULL if there is none. */
-const char *verb_token_source(const struct verb *verb);
+const char *cli_token_source(const struct cli *cli);
 /* Sets the token on the open client. If the token is unreadable or invalid, reports the error and
  * returns false. */
-bool verb_load_token(struct verb *verb);
+bool cli_load_token(struct cli *cli);
 /* Rereads the token file, for a long-running subcommand that was denied access. If the file is
  * unusable, prints one warning and keeps the current token. Only one thread may call this. */
-void verb_reload_token(struct verb *verb);
+void cli_reload_token(struct cli *cli);
 
 #endif

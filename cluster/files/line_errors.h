@@ -1,0 +1,32 @@
+/*
+ * line_errors.h - collects the errors in the lines of an input file. It counts all errors, and
+ * keeps the messages of those with the lowest line numbers. Errors may be added in any order.
+ */
+#ifndef CLUSTER_LINE_ERRORS_H
+#define CLUSTER_LINE_ERRORS_H
+
+#include "base/error.h"
+#include "cli/cli.h"
+
+/* The number of messages that are kept, chosen to fit on one screen. */
+#define LINE_ERRORS_SHOWN 20
+
+struct line_errors {
+    size_t count;
+    const struct cli *printer; /* if set, the first messages are printed as they are added */
+    bool is_partial;           /* true if the file was not read to its end */
+    struct line_error {
+        uint64_t line;
+        char *text;
+    } first[LINE_ERRORS_SHOWN]; /* sorted by line */
+};
+
+/* Adds an error. `text` must already name the file and the line, as the errors of table_file.h
+ * do. */
+void line_errors_add(struct line_errors *line_errors, uint64_t line, const char *text);
+/* Prints the kept messages to stderr, unless they were already printed, followed by the number of
+ * further errors. */
+void line_errors_print(const struct cli *cli, const struct line_errors *line_errors);
+void line_errors_free(struct line_errors *line_errors);
+
+#endif
