@@ -48,7 +48,7 @@ static void print_refusal(const hf_result *result)
 }
 
 /* HF_OK may be the replayed result of an earlier attempt, so check the order's current state. */
-static hf_verdict verdict_of_now(const hf_result *result)
+static hf_verdict current_verdict(const hf_result *result)
 {
     if (result->verdict != HF_OK) {
         return result->verdict;
@@ -77,7 +77,7 @@ static hf_verdict sell(hf_client *client, const char *order_id)
      * repeated runs hold the units only once. */
     hf_result *result = NULL;
     hf_verdict verdict = hf_reserve(client, order_id, lines, 2, INT64_C(900000), &result);
-    verdict = verdict > 0 ? verdict_of_now(result) : verdict;
+    verdict = verdict > 0 ? current_verdict(result) : verdict;
     if (verdict == HF_ORDER_DEDUCTED) { /* sold by an earlier run: do not charge again */
         printf("%s: sold already\n", order_id);
         hf_free(result); /* free every returned object with hf_free */

@@ -41,14 +41,14 @@ struct background {
 
     /* Protects the members from here to `wake`. */
     pthread_mutex_t lock;
-    pthread_cond_t left; /* signaled when `inside` drops to 0 */
+    pthread_cond_t none_preparing; /* signaled when `preparing` drops to 0 */
     /* The number of application threads that have begun a request and not yet queued it. */
-    uint32_t inside;
+    uint32_t preparing;
     bool closing;       /* true once no more calls are accepted */
     struct call *queue; /* calls for the loop thread, oldest first */
     struct call **queue_end;
-    struct errand *errands; /* tasks for the loop thread, newest first */
-    char *authorization;    /* new header value for the loop thread; NULL: no token */
+    struct task *tasks;  /* tasks for the loop thread, newest first */
+    char *authorization; /* new header value for the loop thread; NULL: no token */
     bool has_new_authorization;
     bool ignores_hints;
     /* Signaled only with the lock held, and never after the loop has seen `closing`. */
@@ -75,12 +75,12 @@ const char *hf_last_error(void)
 
 /* ---- the loop thread ---- */
 
-static struct call *take_queue(struct background *client, struct errand **errands, bool *closing)
+static struct call *take_queue(struct background *client, struct task **tasks, bool *closing)
 {
     pthread_mutex_lock(&client->lock);
     struct call *first = client->queue;
-    *errands = client->errands;
-    client->errands = NULL;
+    *tasks = client->tasks;
+    client->tasks = NULL;
     client->queue = NULL;
     client->queue_end = &client->queue;
     *closing = client->closing;
@@ -100,8 +100,8 @@ static void on_wake(uv_async_t *wake)
 {
     struct background *client = wake->data;
     bool closing;
-    struct errand *errand;
-    struct call *call = take_queue(client, &errand, &closing);
+    struct task *task;
+    struct call *call = take_queue(client, &task, &closing);
     while (call != NULL) {
         struct call *next = call->next;
         if (closing) {
@@ -114,10 +114,10 @@ static void on_wake(uv_async_t *wake)
     if (!closing) {
         dispatch_flush(&client->dispatch);
     }
-    while (errand != NULL) {
-        struct errand *next = errand->next;
-        errand->run(errand);
-        errand = next;
+    while (task != NULL) {
+        struct task *next = task->next;
+        task->run(task);
+        task = next;
     }
     if (closing) {
         while (!TAILQ_EMPTY(&client->streams)) {
@@ -171,13 +171,13 @@ static void on_call_ended(struct call *call)
 
 /* ---- tasks and streams ---- */
 
-bool background_send(struct background *client, struct errand *errand)
+bool background_send(struct background *client, struct task *task)
 {
     pthread_mutex_lock(&client->lock);
     bool closing = client->closing;
     if (!closing) {
-        errand->next = client->errands;
-        client->errands = errand;
+        task->next = client->tasks;
+        client->tasks = task;
         int rc = uv_async_send(&client->wake);
         assert(rc == 0);
     }
@@ -195,7 +195,7 @@ struct dispatch *background_dispatch(struct background *client)
     return &client->dispatch;
 }
 
-void background_describe(const struct background *client, uint32_t *timeout_ms, uv_thread_t *thread)
+void background_get_info(const struct background *client, uint32_t *timeout_ms, uv_thread_t *thread)
 {
     *timeout_ms = client->timeout_ms;
     *thread = client->thread;
@@ -227,26 +227,26 @@ static bool refuse(struct request *request, hf_verdict verdict)
     return false;
 }
 
-static void leave(struct request *request)
+static void end_preparing(struct request *request)
 {
-    if (!request->inside) {
+    if (!request->preparing) {
         return;
     }
     struct background *client = request->client;
     pthread_mutex_lock(&client->lock);
-    request->inside = false;
-    if (--client->inside == 0) {
-        pthread_cond_signal(&client->left);
+    request->preparing = false;
+    if (--client->preparing == 0) {
+        pthread_cond_signal(&client->none_preparing);
     }
     pthread_mutex_unlock(&client->lock);
 }
 
 bool request_begin(struct request *request, hf_client *handle, enum request_mode mode,
-                   const struct reply_shape *shape, size_t room_bytes)
+                   const struct reply_shape *shape, size_t arena_bytes)
 {
     struct background *client = handle != NULL ? handle->background : NULL;
     *request = (struct request){.client = client, .refusal = HF_OK};
-    request->object = object_new(shape->size, room_bytes);
+    request->object = object_new(shape->size, arena_bytes);
     request->call = call_new(shape, request->object);
     if (client == NULL) {
         error_set(&request->error, "client is NULL: hf_client_open failed or was not called");
@@ -254,14 +254,14 @@ bool request_begin(struct request *request, hf_client *handle, enum request_mode
     }
     pthread_mutex_lock(&client->lock);
     bool closing = client->closing;
-    request->inside = !closing;
-    client->inside += closing ? 0 : 1;
+    request->preparing = !closing;
+    client->preparing += closing ? 0 : 1;
     pthread_mutex_unlock(&client->lock);
     if (closing) {
         error_set(&request->error, "%s", hf_verdict_text(HF_CLOSED));
         return refuse(request, HF_CLOSED);
     }
-    request->call->guest = guest_keep(handle->guest);
+    request->call->guest = guest_retain(handle->guest);
     uv_thread_t self = uv_thread_self();
     if (mode == REQUEST_WAITS && uv_thread_equal(&self, &client->thread) != 0) {
         error_set(&request->error, "a blocking call in a callback would deadlock; use "
@@ -273,7 +273,7 @@ bool request_begin(struct request *request, hf_client *handle, enum request_mode
 
 struct encode_defaults request_defaults(const struct request *request)
 {
-    assert(request->inside);
+    assert(request->preparing);
     return (struct encode_defaults){.actor = request->client->actor, .now_ms = unix_time_ms()};
 }
 
@@ -284,7 +284,7 @@ void request_check(struct request *request, bool good)
     }
 }
 
-void request_ask_only(struct request *request, const char *endpoint)
+void request_pin_endpoint(struct request *request, const char *endpoint)
 {
     if (endpoint == NULL) {
         request_check(request, error_set(&request->error, "endpoint is NULL"));
@@ -314,16 +314,16 @@ static bool set_times(struct request *request, const hf_call_options *options)
 }
 
 /* Refuses read options on a call that would silently ignore them. */
-static bool check_freshness(struct request *request, const hf_call_options *options)
+static bool check_read_options(struct request *request, const hf_call_options *options)
 {
-    return options == NULL || request->takes_freshness ||
+    return options == NULL || request->takes_read_options ||
            (options->consistency == HF_LINEARIZABLE && options->min_log_index == 0) ||
            error_set(&request->error, "consistency and min_log_index apply only to ledger reads");
 }
 
 /* Reserves a slot among the calls in flight. Returns false if the limit on their number or their
  * total size would be exceeded. */
-static bool take_place(struct request *request)
+static bool reserve_slot(struct request *request)
 {
     struct background *client = request->client;
     size_t len = request->call->request.len;
@@ -342,7 +342,7 @@ static bool take_place(struct request *request)
     return true;
 }
 
-static void give_place_back(struct request *request)
+static void release_slot(struct request *request)
 {
     atomic_fetch_sub(&request->client->request_bytes, request->call->held_bytes);
     atomic_fetch_sub(&request->client->calls, 1);
@@ -367,9 +367,9 @@ static bool append_to_queue(struct request *request)
             assert(rc == 0);
         }
     }
-    request->inside = false;
-    if (--client->inside == 0) {
-        pthread_cond_signal(&client->left);
+    request->preparing = false;
+    if (--client->preparing == 0) {
+        pthread_cond_signal(&client->none_preparing);
     }
     pthread_mutex_unlock(&client->lock);
     return !closing;
@@ -377,7 +377,7 @@ static bool append_to_queue(struct request *request)
 
 /* Passes the call to the loop thread, which then owns it. On failure, sets request->refusal and
  * returns false, and the caller still owns the call. */
-static bool hand_over(struct request *request, const char *path, const hf_call_options *options)
+static bool post_call(struct request *request, const char *path, const hf_call_options *options)
 {
     if (request->refusal != HF_OK) {
         return false;
@@ -385,15 +385,15 @@ static bool hand_over(struct request *request, const char *path, const hf_call_o
     request->call->path = path;
     request->call->owner = request->client;
     request->call->ended = on_call_ended;
-    request->call->is_asked_once |= request->client->no_resend && !request->call->shape->is_read;
-    if (!set_times(request, options) || !check_freshness(request, options)) {
+    request->call->at_most_once |= request->client->no_resend && !request->call->shape->is_read;
+    if (!set_times(request, options) || !check_read_options(request, options)) {
         return refuse(request, HF_INVALID_ARGUMENT);
     }
-    if (!take_place(request)) {
+    if (!reserve_slot(request)) {
         return refuse(request, HF_OVERLOADED);
     }
     if (!append_to_queue(request)) {
-        give_place_back(request);
+        release_slot(request);
         error_set(&request->error, "%s", hf_verdict_text(HF_CLOSED));
         return refuse(request, HF_CLOSED);
     }
@@ -409,9 +409,9 @@ static hf_verdict wait_for_end(struct request *request, const char *path,
     assert(rc == 0); /* cannot fail: it only initializes a counter */
     struct call *call = request->call;
     call->waiter = &waiter;
-    if (!hand_over(request, path, options)) {
+    if (!post_call(request, path, options)) {
         uv_sem_destroy(&waiter.ended);
-        leave(request);
+        end_preparing(request);
         decode_failure(
             call->shape, request->object,
             &(struct reply_failure){.verdict = request->refusal, .message = request->error.text});
@@ -446,8 +446,8 @@ int request_submit(struct request *request, const char *path, const hf_call_opti
         error_set(&request->error, "callback is NULL");
         refuse(request, HF_INVALID_ARGUMENT);
     }
-    if (!hand_over(request, path, options)) {
-        leave(request);
+    if (!post_call(request, path, options)) {
+        end_preparing(request);
         last_error = request->error;
         object_free(request->object);
         call_free(call);
@@ -535,7 +535,7 @@ static void close_loop(struct background *client)
 
 static void free_client(struct background *client)
 {
-    pthread_cond_destroy(&client->left);
+    pthread_cond_destroy(&client->none_preparing);
     pthread_mutex_destroy(&client->lock);
     tls_context_free(client->tls);
     free(client->authorization);
@@ -574,7 +574,7 @@ hf_client *hf_client_open_tls(const hf_options *given, const hf_tls *tls)
     TAILQ_INIT(&client->streams);
     /* With default attributes, these two calls cannot fail on Linux. */
     pthread_mutex_init(&client->lock, NULL);
-    pthread_cond_init(&client->left, NULL);
+    pthread_cond_init(&client->none_preparing, NULL);
 
     int rc = uv_loop_init(&client->loop);
     if (rc != 0) {
@@ -665,10 +665,10 @@ hf_client *hf_client_for(hf_client *client, const hf_guest *guest)
     return made;
 }
 
-static void close_for_guest(hf_client *client)
+static void close_delegated(hf_client *client)
 {
     atomic_fetch_sub(&client->background->guests, 1);
-    guest_let_go(client->guest);
+    guest_release(client->guest);
     free(client);
 }
 
@@ -678,7 +678,7 @@ void hf_client_close(hf_client *handle)
         return;
     }
     if (handle->guest != NULL) {
-        close_for_guest(handle);
+        close_delegated(handle);
         return;
     }
     struct background *client = handle->background;
@@ -691,8 +691,8 @@ void hf_client_close(hf_client *handle)
     client->closing = true;
     int rc = uv_async_send(&client->wake);
     assert(rc == 0);
-    while (client->inside > 0) {
-        pthread_cond_wait(&client->left, &client->lock);
+    while (client->preparing > 0) {
+        pthread_cond_wait(&client->none_preparing, &client->lock);
     }
     pthread_mutex_unlock(&client->lock);
 

@@ -12,7 +12,7 @@
  *   queue, and uv_async_send is called with that lock held. The loop therefore never receives a
  *   call after it has begun to close.
  * - hf_client_close waits for all threads that have called request_begin and have not yet queued
- *   their call. `inside` counts these threads.
+ *   their call. `preparing` counts these threads.
  * - A thread that waits for a reply touches only its own memory, so the client may be freed
  *   meanwhile.
  */
@@ -29,13 +29,13 @@ struct background;
 struct guest;
 
 /* A task that an application thread asks the loop thread to run. */
-struct errand {
-    struct errand *next;
-    void (*run)(struct errand *errand);
+struct task {
+    struct task *next;
+    void (*run)(struct task *task);
 };
 /* Queues a task for the loop thread. Returns false if the client is closing, in which case the task
  * is not run. */
-bool background_send(struct background *client, struct errand *errand);
+bool background_send(struct background *client, struct task *task);
 
 /* An open stream of a client, used only on the loop thread. When the client closes, it calls
  * `close`, which must remove the stream from the list. */
@@ -48,7 +48,7 @@ TAILQ_HEAD(background_streams, background_stream);
 struct background_streams *background_streams(struct background *client);
 struct dispatch *background_dispatch(struct background *client);
 /* Returns the client's default timeout and the id of its loop thread. */
-void background_describe(const struct background *client, uint32_t *timeout_ms,
+void background_get_info(const struct background *client, uint32_t *timeout_ms,
                          uv_thread_t *thread);
 /* Returns this thread's error buffer, which hf_last_error reads. */
 struct error *background_last_error(void);
@@ -65,15 +65,15 @@ struct request {
     struct call *call; /* NULL once the call is queued */
     void *object;
     hf_verdict refusal; /* the reason why the call is not sent; HF_OK if there is none yet */
-    bool inside;
-    bool takes_freshness; /* true if the options may set consistency and min_log_index */
-    struct error error;   /* the message for `refusal` */
+    bool preparing;
+    bool takes_read_options; /* true if the options may set consistency and min_log_index */
+    struct error error;      /* the message for `refusal` */
 };
 
 enum request_mode { REQUEST_WAITS, REQUEST_SUBMITS };
 
 /*
- * Begins a request, and allocates its reply object with about room_bytes extra for strings and
+ * Begins a request, and allocates its reply object with about arena_bytes extra for strings and
  * arrays.
  *
  * Returns false if the request is refused: the client is NULL or closed, or this is a blocking call
@@ -81,7 +81,7 @@ enum request_mode { REQUEST_WAITS, REQUEST_SUBMITS };
  * refusal.
  */
 bool request_begin(struct request *request, hf_client *client, enum request_mode mode,
-                   const struct reply_shape *shape, size_t room_bytes);
+                   const struct reply_shape *shape, size_t arena_bytes);
 /* Returns the defaults for fields that a command omits. request_begin must have succeeded. */
 struct encode_defaults request_defaults(const struct request *request);
 /* Refuses the request with HF_INVALID_ARGUMENT if `good` is false. The caller must then have stored
@@ -89,7 +89,7 @@ struct encode_defaults request_defaults(const struct request *request);
 void request_check(struct request *request, bool good);
 /* Directs the call to this endpoint only, with a single attempt. Refuses the request if `endpoint`
  * is NULL. The address is validated later, on the loop thread. */
-void request_ask_only(struct request *request, const char *endpoint);
+void request_pin_endpoint(struct request *request, const char *endpoint);
 
 /* Queues the call and waits for it to end. Stores a pointer to the reply object in *out. The object
  * is filled in for every verdict. If `out` is NULL, the object is freed. */

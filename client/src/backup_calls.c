@@ -11,7 +11,7 @@
 #include "codec/method.h"
 #include "holdfast/v1/cluster.pb-c.h"
 
-#define ROOM_BYTES 512
+#define REPLY_ARENA_BYTES 512
 
 static bool encode(struct request *request, const char *backup_id, const ProtobufCMessage *message)
 {
@@ -81,15 +81,15 @@ static void fail_backup(void *object, const struct reply_failure *failure)
 
 /* Beginning a backup counts as a read, because the node discards a backup that is never read. */
 static const struct reply_shape REPLY_BACKUP = {sizeof(hf_incremental_backup), true, decode_backup,
-                                                fail_backup, .says_resent = false};
+                                                fail_backup, .marks_resent = false};
 
 /* An hf_incremental_backup begins with an hf_backup, so `out` may point to either. */
 static hf_verdict begin(hf_client *client, const char *endpoint, const hf_call_options *options,
                         void *out)
 {
     struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_BACKUP, ROOM_BYTES)) {
-        request_ask_only(&request, endpoint);
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_BACKUP, REPLY_ARENA_BYTES)) {
+        request_pin_endpoint(&request, endpoint);
     }
     return request_wait(&request, METHOD_PATH(begin_backup), options, out);
 }
@@ -167,24 +167,24 @@ static void fail_part(void *object, const struct reply_failure *failure)
 }
 
 static const struct reply_shape REPLY_PART = {sizeof(hf_backup_part), true, decode_part, fail_part,
-                                              .says_resent = false};
+                                              .marks_resent = false};
 static const struct reply_shape REPLY_NOTHING = {sizeof(hf_backup_part), true, decode_nothing,
-                                                 fail_part, .says_resent = false};
+                                                 fail_part, .marks_resent = false};
 static const struct reply_shape REPLY_END = {sizeof(hf_backup_part), true, decode_end, fail_part,
-                                             .says_resent = false};
+                                             .marks_resent = false};
 
 hf_verdict hf_read_backup(hf_client *client, const char *endpoint, const char *backup_id,
                           uint32_t file, uint64_t offset, const hf_call_options *options,
                           hf_backup_part **out)
 {
     struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_PART, ROOM_BYTES)) {
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_PART, REPLY_ARENA_BYTES)) {
         Holdfast__V1__ReadBackupRequest message = HOLDFAST__V1__READ_BACKUP_REQUEST__INIT;
         message.backup_id = (char *)backup_id;
         message.file = file;
         message.offset = offset;
         request_check(&request, encode(&request, backup_id, &message.base));
-        request_ask_only(&request, endpoint);
+        request_pin_endpoint(&request, endpoint);
     }
     return request_wait(&request, METHOD_PATH(read_backup), options, out);
 }
@@ -194,12 +194,12 @@ static hf_verdict finish(hf_client *client, const char *endpoint, const char *ba
 {
     struct request request;
     if (request_begin(&request, client, REQUEST_WAITS, abandons ? &REPLY_NOTHING : &REPLY_END,
-                      ROOM_BYTES)) {
+                      REPLY_ARENA_BYTES)) {
         Holdfast__V1__FinishBackupRequest message = HOLDFAST__V1__FINISH_BACKUP_REQUEST__INIT;
         message.backup_id = (char *)backup_id;
         message.abandon = abandons;
         request_check(&request, encode(&request, backup_id, &message.base));
-        request_ask_only(&request, endpoint);
+        request_pin_endpoint(&request, endpoint);
     }
     return request_wait(&request, METHOD_PATH(finish_backup), options, out);
 }
@@ -240,9 +240,9 @@ hf_verdict hf_finish_incremental_backup(hf_client *client, const char *endpoint,
                                         hf_backup_part **out)
 {
     struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_END, ROOM_BYTES)) {
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_END, REPLY_ARENA_BYTES)) {
         request_check(&request, encode_skipped(&request, backup_id, skipped, skipped_count));
-        request_ask_only(&request, endpoint);
+        request_pin_endpoint(&request, endpoint);
     }
     return request_wait(&request, METHOD_PATH(finish_backup), options, out);
 }

@@ -9,7 +9,7 @@
 #define STATE(state) (1u << (state))
 
 /* For each state, the set of states that may follow it. */
-static const unsigned WAYS[] = {
+static const unsigned TRANSITIONS[] = {
     [CALL_PREPARING] = STATE(CALL_QUEUED),
     /* A queued call ends without an attempt if the client is closed or the deadline has passed. */
     [CALL_QUEUED] = STATE(CALL_ATTEMPTING) | STATE(CALL_ENDED),
@@ -30,15 +30,15 @@ struct call *call_new(const struct reply_shape *shape, void *object)
 void call_free(struct call *call)
 {
     assert(call->state == CALL_PREPARING || call->state == CALL_ENDED);
-    guest_let_go(call->guest);
+    guest_release(call->guest);
     buffer_free(&call->request);
     free(call->only_endpoint);
-    free(call->words);
+    free(call->last_failure);
     free(call);
 }
 
 void call_enter(struct call *call, enum call_state state)
 {
-    assert((WAYS[call->state] & STATE(state)) != 0);
+    assert((TRANSITIONS[call->state] & STATE(state)) != 0);
     call->state = state;
 }

@@ -48,7 +48,7 @@ struct program_callback {
 };
 
 /* A record of a failed attempt, kept for the call's error message. */
-struct attempt_words {
+struct attempt_error {
     uint32_t attempt;
     char where[LIMIT_ADDRESS_BYTES + 1];
     struct error what;
@@ -65,12 +65,12 @@ struct call {
     /* If set, the call makes one attempt at this endpoint. If NULL, it may go to any endpoint and
      * is retried. */
     char *only_endpoint;
-    bool is_spread; /* true if the call goes to a random node instead of the leader */
+    bool uses_any_node; /* true if the call goes to a random node instead of the leader */
     /* If true, the call is not retried after an attempt that may have been executed. */
-    bool is_asked_once;
+    bool at_most_once;
     enum gathered_as gathered_as;
     uint32_t command_number; /* for a single command, its field number in the Command message */
-    bool goes_alone;         /* true after its batch was refused; the call is then sent alone */
+    bool is_unbatched;       /* true after its batch was refused; the call is then sent alone */
     /* The encoded request. Every attempt sends these bytes, and thus the same request id. Only the
      * `resent` field may be appended. */
     struct buffer request;
@@ -85,7 +85,7 @@ struct call {
     enum attempt_class last_class; /* the outcome of the last finished attempt */
     bool may_have_executed;        /* true if any finished attempt may have been executed */
     /* The last failed attempt that has a useful error message, or NULL. */
-    struct attempt_words *words;
+    struct attempt_error *last_failure;
     size_t endpoint;           /* while ATTEMPTING: the index of the endpoint */
     uint64_t attempt_began_ms; /* valid while ATTEMPTING */
     uint64_t pause_ends_ms;    /* valid while PAUSING */

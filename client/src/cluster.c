@@ -13,7 +13,7 @@
 #include "codec/method.h"
 #include "holdfast/v1/cluster.pb-c.h"
 
-#define ROOM_BYTES 1024
+#define REPLY_ARENA_BYTES 1024
 
 static void pack(struct request *request, const ProtobufCMessage *message)
 {
@@ -29,7 +29,7 @@ hf_verdict hf_add_server(hf_client *client, uint64_t node_id, const char *peer_a
                          const hf_call_options *options, hf_membership **out)
 {
     struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_MEMBERSHIP, ROOM_BYTES)) {
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_MEMBERSHIP, REPLY_ARENA_BYTES)) {
         if (peer_address == NULL) {
             request_check(&request, error_set(&request.error, "peer_address is NULL"));
         } else {
@@ -47,7 +47,7 @@ hf_verdict hf_promote_server(hf_client *client, uint64_t node_id, const hf_call_
                              hf_membership **out)
 {
     struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_MEMBERSHIP, ROOM_BYTES)) {
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_MEMBERSHIP, REPLY_ARENA_BYTES)) {
         Holdfast__V1__PromoteServerRequest message = HOLDFAST__V1__PROMOTE_SERVER_REQUEST__INIT;
         message.node_id = node_id;
         pack(&request, &message.base);
@@ -59,7 +59,7 @@ hf_verdict hf_remove_server(hf_client *client, uint64_t node_id, const hf_call_o
                             hf_membership **out)
 {
     struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_MEMBERSHIP, ROOM_BYTES)) {
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_MEMBERSHIP, REPLY_ARENA_BYTES)) {
         Holdfast__V1__RemoveServerRequest message = HOLDFAST__V1__REMOVE_SERVER_REQUEST__INIT;
         message.node_id = node_id;
         pack(&request, &message.base);
@@ -71,12 +71,12 @@ hf_verdict hf_transfer_leadership(hf_client *client, uint64_t node_id,
                                   const hf_call_options *options, hf_leadership **out)
 {
     struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_LEADERSHIP, ROOM_BYTES)) {
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_LEADERSHIP, REPLY_ARENA_BYTES)) {
         Holdfast__V1__TransferLeadershipRequest message =
             HOLDFAST__V1__TRANSFER_LEADERSHIP_REQUEST__INIT;
         message.node_id = node_id;
         pack(&request, &message.base);
-        request.call->is_asked_once = node_id == 0;
+        request.call->at_most_once = node_id == 0;
     }
     return request_wait(&request, METHOD_PATH(transfer_leadership), options, out);
 }
@@ -85,7 +85,7 @@ hf_verdict hf_raise_ledger_version(hf_client *client, uint32_t to, const hf_call
                                    hf_upgrade **out)
 {
     struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_UPGRADE, ROOM_BYTES)) {
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_UPGRADE, REPLY_ARENA_BYTES)) {
         Holdfast__V1__RaiseLedgerVersionRequest message =
             HOLDFAST__V1__RAISE_LEDGER_VERSION_REQUEST__INIT;
         message.to = to;
@@ -98,7 +98,8 @@ hf_verdict hf_confirm_time(hf_client *client, int64_t expected_time_ms,
                            const hf_call_options *options, hf_time_confirmation **out)
 {
     struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_TIME_CONFIRMATION, ROOM_BYTES)) {
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_TIME_CONFIRMATION,
+                      REPLY_ARENA_BYTES)) {
         Holdfast__V1__ConfirmTimeRequest message = HOLDFAST__V1__CONFIRM_TIME_REQUEST__INIT;
         Google__Protobuf__Timestamp expected = GOOGLE__PROTOBUF__TIMESTAMP__INIT;
         expected.seconds = expected_time_ms / 1000;

@@ -11,7 +11,7 @@
 #include "base/limits.h"
 
 /* The initial arena size for a result: enough for a typical message, request id and stock level. */
-#define RESULT_ROOM_BYTES 640
+#define RESULT_ARENA_BYTES 640
 
 /* Allows a single command to be batched with other calls (gather.h). */
 static void allow_gathering(struct call *call, const struct given_commands *given)
@@ -25,7 +25,7 @@ static hf_verdict call(hf_client *client, const struct given_commands *given,
 {
     struct request request;
     const char *path = NULL;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_RESULT, RESULT_ROOM_BYTES)) {
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_RESULT, RESULT_ARENA_BYTES)) {
         struct encode_defaults defaults = request_defaults(&request);
         bool encoded = encode_commands(&request.call->request, given, &defaults, request.object,
                                        object_arena(request.object), &request.error);
@@ -62,10 +62,10 @@ static const struct reply_shape *shape_of(size_t count)
     return count == 1 ? &REPLY_RESULTS_OF_ONE : &REPLY_RESULTS;
 }
 
-static size_t room_of(size_t count)
+static size_t arena_bytes_for(size_t count)
 {
     return (count < LIMIT_BATCH_COMMANDS ? count : LIMIT_BATCH_COMMANDS) *
-           (sizeof(hf_result) + RESULT_ROOM_BYTES);
+           (sizeof(hf_result) + RESULT_ARENA_BYTES);
 }
 
 static hf_verdict execute(hf_client *client, const struct given_commands *given,
@@ -74,7 +74,7 @@ static hf_verdict execute(hf_client *client, const struct given_commands *given,
     struct request request;
     const char *path = NULL;
     const struct reply_shape *shape = given->atomic ? &REPLY_RESULTS : shape_of(given->count);
-    if (request_begin(&request, client, REQUEST_WAITS, shape, room_of(given->count))) {
+    if (request_begin(&request, client, REQUEST_WAITS, shape, arena_bytes_for(given->count))) {
         path = encode_batch(&request, given);
     }
     return request_wait(&request, path, options, out);
@@ -86,7 +86,7 @@ static int submit(hf_client *client, const struct given_commands *given,
     struct request request;
     const char *path = NULL;
     if (request_begin(&request, client, REQUEST_SUBMITS, shape_of(given->count),
-                      room_of(given->count))) {
+                      arena_bytes_for(given->count))) {
         path = encode_batch(&request, given);
     }
     return request_submit(&request, path, options,

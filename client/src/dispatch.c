@@ -28,7 +28,7 @@
 #include "rpc/client.h"
 
 /* New calls are held back for batching while this many requests of their kind are in flight. */
-#define GATHER_UNDER_WAY 2
+#define GATHER_MAX_IN_FLIGHT 2
 /* The maximum time for which a call is held back. */
 #define GATHER_WAIT_MS 2
 
@@ -79,14 +79,14 @@ static const char *without_address(const char *what, const char *where)
 
 /* Saves the error of a failed attempt. If a later attempt merely times out, the saved error is the
  * more useful one to report. */
-static void keep_words(struct call *call, const char *where, const char *what)
+static void save_attempt_error(struct call *call, const char *where, const char *what)
 {
-    if (call->words == NULL) {
-        call->words = memory_zalloc(sizeof *call->words);
+    if (call->last_failure == NULL) {
+        call->last_failure = memory_zalloc(sizeof *call->last_failure);
     }
-    call->words->attempt = call->attempts;
-    snprintf(call->words->where, sizeof call->words->where, "%s", where);
-    error_set(&call->words->what, "%s", without_address(what, where));
+    call->last_failure->attempt = call->attempts;
+    snprintf(call->last_failure->where, sizeof call->last_failure->where, "%s", where);
+    error_set(&call->last_failure->what, "%s", without_address(what, where));
 }
 
 /* Ends a call whose last attempt failed. The message gives the endpoint and the error of the last
@@ -96,12 +96,14 @@ static void end_after_attempt(struct call *call, struct attempt_end last, const 
 {
     hf_verdict verdict = retry_end_verdict(last, call->shape->is_read, call->may_have_executed);
     struct error message;
-    bool is_judged = call->guest != NULL && (verdict == HF_DENIED || verdict == HF_UNAUTHENTICATED);
-    if (verdict == HF_INVALID_ARGUMENT || verdict == HF_REFUSED || is_judged) {
+    bool is_auth_failure =
+        call->guest != NULL && (verdict == HF_DENIED || verdict == HF_UNAUTHENTICATED);
+    if (verdict == HF_INVALID_ARGUMENT || verdict == HF_REFUSED || is_auth_failure) {
         error_set(&message, "%s", what); /* the node's message is sufficient */
-    } else if (last.ran_out_of_time && call->words != NULL) {
+    } else if (last.ran_out_of_time && call->last_failure != NULL) {
         error_set(&message, "%s (attempt %u, %s: %s)", hf_verdict_text(verdict),
-                  call->words->attempt, call->words->where, call->words->what.text);
+                  call->last_failure->attempt, call->last_failure->where,
+                  call->last_failure->what.text);
     } else {
         error_set(&message, "%s (attempt %u, %s: %s)", hf_verdict_text(verdict), call->attempts,
                   where, without_address(what, where));
@@ -183,7 +185,7 @@ static void retry_or_end(struct call *call, struct attempt_end last, const char 
 {
     struct dispatch *dispatch = call->dispatch;
     bool final = last.class == ATTEMPT_REFUSED || call->only_endpoint != NULL ||
-                 (call->is_asked_once && call->may_have_executed) ||
+                 (call->at_most_once && call->may_have_executed) ||
                  (last.class == ATTEMPT_OVERLOADED && dispatch->fail_when_overloaded);
     if (!final) {
         uint64_t now_ms = uv_now(dispatch->loop);
@@ -212,7 +214,7 @@ static bool ran_out_of_time(const struct rpc_outcome *outcome)
 
 /* Returns true if the call reports failed authentication as HF_UNAUTHENTICATED. For compatibility,
  * all other calls report it as HF_DENIED. */
-static bool tells_strangers(const struct call *call)
+static bool reports_unauthenticated(const struct call *call)
 {
     return call->guest != NULL || call->shape == &REPLY_IDENTITY;
 }
@@ -228,7 +230,7 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
         last.wait_ms = rpc_outcome_retry_delay_ms(outcome);
     }
     if (outcome->status == RPC_UNAUTHENTICATED && last.class == ATTEMPT_REFUSED &&
-        tells_strangers(call)) {
+        reports_unauthenticated(call)) {
         last.refusal = HF_UNAUTHENTICATED;
     }
     struct error error;
@@ -248,7 +250,7 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
      * the outcome is unknown, so it must be reported. */
     last.ran_out_of_time = call->shape->is_read && ran_out_of_time(outcome);
     if (!last.ran_out_of_time && last.class != ATTEMPT_ANSWERED) {
-        keep_words(call, endpoint->address, what);
+        save_attempt_error(call, endpoint->address, what);
     }
 
     if (!dispatch->connections.closing) {
@@ -286,7 +288,7 @@ static void on_attempt_done(void *context, const struct rpc_outcome *outcome)
 static uint64_t begin_attempt(struct call *call, size_t index, uint64_t now_ms)
 {
     uint64_t until_ms = now_ms + call->attempt_timeout_ms;
-    if (call->may_have_executed && call->shape->says_resent && !call->is_resent) {
+    if (call->may_have_executed && call->shape->marks_resent && !call->is_resent) {
         encode_resent(&call->request);
         call->is_resent = true;
     }
@@ -302,7 +304,8 @@ static void send_to(struct call *call, size_t index, uint64_t now_ms, rpc_callba
 {
     struct dispatch *dispatch = call->dispatch;
     struct rpc_metadata metadata[GUEST_METADATA + HINTS_METADATA];
-    size_t metadata_count = guest_tell(call->guest, dispatch->connections.authorization, metadata);
+    size_t metadata_count =
+        guest_metadata(call->guest, dispatch->connections.authorization, metadata);
     if (call->only_endpoint == NULL) {
         metadata_count += hints_metadata(&dispatch->hints, index, metadata + metadata_count);
     }
@@ -313,7 +316,7 @@ static void send_to(struct call *call, size_t index, uint64_t now_ms, rpc_callba
 
 /* ---- sending a batch ---- */
 
-struct together {
+struct call_batch {
     struct dispatch *dispatch;
     struct call *first;
     size_t count;
@@ -331,32 +334,32 @@ static size_t count_results(struct bytes response)
 
 /* Retries a call alone after its batch was refused. Nothing in the batch was executed, and the
  * error does not identify the call that caused it. */
-static void send_alone_next(struct call *call)
+static void retry_unbatched(struct call *call)
 {
-    call->goes_alone = true;
+    call->is_unbatched = true;
     call->last_class = ATTEMPT_NOT_EXECUTED;
     endpoints_answered(&call->dispatch->connections.endpoints, call->endpoint);
     endpoints_end(&call->dispatch->connections.endpoints, call->endpoint);
     begin_pause(call, 0);
 }
 
-static void on_together_done(void *context, const struct rpc_outcome *outcome)
+static void on_batch_done(void *context, const struct rpc_outcome *outcome)
 {
-    struct together together = *(struct together *)context;
-    struct dispatch *dispatch = together.dispatch;
+    struct call_batch call_batch = *(struct call_batch *)context;
+    struct dispatch *dispatch = call_batch.dispatch;
     struct attempt_end last =
         retry_classify(outcome->status, outcome->answered, outcome->never_sent);
     bool is_refused = last.class == ATTEMPT_REFUSED && !dispatch->connections.closing;
-    bool has_all = count_results(outcome->body) == together.count;
+    bool has_all = count_results(outcome->body) == call_batch.count;
     struct bytes rest = outcome->body;
     free(context);
-    dispatch->gathers[together.first->gathered_as].under_way--;
-    for (struct call *call = together.first, *next; call != NULL; call = next) {
+    dispatch->gathers[call_batch.first->gathered_as].in_flight--;
+    for (struct call *call = call_batch.first, *next; call != NULL; call = next) {
         struct rpc_outcome part = *outcome;
         next = call->next;
         part.body = bytes_of(NULL, 0); /* stays empty if the number of results is wrong */
         if (is_refused) {
-            send_alone_next(call);
+            retry_unbatched(call);
             continue;
         }
         if (has_all) {
@@ -368,10 +371,10 @@ static void on_together_done(void *context, const struct rpc_outcome *outcome)
 }
 
 /* Completes a batch that had only one call, which was sent as a plain request. */
-static void on_only_one_done(void *context, const struct rpc_outcome *outcome)
+static void on_batch_of_one_done(void *context, const struct rpc_outcome *outcome)
 {
     struct call *call = context;
-    call->dispatch->gathers[call->gathered_as].under_way--;
+    call->dispatch->gathers[call->gathered_as].in_flight--;
     on_attempt_done(call, outcome);
 }
 
@@ -379,42 +382,42 @@ static void send_gathered(struct dispatch *dispatch, struct gather *gather)
 {
     uint64_t now_ms = uv_now(dispatch->loop);
     size_t index = endpoints_choose(&dispatch->connections.endpoints, now_ms);
-    struct together *together = memory_alloc(sizeof *together);
-    together->dispatch = dispatch;
-    together->first = gather_take(gather, &together->count);
-    gather->under_way++;
-    if (together->count == 1) {
-        struct call *call = together->first;
-        free(together);
-        send_to(call, index, now_ms, on_only_one_done);
+    struct call_batch *call_batch = memory_alloc(sizeof *call_batch);
+    call_batch->dispatch = dispatch;
+    call_batch->first = gather_take(gather, &call_batch->count);
+    gather->in_flight++;
+    if (call_batch->count == 1) {
+        struct call *call = call_batch->first;
+        free(call_batch);
+        send_to(call, index, now_ms, on_batch_of_one_done);
         return;
     }
     uint64_t until_ms = UINT64_MAX;
     const struct guest *guest = NULL;
-    for (struct call *call = together->first; call != NULL; call = call->next) {
+    for (struct call *call = call_batch->first; call != NULL; call = call->next) {
         guest = call->guest; /* the same for all calls in a batch */
         uint64_t call_until_ms = begin_attempt(call, index, now_ms);
         until_ms = call_until_ms < until_ms ? call_until_ms : until_ms;
     }
     struct buffer request = {0};
     struct rpc_metadata metadata[GUEST_METADATA + HINTS_METADATA];
-    size_t metadata_count = guest_tell(guest, dispatch->connections.authorization, metadata);
+    size_t metadata_count = guest_metadata(guest, dispatch->connections.authorization, metadata);
     metadata_count += hints_metadata(&dispatch->hints, index, metadata + metadata_count);
-    const char *path = gather_encode(together->first, &request);
+    const char *path = gather_encode(call_batch->first, &request);
     rpc_client_call(dispatch->connections.endpoints.items[index].connection, path,
-                    buffer_bytes(&request), until_ms, metadata, metadata_count, on_together_done,
-                    together);
+                    buffer_bytes(&request), until_ms, metadata, metadata_count, on_batch_done,
+                    call_batch);
     buffer_free(&request);
 }
 
-/* Sends the held-back calls of each kind as long as fewer than most_under_way requests of that kind
+/* Sends the held-back calls of each kind as long as fewer than max_in_flight requests of that kind
  * are in flight. Returns true if any calls are still held back. */
-static bool send_waiting(struct dispatch *dispatch, uint32_t most_under_way)
+static bool send_waiting(struct dispatch *dispatch, uint32_t max_in_flight)
 {
     bool some_wait = false;
     for (size_t kind = 0; kind < GATHERED_KINDS; kind++) {
         struct gather *gather = &dispatch->gathers[kind];
-        while (gather->count > 0 && gather->under_way < most_under_way) {
+        while (gather->count > 0 && gather->in_flight < max_in_flight) {
             send_gathered(dispatch, gather);
         }
         some_wait |= gather->count > 0;
@@ -429,7 +432,7 @@ static void on_gather_timer(uv_timer_t *timer)
 
 void dispatch_flush(struct dispatch *dispatch)
 {
-    if (!dispatch->connections.closing && send_waiting(dispatch, GATHER_UNDER_WAY) &&
+    if (!dispatch->connections.closing && send_waiting(dispatch, GATHER_MAX_IN_FLIGHT) &&
         !uv_is_active((uv_handle_t *)&dispatch->gather_timer)) {
         int rc = uv_timer_start(&dispatch->gather_timer, on_gather_timer, GATHER_WAIT_MS, 0);
         assert(rc == 0);
@@ -456,14 +459,14 @@ static void attempt(struct call *call)
         return;
     }
     struct gather *gather = &dispatch->gathers[call->gathered_as];
-    if (is_gathered(call) && gather_takes(gather, call, now_ms)) {
+    if (is_gathered(call) && gather_accepts(gather, call, now_ms)) {
         gather_add(gather, call);
         return;
     }
     if (call->only_endpoint == NULL) {
         const struct endpoints *endpoints = &dispatch->connections.endpoints;
         send_to(call,
-                call->is_spread
+                call->uses_any_node
                     ? endpoints_choose_any(endpoints, random_next(&dispatch->random), now_ms)
                     : endpoints_choose(endpoints, now_ms),
                 now_ms, on_attempt_done);
@@ -471,7 +474,7 @@ static void attempt(struct call *call)
     }
     struct error error;
     size_t index =
-        connections_find(&dispatch->connections, call->only_endpoint, ENDPOINT_ASKED, &error);
+        connections_find(&dispatch->connections, call->only_endpoint, ENDPOINT_DIRECT, &error);
     if (index == ENDPOINT_NONE) {
         end_without_answer(call, HF_INVALID_ARGUMENT, error.text);
         return;

@@ -44,7 +44,7 @@ bool endpoints_init(struct endpoints *endpoints, const char *list, uint64_t rand
                                  "endpoints: more than %d addresses; list only some of the nodes",
                                  LIMIT_CLIENT_GIVEN_ENDPOINTS);
             }
-            entry_set(&endpoints->items[endpoints->count++], next, len, ENDPOINT_GIVEN);
+            entry_set(&endpoints->items[endpoints->count++], next, len, ENDPOINT_CONFIGURED);
         }
         if (next[len] == '\0') {
             break;
@@ -57,7 +57,7 @@ bool endpoints_init(struct endpoints *endpoints, const char *list, uint64_t rand
 
 bool endpoint_is_usable(const struct endpoint *entry)
 {
-    return entry->origin == ENDPOINT_GIVEN || entry->is_verified;
+    return entry->origin == ENDPOINT_CONFIGURED || entry->is_verified;
 }
 
 bool endpoint_is_suspect(const struct endpoint *entry, uint64_t now_ms)
@@ -100,12 +100,12 @@ size_t endpoints_choose_any(const struct endpoints *endpoints, uint64_t random, 
 
 /* Returns the least recently used entry that may be evicted, or ENDPOINT_NONE. The preferred entry
  * is kept, because `preferred` refers to it by index. */
-static size_t find_droppable(const struct endpoints *endpoints)
+static size_t find_evictable(const struct endpoints *endpoints)
 {
     size_t oldest = ENDPOINT_NONE;
     for (size_t i = 0; i < endpoints->count; i++) {
         const struct endpoint *entry = &endpoints->items[i];
-        if (entry->origin == ENDPOINT_GIVEN || entry->calls > 0 || i == endpoints->preferred) {
+        if (entry->origin == ENDPOINT_CONFIGURED || entry->calls > 0 || i == endpoints->preferred) {
             continue;
         }
         if (oldest == ENDPOINT_NONE || entry->used_at_ms < endpoints->items[oldest].used_at_ms) {
@@ -140,7 +140,7 @@ size_t endpoints_find(struct endpoints *endpoints, const char *address, enum end
     if (endpoints->count < LIMIT_CLIENT_ENDPOINTS) {
         index = endpoints->count++;
     } else {
-        index = find_droppable(endpoints);
+        index = find_evictable(endpoints);
         if (index == ENDPOINT_NONE) {
             return ENDPOINT_NONE;
         }
@@ -196,7 +196,7 @@ void endpoints_end(struct endpoints *endpoints, size_t index)
 
 void endpoints_leader_named(struct endpoints *endpoints, size_t index, uint64_t now_ms)
 {
-    assert(index < endpoints->count && endpoints->items[index].origin != ENDPOINT_ASKED);
+    assert(index < endpoints->count && endpoints->items[index].origin != ENDPOINT_DIRECT);
     const struct endpoint *entry = &endpoints->items[index];
     if (entry->is_verified && !endpoint_is_suspect(entry, now_ms)) {
         endpoints->preferred = index;

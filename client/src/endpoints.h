@@ -27,9 +27,9 @@
 #include <stdint.h>
 
 enum endpoint_origin {
-    ENDPOINT_GIVEN,  /* configured by the application; never evicted */
-    ENDPOINT_LEADER, /* from a leader hint; may be evicted if the table is full */
-    ENDPOINT_ASKED,  /* the target of a single-node call; never chosen for other calls */
+    ENDPOINT_CONFIGURED, /* configured by the application; never evicted */
+    ENDPOINT_LEADER,     /* from a leader hint; may be evicted if the table is full */
+    ENDPOINT_DIRECT,     /* the target of a single-node call; never chosen for other calls */
 };
 
 #define ENDPOINT_IDENTITY_BYTES 64

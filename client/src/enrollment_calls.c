@@ -7,7 +7,7 @@
 #include "codec/method.h"
 #include "holdfast/v1/cluster.pb-c.h"
 
-#define ROOM_BYTES 1024
+#define REPLY_ARENA_BYTES 1024
 
 static void fill_enrollment(hf_enrollment *enrollment, struct arena *arena,
                             const Holdfast__V1__EnrollmentResponse *reply)
@@ -61,9 +61,9 @@ static void fail_enrollment(void *object, const struct reply_failure *failure)
 }
 
 static const struct reply_shape REPLY_ENROLLMENT = {sizeof(hf_enrollment), true, decode_enrollment,
-                                                    fail_enrollment, .says_resent = false};
+                                                    fail_enrollment, .marks_resent = false};
 static const struct reply_shape REPLY_ENROLLMENT_CHANGE = {
-    sizeof(hf_enrollment), false, decode_enrollment, fail_enrollment, .says_resent = false};
+    sizeof(hf_enrollment), false, decode_enrollment, fail_enrollment, .marks_resent = false};
 
 static bool encode(struct request *request, const ProtobufCMessage *message)
 {
@@ -80,8 +80,8 @@ hf_verdict hf_get_enrollment(hf_client *client, const char *endpoint,
                              const hf_call_options *options, hf_enrollment **out)
 {
     struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_ENROLLMENT, ROOM_BYTES)) {
-        request_ask_only(&request, endpoint);
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_ENROLLMENT, REPLY_ARENA_BYTES)) {
+        request_pin_endpoint(&request, endpoint);
     }
     return request_wait(&request, METHOD_PATH(get_enrollment), options, out);
 }
@@ -115,8 +115,9 @@ hf_verdict hf_prepare_enrollment(hf_client *client, const char *endpoint,
                                  hf_enrollment **out)
 {
     struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_ENROLLMENT_CHANGE, ROOM_BYTES)) {
-        request_ask_only(&request, endpoint);
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_ENROLLMENT_CHANGE,
+                      REPLY_ARENA_BYTES)) {
+        request_pin_endpoint(&request, endpoint);
         request_check(&request, encode_plan(&request, plan));
     }
     return request_wait(&request, METHOD_PATH(prepare_enrollment), options, out);
@@ -127,12 +128,13 @@ hf_verdict hf_commit_enrollment(hf_client *client, const char *endpoint, const c
                                 hf_enrollment **out)
 {
     struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_ENROLLMENT_CHANGE, ROOM_BYTES)) {
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_ENROLLMENT_CHANGE,
+                      REPLY_ARENA_BYTES)) {
         Holdfast__V1__CommitEnrollmentRequest message =
             HOLDFAST__V1__COMMIT_ENROLLMENT_REQUEST__INIT;
         message.cluster_id = (char *)(uintptr_t)cluster_id;
         message.node_id = node_id;
-        request_ask_only(&request, endpoint);
+        request_pin_endpoint(&request, endpoint);
         request_check(&request, cluster_id != NULL
                                     ? encode(&request, &message.base)
                                     : error_set(&request.error, "cluster_id is NULL"));

@@ -21,17 +21,17 @@ void gather_init(struct gather *gather)
     gather->end = &gather->first;
 }
 
-bool gather_takes(const struct gather *gather, const struct call *call, uint64_t now_ms)
+bool gather_accepts(const struct gather *gather, const struct call *call, uint64_t now_ms)
 {
     /* A batch times out at the earliest deadline of its calls, so a call with little time left is
      * sent alone. The margin is stricter for calls that are not retried, because a timeout of the
      * batch ends them. */
-    uint32_t least_ms = call->attempt_timeout_ms / 2;
-    if (call->is_asked_once) {
-        least_ms = call->attempt_timeout_ms - call->attempt_timeout_ms / 16;
+    uint32_t min_left_ms = call->attempt_timeout_ms / 2;
+    if (call->at_most_once) {
+        min_left_ms = call->attempt_timeout_ms - call->attempt_timeout_ms / 16;
     }
-    return !call->goes_alone && call->request.len <= GATHER_BYTES &&
-           call->deadline_ms >= now_ms + least_ms &&
+    return !call->is_unbatched && call->request.len <= GATHER_BYTES &&
+           call->deadline_ms >= now_ms + min_left_ms &&
            (gather->first == NULL ||
             (gather->first->attempt_timeout_ms == call->attempt_timeout_ms &&
              gather->first->guest == call->guest));

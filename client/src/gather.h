@@ -23,14 +23,14 @@ struct gather {
     struct call *first;
     struct call **end;
     size_t count;
-    uint32_t under_way; /* number of requests from this queue that are in flight */
+    uint32_t in_flight; /* number of requests from this queue that are in flight */
 };
 
 void gather_init(struct gather *gather);
 /* Returns true if the call may join the queued calls. They must all have the same attempt timeout.
  * They must also have the same delegated caller, because a request is authorized by a single
  * token. */
-bool gather_takes(const struct gather *gather, const struct call *call, uint64_t now_ms);
+bool gather_accepts(const struct gather *gather, const struct call *call, uint64_t now_ms);
 void gather_add(struct gather *gather, struct call *call);
 /* Removes one batch from the front of the queue. Returns its calls, linked by `next`, and stores
  * their number in *count. */

@@ -38,11 +38,11 @@ char *authorization_of(const char *token, struct error *error)
 static bool check_address(const char *address, struct error *error)
 {
     size_t len = strlen(address);
-    bool is_shown = len >= 1 && len <= LIMIT_ADDRESS_BYTES;
-    for (size_t i = 0; is_shown && i < len; i++) {
-        is_shown = address[i] > 0x20 && address[i] < 0x7f;
+    bool is_printable = len >= 1 && len <= LIMIT_ADDRESS_BYTES;
+    for (size_t i = 0; is_printable && i < len; i++) {
+        is_printable = address[i] > 0x20 && address[i] < 0x7f;
     }
-    return is_shown ||
+    return is_printable ||
            error_set(error, "guest.address must be 1 to %d ASCII characters without spaces",
                      LIMIT_ADDRESS_BYTES);
 }
@@ -71,7 +71,7 @@ struct guest *guest_new(const hf_guest *about, struct error *error)
     return guest;
 }
 
-struct guest *guest_keep(struct guest *guest)
+struct guest *guest_retain(struct guest *guest)
 {
     if (guest != NULL) {
         atomic_fetch_add(&guest->references, 1);
@@ -79,7 +79,7 @@ struct guest *guest_keep(struct guest *guest)
     return guest;
 }
 
-void guest_let_go(struct guest *guest)
+void guest_release(struct guest *guest)
 {
     if (guest != NULL && atomic_fetch_sub(&guest->references, 1) == 1) {
         free(guest->authorization);
@@ -88,13 +88,13 @@ void guest_let_go(struct guest *guest)
     }
 }
 
-size_t guest_tell(const struct guest *guest, const char *authorization,
-                  struct rpc_metadata *metadata)
+size_t guest_metadata(const struct guest *guest, const char *authorization,
+                      struct rpc_metadata *metadata)
 {
     size_t count = 0;
-    const char *shown = guest != NULL ? guest->authorization : authorization;
-    if (shown != NULL) {
-        metadata[count++] = (struct rpc_metadata){"authorization", shown};
+    const char *credentials = guest != NULL ? guest->authorization : authorization;
+    if (credentials != NULL) {
+        metadata[count++] = (struct rpc_metadata){"authorization", credentials};
     }
     if (guest != NULL) {
         metadata[count++] = (struct rpc_metadata){METADATA_FOR, guest->address};

@@ -27,14 +27,14 @@ char *authorization_of(const char *token, struct error *error);
 
 /* Creates a guest with one reference. Returns NULL and sets `error` if `about` is invalid. */
 struct guest *guest_new(const hf_guest *about, struct error *error);
-struct guest *guest_keep(struct guest *guest);
-void guest_let_go(struct guest *guest); /* this function and guest_keep accept NULL */
+struct guest *guest_retain(struct guest *guest);
+void guest_release(struct guest *guest); /* this function and guest_retain accept NULL */
 
 /* Fills in the authentication metadata for an attempt, and returns the number of fields. If `guest`
  * is NULL, uses the client's own `authorization`, which may also be NULL. The metadata points to
  * these strings and does not copy them. */
 #define GUEST_METADATA 2
-size_t guest_tell(const struct guest *guest, const char *authorization,
-                  struct rpc_metadata *metadata);
+size_t guest_metadata(const struct guest *guest, const char *authorization,
+                      struct rpc_metadata *metadata);
 
 #endif

@@ -80,11 +80,11 @@ static bool is_expected(const struct probe *probe, const char *cluster)
     return strncmp(identity, cluster, CLUSTER_ID_DIGITS) == 0;
 }
 
-static void ask_status(struct probe *probe, size_t index, rpc_callback done)
+static void request_status(struct probe *probe, size_t index, rpc_callback done)
 {
     struct hints *hints = probe->hints;
     struct rpc_metadata metadata[GUEST_METADATA];
-    size_t count = guest_tell(NULL, hints->connections->authorization, metadata);
+    size_t count = guest_metadata(NULL, hints->connections->authorization, metadata);
     rpc_client_call(entry_at(hints, index)->connection, METHOD_PATH(status), bytes_of(NULL, 0),
                     uv_now(hints->connections->loop) + PROBE_TIMEOUT_MS, metadata, count, done,
                     probe);
@@ -102,16 +102,16 @@ static void on_health(void *context, const struct rpc_outcome *outcome)
     const char *cluster = read_id(outcome, RPC_CLUSTER, CLUSTER_ID_DIGITS);
     if (outcome->status != RPC_OK || !is_current(probe)) {
         end_probe(probe, false);
-    } else if (entry_at(probe->hints, probe->target)->origin == ENDPOINT_GIVEN) {
+    } else if (entry_at(probe->hints, probe->target)->origin == ENDPOINT_CONFIGURED) {
         end_probe(probe, true);
     } else if (cluster[0] != '\0') {
         end_probe(probe, is_expected(probe, cluster));
     } else {
-        ask_status(probe, probe->target, on_target_status);
+        request_status(probe, probe->target, on_target_status);
     }
 }
 
-static void ask_health(struct probe *probe)
+static void request_health(struct probe *probe)
 {
     struct hints *hints = probe->hints;
     struct rpc_metadata metadata[HINTS_METADATA];
@@ -127,7 +127,7 @@ static void on_source_status(void *context, const struct rpc_outcome *outcome)
     char cluster[CLUSTER_ID_DIGITS + 1];
     if (is_current(probe) && read_status(outcome, cluster)) {
         memcpy(entry_at(probe->hints, probe->target)->identity, cluster, sizeof cluster);
-        ask_health(probe);
+        request_health(probe);
     } else {
         end_probe(probe, false);
     }
@@ -145,21 +145,21 @@ static void probe_if_due(struct hints *hints, size_t target, size_t source)
     entry->is_probed = true;
     endpoints_begin(&hints->connections->endpoints, target, now_ms);
     endpoints_begin(&hints->connections->endpoints, source, now_ms);
-    if (entry->origin != ENDPOINT_GIVEN && entry->identity[0] == '\0') {
-        ask_status(probe, source, on_source_status);
+    if (entry->origin != ENDPOINT_CONFIGURED && entry->identity[0] == '\0') {
+        request_status(probe, source, on_source_status);
     } else {
-        ask_health(probe);
+        request_health(probe);
     }
 }
 
 /* ---- hints in replies ---- */
 
-static void forget_hinted(struct hints *hints)
+static void invalidate_hints(struct hints *hints)
 {
     hints->generation++;
     for (size_t i = 0; i < hints->connections->endpoints.count; i++) {
         struct endpoint *entry = entry_at(hints, i);
-        if (entry->origin != ENDPOINT_GIVEN) {
+        if (entry->origin != ENDPOINT_CONFIGURED) {
             entry->is_verified = false;
             entry->identity[0] = '\0';
         }
@@ -199,7 +199,7 @@ static void follow_hint(struct hints *hints, size_t source, const struct rpc_out
     const char *identity = read_id(outcome, RPC_LEADER_ID, ENDPOINT_IDENTITY_BYTES);
     bool is_known =
         entry->is_verified && (identity[0] == '\0' || strcmp(identity, entry->identity) == 0);
-    if (entry->origin != ENDPOINT_GIVEN && !is_known) {
+    if (entry->origin != ENDPOINT_CONFIGURED && !is_known) {
         entry->is_verified = false;
         snprintf(entry->identity, sizeof entry->identity, "%s", identity);
     }
@@ -226,11 +226,11 @@ void hints_learn(struct hints *hints, size_t index, const struct rpc_outcome *ou
     if (!endpoint_is_usable(entry) || is_retired(hints, cluster)) {
         return; /* the attempt began before its endpoint or cluster was ruled out */
     }
-    if (entry->origin == ENDPOINT_GIVEN) {
+    if (entry->origin == ENDPOINT_CONFIGURED) {
         entry->is_verified = true;
         if (cluster[0] != '\0' && strcmp(cluster, hints->cluster) != 0) {
             memcpy(hints->cluster, cluster, sizeof hints->cluster);
-            forget_hinted(hints);
+            invalidate_hints(hints);
         }
     }
     retire(hints, read_id(outcome, RPC_PREDECESSOR, CLUSTER_ID_DIGITS));
@@ -259,7 +259,7 @@ size_t hints_metadata(const struct hints *hints, size_t index, struct rpc_metada
 void hints_ignore(struct hints *hints, bool ignore)
 {
     if (ignore && !hints->are_ignored) {
-        forget_hinted(hints);
+        invalidate_hints(hints);
     }
     hints->are_ignored = ignore;
 }

@@ -9,7 +9,7 @@
 #include "codec/method.h"
 #include "holdfast/v1/cluster.pb-c.h"
 
-#define ROOM_BYTES 512
+#define REPLY_ARENA_BYTES 512
 
 static void fill_log(hf_log *log, struct arena *arena, const Holdfast__V1__ReadLogResponse *reply)
 {
@@ -78,13 +78,13 @@ static void fail_log(void *object, const struct reply_failure *failure)
 }
 
 static const struct reply_shape REPLY_LOG = {sizeof(hf_log), true, decode_log, fail_log,
-                                             .says_resent = false};
+                                             .marks_resent = false};
 
 hf_verdict hf_read_log(hf_client *client, const char *endpoint, uint64_t from_index,
                        const hf_log_hold *hold, const hf_call_options *options, hf_log **out)
 {
     struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_LOG, ROOM_BYTES)) {
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_LOG, REPLY_ARENA_BYTES)) {
         struct buffer *encoded = &request.call->request;
         Holdfast__V1__ReadLogRequest message = HOLDFAST__V1__READ_LOG_REQUEST__INIT;
         message.from_index = from_index;
@@ -92,7 +92,7 @@ hf_verdict hf_read_log(hf_client *client, const char *endpoint, uint64_t from_in
         message.retain_from_index = hold != NULL ? hold->from_index : 0;
         size_t size = protobuf_c_message_get_packed_size(&message.base);
         encoded->len += protobuf_c_message_pack(&message.base, buffer_reserve(encoded, size));
-        request_ask_only(&request, endpoint);
+        request_pin_endpoint(&request, endpoint);
     }
     return request_wait(&request, METHOD_PATH(read_log), options, out);
 }

@@ -9,8 +9,8 @@ bool read_encode(struct request *request, const struct read_method *method, cons
                  const hf_call_options *options)
 {
     bool encoded = encode_read(&request->call->request, method, message, options, &request->error);
-    request->takes_freshness = true;
-    request->call->is_spread = options != NULL && options->consistency == HF_STALE;
+    request->takes_read_options = true;
+    request->call->uses_any_node = options != NULL && options->consistency == HF_STALE;
     request_check(request, encoded);
     return encoded;
 }
@@ -19,7 +19,7 @@ hf_verdict read_call(hf_client *client, const struct read_method *method, const 
                      const struct reply_shape *shape, const hf_call_options *options, void *out)
 {
     struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, shape, READ_ROOM_BYTES)) {
+    if (request_begin(&request, client, REQUEST_WAITS, shape, READ_ARENA_BYTES)) {
         (void)read_encode(&request, method, message, options);
     }
     return request_wait(&request, method_path(method->descriptor), options, out);
@@ -43,7 +43,7 @@ hf_verdict read_call_refuse(hf_client *client, const struct error *reason,
                             const struct reply_shape *shape, void *out)
 {
     struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, shape, READ_ROOM_BYTES)) {
+    if (request_begin(&request, client, REQUEST_WAITS, shape, READ_ARENA_BYTES)) {
         request.error = *reason;
         request_check(&request, false);
     }

@@ -7,7 +7,7 @@
 
 #include "background.h"
 
-#define READ_ROOM_BYTES 1024
+#define READ_ARENA_BYTES 1024
 
 /* Encodes a read into a request, after request_begin. If the read is invalid, refuses the request
  * and returns false. */

@@ -53,7 +53,7 @@ static hf_verdict get_stocks(hf_client *client, const hf_stock_key *keys, size_t
 {
     struct request request;
     const char *path = NULL;
-    if (request_begin(&request, client, REQUEST_WAITS, shape, READ_ROOM_BYTES)) {
+    if (request_begin(&request, client, REQUEST_WAITS, shape, READ_ARENA_BYTES)) {
         path = encode_keys(&request, keys, count, options);
     }
     return request_wait(&request, path, options, out);
@@ -81,7 +81,7 @@ int hf_submit_get_stocks(hf_client *client, const hf_stock_key *keys, size_t cou
 {
     struct request request;
     const char *path = NULL;
-    if (request_begin(&request, client, REQUEST_SUBMITS, shape_of(count), READ_ROOM_BYTES)) {
+    if (request_begin(&request, client, REQUEST_SUBMITS, shape_of(count), READ_ARENA_BYTES)) {
         path = encode_keys(&request, keys, count, options);
     }
     return request_submit(&request, path, options,
@@ -280,7 +280,7 @@ int hf_submit_identify(hf_client *client, const hf_call_options *options,
                        hf_identity_callback callback, void *user)
 {
     struct request request; /* Identify has an empty request, so there is nothing to encode */
-    (void)request_begin(&request, client, REQUEST_SUBMITS, &REPLY_IDENTITY, READ_ROOM_BYTES);
+    (void)request_begin(&request, client, REQUEST_SUBMITS, &REPLY_IDENTITY, READ_ARENA_BYTES);
     return request_submit(&request, METHOD_PATH(identify), options,
                           (struct program_callback){.on_identity = callback, .user = user});
 }
@@ -371,8 +371,8 @@ hf_verdict hf_get_status(hf_client *client, const char *endpoint, const hf_call_
                          hf_status **out)
 {
     struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_STATUS, READ_ROOM_BYTES)) {
-        request_ask_only(&request, endpoint);
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_STATUS, READ_ARENA_BYTES)) {
+        request_pin_endpoint(&request, endpoint);
     }
     return request_wait(&request, METHOD_PATH(status), options, out);
 }
@@ -381,9 +381,9 @@ hf_verdict hf_verify_at(hf_client *client, const char *endpoint, uint64_t at_ind
                         const hf_call_options *options, hf_verification **out)
 {
     struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_VERIFICATION, READ_ROOM_BYTES)) {
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_VERIFICATION, READ_ARENA_BYTES)) {
         encode_verify(&request.call->request, at_index);
-        request_ask_only(&request, endpoint);
+        request_pin_endpoint(&request, endpoint);
     }
     return request_wait(&request, METHOD_PATH(verify), options, out);
 }
@@ -398,8 +398,8 @@ hf_verdict hf_take_snapshot(hf_client *client, const char *endpoint, const hf_ca
                             hf_snapshot **out)
 {
     struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_SNAPSHOT, READ_ROOM_BYTES)) {
-        request_ask_only(&request, endpoint);
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_SNAPSHOT, READ_ARENA_BYTES)) {
+        request_pin_endpoint(&request, endpoint);
     }
     return request_wait(&request, METHOD_PATH(take_snapshot), options, out);
 }
@@ -408,8 +408,8 @@ hf_verdict hf_lift_fence(hf_client *client, const char *endpoint, const hf_call_
                          hf_fence **out)
 {
     struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_FENCE, READ_ROOM_BYTES)) {
-        request_ask_only(&request, endpoint);
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_FENCE, READ_ARENA_BYTES)) {
+        request_pin_endpoint(&request, endpoint);
     }
     return request_wait(&request, METHOD_PATH(lift_fence), options, out);
 }

@@ -17,15 +17,15 @@
 /* Queues the watch's task, unless it is already queued or the stream has ended. The caller holds
  * the lock. Returns false if the client is closing, in which case the client ends the stream
  * itself. */
-static bool send_errand(struct hf_watch *watch)
+static bool queue_task(struct hf_watch *watch)
 {
     if (watch->has_ended || watch->is_sent) {
         return true;
     }
-    atomic_fetch_add(&watch->users, 1);
-    watch->is_sent = background_send(watch->background, &watch->errand);
+    atomic_fetch_add(&watch->references, 1);
+    watch->is_sent = background_send(watch->background, &watch->task);
     if (!watch->is_sent) {
-        atomic_fetch_sub(&watch->users, 1); /* never the last reference */
+        atomic_fetch_sub(&watch->references, 1); /* never the last reference */
     }
     return watch->is_sent;
 }
@@ -36,11 +36,11 @@ static struct hf_watch *watch_new(hf_client *client)
 {
     struct hf_watch *watch = memory_zalloc(sizeof(*watch));
     pthread_condattr_t clock;
-    watch->errand.run = watch_stream_run;
+    watch->task.run = watch_stream_run;
     watch->background = client != NULL ? client->background : NULL;
-    watch->guest = client != NULL ? guest_keep(client->guest) : NULL;
+    watch->guest = client != NULL ? guest_retain(client->guest) : NULL;
     watch->taken = memory_strdup("");
-    atomic_init(&watch->users, 1);
+    atomic_init(&watch->references, 1);
     pthread_mutex_init(&watch->lock, NULL); /* none of these can fail on Linux */
     pthread_condattr_init(&clock);
     pthread_condattr_setclock(&clock, CLOCK_MONOTONIC);
@@ -56,7 +56,7 @@ static bool begin(struct hf_watch *watch, const hf_watch_options *options, struc
     if (watch->background == NULL) {
         return error_set(error, "client is NULL: hf_client_open failed or was not called");
     }
-    background_describe(watch->background, &watch->timeout_ms, &watch->client_thread);
+    background_get_info(watch->background, &watch->timeout_ms, &watch->client_thread);
     if (!encode_watch(&watch->request, options, error)) {
         return false;
     }
@@ -66,7 +66,7 @@ static bool begin(struct hf_watch *watch, const hf_watch_options *options, struc
     free(watch->taken);
     watch->taken = memory_strdup(position);
     pthread_mutex_lock(&watch->lock);
-    bool begun = send_errand(watch);
+    bool begun = queue_task(watch);
     pthread_mutex_unlock(&watch->lock);
     return begun || error_set(error, "%s", hf_verdict_text(HF_CLOSED));
 }
@@ -89,7 +89,7 @@ void hf_watch_close(hf_watch *watch)
     pthread_mutex_lock(&watch->lock);
     assert(!watch->is_closed && "hf_watch_close twice");
     watch->is_closed = true;
-    (void)send_errand(watch);
+    (void)queue_task(watch);
     pthread_mutex_unlock(&watch->lock);
     watch_release(watch);
 }
@@ -125,7 +125,7 @@ static hf_event *take_event(struct hf_watch *watch, uint32_t timeout_ms)
     watch->first = (watch->first + 1) % WATCH_AHEAD;
     watch->count--;
     if (watch->count + watch->wanted <= WATCH_AHEAD / 2) {
-        (void)send_errand(watch);
+        (void)queue_task(watch);
     }
     return event;
 }
@@ -155,13 +155,13 @@ static hf_event *next_event(struct hf_watch *watch, uint32_t timeout_ms)
         free(watch->taken);
         watch->taken = memory_strdup(event->position);
     } else if (watch->has_ended) {
-        event = no_event(watch, watch->verdict, watch->words.text);
+        event = no_event(watch, watch->verdict, watch->reason.text);
     } else if (watch->is_served) {
         event = no_event(watch, HF_OK, "no event yet");
     } else {
         event =
             no_event(watch, HF_UNREACHABLE,
-                     watch->words.text[0] != '\0' ? watch->words.text : "no node has responded");
+                     watch->reason.text[0] != '\0' ? watch->reason.text : "no node has responded");
     }
     pthread_mutex_unlock(&watch->lock);
     return event;

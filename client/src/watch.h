@@ -10,9 +10,9 @@
  * application delays only its own stream. After a reconnect, the stream resumes after the last
  * event that was received.
  *
- * A watch is reference-counted by `users`. The application holds a reference until hf_watch_close,
- * the loop thread holds one until the stream has ended, and a queued task holds one until it has
- * run.
+ * A watch is reference-counted by `references`. The application holds a reference until
+ * hf_watch_close, the loop thread holds one until the stream has ended, and a queued task holds one
+ * until it has run.
  */
 #ifndef CLIENT_WATCH_H
 #define CLIENT_WATCH_H
@@ -25,16 +25,16 @@
 #define WATCH_AHEAD 64
 
 enum stream_state {
-    STREAM_NEW,     /* the loop thread has not started the stream yet */
-    STREAM_READING, /* receiving from a node */
-    STREAM_PAUSING, /* waiting to retry */
-    STREAM_RESTING, /* not connected, and waiting for space in the event buffer */
+    STREAM_NEW,         /* the loop thread has not started the stream yet */
+    STREAM_READING,     /* receiving from a node */
+    STREAM_PAUSING,     /* waiting to retry */
+    STREAM_BUFFER_FULL, /* not connected, and waiting for space in the event buffer */
     STREAM_ENDED,
 };
 
 struct hf_watch {
-    struct errand errand; /* must be first: watch_stream_run casts it to the watch */
-    atomic_uint users;
+    struct task task; /* must be first: watch_stream_run casts it to the watch */
+    atomic_uint references;
 
     /* Set when the watch is opened, and read-only afterwards. */
     struct background *background; /* valid until the stream has ended */
@@ -56,7 +56,7 @@ struct hf_watch {
     bool is_closed; /* true after hf_watch_close */
     bool has_ended; /* true once the loop thread has ended the stream with `verdict` */
     hf_verdict verdict;
-    struct error words; /* the reason why the stream ended, or why the last attempt failed */
+    struct error reason; /* the reason why the stream ended, or why the last attempt failed */
 
     /* Used only on the application thread. */
     char *taken; /* position of the last event that hf_watch_next returned */
@@ -69,13 +69,13 @@ struct hf_watch {
     size_t endpoint;
     uint32_t attempts; /* number of failed attempts since the last event */
     uint64_t attempt_began_ms;
-    uint64_t heard_ms;
+    uint64_t last_message_ms;
     struct buffer position; /* position of the last event received, NUL-terminated */
 };
 
 /* The watch's task on the loop thread. Starts the stream, requests more events, or ends the stream,
  * depending on its state. */
-void watch_stream_run(struct errand *errand);
+void watch_stream_run(struct task *task);
 
 /* Releases a reference. Frees the watch if it was the last one. */
 void watch_release(struct hf_watch *watch);

@@ -25,7 +25,7 @@
  * unreachable. */
 #define SILENCE_MS (UINT64_C(5) * WATCH_QUIET_MS)
 /* The initial arena size for an event and its strings. */
-#define EVENT_ROOM_BYTES 768
+#define EVENT_ARENA_BYTES 768
 
 static void attempt(struct hf_watch *watch);
 
@@ -35,7 +35,7 @@ static void set_timer(struct hf_watch *watch, uint64_t ms);
 
 void watch_release(struct hf_watch *watch)
 {
-    if (atomic_fetch_sub(&watch->users, 1) > 1) {
+    if (atomic_fetch_sub(&watch->references, 1) > 1) {
         return;
     }
     for (; watch->count > 0; watch->count--) {
@@ -46,7 +46,7 @@ void watch_release(struct hf_watch *watch)
     pthread_mutex_destroy(&watch->lock);
     buffer_free(&watch->request);
     buffer_free(&watch->position);
-    guest_let_go(watch->guest);
+    guest_release(watch->guest);
     free(watch->taken);
     free(watch);
 }
@@ -56,7 +56,7 @@ static void on_timer_closed(uv_handle_t *timer)
     watch_release(timer->data);
 }
 
-static void end(struct hf_watch *watch, hf_verdict verdict, const char *words)
+static void end(struct hf_watch *watch, hf_verdict verdict, const char *reason)
 {
     watch->state = STREAM_ENDED;
     if (watch->call != NULL) {
@@ -67,7 +67,7 @@ static void end(struct hf_watch *watch, hf_verdict verdict, const char *words)
     pthread_mutex_lock(&watch->lock);
     watch->has_ended = true; /* the client may be freed after this */
     watch->verdict = verdict;
-    error_set(&watch->words, "%s", words);
+    error_set(&watch->reason, "%s", reason);
     pthread_cond_signal(&watch->changed);
     pthread_mutex_unlock(&watch->lock);
 }
@@ -80,7 +80,7 @@ static void on_client_closing(void *watch)
 /* ---- events ---- */
 
 /* Returns the number of additional events that fit in the buffer, and counts them as requested. */
-static size_t claim_room(struct hf_watch *watch)
+static size_t claim_free_slots(struct hf_watch *watch)
 {
     pthread_mutex_lock(&watch->lock);
     size_t more = WATCH_AHEAD - watch->count - watch->wanted;
@@ -93,7 +93,7 @@ static void on_message(void *context, struct rpc_request *request, struct bytes 
 {
     struct hf_watch *watch = context;
     struct error error;
-    hf_event *event = object_new(sizeof(*event), EVENT_ROOM_BYTES);
+    hf_event *event = object_new(sizeof(*event), EVENT_ARENA_BYTES);
     if (!decode_event(event, message, &error)) {
         object_free(event);
         rpc_client_cancel(request); /* on_done then retries on another node */
@@ -101,7 +101,7 @@ static void on_message(void *context, struct rpc_request *request, struct bytes 
     }
     buffer_clear(&watch->position);
     buffer_append(&watch->position, event->position, strlen(event->position) + 1);
-    watch->heard_ms = uv_now(watch->timer.loop);
+    watch->last_message_ms = uv_now(watch->timer.loop);
     if (watch->attempts > 0) {
         endpoints_answered(&background_dispatch(watch->background)->connections.endpoints,
                            watch->endpoint);
@@ -125,7 +125,7 @@ static void pause_after(struct hf_watch *watch, uint32_t wait_ms, const char *wh
     struct dispatch *dispatch = background_dispatch(watch->background);
     pthread_mutex_lock(&watch->lock);
     watch->is_served = false;
-    error_set(&watch->words, "%s: %s", where, what);
+    error_set(&watch->reason, "%s: %s", where, what);
     pthread_mutex_unlock(&watch->lock);
     watch->state = STREAM_PAUSING;
     watch->attempts++;
@@ -171,19 +171,20 @@ static void attempt(struct hf_watch *watch)
     struct dispatch *dispatch = background_dispatch(watch->background);
     struct buffer message = {0};
     struct rpc_metadata metadata[GUEST_METADATA + HINTS_METADATA];
-    size_t metadata_count = guest_tell(watch->guest, dispatch->connections.authorization, metadata);
+    size_t metadata_count =
+        guest_metadata(watch->guest, dispatch->connections.authorization, metadata);
     pthread_mutex_lock(&watch->lock);
     watch->wanted = 0; /* events requested from the previous attempt will not arrive */
     pthread_mutex_unlock(&watch->lock);
-    size_t room = claim_room(watch);
-    if (room == 0) {
-        watch->state = STREAM_RESTING;
+    size_t free_slots = claim_free_slots(watch);
+    if (free_slots == 0) {
+        watch->state = STREAM_BUFFER_FULL;
         return;
     }
     uint64_t now_ms = uv_now(dispatch->loop);
     watch->state = STREAM_READING;
     watch->attempt_began_ms = now_ms;
-    watch->heard_ms = now_ms;
+    watch->last_message_ms = now_ms;
     watch->endpoint = endpoints_choose_any(&dispatch->connections.endpoints,
                                            random_next(&dispatch->random), now_ms);
     endpoints_begin(&dispatch->connections.endpoints, watch->endpoint, now_ms);
@@ -193,7 +194,7 @@ static void attempt(struct hf_watch *watch)
     watch->call = rpc_client_call_stream(
         dispatch->connections.endpoints.items[watch->endpoint].connection, METHOD_PATH(watch),
         buffer_bytes(&message), UINT64_MAX, metadata, metadata_count, on_message, on_done, watch);
-    rpc_client_want(watch->call, room);
+    rpc_client_want(watch->call, free_slots);
     buffer_free(&message);
     set_timer(watch, SILENCE_MS);
 }
@@ -204,7 +205,7 @@ static void on_timer(uv_timer_t *timer)
     if (watch->state == STREAM_PAUSING) {
         attempt(watch);
     } else if (watch->state == STREAM_READING) {
-        uint64_t silent_ms = uv_now(timer->loop) - watch->heard_ms;
+        uint64_t silent_ms = uv_now(timer->loop) - watch->last_message_ms;
         pthread_mutex_lock(&watch->lock);
         bool is_wanted = watch->wanted > 0;
         pthread_mutex_unlock(&watch->lock);
@@ -241,7 +242,7 @@ static void begin(struct hf_watch *watch)
     int rc = uv_timer_init(background_dispatch(watch->background)->loop, &watch->timer);
     assert(rc == 0);
     watch->timer.data = watch;
-    atomic_fetch_add(&watch->users,
+    atomic_fetch_add(&watch->references,
                      1); /* the stream's reference, released when its timer is closed */
     watch->stream = (struct background_stream){.close = on_client_closing, .context = watch};
     TAILQ_INSERT_TAIL(streams, &watch->stream, link);
@@ -252,9 +253,9 @@ static void begin(struct hf_watch *watch)
     }
 }
 
-void watch_stream_run(struct errand *errand)
+void watch_stream_run(struct task *task)
 {
-    struct hf_watch *watch = (struct hf_watch *)errand;
+    struct hf_watch *watch = (struct hf_watch *)task;
     pthread_mutex_lock(&watch->lock);
     watch->is_sent = false;
     bool is_closed = watch->is_closed;
@@ -263,10 +264,10 @@ void watch_stream_run(struct errand *errand)
         begin(watch);
     } else if (watch->state != STREAM_NEW && watch->state != STREAM_ENDED && is_closed) {
         end(watch, HF_CLOSED, hf_verdict_text(HF_CLOSED));
-    } else if (watch->state == STREAM_RESTING) {
+    } else if (watch->state == STREAM_BUFFER_FULL) {
         attempt(watch);
     } else if (watch->state == STREAM_READING) {
-        size_t more = claim_room(watch);
+        size_t more = claim_free_slots(watch);
         if (more > 0) {
             rpc_client_want(watch->call, more);
         }

@@ -51,7 +51,7 @@ struct reply_shape {
     void (*set_failure)(void *object, const struct reply_failure *failure);
     /* True for ledger commands, whose retries set `resent` if an earlier attempt may have been
      * executed. See encode_resent. */
-    bool says_resent;
+    bool marks_resent;
     /* Reads of the ledger use the following members instead of `decode` and `set_failure`. */
     const struct response_type *response;
     converter fill; /* fills the object from the response; NULL if the object is the response */

@@ -130,7 +130,7 @@ static void fail_status(void *object, const struct reply_failure *failure)
 }
 
 const struct reply_shape REPLY_STATUS = {sizeof(hf_status), true, decode_status, fail_status,
-                                         .says_resent = false};
+                                         .marks_resent = false};
 
 static void fill_verification(hf_verification *verification, struct arena *arena,
                               const Holdfast__V1__VerifyResponse *reply)
@@ -182,7 +182,7 @@ static void fail_verification(void *object, const struct reply_failure *failure)
 }
 
 const struct reply_shape REPLY_VERIFICATION = {sizeof(hf_verification), true, decode_verification,
-                                               fail_verification, .says_resent = false};
+                                               fail_verification, .marks_resent = false};
 
 static hf_verdict decode_snapshot(void *object, struct bytes reply, uint32_t attempts,
                                   struct error *error)
@@ -216,7 +216,7 @@ static void fail_snapshot(void *object, const struct reply_failure *failure)
 
 /* Taking a second snapshot is harmless, so the call counts as a read. */
 const struct reply_shape REPLY_SNAPSHOT = {sizeof(hf_snapshot), true, decode_snapshot,
-                                           fail_snapshot, .says_resent = false};
+                                           fail_snapshot, .marks_resent = false};
 
 static hf_verdict decode_fence(void *object, struct bytes reply, uint32_t attempts,
                                struct error *error)
@@ -250,7 +250,7 @@ static void fail_fence(void *object, const struct reply_failure *failure)
 
 /* Lifting a fence twice is harmless, so the call counts as a read. */
 const struct reply_shape REPLY_FENCE = {sizeof(hf_fence), true, decode_fence, fail_fence,
-                                        .says_resent = false};
+                                        .marks_resent = false};
 
 /* ---- changes to the cluster ---- */
 
@@ -293,7 +293,7 @@ static void fail_membership(void *object, const struct reply_failure *failure)
 }
 
 const struct reply_shape REPLY_MEMBERSHIP = {sizeof(hf_membership), false, decode_membership,
-                                             fail_membership, .says_resent = false};
+                                             fail_membership, .marks_resent = false};
 
 static hf_verdict decode_leadership(void *object, struct bytes reply, uint32_t attempts,
                                     struct error *error)
@@ -331,7 +331,7 @@ static void fail_leadership(void *object, const struct reply_failure *failure)
 }
 
 const struct reply_shape REPLY_LEADERSHIP = {sizeof(hf_leadership), false, decode_leadership,
-                                             fail_leadership, .says_resent = false};
+                                             fail_leadership, .marks_resent = false};
 
 static hf_verdict decode_upgrade(void *object, struct bytes reply, uint32_t attempts,
                                  struct error *error)
@@ -366,7 +366,7 @@ static void fail_upgrade(void *object, const struct reply_failure *failure)
 }
 
 const struct reply_shape REPLY_UPGRADE = {sizeof(hf_upgrade), false, decode_upgrade, fail_upgrade,
-                                          .says_resent = false};
+                                          .marks_resent = false};
 
 static hf_verdict decode_time_confirmation(void *object, struct bytes reply, uint32_t attempts,
                                            struct error *error)
@@ -403,4 +403,4 @@ static void fail_time_confirmation(void *object, const struct reply_failure *fai
 
 const struct reply_shape REPLY_TIME_CONFIRMATION = {sizeof(hf_time_confirmation), false,
                                                     decode_time_confirmation,
-                                                    fail_time_confirmation, .says_resent = false};
+                                                    fail_time_confirmation, .marks_resent = false};

@@ -18,7 +18,7 @@ const hf_stock_details *hf_result_details(const hf_result *result)
 
 /* Additional fields of a result. They are stored separately because the ABI fixes the size of
  * hf_result. */
-struct more {
+struct extra {
     const hf_v1_command_result *message; /* NULL: there was no reply */
     const hf_line *placed;
     const hf_line *backordered;
@@ -27,88 +27,88 @@ struct more {
 
 struct result_object {
     hf_result result;
-    struct more more;
+    struct extra extra;
 };
 
 struct results_object {
     hf_results results;
-    struct more *more; /* one for each item */
+    struct extra *extra; /* one for each item */
 };
 
-static const struct more *more_of(const hf_result *result)
+static const struct extra *extra_of(const hf_result *result)
 {
-    return &((const struct result_object *)(const void *)result)->more;
+    return &((const struct result_object *)(const void *)result)->extra;
 }
 
-static struct more more_at(const hf_results *results, size_t at)
+static struct extra extra_at(const hf_results *results, size_t at)
 {
     const struct results_object *object = (const struct results_object *)(const void *)results;
-    return at < results->count && object->more != NULL ? object->more[at] : (struct more){0};
+    return at < results->count && object->extra != NULL ? object->extra[at] : (struct extra){0};
 }
 
-static const hf_line *placed(struct more more, size_t *count)
+static const hf_line *placed(struct extra extra, size_t *count)
 {
-    *count = more.placed != NULL ? more.message->placed_lines_count : 0;
-    return more.placed;
+    *count = extra.placed != NULL ? extra.message->placed_lines_count : 0;
+    return extra.placed;
 }
 
-static const hf_line *backordered(struct more more, size_t *count)
+static const hf_line *backordered(struct extra extra, size_t *count)
 {
-    *count = more.backordered != NULL ? more.message->backordered_lines_count : 0;
-    return more.backordered;
+    *count = extra.backordered != NULL ? extra.message->backordered_lines_count : 0;
+    return extra.backordered;
 }
 
-static uint64_t adjustment(struct more more)
+static uint64_t adjustment(struct extra extra)
 {
-    return more.message != NULL ? more.message->adjustment : 0;
+    return extra.message != NULL ? extra.message->adjustment : 0;
 }
 
 const hf_v1_command_result *hf_result_message(const hf_result *result)
 {
-    return more_of(result)->message;
+    return extra_of(result)->message;
 }
 
 const hf_v1_command_result *hf_result_message_at(const hf_results *results, size_t at)
 {
-    return more_at(results, at).message;
+    return extra_at(results, at).message;
 }
 
 const hf_line *hf_placed_lines(const hf_result *result, size_t *count)
 {
-    return placed(*more_of(result), count);
+    return placed(*extra_of(result), count);
 }
 
 const hf_line *hf_backordered_lines(const hf_result *result, size_t *count)
 {
-    return backordered(*more_of(result), count);
+    return backordered(*extra_of(result), count);
 }
 
 const hf_count_totals *hf_result_count(const hf_result *result)
 {
-    return more_of(result)->count;
+    return extra_of(result)->count;
 }
 
 uint64_t hf_result_adjustment(const hf_result *result)
 {
-    return adjustment(*more_of(result));
+    return adjustment(*extra_of(result));
 }
 
 uint64_t hf_result_adjustment_at(const hf_results *results, size_t at)
 {
-    return adjustment(more_at(results, at));
+    return adjustment(extra_at(results, at));
 }
 
 const hf_line *hf_placed_lines_at(const hf_results *results, size_t at, size_t *count)
 {
-    return placed(more_at(results, at), count);
+    return placed(extra_at(results, at), count);
 }
 
 const hf_line *hf_backordered_lines_at(const hf_results *results, size_t at, size_t *count)
 {
-    return backordered(more_at(results, at), count);
+    return backordered(extra_at(results, at), count);
 }
 
-static hf_verdict complete_result(hf_result *result, struct more *more, struct arena *arena,
+static hf_verdict complete_result(hf_result *result, struct extra *extra, struct arena *arena,
                                   const Holdfast__V1__CommandResult *reply, uint32_t attempts,
                                   struct error *error)
 {
@@ -123,14 +123,14 @@ static hf_verdict complete_result(hf_result *result, struct more *more, struct a
     if (result->message[0] == '\0') {
         result->message = hf_verdict_text(result->verdict);
     }
-    *more = (struct more){.message = message};
+    *extra = (struct extra){.message = message};
     if (message->placed_lines_count + message->backordered_lines_count > 0) {
-        more->placed = fill_line_array(arena, message->placed_lines, message->placed_lines_count);
-        more->backordered =
+        extra->placed = fill_line_array(arena, message->placed_lines, message->placed_lines_count);
+        extra->backordered =
             fill_line_array(arena, message->backordered_lines, message->backordered_lines_count);
     }
     if (message->count != NULL) {
-        more->count = fill_count_totals_array(arena, &message->count, 1);
+        extra->count = fill_count_totals_array(arena, &message->count, 1);
     }
     if (message->stock != NULL) {
         struct stock_of_result *stock = arena_alloc(arena, sizeof(*stock));
@@ -141,12 +141,12 @@ static hf_verdict complete_result(hf_result *result, struct more *more, struct a
     return result->verdict;
 }
 
-static hf_verdict decode_one(hf_result *result, struct more *more, struct arena *arena,
+static hf_verdict decode_one(hf_result *result, struct extra *extra, struct arena *arena,
                              struct bytes reply, uint32_t attempts, struct error *error)
 {
     const Holdfast__V1__CommandResult *message =
         decode_unpack_into(arena, &holdfast__v1__command_result__descriptor, reply, error);
-    return message != NULL ? complete_result(result, more, arena, message, attempts, error)
+    return message != NULL ? complete_result(result, extra, arena, message, attempts, error)
                            : HF_VERDICT_UNSPECIFIED;
 }
 
@@ -154,7 +154,8 @@ static hf_verdict decode_result(void *object, struct bytes reply, uint32_t attem
                                 struct error *error)
 {
     struct result_object *result = object;
-    return decode_one(&result->result, &result->more, object_arena(object), reply, attempts, error);
+    return decode_one(&result->result, &result->extra, object_arena(object), reply, attempts,
+                      error);
 }
 
 static void fail_one(hf_result *result, const struct reply_failure *failure, const char *message)
@@ -171,21 +172,21 @@ static void fail_result(void *object, const struct reply_failure *failure)
 }
 
 const struct reply_shape REPLY_RESULT = {sizeof(struct result_object), false, decode_result,
-                                         fail_result, .says_resent = true};
+                                         fail_result, .marks_resent = true};
 
 hf_result *decode_prepare_results(hf_results *results, size_t count)
 {
     hf_result *items = arena_zalloc_array(object_arena(results), count, sizeof(*items));
-    ((struct results_object *)(void *)results)->more =
-        arena_zalloc_array(object_arena(results), count, sizeof(struct more));
+    ((struct results_object *)(void *)results)->extra =
+        arena_zalloc_array(object_arena(results), count, sizeof(struct extra));
     results->items = items;
     results->count = count;
     return items;
 }
 
-static struct more *more_to_fill(hf_results *results, size_t at)
+static struct extra *mutable_extra(hf_results *results, size_t at)
 {
-    return &((struct results_object *)(void *)results)->more[at];
+    return &((struct results_object *)(void *)results)->extra[at];
 }
 
 /* Returns the items for writing. decode_prepare_results allocated them, and they are const only for
@@ -200,8 +201,8 @@ static hf_verdict decode_results_of_one(void *object, struct bytes reply, uint32
 {
     hf_results *results = object;
     assert(results->count == 1);
-    results->verdict = decode_one(items_of(results), more_to_fill(results, 0), object_arena(object),
-                                  reply, attempts, error);
+    results->verdict = decode_one(items_of(results), mutable_extra(results, 0),
+                                  object_arena(object), reply, attempts, error);
     return results->verdict;
 }
 
@@ -216,8 +217,8 @@ static hf_verdict fill_results(hf_results *results, struct arena *arena,
     }
     hf_verdict first_refusal = HF_OK;
     for (size_t i = 0; i < results->count; i++) {
-        hf_verdict verdict = complete_result(&items_of(results)[i], more_to_fill(results, i), arena,
-                                             reply->results[i], attempts, error);
+        hf_verdict verdict = complete_result(&items_of(results)[i], mutable_extra(results, i),
+                                             arena, reply->results[i], attempts, error);
         if (verdict == HF_VERDICT_UNSPECIFIED) {
             error_wrap(error, "results[%zu]", i);
             return HF_VERDICT_UNSPECIFIED;
@@ -251,7 +252,8 @@ static void fail_results(void *object, const struct reply_failure *failure)
     }
 }
 
-const struct reply_shape REPLY_RESULTS_OF_ONE = {
-    sizeof(struct results_object), false, decode_results_of_one, fail_results, .says_resent = true};
+const struct reply_shape REPLY_RESULTS_OF_ONE = {sizeof(struct results_object), false,
+                                                 decode_results_of_one, fail_results,
+                                                 .marks_resent = true};
 const struct reply_shape REPLY_RESULTS = {sizeof(struct results_object), false, decode_results,
-                                          fail_results, .says_resent = true};
+                                          fail_results, .marks_resent = true};

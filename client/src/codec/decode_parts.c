@@ -7,7 +7,7 @@
 void *decode_unpack(struct scratch *scratch, const ProtobufCMessageDescriptor *descriptor,
                     struct bytes reply, struct error *error)
 {
-    arena_init(&scratch->arena, scratch->room, sizeof(scratch->room));
+    arena_init(&scratch->arena, scratch->initial, sizeof(scratch->initial));
     return decode_unpack_into(&scratch->arena, descriptor, reply, error);
 }
 

@@ -20,7 +20,7 @@
 #define SCRATCH_BYTES 4096
 
 struct scratch {
-    alignas(max_align_t) uint8_t room[SCRATCH_BYTES];
+    alignas(max_align_t) uint8_t initial[SCRATCH_BYTES];
     struct arena arena;
 };
 

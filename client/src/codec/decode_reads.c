@@ -230,4 +230,4 @@ static void fail_identity(void *object, const struct reply_failure *failure)
 }
 
 const struct reply_shape REPLY_IDENTITY = {sizeof(hf_identity), true, decode_identity,
-                                           fail_identity, .says_resent = false};
+                                           fail_identity, .marks_resent = false};

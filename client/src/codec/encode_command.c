@@ -322,12 +322,12 @@ static bool check_command(const hf_request *request, struct error *error)
 /* ---- reading the application's commands ---- */
 
 /* The size of the first released version of hf_request. No application has a smaller one. */
-#define LEAST_REQUEST_BYTES (offsetof(hf_request, hold_again) + sizeof(const char *))
+#define MIN_REQUEST_BYTES (offsetof(hf_request, hold_again) + sizeof(const char *))
 
 static bool take_request(const hf_request *given, hf_request *request, struct error *error)
 {
     size_t size = given->size;
-    if (size < LEAST_REQUEST_BYTES) {
+    if (size < MIN_REQUEST_BYTES) {
         return error_set(error, "size is %zu; initialize it with HF_REQUEST", size);
     }
     return encode_copy_sized(request, sizeof(*request), given, size, error);
@@ -406,8 +406,8 @@ static char *make_request_id(struct arena *kept, int64_t now_ms)
 /* Stores the command's request id and time in `result`, and generates them if they are missing.
  * Even a command that is deduplicated by its order id gets a request id. The ledger records a
  * refusal under that id, which makes the verdict final. */
-static void give_identity(const hf_command *command, const struct encode_defaults *defaults,
-                          hf_result *result, struct arena *kept)
+static void assign_request_id(const hf_command *command, const struct encode_defaults *defaults,
+                              hf_result *result, struct arena *kept)
 {
     result->request_id = command->request_id != NULL ? arena_copy_string(kept, command->request_id)
                                                      : make_request_id(kept, defaults->now_ms);
@@ -529,7 +529,7 @@ static void put_field(struct message *message, uint32_t number, const hf_request
 
 /* Writes the request id and time. Sets `resent` if the application supplied the id, because an
  * earlier call may have sent the same id. */
-static void put_identity(struct message *message, const hf_result *result, bool is_given)
+static void put_request_id(struct message *message, const hf_result *result, bool is_given)
 {
     put_text(message, NUMBER_REQUEST_ID, result->request_id);
     if (result->requested_at_ms != HF_UNDATED) {
@@ -550,7 +550,7 @@ static void put_command(struct message *message, const hf_request *request,
         put_field(message, form->numbers[field], request, (size_t)field);
     }
     if (result != NULL) {
-        put_identity(message, result, command->request_id != NULL);
+        put_request_id(message, result, command->request_id != NULL);
     }
     put_text(message, NUMBER_ACTOR, command->actor != NULL ? command->actor : defaults->actor);
     put_text(message, NUMBER_REASON, command->reason);
@@ -565,7 +565,7 @@ void encode_resent(struct buffer *out)
 }
 
 /* The initial size of the request buffer: enough for a command with a few lines. */
-#define LIKELY_BYTES 256
+#define TYPICAL_COMMAND_BYTES 256
 
 bool encode_commands(struct buffer *out, const struct given_commands *given,
                      const struct encode_defaults *defaults, hf_result *results, struct arena *kept,
@@ -575,12 +575,12 @@ bool encode_commands(struct buffer *out, const struct given_commands *given,
     if (!encode_check_commands(given, error)) {
         return false;
     }
-    buffer_reserve(out, LIKELY_BYTES);
+    buffer_reserve(out, TYPICAL_COMMAND_BYTES);
     hf_result whole = {0};
     if (given->atomic) {
         const hf_command identity = {.request_id = given->request_id,
                                      .requested_at_ms = given->requested_at_ms};
-        give_identity(&identity, defaults, &whole, kept);
+        assign_request_id(&identity, defaults, &whole, kept);
     }
     for (size_t i = 0; i < given->count; i++) {
         hf_request request;
@@ -591,7 +591,7 @@ bool encode_commands(struct buffer *out, const struct given_commands *given,
             results[i].request_id = whole.request_id;
             results[i].requested_at_ms = whole.requested_at_ms;
         } else {
-            give_identity(&request.command, defaults, &results[i], kept);
+            assign_request_id(&request.command, defaults, &results[i], kept);
         }
         if (given->count == 1 && !given->atomic) {
             put_command(&message, &request, defaults, &results[i]);
@@ -605,7 +605,7 @@ bool encode_commands(struct buffer *out, const struct given_commands *given,
     }
     if (given->atomic) {
         put_number(&message, NUMBER_ATOMIC, true);
-        put_identity(&message, &whole, given->request_id != NULL);
+        put_request_id(&message, &whole, given->request_id != NULL);
     }
     return message_fits(&message, error);
 }

@@ -36,11 +36,11 @@ static size_t round_up(size_t size)
     return (size + ARENA_ALIGNMENT - 1) & ~(ARENA_ALIGNMENT - 1);
 }
 
-void arena_init(struct arena *arena, void *room, size_t room_bytes)
+void arena_init(struct arena *arena, void *initial, size_t arena_bytes)
 {
-    assert((uintptr_t)room % ARENA_ALIGNMENT == 0);
-    arena->next = room;
-    arena->end = room == NULL ? NULL : (uint8_t *)room + room_bytes;
+    assert((uintptr_t)initial % ARENA_ALIGNMENT == 0);
+    arena->next = initial;
+    arena->end = initial == NULL ? NULL : (uint8_t *)initial + arena_bytes;
     arena->chunks = NULL;
 }
 
@@ -117,15 +117,15 @@ static struct object *object_of(void *data)
     return object;
 }
 
-void *object_new(size_t size, size_t room_bytes)
+void *object_new(size_t size, size_t arena_bytes)
 {
     size = round_up(size);
-    room_bytes = round_up(room_bytes);
-    struct object *object = memory_alloc(sizeof(*object) + size + room_bytes);
+    arena_bytes = round_up(arena_bytes);
+    struct object *object = memory_alloc(sizeof(*object) + size + arena_bytes);
     object->state = OBJECT_ALIVE;
     object->messages = NULL;
     memset(object->data, 0, size);
-    arena_init(&object->arena, object->data + size, room_bytes);
+    arena_init(&object->arena, object->data + size, arena_bytes);
     return object->data;
 }
 

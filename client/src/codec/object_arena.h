@@ -26,8 +26,8 @@ struct arena {
     struct arena_chunk *chunks;
 };
 
-/* Initializes an arena with an initial buffer. `room` may be NULL if room_bytes is 0. */
-void arena_init(struct arena *arena, void *room, size_t room_bytes);
+/* Initializes an arena with an initial buffer. `initial` may be NULL if arena_bytes is 0. */
+void arena_init(struct arena *arena, void *initial, size_t arena_bytes);
 void arena_free(struct arena *arena);
 
 /* Returns uninitialized memory that is aligned for any type. */
@@ -42,8 +42,8 @@ char *arena_copy_string(struct arena *arena, const char *text);
 ProtobufCAllocator arena_allocator(struct arena *arena);
 
 /* Allocates a zeroed public struct of `size` bytes. The same block holds an initial arena buffer of
- * about room_bytes. */
-void *object_new(size_t size, size_t room_bytes);
+ * about arena_bytes. */
+void *object_new(size_t size, size_t arena_bytes);
 /* Returns the arena that holds the object's strings and arrays. */
 struct arena *object_arena(void *object);
 /* Set and get the hf_v1_* messages that the accessors in messages.h return for this object. The

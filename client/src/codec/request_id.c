@@ -15,47 +15,47 @@
 #include <sys/random.h>
 
 /* The number of ids per getrandom call. Requests of up to 256 bytes never fail or return short. */
-#define DRAWN_IDS 12
+#define CACHED_IDS 12
 
-struct drawn {
-    uint8_t ids[DRAWN_IDS][REQUEST_ID_LETTERS];
+struct id_cache {
+    uint8_t ids[CACHED_IDS][REQUEST_ID_LETTERS];
     size_t left;
     int64_t at_ms;
 };
 
-static _Thread_local struct drawn drawn;
+static _Thread_local struct id_cache id_cache;
 static pthread_once_t once = PTHREAD_ONCE_INIT;
-static bool hears_of_forks;
+static bool has_fork_handler;
 
 /* Discards the cache in the child of a fork. The forking thread is the child's only thread, so
  * there is no other cache. */
-static void drop_drawn(void)
+static void clear_id_cache(void)
 {
-    drawn.left = 0;
+    id_cache.left = 0;
 }
 
-static void listen_for_forks(void)
+static void install_fork_handler(void)
 {
-    hears_of_forks = pthread_atfork(NULL, NULL, drop_drawn) == 0;
+    has_fork_handler = pthread_atfork(NULL, NULL, clear_id_cache) == 0;
 }
 
-static void draw(int64_t now_ms)
+static void refill_id_cache(int64_t now_ms)
 {
-    pthread_once(&once, listen_for_forks);
-    drawn.left = hears_of_forks ? DRAWN_IDS : 1;
-    drawn.at_ms = now_ms;
-    size_t bytes = drawn.left * REQUEST_ID_LETTERS;
-    ssize_t filled = getrandom(drawn.ids, bytes, 0);
+    pthread_once(&once, install_fork_handler);
+    id_cache.left = has_fork_handler ? CACHED_IDS : 1;
+    id_cache.at_ms = now_ms;
+    size_t bytes = id_cache.left * REQUEST_ID_LETTERS;
+    ssize_t filled = getrandom(id_cache.ids, bytes, 0);
     assert(filled == (ssize_t)bytes);
 }
 
 void request_id_make(char id[REQUEST_ID_LETTERS + 1], int64_t now_ms)
 {
     static const char letters[] = "0123456789abcdefghjkmnpqrstvwxyz";
-    if (drawn.left == 0 || drawn.at_ms != now_ms) {
-        draw(now_ms);
+    if (id_cache.left == 0 || id_cache.at_ms != now_ms) {
+        refill_id_cache(now_ms);
     }
-    const uint8_t *random = drawn.ids[--drawn.left];
+    const uint8_t *random = id_cache.ids[--id_cache.left];
     for (size_t i = 0; i < REQUEST_ID_LETTERS; i++) {
         id[i] = letters[random[i] & 31];
     }

@@ -10,7 +10,7 @@
 #include "rpc/protobuf_wire.h"
 
 /* The maximum size of a request. It leaves space to append `resent` within LIMIT_MESSAGE_BYTES. */
-#define ENCODE_MOST_BYTES (LIMIT_MESSAGE_BYTES - 3)
+#define ENCODE_MAX_BYTES (LIMIT_MESSAGE_BYTES - 3)
 
 /* A message being encoded. Input strings may have any length, so bytes beyond the size limit are
  * counted in `size` but not written. */
@@ -22,7 +22,7 @@ struct message {
 static inline void put(struct message *message, const void *data, size_t len)
 {
     message->size += len;
-    if (message->size <= ENCODE_MOST_BYTES) {
+    if (message->size <= ENCODE_MAX_BYTES) {
         buffer_append(message->out, data, len);
     }
 }
@@ -74,7 +74,7 @@ static inline void end_part(struct message *message, size_t began)
         more++;
     }
     message->size += more;
-    if (message->size > ENCODE_MOST_BYTES) {
+    if (message->size > ENCODE_MAX_BYTES) {
         return;
     }
     buffer_reserve(message->out, more);
@@ -101,7 +101,7 @@ static inline void put_time(struct message *message, uint32_t number, int64_t ms
 static inline void put_lines(struct message *message, uint32_t number, const hf_line *lines,
                              size_t count)
 {
-    for (size_t i = 0; i < count && message->size <= ENCODE_MOST_BYTES; i++) {
+    for (size_t i = 0; i < count && message->size <= ENCODE_MAX_BYTES; i++) {
         size_t began = begin_part(message, number);
         put_text(message, 1, lines[i].sku);
         put_number(message, 2, lines[i].warehouse);
@@ -114,13 +114,13 @@ static inline void put_lines(struct message *message, uint32_t number, const hf_
  * and returns false. */
 static inline bool message_fits(struct message *message, struct error *error)
 {
-    if (message->size <= ENCODE_MOST_BYTES) {
+    if (message->size <= ENCODE_MAX_BYTES) {
         return true;
     }
     buffer_clear(message->out);
     return error_set(error,
                      "the request has %zu bytes; the maximum is %u. Split it into smaller requests",
-                     message->size, ENCODE_MOST_BYTES);
+                     message->size, ENCODE_MAX_BYTES);
 }
 
 #endif

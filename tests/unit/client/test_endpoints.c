@@ -193,7 +193,7 @@ static void a_suspect_leader_is_not_believed_in(void **state)
 static void a_node_that_was_only_asked_gets_no_calls(void **state)
 {
     (void)state;
-    size_t asked = endpoints_find(&endpoints, "other:9", ENDPOINT_ASKED, 1, &dropped);
+    size_t asked = endpoints_find(&endpoints, "other:9", ENDPOINT_DIRECT, 1, &dropped);
     fail_at("a:1", 1, 2);
     fail_at("b:2", 1, 2);
     fail_at("c:3", 1, 2);
@@ -204,7 +204,7 @@ static void a_node_that_was_only_asked_gets_no_calls(void **state)
     verified_leader(asked, 3);
     assert_int_equal(endpoints_choose(&endpoints, 3), asked);
     /* and it does not fall back */
-    endpoints_find(&endpoints, "other:9", ENDPOINT_ASKED, 4, &dropped);
+    endpoints_find(&endpoints, "other:9", ENDPOINT_DIRECT, 4, &dropped);
     assert_int_equal(endpoints.items[asked].origin, ENDPOINT_LEADER);
 }
 

@@ -179,11 +179,11 @@ static void who_has_little_time_left_goes_alone(void **state)
     struct gather gather;
     gather_init(&gather);
     struct call call = {.command_number = 1, .attempt_timeout_ms = 1000, .deadline_ms = 5600};
-    assert_true(gather_takes(&gather, &call, 5000));
-    assert_false(gather_takes(&gather, &call, 5200));
-    call.is_asked_once = true; /* as all of its client: nobody has another attempt */
-    assert_false(gather_takes(&gather, &call, 5000));
-    assert_true(gather_takes(&gather, &call, 4610));
+    assert_true(gather_accepts(&gather, &call, 5000));
+    assert_false(gather_accepts(&gather, &call, 5200));
+    call.at_most_once = true; /* as all of its client: nobody has another attempt */
+    assert_false(gather_accepts(&gather, &call, 5000));
+    assert_true(gather_accepts(&gather, &call, 4610));
 }
 
 int main(void)
