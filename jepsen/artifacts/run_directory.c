@@ -63,9 +63,9 @@ static const struct {
     const char *key;
     size_t offset;
 } option_keys[] = {
-    {"least-operations", offsetof(struct check_options, least_operations)},
-    {"least-answered-permille", offsetof(struct check_options, least_answered_permille)},
-    {"least-faults", offsetof(struct check_options, least_faults)},
+    {"least-operations", offsetof(struct check_options, min_operations)},
+    {"least-answered-permille", offsetof(struct check_options, min_answered_permille)},
+    {"least-faults", offsetof(struct check_options, min_faults)},
     {"search-limit-ms", offsetof(struct check_options, search_limit_ms)},
     {"recovery-limit-ms", offsetof(struct check_options, recovery_limit_ms)},
     {"expiry-slack-ms", offsetof(struct check_options, expiry_slack_ms)},

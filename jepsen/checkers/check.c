@@ -12,14 +12,14 @@ void check_begin(struct check *check, const char *name, const struct history *hi
     *check = (struct check){.name = name, .history = history, .verdict = CHECK_SKIPPED};
 }
 
-void check_looked(struct check *check)
+void check_mark_examined(struct check *check)
 {
     if (check->verdict == CHECK_SKIPPED) {
         check->verdict = CHECK_VALID;
     }
 }
 
-static void forget_reasons(struct check *check)
+static void clear_reasons(struct check *check)
 {
     for (uint32_t i = 0; i < check->reason_count; i++) {
         free(check->reasons[i].text);
@@ -37,7 +37,7 @@ static void add_reason(struct check *check, enum check_verdict verdict, struct c
         return; /* a reason for unknown adds nothing once the verdict is invalid */
     }
     if (verdict > check->verdict) {
-        forget_reasons(check);
+        clear_reasons(check);
         check->verdict = verdict;
     }
     check->found++;
@@ -100,14 +100,14 @@ const char *check_verdict_name(enum check_verdict verdict)
 
 void check_free(struct check *check)
 {
-    forget_reasons(check);
+    clear_reasons(check);
 }
 
 struct check_options check_options_default(void)
 {
     return (struct check_options){
-        .least_operations = 100,
-        .least_answered_permille = 500,
+        .min_operations = 100,
+        .min_answered_permille = 500,
         .search_limit_ms = 60000,
         .recovery_limit_ms = 30000,
         .expiry_slack_ms = 1000,

@@ -62,7 +62,7 @@ struct check_named {
 
 void check_begin(struct check *check, const char *name, const struct history *history);
 /* Records that the checker found something to examine, which turns skipped into valid. */
-void check_looked(struct check *check);
+void check_mark_examined(struct check *check);
 /* These functions add a reason and raise the verdict to invalid or unknown. Descriptions of the
  * operations in `named` are appended to the message. */
 void check_invalid(struct check *check, struct check_named named, const char *format, ...)
@@ -78,10 +78,10 @@ void check_free(struct check *check);
 /* The requirements that a run must meet, and the assumptions that its checkers may make. They are
  * stored in test.edn, so that a later analysis of the run uses the same values. */
 struct check_options {
-    uint64_t least_operations;       /* minimum number of operations with a response */
-    int64_t least_answered_permille; /* minimum share of operations with a response */
-    uint64_t least_faults;           /* minimum number of faults */
-    int64_t search_limit_ms;         /* total CPU time of the linearizability search */
+    uint64_t min_operations;       /* minimum number of operations with a response */
+    int64_t min_answered_permille; /* minimum share of operations with a response */
+    uint64_t min_faults;           /* minimum number of faults */
+    int64_t search_limit_ms;       /* total CPU time of the linearizability search */
     int64_t recovery_limit_ms; /* maximum time from the end of a fault to a command's response */
     int64_t expiry_slack_ms;   /* how far ledger time may be ahead of the clients' clock */
     int64_t age_slack_ms;      /* clock error tolerated in the reported age of a read */
@@ -126,10 +126,10 @@ struct checker {
 };
 extern const struct checker checkers[];
 extern const uint32_t checker_count;
-#define CHECKERS_MOST 24
+#define CHECKERS_MAX 24
 
 struct analysis {
-    struct check checks[CHECKERS_MOST];
+    struct check checks[CHECKERS_MAX];
     uint32_t count;
     enum check_verdict verdict; /* the worst verdict of all checks */
 };

@@ -92,7 +92,7 @@ static void check_read(struct acknowledged *acknowledged, uint32_t at)
 /* ---- duplicate execution ---- */
 
 /* Returns whether this call executed the command, as opposed to getting a replayed response. */
-static bool is_done(const struct operation *operation)
+static bool was_executed(const struct operation *operation)
 {
     return operation_is_command(operation) && operation->outcome == OUTCOME_OK &&
            !operation->replayed;
@@ -105,7 +105,7 @@ static bool is_done(const struct operation *operation)
 
 /* Reports each command that was executed again under an order id or request id that is already used
  * in its namespace. */
-static void check_twice(struct acknowledged *acknowledged)
+static void check_duplicates(struct acknowledged *acknowledged)
 {
     const struct history *history = acknowledged->history;
     size_t texts = history->texts.count + 1u;
@@ -118,7 +118,7 @@ static void check_twice(struct acknowledged *acknowledged)
         uint32_t act = by_request ? BY_ID : operation->function - (uint32_t)FUNCTION_RESERVE;
         bool may_prolong = operation->function == FUNCTION_RESERVE &&
                            (operation->number != 0 || operation->other != NAME_NONE);
-        if (!is_done(operation) || name == NAME_NONE ||
+        if (!was_executed(operation) || name == NAME_NONE ||
             (!by_request && (operation->add_lines || may_prolong ||
                              acknowledged->orders[operation->order].partial))) {
             continue;
@@ -146,7 +146,7 @@ void check_acknowledged(struct check *check, const struct history *history,
         if (operation->function == FUNCTION_READ_ORDER && operation->outcome == OUTCOME_OK &&
             !operation->stale) {
             read[operation->order] = true;
-            check_looked(check);
+            check_mark_examined(check);
             check_read(&acknowledged, i);
         }
     }
@@ -155,9 +155,9 @@ void check_acknowledged(struct check *check, const struct history *history,
         never_read += acknowledged.orders[i].granted != NAME_NONE && !read[i];
     }
     if (held > 0) {
-        check_looked(check);
+        check_mark_examined(check);
     }
-    check_twice(&acknowledged);
+    check_duplicates(&acknowledged);
     check_add_fact(check, "orders-acknowledged", held);
     check_add_fact(check, "orders-never-read", never_read);
     free(read);

@@ -34,8 +34,8 @@ struct batches {
     uint32_t part_count;
     struct first_row *rows; /* sorted by order, stock level and log index */
     uint32_t row_count;
-    uint64_t *ends;   /* stock level -> log index up to which its history was read */
-    uint32_t *makers; /* order -> the only batch that can create it, or NAME_NONE */
+    uint64_t *ends;     /* stock level -> log index up to which its history was read */
+    uint32_t *creators; /* order -> the only batch that can create it, or NAME_NONE */
 };
 
 static const struct operation *operation_at(const struct batches *batches, uint32_t at)
@@ -79,14 +79,15 @@ static void check_answers_at(struct batches *batches, uint32_t first, uint32_t e
     uint32_t done = 0;
     uint32_t reasons = 0;
     uint32_t answers = 0;
-    bool beside = false; /* the whole request was refused, so every command has that verdict */
+    bool request_refused =
+        false; /* the whole request was refused, so every command has that verdict */
     for (uint32_t i = first; i < end; i++) {
         const struct operation *command = operation_at(batches, batches->parts[i].operation);
         answers +=
             command->request == operation_at(batches, batches->parts[first].operation)->request;
         done += command->verdict == HF_OK;
         reasons += command->verdict != HF_OK && command->verdict != HF_BATCH_REFUSED;
-        beside |=
+        request_refused |=
             command->verdict == HF_IDEMPOTENCY_MISMATCH || command->verdict == HF_REQUEST_EXPIRED;
     }
     if (done != 0 && done != end - first) {
@@ -94,7 +95,7 @@ static void check_answers_at(struct batches *batches, uint32_t first, uint32_t e
             batches->check,
             CHECK_NAMES(batches->parts[first].operation, batches->parts[end - 1].operation),
             "%" PRIu32 " of a batch's %" PRIu32 " commands were done", done, end - first);
-    } else if (done == 0 && reasons != answers && !beside) {
+    } else if (done == 0 && reasons != answers && !request_refused) {
         check_invalid(batches->check, CHECK_NAMES(batches->parts[first].operation),
                       "a batch was refused, and %" PRIu32 " of its commands say why", reasons);
     }
@@ -174,12 +175,12 @@ static uint64_t first_index(const struct batches *batches, uint32_t order, uint3
                                                                                   : 0;
 }
 
-static void find_makers(struct batches *batches)
+static void find_creators(struct batches *batches)
 {
     const struct history *history = batches->history;
     uint32_t texts = history->texts.count;
     bool *others = memory_zalloc((texts + 1u) * sizeof *others);
-    memset(batches->makers, 0xff, (texts + 1u) * sizeof *batches->makers);
+    memset(batches->creators, 0xff, (texts + 1u) * sizeof *batches->creators);
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *command = operation_at(batches, i);
         if (command->other != NAME_NONE) {
@@ -188,19 +189,19 @@ static void find_makers(struct batches *batches)
         if (!function_makes_order((enum event_function)command->function)) {
             continue;
         }
-        uint32_t *maker = &batches->makers[command->order];
+        uint32_t *maker = &batches->creators[command->order];
         others[command->order] |= command->batch == NAME_NONE || command->add_lines ||
                                   command->set_lines || operation_is_sourced(command) ||
                                   (*maker != NAME_NONE && *maker != command->batch);
         *maker = command->batch;
     }
     for (uint32_t i = 0; i < texts; i++) {
-        batches->makers[i] = others[i] ? NAME_NONE : batches->makers[i];
+        batches->creators[i] = others[i] ? NAME_NONE : batches->creators[i];
     }
     free(others);
 }
 
-struct sight {
+struct latest_row {
     uint32_t operation; /* NAME_NONE until a row is found */
     uint64_t log_index;
 };
@@ -210,18 +211,18 @@ struct sight {
 static void check_batch(struct batches *batches, uint32_t first, uint32_t end)
 {
     const struct history *history = batches->history;
-    struct sight seen = {.operation = NAME_NONE};
+    struct latest_row seen = {.operation = NAME_NONE};
     for (int pass = 0; pass < 2; pass++) {
         for (uint32_t i = first; i < end; i++) {
             uint32_t at = batches->parts[i].operation;
             const struct operation *command = operation_at(batches, at);
             bool makes = function_makes_order((enum event_function)command->function) &&
-                         batches->makers[command->order] == command->batch;
+                         batches->creators[command->order] == command->batch;
             for (uint32_t k = 0; makes && k < command->asked_count; k++) {
                 uint32_t stock = history->lines.items[command->asked + k].stock;
                 uint64_t index = first_index(batches, command->order, stock);
                 if (pass == 0 && index > seen.log_index) {
-                    seen = (struct sight){at, index};
+                    seen = (struct latest_row){at, index};
                 } else if (pass == 1 && index != seen.log_index &&
                            (index != 0 || batches->ends[stock] >= seen.log_index)) {
                     check_invalid(batches->check, CHECK_NAMES(seen.operation, at),
@@ -254,14 +255,14 @@ void check_batches(struct check *check, const struct history *history,
         .check = check,
         .history = history,
         .ends = memory_zalloc((history_stock_count(history) + 1u) * sizeof(uint64_t)),
-        .makers = memory_alloc((history->texts.count + 1u) * sizeof(uint32_t)),
+        .creators = memory_alloc((history->texts.count + 1u) * sizeof(uint32_t)),
     };
     (void)options;
     collect_parts(&batches);
     if (batches.part_count > 0) {
-        check_looked(check);
+        check_mark_examined(check);
         collect_rows(&batches);
-        find_makers(&batches);
+        find_creators(&batches);
         check_answers(&batches);
         check_rows_of_all(&batches);
     }
@@ -269,5 +270,5 @@ void check_batches(struct check *check, const struct history *history,
     free(batches.parts);
     free(batches.rows);
     free(batches.ends);
-    free(batches.makers);
+    free(batches.creators);
 }

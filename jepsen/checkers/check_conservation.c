@@ -22,8 +22,8 @@
 #include "log_order.h"
 
 struct range {
-    int64_t least;
-    int64_t most;
+    int64_t low;
+    int64_t high;
 };
 
 struct account {
@@ -52,10 +52,10 @@ static const struct operation *operation_at(const struct conservation *conservat
     return &conservation->history->operations.items[at];
 }
 
-static void widen(struct range *range, int64_t least, int64_t most)
+static void widen(struct range *range, int64_t low, int64_t high)
 {
-    range->least += least;
-    range->most += most;
+    range->low += low;
+    range->high += high;
 }
 
 static void find_reads(struct conservation *conservation)
@@ -103,8 +103,8 @@ static void take_set(struct conservation *conservation, const struct operation *
 /* The AdjustStock calls that share one request id. If any of them succeeded, the adjustment was
  * applied exactly once. */
 struct request {
-    uint32_t first; /* the first call that was invoked */
-    uint32_t told;  /* the first successful call; one that is not a replay takes precedence */
+    uint32_t first;   /* the first call that was invoked */
+    uint32_t success; /* the first successful call; one that is not a replay takes precedence */
 };
 
 static struct request *find_requests(const struct conservation *conservation)
@@ -122,9 +122,9 @@ static struct request *find_requests(const struct conservation *conservation)
         struct request *request = &requests[adjust->request];
         request->first = request->first == NAME_NONE ? i : request->first;
         if (adjust->outcome == OUTCOME_OK &&
-            (request->told == NAME_NONE ||
-             (operation_at(conservation, request->told)->replayed && !adjust->replayed))) {
-            request->told = i;
+            (request->success == NAME_NONE ||
+             (operation_at(conservation, request->success)->replayed && !adjust->replayed))) {
+            request->success = i;
         }
     }
     return requests;
@@ -136,21 +136,21 @@ static struct request *find_requests(const struct conservation *conservation)
 static bool take_request(struct conservation *conservation, const struct request *request,
                          const struct operation *adjust)
 {
-    if (request->told == NAME_NONE) {
+    if (request->success == NAME_NONE) {
         return false;
     }
-    const struct operation *told = operation_at(conservation, request->told);
+    const struct operation *success = operation_at(conservation, request->success);
     const struct operation *first = operation_at(conservation, request->first);
-    uint32_t stock = operation_stock(conservation->history, told);
+    uint32_t stock = operation_stock(conservation->history, success);
     struct account *account = &conservation->accounts[stock];
     if (stock != operation_stock(conservation->history, adjust) || account->read == NAME_NONE ||
-        key_of(told) >= account->read_key ||
+        key_of(success) >= account->read_key ||
         (account->set_key != 0 &&
          operation_at(conservation, account->set)->completed >= first->invoked)) {
         return false;
     }
-    if (adjust == told) {
-        int64_t quantity = operation_quantity(conservation->history, told);
+    if (adjust == success) {
+        int64_t quantity = operation_quantity(conservation->history, success);
         widen(&account->on_hand, quantity, quantity);
         account->received += quantity;
     }
@@ -257,18 +257,18 @@ static bool shows_order_at(const struct conservation *conservation, const struct
 {
     const struct operation *stock_read = operation_at(conservation, account->read);
     bool closed = read->verdict == HF_OK && read->state != HF_STATE_ACTIVE;
-    bool for_good = facts->last < read->invoked ||
+    bool is_final = facts->last < read->invoked ||
                     (!facts->returns && !facts->paid_late && read->state != HF_STATE_EXPIRED);
     if (key_of(read) <= account->read_key) {
-        return key_of(read) == account->read_key || (closed && for_good);
+        return key_of(read) == account->read_key || (closed && is_final);
     }
     return read->verdict == HF_ORDER_NOT_FOUND || (closed && facts->last < stock_read->invoked &&
                                                    is_closed_by_command(conservation, read));
 }
 
 /* Returns whether the order was created after the stock level's last SetStock, if there is one. */
-static bool is_behind_set(const struct conservation *conservation, uint32_t order,
-                          const struct account *account)
+static bool is_after_set(const struct conservation *conservation, uint32_t order,
+                         const struct account *account)
 {
     uint32_t reserve = conservation->orders[order].reserve;
     return account->set_key == 0 || operation_at(conservation, account->set)->completed <
@@ -284,22 +284,22 @@ static bool is_settled(const struct conservation *conservation, uint32_t order,
     return read != NAME_NONE && account->read != NAME_NONE &&
            shows_order_at(conservation, operation_at(conservation, read), account,
                           &conservation->orders[order]) &&
-           is_behind_set(conservation, order, account);
+           is_after_set(conservation, order, account);
 }
 
 /* Returns whether the order's last read at least shows its exact units sold. This requires that the
  * order and the stock level were both read after the order's last command. The units held may still
  * differ between the two reads, because the hold may have expired or a backorder may have been
  * filled. */
-static bool tells_sold(const struct conservation *conservation, uint32_t order,
-                       const struct account *account)
+static bool shows_units_sold(const struct conservation *conservation, uint32_t order,
+                             const struct account *account)
 {
     uint32_t read = conservation->order_reads[order];
     const struct order_facts *facts = &conservation->orders[order];
     return read != NAME_NONE && account->read != NAME_NONE &&
            facts->last < operation_at(conservation, read)->invoked &&
            facts->last < operation_at(conservation, account->read)->invoked &&
-           is_behind_set(conservation, order, account);
+           is_after_set(conservation, order, account);
 }
 
 static void take_order_reads(struct conservation *conservation)
@@ -314,7 +314,7 @@ static void take_order_reads(struct conservation *conservation)
             const struct history_order_line *line = &history->order_lines.items[read->answered + k];
             struct account *account = &conservation->accounts[line->stock];
             bool settled = is_settled(conservation, order, account);
-            if (settled || tells_sold(conservation, order, account)) {
+            if (settled || shows_units_sold(conservation, order, account)) {
                 int64_t open = line->reserved - line->deducted - line->released - line->expired;
                 int64_t held = open - line->backordered;
                 int64_t sold = line->deducted - line->returned;
@@ -350,13 +350,13 @@ static void take_line(struct conservation *conservation, uint32_t order,
     int64_t units = line->quantity;
     uint64_t key = account->read_key;
     if (account->read == NAME_NONE || is_settled(conservation, order, account) ||
-        tells_sold(conservation, order, account)) {
+        shows_units_sold(conservation, order, account)) {
         return;
     }
     if (facts->unsure || facts->partial || facts->granted == NAME_NONE ||
         !is_placed(conservation, facts->deducted) || !is_placed(conservation, facts->released)) {
         /* Units that were sold before the SetStock may have been returned after it. */
-        bool comes_in = facts->returns && !is_behind_set(conservation, order, account);
+        bool comes_in = facts->returns && !is_after_set(conservation, order, account);
         widen(&account->on_hand, -units, comes_in ? units : 0);
         widen(&account->reserved, 0, units);
     } else if (!is_before(conservation, facts->granted, key)) {
@@ -418,7 +418,7 @@ static void take_orders(struct conservation *conservation)
 
 static bool is_within(const struct range *range, int64_t value)
 {
-    return value >= range->least && value <= range->most;
+    return value >= range->low && value <= range->high;
 }
 
 static void compare(struct conservation *conservation, uint32_t stock)
@@ -437,14 +437,14 @@ static void compare(struct conservation *conservation, uint32_t stock)
         check_invalid(conservation->check, CHECK_NAMES(account->read),
                       "%.*s has %" PRId64 " on hand; set + received - sold is %" PRId64
                       " to %" PRId64,
-                      (int)sku.len, (const char *)sku.data, shown->on_hand, account->on_hand.least,
-                      account->on_hand.most);
+                      (int)sku.len, (const char *)sku.data, shown->on_hand, account->on_hand.low,
+                      account->on_hand.high);
     }
     if (!is_within(&account->reserved, shown->reserved)) {
         check_invalid(conservation->check, CHECK_NAMES(account->read),
                       "%.*s has %" PRId64 " reserved; orders hold %" PRId64 " to %" PRId64,
-                      (int)sku.len, (const char *)sku.data, shown->reserved,
-                      account->reserved.least, account->reserved.most);
+                      (int)sku.len, (const char *)sku.data, shown->reserved, account->reserved.low,
+                      account->reserved.high);
     }
 }
 
@@ -468,9 +468,9 @@ void check_conservation(struct check *check, const struct history *history,
         if (account->read == NAME_NONE || account->unsure) {
             continue;
         }
-        check_looked(check);
-        exact += account->on_hand.least == account->on_hand.most &&
-                 account->reserved.least == account->reserved.most;
+        check_mark_examined(check);
+        exact += account->on_hand.low == account->on_hand.high &&
+                 account->reserved.low == account->reserved.high;
         sold += account->sold;
         received += account->received;
         compare(&conservation, i);

@@ -15,15 +15,15 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "linearizability/said_table.h"
+#include "linearizability/request_table.h"
 #include "linearizability/stock_table.h"
 
 /* The quantity that one SubmitCount reported for one stock level. */
-struct shelf {
+struct submission {
     uint32_t stock;
     uint32_t count; /* id of the count, as an index into history.texts */
     int64_t quantity;
-    const struct said *said;
+    const struct request_span *request_span;
 };
 
 /* A PostCount call that got a response other than a replay. */
@@ -35,11 +35,11 @@ struct posting {
 struct counts {
     struct check *check;
     const struct history *history;
-    struct said *said;
-    bool *strict;          /* count id -> whether the count is strict */
-    uint32_t *requests;    /* count id -> number of PostCount requests that may have succeeded */
-    struct shelf *shelves; /* sorted by stock level, then count */
-    uint32_t shelf_count;
+    struct request_span *request_span;
+    bool *strict;       /* count id -> whether the count is strict */
+    uint32_t *requests; /* count id -> number of PostCount requests that may have succeeded */
+    struct submission *submissions; /* sorted by stock level, then count */
+    uint32_t submission_count;
     struct posting *postings; /* sorted by count */
     uint32_t posting_count;
     /* State of the stock level that is being checked. */
@@ -61,46 +61,48 @@ static const struct operation *operation_at(const struct counts *counts, uint32_
 
 static int by_stock(const void *left, const void *right)
 {
-    const struct shelf *a = left;
-    const struct shelf *b = right;
+    const struct submission *a = left;
+    const struct submission *b = right;
     if (a->stock != b->stock) {
         return a->stock < b->stock ? -1 : 1;
     }
     if (a->count != b->count) {
         return a->count < b->count ? -1 : 1;
     }
-    return a->said->until < b->said->until ? -1 : a->said->until > b->said->until;
+    return a->request_span->until < b->request_span->until
+               ? -1
+               : a->request_span->until > b->request_span->until;
 }
 
-static void add_shelves(struct counts *counts, const struct said *said)
+static void add_submissions(struct counts *counts, const struct request_span *request_span)
 {
-    const struct operation *submit = operation_at(counts, said->first);
+    const struct operation *submit = operation_at(counts, request_span->first);
     for (uint32_t i = 0; i < submit->asked_count; i++) {
         const struct history_line *line = &counts->history->lines.items[submit->asked + i];
-        counts->shelves[counts->shelf_count++] =
-            (struct shelf){line->stock, submit->order, line->quantity, said};
+        counts->submissions[counts->submission_count++] =
+            (struct submission){line->stock, submit->order, line->quantity, request_span};
     }
 }
 
-static void find_shelves(struct counts *counts)
+static void find_submissions(struct counts *counts)
 {
     const struct history *history = counts->history;
-    counts->shelves = memory_alloc((history->lines.count + 1u) * sizeof *counts->shelves);
+    counts->submissions = memory_alloc((history->lines.count + 1u) * sizeof *counts->submissions);
     for (uint32_t request = 0; request < history->texts.count; request++) {
-        const struct said *said = &counts->said[request];
-        if (!said_may_be_done(history, said)) {
+        const struct request_span *request_span = &counts->request_span[request];
+        if (!request_may_have_succeeded(history, request_span)) {
             continue;
         }
-        const struct operation *command = operation_at(counts, said->first);
+        const struct operation *command = operation_at(counts, request_span->first);
         if (command->function == FUNCTION_SUBMIT_COUNT) {
-            add_shelves(counts, said);
+            add_submissions(counts, request_span);
         } else if (command->function == FUNCTION_OPEN_COUNT) {
             counts->strict[command->order] |= command->strict;
         } else if (command->function == FUNCTION_POST_COUNT) {
             counts->requests[command->order]++;
         }
     }
-    qsort(counts->shelves, counts->shelf_count, sizeof *counts->shelves, by_stock);
+    qsort(counts->submissions, counts->submission_count, sizeof *counts->submissions, by_stock);
 }
 
 static int by_count(const void *left, const void *right)
@@ -146,10 +148,12 @@ static uint32_t row_at(const struct counts *counts, uint64_t log_index)
 
 /* Computes the first and last log index at which a submission may have taken effect, given that the
  * count was posted at log index `until`. */
-static void window_of(const struct said *said, uint64_t until, uint64_t *first, uint64_t *last)
+static void window_of(const struct request_span *request_span, uint64_t until, uint64_t *first,
+                      uint64_t *last)
 {
-    uint64_t end = said->until < key_of_index(until) ? said->until : key_of_index(until);
-    *first = (said->from + 1) >> 32;
+    uint64_t end =
+        request_span->until < key_of_index(until) ? request_span->until : key_of_index(until);
+    *first = (request_span->from + 1) >> 32;
     *last = end >> 32;
 }
 
@@ -180,22 +184,22 @@ static int64_t counted_in(const struct counts *counts, uint32_t first, uint32_t 
 
 /* Returns whether this submission explains a posting that leaves `after` units on hand. The posting
  * is in the entry `log_index`, and `at` is the number of rows that precede it. */
-static bool comes_from(const struct counts *counts, const struct shelf *shelf, uint64_t log_index,
-                       uint32_t at, int64_t after)
+static bool explains_posting(const struct counts *counts, const struct submission *submission,
+                             uint64_t log_index, uint32_t at, int64_t after)
 {
     uint64_t first;
     uint64_t last;
-    window_of(shelf->said, log_index, &first, &last);
+    window_of(submission->request_span, log_index, &first, &last);
     uint32_t since = row_at(counts, last + 1);
     for (uint32_t i = since; i < row_at(counts, log_index); i++) {
         if (counts->rows[i].on_hand_change != 0 &&
-            (counts->strict[shelf->count] || counts->rows[i].op == HF_OP_SET)) {
+            (counts->strict[submission->count] || counts->rows[i].op == HF_OP_SET)) {
             return false;
         }
     }
     for (uint32_t i = row_at(counts, first); i <= since; i++) {
         int64_t moved = counts->on_hand[at] - counts->on_hand[i] - counted_in(counts, i, at);
-        if (after == (shelf->quantity + moved > 0 ? shelf->quantity + moved : 0)) {
+        if (after == (submission->quantity + moved > 0 ? submission->quantity + moved : 0)) {
             return true;
         }
     }
@@ -209,45 +213,48 @@ static bool is_explained(const struct counts *counts, uint32_t first, uint32_t e
 {
     uint64_t since = 0;
     for (uint32_t i = first; i < end; i++) {
-        since = said_since(since, counts->shelves[i].said, key_of_index(log_index - 1));
+        since = request_overwrite_cutoff(since, counts->submissions[i].request_span,
+                                         key_of_index(log_index - 1));
     }
     for (uint32_t i = first; i < end; i++) {
-        if (said_may_count(counts->shelves[i].said, since, key_of_index(log_index)) &&
-            comes_from(counts, &counts->shelves[i], log_index, at, after)) {
+        if (request_may_be_latest(counts->submissions[i].request_span, since,
+                                  key_of_index(log_index)) &&
+            explains_posting(counts, &counts->submissions[i], log_index, at, after)) {
             return true;
         }
     }
     return false;
 }
 
-static void complain(struct counts *counts, uint32_t first, uint32_t at, const char *what)
+static void report_violation(struct counts *counts, uint32_t first, uint32_t at, const char *what)
 {
-    const struct shelf *shelf = &counts->shelves[first];
-    struct bytes sku = history_sku(counts->history, shelf->stock);
-    struct bytes name = names_text(&counts->history->texts, shelf->count);
-    check_invalid(counts->check, CHECK_NAMES(shelf->said->first, at, counts->reading),
+    const struct submission *submission = &counts->submissions[first];
+    struct bytes sku = history_sku(counts->history, submission->stock);
+    struct bytes name = names_text(&counts->history->texts, submission->count);
+    check_invalid(counts->check, CHECK_NAMES(submission->request_span->first, at, counts->reading),
                   "%.*s, counted by %.*s: %s", (int)sku.len, (const char *)sku.data, (int)name.len,
                   (const char *)name.data, what);
 }
 
 /* Checks the history rows that the count wrote. Returns whether there are any. */
-static bool judge_rows(struct counts *counts, uint32_t first, uint32_t end)
+static bool check_count_rows(struct counts *counts, uint32_t first, uint32_t end)
 {
     bool shown = false;
     for (uint32_t i = 0; i < counts->row_count; i++) {
         const struct history_row *row = &counts->rows[i];
-        if (row->op != HF_OP_COUNT || row->order != counts->shelves[first].count) {
+        if (row->op != HF_OP_COUNT || row->order != counts->submissions[first].count) {
             continue;
         }
         shown = true;
         counts->posted++;
         if (!is_explained(counts, first, end, row->log_index, i, counts->on_hand[i + 1])) {
-            complain(counts, first, NAME_NONE,
-                     counts->strict[row->order]
-                         ? "not corrected by what was counted less what it had then, or it has "
-                           "changed since, and the count is strict"
-                         : "not corrected by what was counted less what it had then, or somebody "
-                           "else has corrected it since");
+            report_violation(
+                counts, first, NAME_NONE,
+                counts->strict[row->order]
+                    ? "not corrected by what was counted less what it had then, or it has "
+                      "changed since, and the count is strict"
+                    : "not corrected by what was counted less what it had then, or somebody "
+                      "else has corrected it since");
         }
     }
     return shown;
@@ -264,11 +271,12 @@ static bool names_stock(const struct counts *counts, const struct operation *pos
 
 /* Checks a successful posting that wrote no history row, which is valid only if there was nothing
  * to correct. */
-static void judge_silence(struct counts *counts, uint32_t first, uint32_t end, uint32_t at)
+static void check_posting_without_row(struct counts *counts, uint32_t first, uint32_t end,
+                                      uint32_t at)
 {
     const struct operation *post = operation_at(counts, at);
     uint32_t to = row_at(counts, post->log_index + 1);
-    if (counts->shelves[first].said->until >= key_of(post)) {
+    if (counts->submissions[first].request_span->until >= key_of(post)) {
         return; /* the submission may have come after the posting */
     }
     counts->posted++;
@@ -277,7 +285,7 @@ static void judge_silence(struct counts *counts, uint32_t first, uint32_t end, u
             return;
         }
     }
-    complain(counts, first, at, "posted, and the difference is not in its history");
+    report_violation(counts, first, at, "posted, and the difference is not in its history");
 }
 
 /* Returns whether another count may have counted the stock level later than the submission `own`
@@ -285,15 +293,16 @@ static void judge_silence(struct counts *counts, uint32_t first, uint32_t end, u
 static bool may_be_overtaken(const struct counts *counts, uint32_t own,
                              const struct operation *post)
 {
-    const struct shelf *shelf = &counts->shelves[own];
+    const struct submission *submission = &counts->submissions[own];
     uint32_t i = own;
-    while (i > 0 && counts->shelves[i - 1].stock == shelf->stock) {
+    while (i > 0 && counts->submissions[i - 1].stock == submission->stock) {
         i--;
     }
-    for (; i < counts->shelf_count && counts->shelves[i].stock == shelf->stock; i++) {
-        const struct shelf *other = &counts->shelves[i];
-        if (other->count != shelf->count && counts->requests[other->count] > 0 &&
-            other->said->until > shelf->said->from && other->said->from < key_of(post)) {
+    for (; i < counts->submission_count && counts->submissions[i].stock == submission->stock; i++) {
+        const struct submission *other = &counts->submissions[i];
+        if (other->count != submission->count && counts->requests[other->count] > 0 &&
+            other->request_span->until > submission->request_span->from &&
+            other->request_span->from < key_of(post)) {
             return true;
         }
     }
@@ -302,14 +311,14 @@ static bool may_be_overtaken(const struct counts *counts, uint32_t own,
 
 /* Returns whether a refusal as stale may be justified, either by a change since the submission or
  * by another count that was posted without writing a row. */
-static bool has_reason(const struct counts *counts, uint32_t first, uint32_t end,
-                       const struct operation *post)
+static bool may_be_stale(const struct counts *counts, uint32_t first, uint32_t end,
+                         const struct operation *post)
 {
     bool any = counts->strict[post->order] || counts->counted_twice;
     for (uint32_t i = first; i < end; i++) {
         uint64_t from;
         uint64_t last;
-        window_of(counts->shelves[i].said, post->log_index, &from, &last);
+        window_of(counts->submissions[i].request_span, post->log_index, &from, &last);
         if (has_changed(counts, row_at(counts, from), row_at(counts, post->log_index + 1), any) ||
             may_be_overtaken(counts, i, post)) {
             return true;
@@ -330,30 +339,30 @@ static bool is_stale_there(const struct counts *counts, const struct operation *
     return false;
 }
 
-static void judge_posting(struct counts *counts, uint32_t first, uint32_t end, uint32_t at,
+static void check_posting(struct counts *counts, uint32_t first, uint32_t end, uint32_t at,
                           bool shown)
 {
     const struct operation *post = operation_at(counts, at);
-    uint32_t stock = counts->shelves[first].stock;
+    uint32_t stock = counts->submissions[first].stock;
     if (post->log_index > operation_at(counts, counts->reading)->log_index) {
         return;
     }
     if (post->verdict == HF_OK && !shown && counts->requests[post->order] == 1 &&
         names_stock(counts, post, stock)) {
-        judge_silence(counts, first, end, at);
+        check_posting_without_row(counts, first, end, at);
     } else if (is_stale_there(counts, post, stock)) {
         counts->refused++;
-        if (!has_reason(counts, first, end, post)) {
-            complain(counts, first, at, "refused as stale, and nothing has changed since");
+        if (!may_be_stale(counts, first, end, post)) {
+            report_violation(counts, first, at, "refused as stale, and nothing has changed since");
         }
     }
 }
 
 /* Checks one count of the current stock level, given its submissions `first` to `end` - 1. */
-static void judge_count(struct counts *counts, uint32_t first, uint32_t end)
+static void check_one_count(struct counts *counts, uint32_t first, uint32_t end)
 {
-    uint32_t name = counts->shelves[first].count;
-    bool shown = judge_rows(counts, first, end);
+    uint32_t name = counts->submissions[first].count;
+    bool shown = check_count_rows(counts, first, end);
     uint32_t low = 0;
     uint32_t high = counts->posting_count;
     while (low < high) {
@@ -365,7 +374,7 @@ static void judge_count(struct counts *counts, uint32_t first, uint32_t end)
         }
     }
     for (; low < counts->posting_count && counts->postings[low].count == name; low++) {
-        judge_posting(counts, first, end, counts->postings[low].operation, shown);
+        check_posting(counts, first, end, counts->postings[low].operation, shown);
     }
 }
 
@@ -389,10 +398,10 @@ static void load_rows(struct counts *counts, uint32_t reading)
  * `same_count` is set, a submission of another count also ends the range. */
 static uint32_t end_of(const struct counts *counts, uint32_t first, bool same_count)
 {
-    const struct shelf *shelves = counts->shelves;
+    const struct submission *submissions = counts->submissions;
     uint32_t end = first;
-    while (end < counts->shelf_count && shelves[end].stock == shelves[first].stock &&
-           (!same_count || shelves[end].count == shelves[first].count)) {
+    while (end < counts->submission_count && submissions[end].stock == submissions[first].stock &&
+           (!same_count || submissions[end].count == submissions[first].count)) {
         end++;
     }
     return end;
@@ -405,36 +414,36 @@ void check_counts(struct check *check, const struct history *history,
     struct stock_facts *stocks = stock_table(history);
     struct counts counts = {.check = check,
                             .history = history,
-                            .said = said_table(history),
+                            .request_span = request_table(history),
                             .strict = memory_zalloc(texts * sizeof(bool)),
                             .requests = memory_zalloc(texts * sizeof(uint32_t)),
                             .on_hand = memory_alloc((history->rows.count + 1u) * sizeof(int64_t))};
     (void)options;
-    find_shelves(&counts);
+    find_submissions(&counts);
     find_postings(&counts);
-    for (uint32_t first = 0; first < counts.shelf_count;) {
+    for (uint32_t first = 0; first < counts.submission_count;) {
         uint32_t stock_end = end_of(&counts, first, false);
-        uint32_t reading = stocks[counts.shelves[first].stock].reading;
+        uint32_t reading = stocks[counts.submissions[first].stock].reading;
         counts.counted_twice = end_of(&counts, first, true) < stock_end;
         if (reading == NAME_NONE) {
             first = stock_end;
             continue;
         }
-        check_looked(check);
+        check_mark_examined(check);
         load_rows(&counts, reading);
         while (first < stock_end) {
             uint32_t end = end_of(&counts, first, true);
-            judge_count(&counts, first, end);
+            check_one_count(&counts, first, end);
             first = end;
         }
     }
     check_add_fact(check, "posted", counts.posted);
     check_add_fact(check, "refused-as-stale", counts.refused);
     free(stocks);
-    free(counts.said);
+    free(counts.request_span);
     free(counts.strict);
     free(counts.requests);
-    free(counts.shelves);
+    free(counts.submissions);
     free(counts.postings);
     free(counts.on_hand);
 }

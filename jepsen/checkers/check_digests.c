@@ -33,7 +33,7 @@ static void look_for_unsound(struct check *check, const struct history *history)
             struct bytes value = event->value != NAME_NONE
                                      ? names_text(&history->texts, event->value)
                                      : bytes_of_string("");
-            check_looked(check);
+            check_mark_examined(check);
             check_invalid(check, CHECK_NAMES_NONE,
                           "at %.1f s a node's records were not sound: %.*s",
                           (double)event->time_ns / 1e9, (int)value.len, (const char *)value.data);
@@ -70,7 +70,7 @@ void check_digests(struct check *check, const struct history *history,
         }
     }
     if (count > 0) {
-        check_looked(check);
+        check_mark_examined(check);
     }
     look_for_unsound(check, history);
     check_add_fact(check, "digests", count);

@@ -44,7 +44,7 @@ static int64_t count_faults(const struct history *history)
 
 bool check_share_suffices(int64_t answered, int64_t all, const struct check_options *options)
 {
-    return answered * 1000 >= all * options->least_answered_permille;
+    return answered * 1000 >= all * options->min_answered_permille;
 }
 
 void check_enough(struct check *check, const struct history *history,
@@ -58,22 +58,22 @@ void check_enough(struct check *check, const struct history *history,
     }
     int64_t answered = outcomes[OUTCOME_OK] + outcomes[OUTCOME_REFUSED];
     int64_t all = history->operations.count;
-    check_looked(check);
-    if ((uint64_t)answered < options->least_operations) {
+    check_mark_examined(check);
+    if ((uint64_t)answered < options->min_operations) {
         check_unknown(check, CHECK_NAMES_NONE,
                       "%" PRId64 " operations were answered, of %" PRIu64 " that a run needs",
-                      answered, options->least_operations);
+                      answered, options->min_operations);
     } else if (!check_share_suffices(answered, all, options)) {
         check_unknown(check, CHECK_NAMES_NONE,
                       "%" PRId64 " of %" PRId64 " operations were answered, less than %" PRId64
                       " in a thousand",
-                      answered, all, options->least_answered_permille);
+                      answered, all, options->min_answered_permille);
     }
     int64_t faults = count_faults(history);
-    if ((uint64_t)faults < options->least_faults) {
+    if ((uint64_t)faults < options->min_faults) {
         check_unknown(check, CHECK_NAMES_NONE,
                       "%" PRId64 " faults, of %" PRIu64 " that a run needs", faults,
-                      options->least_faults);
+                      options->min_faults);
     }
     if (history->torn) {
         check_unknown(check, CHECK_NAMES_NONE,

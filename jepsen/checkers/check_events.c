@@ -34,7 +34,7 @@ struct events {
     uint32_t next; /* index of the row that it should receive next */
     const struct history_row *last;
     bool failed;
-    int64_t told;
+    int64_t received;
     int64_t resumptions;
 };
 
@@ -103,8 +103,8 @@ static void find_reads(struct events *events)
 
 /* Reports a violation and stops checking this consumer, because its later events would only produce
  * follow-on errors. */
-static void complain(struct events *events, uint32_t at, const struct history_row *row,
-                     const char *what)
+static void report_violation(struct events *events, uint32_t at, const struct history_row *row,
+                             const char *what)
 {
     struct bytes sku = history_sku(events->history, row->stock);
     events->failed = true;
@@ -128,20 +128,20 @@ static void take_event(struct events *events, uint32_t at, const struct history_
         events->next < events->row_count ? events->rows[events->next] : NULL;
     int compared = next != NULL ? compare_places(next, event) : 1;
     if (events->last != NULL && compare_places(events->last, event) >= 0) {
-        complain(events, at, event, "told again, or not in order");
+        report_violation(events, at, event, "told again, or not in order");
     } else if (compared < 0) {
-        complain(events, at, next, "never told");
+        report_violation(events, at, next, "never told");
     } else if (compared == 0) {
         events->next++;
         if (!is_same_change(next, event)) {
-            complain(events, at, event, "told otherwise than its history has it");
+            report_violation(events, at, event, "told otherwise than its history has it");
         }
     } else if (stock->reading != NAME_NONE &&
                event->log_index <= operation_at(events, stock->reading)->log_index) {
-        complain(events, at, event, "told, and its history does not have it");
+        report_violation(events, at, event, "told, and its history does not have it");
     }
     events->last = event;
-    events->told++;
+    events->received++;
 }
 
 /* If the read reports an age, checks that the consumer has received all changes older than that. */
@@ -153,13 +153,13 @@ static void check_end(struct events *events, uint32_t at)
     uint32_t moved = log_progress_before(events->history, &events->progress, reach_ns);
     if (read->age_ms != 0 && moved != NAME_NONE && events->next < events->row_count &&
         events->rows[events->next]->log_index <= operation_at(events, moved)->log_index) {
-        complain(events, at, events->rows[events->next],
-                 "never told, though it says to be up to "
-                 "date");
+        report_violation(events, at, events->rows[events->next],
+                         "never told, though it says to be up to "
+                         "date");
     }
 }
 
-static void follow(struct events *events, uint32_t first, uint32_t end)
+static void check_consumer(struct events *events, uint32_t first, uint32_t end)
 {
     events->next = 0;
     events->last = NULL;
@@ -193,12 +193,12 @@ void check_events(struct check *check, const struct history *history,
                events.reads[end].consumer == events.reads[first].consumer) {
             end++;
         }
-        check_looked(check);
-        follow(&events, first, end);
+        check_mark_examined(check);
+        check_consumer(&events, first, end);
         first = end;
     }
     check_add_fact(check, "consumers", consumers);
-    check_add_fact(check, "told", events.told);
+    check_add_fact(check, "told", events.received);
     check_add_fact(check, "resumptions", events.resumptions);
     free(events.stocks);
     free(events.progress.operations);

@@ -19,7 +19,7 @@
 
 #include "check.h"
 
-static const char *const marks[] = {
+static const char *const crash_messages[] = {
     "AddressSanitizer",
     "LeakSanitizer",
     "ThreadSanitizer",
@@ -44,7 +44,7 @@ static const char *const marks[] = {
 };
 
 /* Messages from node/core/digests.c that report a diverged state. */
-static const char *const marks_of_states[] = {
+static const char *const divergence_messages[] = {
     "but a majority of the voters have",
     "and no majority of the voters agrees",
     "that of a majority of the voters is", /* earlier releases log this and the next */
@@ -58,15 +58,15 @@ struct scan {
     bool flipped; /* the run injected bit flips, so states may diverge */
 };
 
-static bool has_mark(const struct scan *scan, const char *line)
+static bool has_failure_message(const struct scan *scan, const char *line)
 {
-    for (size_t i = 0; i < sizeof marks / sizeof *marks; i++) {
-        if (strstr(line, marks[i]) != NULL) {
+    for (size_t i = 0; i < sizeof crash_messages / sizeof *crash_messages; i++) {
+        if (strstr(line, crash_messages[i]) != NULL) {
             return true;
         }
     }
-    for (size_t i = 0; i < sizeof marks_of_states / sizeof *marks_of_states; i++) {
-        if (!scan->flipped && strstr(line, marks_of_states[i]) != NULL) {
+    for (size_t i = 0; i < sizeof divergence_messages / sizeof *divergence_messages; i++) {
+        if (!scan->flipped && strstr(line, divergence_messages[i]) != NULL) {
             return true;
         }
     }
@@ -88,7 +88,7 @@ static bool has_flips(const struct history *history)
 static void scan_file(struct scan *scan, const char *path)
 {
     char *line = NULL;
-    size_t room = 0;
+    size_t capacity = 0;
     int64_t number = 0;
     FILE *file = fopen(path, "re");
     if (file == NULL) {
@@ -97,12 +97,12 @@ static void scan_file(struct scan *scan, const char *path)
         return;
     }
     scan->files++;
-    for (ssize_t len; (len = getline(&line, &room, file)) >= 0; number++) {
+    for (ssize_t len; (len = getline(&line, &capacity, file)) >= 0; number++) {
         for (ssize_t i = 0; i < len; i++) {
             /* Replace NUL bytes, which would hide the rest of a torn line. */
             line[i] = line[i] == '\0' ? ' ' : line[i];
         }
-        if (has_mark(scan, line)) {
+        if (has_failure_message(scan, line)) {
             line[strcspn(line, "\n")] = '\0';
             check_invalid(scan->check, CHECK_NAMES_NONE, "%s, line %" PRId64 ": %.200s", path,
                           number + 1, line);
@@ -154,7 +154,7 @@ void check_logs(struct check *check, const struct history *history, const char *
     }
     scan_directory(&scan, directory);
     if (scan.files > 0) {
-        check_looked(check);
+        check_mark_examined(check);
     }
     check_add_fact(check, "files", scan.files);
     check_add_fact(check, "lines", scan.lines);

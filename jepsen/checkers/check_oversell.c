@@ -14,12 +14,12 @@
 #include "log_order.h"
 
 struct tally {
-    int64_t most_on_hand; /* upper bound on units on hand, excluding may_have_received */
+    int64_t max_on_hand; /* upper bound on units on hand, excluding may_have_received */
     int64_t may_have_received;
     int64_t surely_held;
     uint32_t set; /* event number of the last SetStock completion */
     bool unsure;  /* no upper bound is known, as after a transfer or an uncertain SetStock */
-    bool told;
+    bool reported;
 };
 
 struct oversell {
@@ -105,7 +105,7 @@ static void take_unknown(struct oversell *oversell)
 {
     const struct history *history = oversell->history;
     for (uint32_t i = 0; i < history_stock_count(history); i++) {
-        oversell->tallies[i].unsure = !stock_is_told_by_commands(&oversell->stocks[i]);
+        oversell->tallies[i].unsure = !stock_is_determined_by_commands(&oversell->stocks[i]);
     }
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *operation = &history->operations.items[i];
@@ -127,18 +127,18 @@ static void take_unknown(struct oversell *oversell)
     }
 }
 
-static void tell(struct oversell *oversell, uint32_t at, uint32_t stock)
+static void check_bound(struct oversell *oversell, uint32_t at, uint32_t stock)
 {
     struct tally *tally = &oversell->tallies[stock];
     struct bytes sku = history_sku(oversell->history, stock);
-    int64_t most = tally->most_on_hand + tally->may_have_received;
-    if (tally->unsure || tally->told || tally->surely_held <= most) {
+    int64_t upper_bound = tally->max_on_hand + tally->may_have_received;
+    if (tally->unsure || tally->reported || tally->surely_held <= upper_bound) {
         return;
     }
-    tally->told = true;
+    tally->reported = true;
     check_invalid(oversell->check, CHECK_NAMES(at),
                   "%.*s is oversold: %" PRId64 " held, of at most %" PRId64 " on hand",
-                  (int)sku.len, (const char *)sku.data, tally->surely_held, most);
+                  (int)sku.len, (const char *)sku.data, tally->surely_held, upper_bound);
 }
 
 /* Adds the lines of the Reserve `granted`, multiplied by `sign`, to the units held. If `sold` is
@@ -150,7 +150,7 @@ static void change_held(struct oversell *oversell, uint32_t granted, int64_t sig
     for (uint32_t i = 0; i < reserve->asked_count; i++) {
         const struct history_line *line = &history->lines.items[reserve->asked + i];
         oversell->tallies[line->stock].surely_held += sign * line->quantity;
-        oversell->tallies[line->stock].most_on_hand -= sold ? line->quantity : 0;
+        oversell->tallies[line->stock].max_on_hand -= sold ? line->quantity : 0;
     }
 }
 
@@ -167,7 +167,7 @@ static void take_order_command(struct oversell *oversell, uint32_t at)
     if (at == facts->granted) {
         change_held(oversell, at, sells ? 0 : 1, sells);
         for (uint32_t i = 0; i < command->asked_count; i++) {
-            tell(oversell, at, history->lines.items[command->asked + i].stock);
+            check_bound(oversell, at, history->lines.items[command->asked + i].stock);
         }
     } else if (!command->replayed && !sells && command->function != FUNCTION_RESERVE) {
         change_held(oversell, facts->granted, -1, command->function == FUNCTION_DEDUCT);
@@ -185,11 +185,11 @@ static void take_stock_command(struct oversell *oversell, uint32_t at)
         return;
     }
     if (command->function == FUNCTION_SET_STOCK) {
-        tally->most_on_hand = quantity;
+        tally->max_on_hand = quantity;
     } else if (command->attempts == 1 || quantity < 0) {
-        tally->most_on_hand += quantity;
+        tally->max_on_hand += quantity;
     }
-    tell(oversell, at, stock);
+    check_bound(oversell, at, stock);
 }
 
 void check_oversell(struct check *check, const struct history *history,
@@ -218,7 +218,7 @@ void check_oversell(struct check *check, const struct history *history,
         }
     }
     if (shown + granted > 0) {
-        check_looked(check);
+        check_mark_examined(check);
     }
     check_add_fact(check, "stocks-shown", (int64_t)shown);
     check_add_fact(check, "granted", (int64_t)granted);

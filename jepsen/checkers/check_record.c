@@ -40,7 +40,7 @@ struct holder {
 };
 
 /* A stock level or an order line, as a read returned it. */
-struct sight {
+struct read_result {
     uint64_t log_index;
     uint32_t stock;
     uint32_t operation;
@@ -50,8 +50,8 @@ struct sight {
 struct record {
     struct check *check;
     const struct history *history;
-    struct sight *sights; /* sorted by stock level, then log index */
-    uint32_t sight_count;
+    struct read_result *read_results; /* sorted by stock level, then log index */
+    uint32_t read_result_count;
     uint32_t *replaced; /* order -> the order whose units it took over, or NAME_NONE */
     /* State of the current stock level after the rows replayed so far. */
     uint32_t stock;
@@ -60,11 +60,11 @@ struct record {
     int64_t on_hand;
     int64_t reserved;
     int64_t backordered;
-    uint64_t log_index;     /* log index of the last row */
-    int64_t lacked;         /* units reserved beyond on_hand before that log entry */
-    bool is_overcommitted;  /* as reported by the rows */
-    struct holder *holders; /* indexed by order */
-    uint32_t *queue;        /* orders with backordered units, unsorted */
+    uint64_t log_index;        /* log index of the last row */
+    int64_t previous_shortage; /* units reserved beyond on_hand before that log entry */
+    bool is_overcommitted;     /* as reported by the rows */
+    struct holder *holders;    /* indexed by order */
+    uint32_t *queue;           /* orders with backordered units, unsorted */
     uint32_t queue_count;
     int64_t compared;
     int64_t covered;
@@ -75,14 +75,14 @@ static const struct operation *operation_at(const struct record *record, uint32_
     return &record->history->operations.items[at];
 }
 
-static int64_t lacking(const struct record *record)
+static int64_t shortage(const struct record *record)
 {
     return record->reserved > record->on_hand ? record->reserved - record->on_hand : 0;
 }
 
 /* ---- reads ---- */
 
-static void add_sights(struct record *record, uint32_t at)
+static void add_read_results(struct record *record, uint32_t at)
 {
     const struct history *history = record->history;
     const struct operation *read = operation_at(record, at);
@@ -91,14 +91,15 @@ static void add_sights(struct record *record, uint32_t at)
         uint32_t shown = read->answered + i;
         uint32_t stock =
             of_stock ? history->stocks.items[shown].stock : history->order_lines.items[shown].stock;
-        record->sights[record->sight_count++] = (struct sight){read->log_index, stock, at, shown};
+        record->read_results[record->read_result_count++] =
+            (struct read_result){read->log_index, stock, at, shown};
     }
 }
 
 static int by_stock(const void *left, const void *right)
 {
-    const struct sight *a = left;
-    const struct sight *b = right;
+    const struct read_result *a = left;
+    const struct read_result *b = right;
     if (a->stock != b->stock) {
         return a->stock < b->stock ? -1 : 1;
     }
@@ -108,57 +109,58 @@ static int by_stock(const void *left, const void *right)
     return a->operation < b->operation ? -1 : a->operation > b->operation;
 }
 
-static void find_sights(struct record *record)
+static void find_read_results(struct record *record)
 {
     const struct history *history = record->history;
-    record->sights = memory_alloc(((size_t)history->stocks.count + history->order_lines.count + 1) *
-                                  sizeof *record->sights);
+    record->read_results =
+        memory_alloc(((size_t)history->stocks.count + history->order_lines.count + 1) *
+                     sizeof *record->read_results);
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *read = operation_at(record, i);
         if ((read->function == FUNCTION_READ_STOCK || read->function == FUNCTION_READ_ORDER) &&
             read->outcome == OUTCOME_OK) {
-            add_sights(record, i);
+            add_read_results(record, i);
         }
     }
-    qsort(record->sights, record->sight_count, sizeof *record->sights, by_stock);
+    qsort(record->read_results, record->read_result_count, sizeof *record->read_results, by_stock);
 }
 
-static void compare_stock(struct record *record, const struct sight *sight)
+static void compare_stock(struct record *record, const struct read_result *read_result)
 {
-    const struct history_stock *shown = &record->history->stocks.items[sight->shown];
+    const struct history_stock *shown = &record->history->stocks.items[read_result->shown];
     int64_t free = shown->on_hand - shown->reserved - shown->safety_stock;
     if (shown->found != record->found || shown->on_hand != record->on_hand ||
         shown->reserved != record->reserved || shown->backordered != record->backordered) {
-        check_invalid(record->check, CHECK_NAMES(sight->operation, record->reading),
+        check_invalid(record->check, CHECK_NAMES(read_result->operation, record->reading),
                       "read with %" PRId64 " on hand, %" PRId64 " held, %" PRId64
                       " waited for; its history makes %" PRId64 ", %" PRId64 ", %" PRId64,
                       shown->on_hand, shown->reserved, shown->backordered, record->on_hand,
                       record->reserved, record->backordered);
-    } else if ((lacking(record) > 0) != record->is_overcommitted) {
-        check_invalid(record->check, CHECK_NAMES(sight->operation, record->reading),
+    } else if ((shortage(record) > 0) != record->is_overcommitted) {
+        check_invalid(record->check, CHECK_NAMES(read_result->operation, record->reading),
                       "orders hold %" PRId64 " units that are missing; its history says that %s",
-                      lacking(record), record->is_overcommitted ? "some are" : "none are");
+                      shortage(record), record->is_overcommitted ? "some are" : "none are");
     } else if (free > 0 && record->queue_count > 0 && record->queue_count <= SERVED_AT_ONCE) {
-        check_invalid(record->check, CHECK_NAMES(sight->operation, record->reading),
+        check_invalid(record->check, CHECK_NAMES(read_result->operation, record->reading),
                       "%" PRId64 " units are there, and orders that wait don't get them", free);
     }
 }
 
-static void compare_order(struct record *record, const struct sight *sight)
+static void compare_order(struct record *record, const struct read_result *read_result)
 {
-    const struct history_order_line *line = &record->history->order_lines.items[sight->shown];
-    const struct operation *read = operation_at(record, sight->operation);
+    const struct history_order_line *line = &record->history->order_lines.items[read_result->shown];
+    const struct operation *read = operation_at(record, read_result->operation);
     const struct holder *holder = &record->holders[read->order];
     int64_t open = line->reserved - line->deducted - line->released - line->expired;
     int64_t held = open - line->backordered;
     int64_t sold = line->deducted - line->returned;
     if (held != holder->held || line->backordered != holder->waiting || sold != holder->sold) {
-        check_invalid(record->check, CHECK_NAMES(sight->operation, record->reading),
+        check_invalid(record->check, CHECK_NAMES(read_result->operation, record->reading),
                       "read as holding %" PRId64 ", waiting for %" PRId64 ", sold %" PRId64
                       "; the stock's history makes %" PRId64 ", %" PRId64 ", %" PRId64,
                       held, line->backordered, sold, holder->held, holder->waiting, holder->sold);
     } else if (read->state != HF_STATE_ACTIVE && line->backordered != 0) {
-        check_invalid(record->check, CHECK_NAMES(sight->operation),
+        check_invalid(record->check, CHECK_NAMES(read_result->operation),
                       "a closed order waits for %" PRId64 " units", line->backordered);
     }
 }
@@ -167,11 +169,12 @@ static void compare_order(struct record *record, const struct sight *sight)
  * Returns the index of the first read that remains unchecked. */
 static uint32_t compare_before(struct record *record, uint32_t at, uint64_t log_index)
 {
-    while (at < record->sight_count && record->sights[at].stock == record->stock &&
-           record->sights[at].log_index < log_index) {
-        const struct sight *sight = &record->sights[at++];
-        bool of_stock = operation_at(record, sight->operation)->function == FUNCTION_READ_STOCK;
-        (of_stock ? compare_stock : compare_order)(record, sight);
+    while (at < record->read_result_count && record->read_results[at].stock == record->stock &&
+           record->read_results[at].log_index < log_index) {
+        const struct read_result *read_result = &record->read_results[at++];
+        bool of_stock =
+            operation_at(record, read_result->operation)->function == FUNCTION_READ_STOCK;
+        (of_stock ? compare_stock : compare_order)(record, read_result);
         record->compared++;
     }
     return at;
@@ -179,8 +182,8 @@ static uint32_t compare_before(struct record *record, uint32_t at, uint64_t log_
 
 /* ---- rows ---- */
 
-static void complain(struct record *record, const struct history_row *row, uint32_t other,
-                     const char *what)
+static void report_violation(struct record *record, const struct history_row *row, uint32_t other,
+                             const char *what)
 {
     struct bytes sku = history_sku(record->history, record->stock);
     struct bytes names[2] = {{NULL, 0}, {NULL, 0}};
@@ -224,7 +227,7 @@ static void join_queue(struct record *record, const struct history_row *row, uin
 }
 
 /* Checks that an order's row respects the backorder queue. Called before the row is applied. */
-static void judge_order_row(struct record *record, const struct history_row *row)
+static void check_order_row(struct record *record, const struct history_row *row)
 {
     const struct holder *holder = &record->holders[row->order];
     int64_t others = record->backordered - holder->waiting;
@@ -232,11 +235,12 @@ static void judge_order_row(struct record *record, const struct history_row *row
     bool is_new = (row->op == HF_OP_RESERVE || row->op == HF_OP_DEDUCT) &&
                   record->replaced[row->order] == NAME_NONE;
     if (is_new && takes > 0 && others > 0 && takes > record->on_hand - record->reserved - others) {
-        complain(record, row, NAME_NONE, "has units that others wait for");
+        report_violation(record, row, NAME_NONE, "has units that others wait for");
     }
     for (uint32_t i = 0; row->op == HF_OP_COVER && i < record->queue_count; i++) {
         if (record->holders[record->queue[i]].since < holder->since) {
-            complain(record, row, record->queue[i], "is served before one that waits for longer:");
+            report_violation(record, row, record->queue[i],
+                             "is served before one that waits for longer:");
             break;
         }
     }
@@ -259,30 +263,30 @@ static void take_order_row(struct record *record, const struct history_row *row,
         leave_queue(record, row->order);
     }
     if (holder->held < 0 || holder->waiting < 0) {
-        complain(record, row, NAME_NONE, "gives back more than there was");
+        report_violation(record, row, NAME_NONE, "gives back more than there was");
     }
 }
 
 /* Returns by how many units reserved may exceed on_hand after this row. If an order takes over the
  * units of another, the shortage from before the log entry carries over. */
-static int64_t lacking_most(const struct record *record, const struct history_row *row)
+static int64_t max_shortage(const struct record *record, const struct history_row *row)
 {
     bool takes_over = row->order != NAME_NONE && record->replaced[row->order] != NAME_NONE;
-    int64_t before = lacking(record);
-    return row->op == HF_OP_COUNT                  ? INT64_MAX
-           : takes_over && record->lacked > before ? record->lacked
-                                                   : before;
+    int64_t before = shortage(record);
+    return row->op == HF_OP_COUNT                             ? INT64_MAX
+           : takes_over && record->previous_shortage > before ? record->previous_shortage
+                                                              : before;
 }
 
 static void take_row(struct record *record, const struct history_row *row, uint64_t place)
 {
     if (row->log_index != record->log_index) {
         record->log_index = row->log_index;
-        record->lacked = lacking(record);
+        record->previous_shortage = shortage(record);
     }
-    int64_t most = lacking_most(record, row);
+    int64_t allowed = max_shortage(record, row);
     if (row->order != NAME_NONE) {
-        judge_order_row(record, row);
+        check_order_row(record, row);
         take_order_row(record, row, place);
     }
     if (row->op == HF_OP_OVERCOMMITTED || row->op == HF_OP_MADE_GOOD) {
@@ -292,8 +296,8 @@ static void take_row(struct record *record, const struct history_row *row, uint6
     record->on_hand += row->on_hand_change;
     record->reserved += row->reserved_change;
     record->backordered += row->backordered_change;
-    if (record->on_hand < 0 || lacking(record) > most) {
-        complain(record, row, NAME_NONE, "takes units that orders hold");
+    if (record->on_hand < 0 || shortage(record) > allowed) {
+        report_violation(record, row, NAME_NONE, "takes units that orders hold");
     }
 }
 
@@ -348,14 +352,14 @@ void check_record(struct check *check, const struct history *history,
                             .queue = memory_alloc(texts * sizeof(uint32_t))};
     uint32_t at = 0;
     (void)options;
-    find_sights(&record);
+    find_read_results(&record);
     find_replaced(&record);
     for (uint32_t stock = 0; stock < history_stock_count(history); stock++) {
-        while (at < record.sight_count && record.sights[at].stock < stock) {
+        while (at < record.read_result_count && record.read_results[at].stock < stock) {
             at++;
         }
         if (stocks[stock].reading != NAME_NONE) {
-            check_looked(check);
+            check_mark_examined(check);
             record.stock = stock;
             record.reading = stocks[stock].reading;
             replay(&record, at);
@@ -364,7 +368,7 @@ void check_record(struct check *check, const struct history *history,
     check_add_fact(check, "reads", record.compared);
     check_add_fact(check, "covered", record.covered);
     free(stocks);
-    free(record.sights);
+    free(record.read_results);
     free(record.replaced);
     free(record.holders);
     free(record.queue);

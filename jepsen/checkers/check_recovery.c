@@ -96,10 +96,10 @@ static uint32_t first_answered(const struct history *history, int64_t time_ns, i
     return found;
 }
 
-static void take_nemesis_word(struct check *check, const struct fault_window *window)
+static void check_not_healthy(struct check *check, const struct fault_window *window)
 {
     if (bytes_equal(window->name, BYTES_LITERAL("not-healthy"))) {
-        check_looked(check);
+        check_mark_examined(check);
         check_invalid(check, CHECK_NAMES_NONE, "at %.1f s the cluster was not healthy again: %.*s",
                       (double)window->from_ns / 1e9, (int)window->value.len,
                       (const char *)window->value.data);
@@ -126,7 +126,7 @@ static bool measure(struct recovery *recovery, int64_t time_ns, struct bytes nam
                       (double)recovery->limit_ns / 1e9);
     }
     if (answered) {
-        check_looked(recovery->check);
+        check_mark_examined(recovery->check);
     }
     return answered;
 }
@@ -148,7 +148,7 @@ static uint32_t storm_of(const struct recovery *recovery, uint32_t first,
 }
 
 /* Checks the recovery from a storm of `faults` faults, of which `last` ended last. */
-static void judge_storm(struct recovery *recovery, const struct fault_window *last, uint32_t faults)
+static void check_storm(struct recovery *recovery, const struct fault_window *last, uint32_t faults)
 {
     int64_t took_ns = 0;
     if (!last->ended) {
@@ -169,11 +169,11 @@ static uint32_t check_storms(struct recovery *recovery)
         uint32_t count = storm_of(recovery, at, &last);
         uint32_t faults = 0;
         for (uint32_t i = at; i < at + count; i++) {
-            take_nemesis_word(recovery->check, &recovery->windows[i]);
+            check_not_healthy(recovery->check, &recovery->windows[i]);
             faults += !recovery->windows[i].moment;
         }
         if (faults > 0) {
-            judge_storm(recovery, last, faults);
+            check_storm(recovery, last, faults);
         }
         all += faults;
         at += count;

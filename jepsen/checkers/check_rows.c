@@ -107,7 +107,7 @@ static bool may_have_made(const struct rows *rows, const struct operation *comma
            (command->other == row->order && may_do_to_other(command, row->op));
 }
 
-static bool is_done(const struct operation *operation)
+static bool was_executed(const struct operation *operation)
 {
     return operation_is_command(operation) && operation->outcome == OUTCOME_OK &&
            !operation->replayed;
@@ -138,7 +138,7 @@ static bool was_answered(const struct rows *rows, const struct history_row *row,
         if (command->log_index != row->log_index) {
             break;
         }
-        if (is_done(command) && may_have_made(rows, command, row, stock)) {
+        if (was_executed(command) && may_have_made(rows, command, row, stock)) {
             return true;
         }
     }
@@ -147,7 +147,7 @@ static bool was_answered(const struct rows *rows, const struct history_row *row,
 
 /* Returns whether the ledger writes this row without a command. That applies to expiries, filled
  * backorders and status changes such as low stock. */
-static bool needs_nobody(const struct history_row *row)
+static bool is_automatic(const struct history_row *row)
 {
     return row->op == HF_OP_EXPIRE || row->op == HF_OP_COVER ||
            (row->op >= HF_OP_LOW_STOCK && row->op <= HF_OP_MADE_GOOD);
@@ -156,7 +156,7 @@ static bool needs_nobody(const struct history_row *row)
 static void check_row(struct rows *rows, uint32_t reading, const struct history_row *row,
                       uint32_t stock)
 {
-    if (needs_nobody(row) || was_answered(rows, row, stock)) {
+    if (is_automatic(row) || was_answered(rows, row, stock)) {
         return;
     }
     if (row->order != NAME_NONE ? rows->orders[row->order].unsure : rows->unsure[stock]) {
@@ -274,7 +274,7 @@ static void check_transfer(struct rows *rows, uint32_t at)
 static void check_command(struct rows *rows, uint32_t at)
 {
     const struct operation *command = operation_at(rows, at);
-    if (!is_done(command)) {
+    if (!was_executed(command)) {
         return;
     }
     if (function_is_transfer((enum event_function)command->function)) {
@@ -321,7 +321,7 @@ void check_rows(struct check *check, const struct history *history,
     find_unsure(&rows);
     for (uint32_t stock = 0; stock < stocks; stock++) {
         if (rows.stocks[stock].reading != NAME_NONE) {
-            check_looked(check);
+            check_mark_examined(check);
             check_reading(&rows, stock);
         }
     }

@@ -128,7 +128,7 @@ static void compare(struct set *set, uint32_t reading)
     }
 }
 
-static void judge(struct set *set)
+static void classify_elements(struct set *set)
 {
     for (uint32_t i = 0; i < set->element_count; i++) {
         const struct element *element = &set->elements[i];
@@ -157,7 +157,7 @@ static void check_stock(struct set *set, uint32_t stock)
         take_rows(set, set->readings[i]);
         compare(set, set->readings[i]);
     }
-    judge(set);
+    classify_elements(set);
     for (uint32_t i = 0; i < set->element_count; i++) {
         set->places[set->elements[i].order] = 0;
     }
@@ -194,7 +194,7 @@ void check_set(struct check *check, const struct history *history,
     for (uint32_t stock = 0; any && stock < history_stock_count(history); stock++) {
         find_readings(&set, stock);
         if (set.reading_count > 0) {
-            check_looked(check);
+            check_mark_examined(check);
             check_stock(&set, stock);
         }
     }

@@ -22,9 +22,9 @@
 #include <stdlib.h>
 
 #include "check.h"
-#include "linearizability/said_table.h"
+#include "linearizability/request_table.h"
 
-#define CLOCKS_MS INT64_C(1800000) /* maximum skew between client and ledger clocks */
+#define CLOCK_SKEW_MS INT64_C(1800000) /* maximum skew between client and ledger clocks */
 
 enum setting { LARGEST_ADJUSTMENT, MOST_LINES, LONGEST_TTL, DEFAULT_TTL, SETTINGS };
 
@@ -36,19 +36,19 @@ static const char *const setting_names[SETTINGS] = {
 };
 
 struct changes {
-    const struct said **items; /* the changes of one setting, sorted by `until` */
+    const struct request_span **items; /* the changes of one setting, sorted by `until` */
     uint32_t count;
     uint32_t passed; /* number of changes that certainly precede the current command */
-    uint64_t since;  /* result of said_since over those changes */
+    uint64_t since;  /* result of request_overwrite_cutoff over those changes */
     bool known;      /* at least one change has certainly taken effect */
 };
 
 struct settings {
     struct check *check;
     const struct history *history;
-    struct said *said;
+    struct request_span *request_span;
     struct changes changes[SETTINGS];
-    int64_t judged;
+    int64_t checked;
 };
 
 static const struct operation *operation_at(const struct settings *settings, uint32_t at)
@@ -60,8 +60,8 @@ static const struct operation *operation_at(const struct settings *settings, uin
 
 static int by_until(const void *left, const void *right)
 {
-    const struct said *a = *(const struct said *const *)left;
-    const struct said *b = *(const struct said *const *)right;
+    const struct request_span *a = *(const struct request_span *const *)left;
+    const struct request_span *b = *(const struct request_span *const *)right;
     return a->until < b->until ? -1 : a->until > b->until;
 }
 
@@ -72,11 +72,11 @@ static void find_changes(struct settings *settings, enum setting setting)
     uint32_t name = names_find(&history->texts, bytes_of_string(setting_names[setting]));
     changes->items = memory_alloc((history->texts.count + 1u) * sizeof *changes->items);
     for (uint32_t request = 0; request < history->texts.count && name != NAME_NONE; request++) {
-        const struct said *said = &settings->said[request];
-        if (said_may_be_done(history, said) &&
-            operation_at(settings, said->first)->function == FUNCTION_CHANGE_SETTINGS &&
-            operation_at(settings, said->first)->order == name) {
-            changes->items[changes->count++] = said;
+        const struct request_span *request_span = &settings->request_span[request];
+        if (request_may_have_succeeded(history, request_span) &&
+            operation_at(settings, request_span->first)->function == FUNCTION_CHANGE_SETTINGS &&
+            operation_at(settings, request_span->first)->order == name) {
+            changes->items[changes->count++] = request_span;
         }
     }
     qsort(changes->items, changes->count, sizeof *changes->items, by_until);
@@ -97,7 +97,7 @@ static bool is_less(int64_t value, int64_t asked)
 /* Returns whether a hold lasted for the TTL `value`, allowing for clock skew. */
 static bool is_about(int64_t value, int64_t held_ms)
 {
-    return value - held_ms <= CLOCKS_MS && held_ms - value <= CLOCKS_MS;
+    return value - held_ms <= CLOCK_SKEW_MS && held_ms - value <= CLOCK_SKEW_MS;
 }
 
 /* Returns whether the setting can have had a value at `key` for which fits(value, asked) is true.
@@ -109,16 +109,17 @@ static bool may_have(struct settings *settings, enum setting setting, uint64_t k
     for (; changes->passed < changes->count && changes->items[changes->passed]->until < key;
          changes->passed++) {
         changes->known = true;
-        changes->since = said_since(changes->since, changes->items[changes->passed], key);
+        changes->since =
+            request_overwrite_cutoff(changes->since, changes->items[changes->passed], key);
     }
     if (!changes->known) {
         return true;
     }
-    settings->judged++;
+    settings->checked++;
     for (uint32_t i = 0; i < changes->count; i++) {
         int64_t value = operation_at(settings, changes->items[i]->first)->number;
         bool any = setting == LARGEST_ADJUSTMENT && value == 0;
-        if (said_may_count(changes->items[i], changes->since, key) &&
+        if (request_may_be_latest(changes->items[i], changes->since, key) &&
             fits(any ? INT64_MAX : value, asked)) {
             return true;
         }
@@ -126,7 +127,7 @@ static bool may_have(struct settings *settings, enum setting setting, uint64_t k
     return false;
 }
 
-static void complain(struct settings *settings, uint32_t at, enum setting setting)
+static void report_violation(struct settings *settings, uint32_t at, enum setting setting)
 {
     check_invalid(settings->check, CHECK_NAMES(at),
                   "judged by a %s that was not valid when it had its place in the log",
@@ -134,11 +135,12 @@ static void complain(struct settings *settings, uint32_t at, enum setting settin
 }
 
 /* Checks a command that the limit did not refuse: the setting must have been at least `asked`. */
-static void pass(struct settings *settings, uint32_t at, enum setting setting, int64_t asked)
+static void check_accepted(struct settings *settings, uint32_t at, enum setting setting,
+                           int64_t asked)
 {
     uint64_t key = key_of(operation_at(settings, at));
     if (asked != 0 && !may_have(settings, setting, key, is_at_least, asked)) {
-        complain(settings, at, setting);
+        report_violation(settings, at, setting);
     }
 }
 
@@ -156,23 +158,23 @@ static int64_t count_stocks(const struct history *history, const struct operatio
     return count;
 }
 
-static void judge_adjustment(struct settings *settings, uint32_t at)
+static void check_adjustment(struct settings *settings, uint32_t at)
 {
     const struct operation *adjust = operation_at(settings, at);
     int64_t change = operation_quantity(settings->history, adjust);
     int64_t units = change < 0 ? -change : change;
     if (adjust->verdict == HF_OK) {
-        pass(settings, at, LARGEST_ADJUSTMENT, units);
+        check_accepted(settings, at, LARGEST_ADJUSTMENT, units);
     } else if (adjust->verdict == HF_LIMIT_EXCEEDED &&
                !may_have(settings, LARGEST_ADJUSTMENT, key_of(adjust), is_less, units)) {
-        complain(settings, at, LARGEST_ADJUSTMENT);
+        report_violation(settings, at, LARGEST_ADJUSTMENT);
     }
 }
 
 /* Checks an order command against the TTL and line limits. A command that has no TTL, is not a
  * replay and does not edit or replace an order must have created its order. If a command adds
  * lines, the order's existing lines count too, so any line limit can explain a refusal. */
-static void judge_order(struct settings *settings, uint32_t at)
+static void check_order_command(struct settings *settings, uint32_t at)
 {
     const struct operation *command = operation_at(settings, at);
     uint64_t key = key_of(command);
@@ -184,14 +186,14 @@ static void judge_order(struct settings *settings, uint32_t at)
     if (command->verdict == HF_LIMIT_EXCEEDED) {
         bool too_long = ttl_ms != 0 && may_have(settings, LONGEST_TTL, key, is_less, ttl_ms);
         if (!too_long && !may_have(settings, MOST_LINES, key, is_less, adds ? INT64_MAX : lines)) {
-            complain(settings, at, ttl_ms != 0 ? LONGEST_TTL : MOST_LINES);
+            report_violation(settings, at, ttl_ms != 0 ? LONGEST_TTL : MOST_LINES);
         }
     } else if (command->verdict == HF_OK || command->verdict == HF_INSUFFICIENT_STOCK) {
-        pass(settings, at, LONGEST_TTL, ttl_ms);
-        pass(settings, at, MOST_LINES, is_new ? lines : 0);
+        check_accepted(settings, at, LONGEST_TTL, ttl_ms);
+        check_accepted(settings, at, MOST_LINES, is_new ? lines : 0);
         if (is_new && command->age_ms != 0 &&
             !may_have(settings, DEFAULT_TTL, key, is_about, command->age_ms)) {
-            complain(settings, at, DEFAULT_TTL);
+            report_violation(settings, at, DEFAULT_TTL);
         }
     }
 }
@@ -202,7 +204,7 @@ void check_settings(struct check *check, const struct history *history,
     struct settings settings = {
         .check = check,
         .history = history,
-        .said = said_table(history),
+        .request_span = request_table(history),
     };
     uint32_t count;
     uint32_t *sorted = log_order(history, &count);
@@ -220,20 +222,20 @@ void check_settings(struct check *check, const struct history *history,
             continue;
         }
         if (command->function == FUNCTION_ADJUST_STOCK) {
-            judge_adjustment(&settings, sorted[i]);
+            check_adjustment(&settings, sorted[i]);
         } else if (function_makes_order((enum event_function)command->function) ||
                    command->function == FUNCTION_EXTEND) {
-            judge_order(&settings, sorted[i]);
+            check_order_command(&settings, sorted[i]);
         }
     }
-    if (settings.judged > 0) {
-        check_looked(check);
+    if (settings.checked > 0) {
+        check_mark_examined(check);
     }
     check_add_fact(check, "changes", changes);
-    check_add_fact(check, "judged", settings.judged);
+    check_add_fact(check, "judged", settings.checked);
     for (int setting = 0; setting < SETTINGS; setting++) {
         free(settings.changes[setting].items);
     }
-    free(settings.said);
+    free(settings.request_span);
     free(sorted);
 }

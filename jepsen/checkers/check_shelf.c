@@ -24,7 +24,7 @@
 #include <stdlib.h>
 
 #include "check.h"
-#include "linearizability/said_table.h"
+#include "linearizability/request_table.h"
 
 enum quantity { ON_HAND, CONFIRMED, DAMAGED, INSPECTION, INCOMING, QUANTITIES };
 static const char *const quantity_names[QUANTITIES] = {"on hand", "confirmed", "damaged",
@@ -62,7 +62,7 @@ struct shelves {
     struct document *documents; /* indexed by id */
     int64_t *last_set;          /* stock level -> quantity of its latest SetStock so far */
     struct buffer steps;
-    struct buffer names; /* one struct said for each PutItem that may have succeeded */
+    struct buffer names; /* one struct request_span for each PutItem that may have succeeded */
     int64_t reads;
     int64_t skipped_reads;
     int64_t stale_observations;
@@ -75,13 +75,14 @@ struct shelves {
 /* ---- converting requests to steps ---- */
 
 /* Appends a step for the request. The returned pointer is valid until the next step is added. */
-static struct step *add_step(struct shelves *shelves, const struct said *said, uint32_t stock)
+static struct step *add_step(struct shelves *shelves, const struct request_span *request_span,
+                             uint32_t stock)
 {
-    const struct operation *command = &shelves->history->operations.items[said->first];
+    const struct operation *command = &shelves->history->operations.items[request_span->first];
     struct step step = {.stock = stock,
-                        .operation = said->first,
-                        .from = said->from,
-                        .until = said->until,
+                        .operation = request_span->first,
+                        .from = request_span->from,
+                        .until = request_span->until,
                         .at_ms = command->has_time ? command->number : 0};
     buffer_append(&shelves->steps, &step, sizeof step);
     return (struct step *)(shelves->steps.data + shelves->steps.len) - 1;
@@ -115,7 +116,7 @@ static void split(struct shelves *shelves, const struct operation *command, stru
     }
 }
 
-static void add_order_command(struct shelves *shelves, const struct said *said,
+static void add_order_command(struct shelves *shelves, const struct request_span *request_span,
                               const struct operation *command)
 {
     const struct history *history = shelves->history;
@@ -130,13 +131,14 @@ static void add_order_command(struct shelves *shelves, const struct said *said,
     if (command->function == FUNCTION_RETURN_ORDER) {
         uint32_t stock =
             command->places != 0 ? operation_stock_at(history, command, 0, 0) : order->stock;
-        arrive(add_step(shelves, said, stock), command->condition,
+        arrive(add_step(shelves, request_span, stock), command->condition,
                operation_quantity(history, command));
         return;
     }
     bool is_confirmed = command->confirm || command->function == FUNCTION_CONFIRM;
     for (int part = 0; part <= (order->second_units != 0); part++) {
-        struct step *step = add_step(shelves, said, part == 0 ? order->stock : order->second_stock);
+        struct step *step =
+            add_step(shelves, request_span, part == 0 ? order->stock : order->second_stock);
         int64_t units = part == 0 ? order->units : order->second_units;
         step->units[CONFIRMED] = units * (is_confirmed - order->is_confirmed);
         step->units[ON_HAND] = command->function == FUNCTION_DEDUCT ? -units : 0;
@@ -144,7 +146,7 @@ static void add_order_command(struct shelves *shelves, const struct said *said,
     order->is_confirmed = is_confirmed;
 }
 
-static void add_transfer_command(struct shelves *shelves, const struct said *said,
+static void add_transfer_command(struct shelves *shelves, const struct request_span *request_span,
                                  const struct operation *command)
 {
     const struct history *history = shelves->history;
@@ -155,21 +157,21 @@ static void add_transfer_command(struct shelves *shelves, const struct said *sai
         *transfer = (struct document){.stock = operation_stock(history, command),
                                       .destination = operation_stock_at(history, command, 0, 0),
                                       .units = units};
-        add_step(shelves, said, transfer->stock)->units[ON_HAND] = -units;
-        add_step(shelves, said, transfer->destination)->units[INCOMING] = units;
+        add_step(shelves, request_span, transfer->stock)->units[ON_HAND] = -units;
+        add_step(shelves, request_span, transfer->destination)->units[INCOMING] = units;
         return;
     }
     bool is_received = command->function == FUNCTION_RECEIVE_TRANSFER;
     transfer->units -= units;
-    add_step(shelves, said, transfer->destination)->units[INCOMING] = -units;
-    arrive(add_step(shelves, said, is_received ? transfer->destination : transfer->stock),
+    add_step(shelves, request_span, transfer->destination)->units[INCOMING] = -units;
+    arrive(add_step(shelves, request_span, is_received ? transfer->destination : transfer->stock),
            command->condition, units);
 }
 
-static void add_stock_command(struct shelves *shelves, const struct said *said,
+static void add_stock_command(struct shelves *shelves, const struct request_span *request_span,
                               const struct operation *command)
 {
-    struct step *step = add_step(shelves, said, operation_stock(shelves->history, command));
+    struct step *step = add_step(shelves, request_span, operation_stock(shelves->history, command));
     int64_t units = operation_quantity(shelves->history, command);
     if (command->function == FUNCTION_MARK_STOCK) {
         mark(step, command->from_condition, -units);
@@ -179,10 +181,10 @@ static void add_stock_command(struct shelves *shelves, const struct said *said,
     }
 }
 
-static void add_observation(struct shelves *shelves, const struct said *said,
+static void add_observation(struct shelves *shelves, const struct request_span *request_span,
                             const struct operation *command)
 {
-    struct step *step = add_step(shelves, said, operation_stock(shelves->history, command));
+    struct step *step = add_step(shelves, request_span, operation_stock(shelves->history, command));
     step->kind = STEP_OBSERVATION;
     step->at_ms = command->has_time ? step->at_ms : INT64_MAX;
     step->units[ON_HAND] = operation_quantity(shelves->history, command);
@@ -196,46 +198,48 @@ static void add_observation(struct shelves *shelves, const struct said *said,
     }
 }
 
-static void add_undo(struct shelves *shelves, const struct said *said,
+static void add_undo(struct shelves *shelves, const struct request_span *request_span,
                      const struct operation *command)
 {
-    struct step *step = add_step(shelves, said, shelves->documents[command->order].stock);
+    struct step *step = add_step(shelves, request_span, shelves->documents[command->order].stock);
     step->kind = STEP_UNDO;
     step->import = command->order;
     shelves->undos++;
 }
 
-static void add_refusal(struct shelves *shelves, const struct said *said,
+static void add_refusal(struct shelves *shelves, const struct request_span *request_span,
                         const struct operation *command)
 {
-    unsigned verdict = shelves->history->operations.items[said->told].verdict;
+    unsigned verdict = shelves->history->operations.items[request_span->first_response].verdict;
     bool is_cart = command->function == FUNCTION_CONFIRM ||
                    (command->function == FUNCTION_RESERVE && !command->confirm);
     if (command->function == FUNCTION_SET_STOCK && verdict == HF_COUNT_STALE) {
-        add_step(shelves, said, operation_stock(shelves->history, command))->kind = STEP_STALE;
+        add_step(shelves, request_span, operation_stock(shelves->history, command))->kind =
+            STEP_STALE;
     } else if (!is_cart || verdict != HF_ORDER_EXPIRED) {
-        check_invalid(shelves->check, CHECK_NAMES(said->told), "refused without a reason");
+        check_invalid(shelves->check, CHECK_NAMES(request_span->first_response),
+                      "refused without a reason");
     }
 }
 
-static void add_request(struct shelves *shelves, const struct said *said)
+static void add_request(struct shelves *shelves, const struct request_span *request_span)
 {
-    const struct operation *command = &shelves->history->operations.items[said->first];
+    const struct operation *command = &shelves->history->operations.items[request_span->first];
     enum event_function function = (enum event_function)command->function;
-    if (!said_may_be_done(shelves->history, said)) {
-        add_refusal(shelves, said, command);
+    if (!request_may_have_succeeded(shelves->history, request_span)) {
+        add_refusal(shelves, request_span, command);
     } else if (function == FUNCTION_SET_STOCK) {
-        add_observation(shelves, said, command);
+        add_observation(shelves, request_span, command);
     } else if (function == FUNCTION_UNDO_IMPORT) {
-        add_undo(shelves, said, command);
+        add_undo(shelves, request_span, command);
     } else if (function == FUNCTION_PUT_ITEM) {
-        buffer_append(&shelves->names, said, sizeof *said);
+        buffer_append(&shelves->names, request_span, sizeof *request_span);
     } else if (function_is_transfer(function)) {
-        add_transfer_command(shelves, said, command);
+        add_transfer_command(shelves, request_span, command);
     } else if (function_is_order_command(function) || function == FUNCTION_CONFIRM) {
-        add_order_command(shelves, said, command);
+        add_order_command(shelves, request_span, command);
     } else {
-        add_stock_command(shelves, said, command);
+        add_stock_command(shelves, request_span, command);
     }
 }
 
@@ -396,19 +400,20 @@ static void check_item(struct shelves *shelves, uint32_t at)
 {
     const struct operation *operations = shelves->history->operations.items;
     const struct operation *read = &operations[at];
-    const struct said *names = (const struct said *)shelves->names.data;
-    const struct said *shown = NULL;
+    const struct request_span *names = (const struct request_span *)shelves->names.data;
+    const struct request_span *shown = NULL;
     uint64_t since = 0;
     for (size_t i = 0; i < shelves->names.len / sizeof *names; i++) {
         const struct operation *put = &operations[names[i].first];
         if (put->order == read->order) {
-            since = said_since(since, &names[i], key_of(read));
+            since = request_overwrite_cutoff(since, &names[i], key_of(read));
             shown = put->request == read->note ? &names[i] : shown;
         }
     }
     shelves->item_reads++;
-    if (read->note == NAME_NONE ? since != 0
-                                : shown == NULL || !said_may_count(shown, since, key_of(read))) {
+    if (read->note == NAME_NONE
+            ? since != 0
+            : shown == NULL || !request_may_be_latest(shown, since, key_of(read))) {
         check_invalid(shelves->check, CHECK_NAMES(at), "the item does not have its last name");
     }
 }
@@ -431,17 +436,17 @@ void check_shelf(struct check *check, const struct history *history,
     if (!has_observations(history)) {
         return;
     }
-    struct said *said = said_table(history);
+    struct request_span *request_span = request_table(history);
     struct shelves shelves = {
         .check = check,
         .history = history,
         .documents = memory_zalloc((history->texts.count + 1u) * sizeof *shelves.documents),
         .last_set = memory_zalloc((history_stock_count(history) + 1u) * sizeof *shelves.last_set)};
-    check_looked(check);
+    check_mark_examined(check);
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *operation = &history->operations.items[i];
-        if (operation->request != NAME_NONE && said[operation->request].first == i) {
-            add_request(&shelves, &said[operation->request]);
+        if (operation->request != NAME_NONE && request_span[operation->request].first == i) {
+            add_request(&shelves, &request_span[operation->request]);
         } else if (operation->function == FUNCTION_READ_STOCK && operation->outcome == OUTCOME_OK) {
             add_read(&shelves, i);
         }
@@ -467,5 +472,5 @@ void check_shelf(struct check *check, const struct history *history,
     buffer_free(&shelves.names);
     free(shelves.last_set);
     free(shelves.documents);
-    free(said);
+    free(request_span);
 }

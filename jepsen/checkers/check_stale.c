@@ -28,7 +28,7 @@ static bool is_read(const struct operation *operation)
 }
 
 static void check_read(struct check *check, const struct history *history, uint32_t at,
-                       uint32_t told, const struct log_progress *progress,
+                       uint32_t newest, const struct log_progress *progress,
                        const struct check_options *options)
 {
     const struct operation *read = operation_at(history, at);
@@ -38,8 +38,8 @@ static void check_read(struct check *check, const struct history *history, uint3
                       read->log_index, read->number);
     }
     if (!read->stale) {
-        if (told != NAME_NONE && read->log_index < operation_at(history, told)->log_index) {
-            check_invalid(check, CHECK_NAMES(at, told),
+        if (newest != NAME_NONE && read->log_index < operation_at(history, newest)->log_index) {
+            check_invalid(check, CHECK_NAMES(at, newest),
                           "a linearizable read is older than what was told before it");
         }
         return;
@@ -58,9 +58,9 @@ static void check_read(struct check *check, const struct history *history, uint3
 void check_stale(struct check *check, const struct history *history,
                  const struct check_options *options)
 {
-    uint32_t told = NAME_NONE; /* the completed operation with the highest log index so far */
-    /* The value of `told` when each operation was invoked. */
-    uint32_t *told_at = memory_alloc((history->operations.count + 1u) * sizeof *told_at);
+    uint32_t newest = NAME_NONE; /* the completed operation with the highest log index so far */
+    /* The value of `newest` when each operation was invoked. */
+    uint32_t *newest_at = memory_alloc((history->operations.count + 1u) * sizeof *newest_at);
     struct log_progress progress = log_progress(history);
     int64_t linearizable = 0;
     int64_t stale = 0;
@@ -72,25 +72,26 @@ void check_stale(struct check *check, const struct history *history,
         }
         const struct operation *operation = operation_at(history, at);
         if (operation->invoked == event) {
-            told_at[at] = told;
+            newest_at[at] = newest;
             continue;
         }
         if (has_key(operation) &&
-            (told == NAME_NONE || operation->log_index > operation_at(history, told)->log_index)) {
-            told = at;
+            (newest == NAME_NONE ||
+             operation->log_index > operation_at(history, newest)->log_index)) {
+            newest = at;
         }
         if (is_read(operation)) {
-            check_looked(check);
+            check_mark_examined(check);
             linearizable += !operation->stale;
             stale += operation->stale;
             oldest_ms =
                 operation->stale && operation->age_ms > oldest_ms ? operation->age_ms : oldest_ms;
-            check_read(check, history, at, told_at[at], &progress, options);
+            check_read(check, history, at, newest_at[at], &progress, options);
         }
     }
     check_add_fact(check, "linearizable-reads", linearizable);
     check_add_fact(check, "stale-reads", stale);
     check_add_fact(check, "oldest-ms", oldest_ms);
-    free(told_at);
+    free(newest_at);
     free(progress.operations);
 }

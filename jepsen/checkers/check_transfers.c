@@ -23,8 +23,8 @@
 struct step {
     uint32_t sku;
     uint64_t key;
-    int64_t least;
-    int64_t most;
+    int64_t lower;
+    int64_t upper;
 };
 
 struct sku {
@@ -51,8 +51,8 @@ static const struct operation *operation_at(const struct transfers *transfers, u
     return &transfers->history->operations.items[at];
 }
 
-static void add_step(struct transfers *transfers, uint32_t stock, uint64_t key, int64_t least,
-                     int64_t most)
+static void add_step(struct transfers *transfers, uint32_t stock, uint64_t key, int64_t lower,
+                     int64_t upper)
 {
     if (transfers->steps.count == transfers->steps.capacity) {
         transfers->steps.capacity = transfers->steps.capacity * 2 + 256;
@@ -60,18 +60,19 @@ static void add_step(struct transfers *transfers, uint32_t stock, uint64_t key, 
             transfers->steps.items, transfers->steps.capacity * sizeof *transfers->steps.items);
     }
     transfers->steps.items[transfers->steps.count++] =
-        (struct step){transfers->sku_of[stock], key, least, most};
+        (struct step){transfers->sku_of[stock], key, lower, upper};
 }
 
 /* Adds a change that may take effect at any log position. If `until` is KEY_NEVER, the change may
  * also never take effect. Otherwise it has certainly taken effect by that key. */
-static void add_doubt(struct transfers *transfers, uint32_t stock, int64_t change, uint64_t until)
+static void add_uncertain_step(struct transfers *transfers, uint32_t stock, int64_t change,
+                               uint64_t until)
 {
-    int64_t least = change < 0 ? change : 0;
-    int64_t most = change > 0 ? change : 0;
-    add_step(transfers, stock, 0, least, most);
+    int64_t lower = change < 0 ? change : 0;
+    int64_t upper = change > 0 ? change : 0;
+    add_step(transfers, stock, 0, lower, upper);
     if (until != KEY_NEVER) {
-        add_step(transfers, stock, until, change - least, change - most);
+        add_step(transfers, stock, until, change - lower, change - upper);
     }
 }
 
@@ -121,20 +122,20 @@ static void take_set(struct transfers *transfers, const struct operation *set)
 /* Returns whichever of two calls with the same request id locates the adjustment more precisely. An
  * original success is best, followed by the earliest replayed success, and then by a call with an
  * unknown outcome. `known` may be NAME_NONE. */
-static uint32_t better(const struct transfers *transfers, uint32_t known, uint32_t at)
+static uint32_t more_precise_call(const struct transfers *transfers, uint32_t known, uint32_t at)
 {
     const struct operation *adjust = operation_at(transfers, at);
     if (known == NAME_NONE) {
         return at;
     }
     const struct operation *other = operation_at(transfers, known);
-    bool told = adjust->outcome == OUTCOME_OK;
-    bool other_told = other->outcome == OUTCOME_OK;
-    if (told != other_told) {
-        return told ? at : known;
+    bool succeeded = adjust->outcome == OUTCOME_OK;
+    bool other_succeeded = other->outcome == OUTCOME_OK;
+    if (succeeded != other_succeeded) {
+        return succeeded ? at : known;
     }
-    return told && (adjust->replayed != other->replayed ? !adjust->replayed
-                                                        : key_of(adjust) < key_of(other))
+    return succeeded && (adjust->replayed != other->replayed ? !adjust->replayed
+                                                             : key_of(adjust) < key_of(other))
                ? at
                : known;
 }
@@ -148,7 +149,7 @@ static void take_adjustments(struct transfers *transfers)
         const struct operation *adjust = operation_at(transfers, i);
         if (adjust->function == FUNCTION_ADJUST_STOCK && adjust->request != NAME_NONE &&
             (adjust->outcome == OUTCOME_OK || adjust->outcome == OUTCOME_UNKNOWN)) {
-            requests[adjust->request] = better(transfers, requests[adjust->request], i);
+            requests[adjust->request] = more_precise_call(transfers, requests[adjust->request], i);
         }
     }
     for (uint32_t i = 0; i < history->texts.count; i++) {
@@ -159,9 +160,9 @@ static void take_adjustments(struct transfers *transfers)
         uint32_t stock = operation_stock(history, adjust);
         int64_t change = operation_quantity(history, adjust);
         if (adjust->outcome != OUTCOME_OK) {
-            add_doubt(transfers, stock, change, KEY_NEVER);
+            add_uncertain_step(transfers, stock, change, KEY_NEVER);
         } else if (adjust->replayed) {
-            add_doubt(transfers, stock, change, key_of(adjust));
+            add_uncertain_step(transfers, stock, change, key_of(adjust));
         } else {
             add_step(transfers, stock, key_of(adjust), change, change);
         }
@@ -279,8 +280,8 @@ static void sum_up(struct transfers *transfers)
     }
     for (uint32_t i = 1; i < transfers->steps.count; i++) {
         if (steps[i].sku == steps[i - 1].sku) {
-            steps[i].least += steps[i - 1].least;
-            steps[i].most += steps[i - 1].most;
+            steps[i].lower += steps[i - 1].lower;
+            steps[i].upper += steps[i - 1].upper;
         }
     }
 }
@@ -324,14 +325,14 @@ static void compare(struct transfers *transfers, uint32_t at, uint32_t first)
         bounds == NULL) {
         return;
     }
-    check_looked(transfers->check);
+    check_mark_examined(transfers->check);
     transfers->compared++;
-    if (sum < bounds->least || sum > bounds->most) {
+    if (sum < bounds->lower || sum > bounds->upper) {
         struct bytes name = history_sku(history, shown[first].stock);
         check_invalid(transfers->check, CHECK_NAMES(at),
                       "%.*s has %" PRId64 " units in all warehouses and on the way; set + received "
                       "- sold is %" PRId64 " to %" PRId64,
-                      (int)name.len, (const char *)name.data, sum, bounds->least, bounds->most);
+                      (int)name.len, (const char *)name.data, sum, bounds->lower, bounds->upper);
     }
 }
 

@@ -64,7 +64,7 @@ static bool read_lines(struct reading *reading, uint32_t value, const char *key,
 /* Parses :stock into the event's only line. `quantity` is the key of the line's quantity, or NULL
  * if it has none. */
 static bool read_one_stock(struct reading *reading, uint32_t value, const char *quantity,
-                           int64_t least)
+                           int64_t minimum)
 {
     struct event_line line = {.quantity = 0};
     uint32_t node = edn_get(reading->edn, value, "stock");
@@ -75,7 +75,7 @@ static bool read_one_stock(struct reading *reading, uint32_t value, const char *
         if (edn_get(reading->edn, value, quantity) == EDN_NONE) {
             return error_set(reading->error, ":%s is missing", quantity);
         }
-        if (!reading_integer(reading, value, quantity, least, &line.quantity)) {
+        if (!reading_integer(reading, value, quantity, minimum, &line.quantity)) {
             return false;
         }
     }
@@ -203,7 +203,7 @@ static bool read_consistency(struct reading *reading, uint32_t value)
     reading->event->stale = node != EDN_NONE && edn_is_keyword(reading->edn, node, "stale");
     if (node != EDN_NONE && !reading->event->stale &&
         !edn_is_keyword(reading->edn, node, "linearizable")) {
-        return reading_refuse(reading, "consistency", ":linearizable or :stale");
+        return reading_fail(reading, "consistency", ":linearizable or :stale");
     }
     return reading_u64(reading, value, "min-index", &reading->event->min_index);
 }
@@ -214,7 +214,7 @@ static bool read_condition(struct reading *reading, uint32_t value, const char *
     uint32_t node = edn_get(reading->edn, value, key);
     int number = CONDITION_NONE;
     if (node != EDN_NONE &&
-        !reading_word(reading, node, key, CONDITION_COUNT, event_condition_name, &number)) {
+        !reading_keyword(reading, node, key, CONDITION_COUNT, event_condition_name, &number)) {
         return false;
     }
     *condition = (enum event_condition)number;
@@ -322,7 +322,7 @@ static bool read_operation(struct reading *reading, uint32_t function, uint32_t 
         return error_set(reading->error, ":process is neither a number nor :nemesis");
     }
     event->process = (uint32_t)edn_at(edn, process)->number;
-    if (!reading_word(reading, function, "f", FUNCTION_FAULT, function_name, &number)) {
+    if (!reading_keyword(reading, function, "f", FUNCTION_FAULT, function_name, &number)) {
         return false;
     }
     event->function = (enum event_function)number;
@@ -346,9 +346,9 @@ static bool read_event(struct reading *reading)
         return error_set(reading->error, "no map with :type, :f, :process and :time");
     }
     if (edn_at(edn, function)->kind != EDN_KEYWORD) {
-        return reading_refuse(reading, "f", "a keyword");
+        return reading_fail(reading, "f", "a keyword");
     }
-    if (!reading_word(reading, type, "type", EVENT_INFO + 1, type_name, &number)) {
+    if (!reading_keyword(reading, type, "type", EVENT_INFO + 1, type_name, &number)) {
         return false;
     }
     event->type = (enum event_type)number;

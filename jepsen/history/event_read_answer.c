@@ -105,7 +105,7 @@ static bool read_verdict(struct reading *reading, uint32_t map, const char *key,
 {
     uint32_t node = edn_get(reading->edn, map, key);
     return node == EDN_NONE ||
-           reading_word(reading, node, key, HF_IMPORT_NOT_FOUND + 1, verdict_name, verdict);
+           reading_keyword(reading, node, key, HF_IMPORT_NOT_FOUND + 1, verdict_name, verdict);
 }
 
 static bool read_failed(struct reading *reading, uint32_t value)
@@ -158,7 +158,7 @@ static bool read_rows(struct reading *reading, uint32_t value)
             (stock == EDN_NONE && reading->event->function == FUNCTION_READ_EVENTS)) {
             return error_set(reading->error, "a row has no :op, or no :stock");
         }
-        if (!reading_word(reading, word, "op", HF_OP_LOST + 1, op_name, &op) ||
+        if (!reading_keyword(reading, word, "op", HF_OP_LOST + 1, op_name, &op) ||
             (stock != EDN_NONE && !reading_stock_name(reading, stock, &row.sku, &row.warehouse)) ||
             !reading_u64(reading, node, "log-index", &row.log_index) ||
             !reading_u32(reading, node, "sub", &row.sub) ||
@@ -177,7 +177,7 @@ static bool read_rows(struct reading *reading, uint32_t value)
 }
 
 /* Parses the response fields that are specific to the event's function. */
-static bool read_particulars(struct reading *reading, uint32_t value)
+static bool read_function_fields(struct reading *reading, uint32_t value)
 {
     struct event *event = reading->event;
     uint32_t after = edn_get(reading->edn, value, "after");
@@ -226,7 +226,7 @@ bool reading_answer(struct reading *reading, uint32_t value)
         return error_set(reading->error, "a command is :ok exactly if its :verdict is :ok");
     }
     if (state != EDN_NONE &&
-        !reading_word(reading, state, "state", HF_STATE_RETURNED + 1, state_name, &number)) {
+        !reading_keyword(reading, state, "state", HF_STATE_RETURNED + 1, state_name, &number)) {
         return false;
     }
     event->state = (hf_order_state)number;
@@ -239,5 +239,5 @@ bool reading_answer(struct reading *reading, uint32_t value)
            reading_u32(reading, value, "log-position", &event->log_position) &&
            reading_integer(reading, value, "age-ms", 0, &event->age_ms) &&
            reading_integer(reading, value, "held-ms", 0, &event->held_ms) &&
-           read_particulars(reading, value);
+           read_function_fields(reading, value);
 }

@@ -19,26 +19,26 @@ struct reading {
     struct error *error;
 };
 
-bool reading_refuse(struct reading *reading, const char *key, const char *wanted);
-bool reading_integer(struct reading *reading, uint32_t map, const char *key, int64_t least,
+bool reading_fail(struct reading *reading, const char *key, const char *wanted);
+bool reading_integer(struct reading *reading, uint32_t map, const char *key, int64_t minimum,
                      int64_t *value);
 bool reading_u64(struct reading *reading, uint32_t map, const char *key, uint64_t *value);
 bool reading_u32(struct reading *reading, uint32_t map, const char *key, uint32_t *value);
 bool reading_flag(struct reading *reading, uint32_t map, const char *key, bool *flag);
 bool reading_text(struct reading *reading, uint32_t map, const char *key, struct bytes *text);
 /* Parses a keyword as an enum value. `names` returns the keyword of each value below `count`. */
-bool reading_word(struct reading *reading, uint32_t node, const char *key, int count,
-                  const char *(*names)(int), int *number);
+bool reading_keyword(struct reading *reading, uint32_t node, const char *key, int count,
+                     const char *(*names)(int), int *number);
 bool reading_stock_name(struct reading *reading, uint32_t node, struct bytes *sku,
                         uint32_t *warehouse);
-/* Checks that `node` is a collection of the given kind with at most `most` children, and stores its
- * first child in `first`. */
+/* Checks that `node` is a collection of the given kind with at most `max_count` children, and
+ * stores its first child in `first`. */
 bool reading_open(struct reading *reading, uint32_t node, const char *key, enum edn_kind kind,
-                  uint32_t most, uint32_t *first);
+                  uint32_t max_count, uint32_t *first);
 /* Parses a list of warehouse numbers, each at least 1. The list is valid until the next event is
  * parsed. Call this at most once per event, because all lists share one buffer. */
-bool reading_warehouses(struct reading *reading, uint32_t value, const char *key, uint32_t most,
-                        const uint32_t **warehouses, uint32_t *count);
+bool reading_warehouses(struct reading *reading, uint32_t value, const char *key,
+                        uint32_t max_count, const uint32_t **warehouses, uint32_t *count);
 
 /* Parses the response fields of a completion. */
 bool reading_answer(struct reading *reading, uint32_t value);

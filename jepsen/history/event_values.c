@@ -2,14 +2,14 @@
 #include "base/limits.h"
 #include "event_reading.h"
 
-bool reading_refuse(struct reading *reading, const char *key, const char *wanted)
+bool reading_fail(struct reading *reading, const char *key, const char *wanted)
 {
     return error_set(reading->error, ":%s is not %s", key, wanted);
 }
 
 /* ---- scalar values ---- */
 
-bool reading_integer(struct reading *reading, uint32_t map, const char *key, int64_t least,
+bool reading_integer(struct reading *reading, uint32_t map, const char *key, int64_t minimum,
                      int64_t *value)
 {
     uint32_t node = edn_get(reading->edn, map, key);
@@ -17,8 +17,8 @@ bool reading_integer(struct reading *reading, uint32_t map, const char *key, int
         return true;
     }
     if (edn_at(reading->edn, node)->kind != EDN_INTEGER ||
-        edn_at(reading->edn, node)->number < least) {
-        return reading_refuse(reading, key, least < 0 ? "an integer" : "an integer from 0 on");
+        edn_at(reading->edn, node)->number < minimum) {
+        return reading_fail(reading, key, minimum < 0 ? "an integer" : "an integer from 0 on");
     }
     *value = edn_at(reading->edn, node)->number;
     return true;
@@ -41,7 +41,7 @@ bool reading_u32(struct reading *reading, uint32_t map, const char *key, uint32_
         return false;
     }
     if (number > UINT32_MAX) {
-        return reading_refuse(reading, key, "an integer of 32 bits");
+        return reading_fail(reading, key, "an integer of 32 bits");
     }
     *value = (uint32_t)number;
     return true;
@@ -54,7 +54,7 @@ bool reading_flag(struct reading *reading, uint32_t map, const char *key, bool *
         return true;
     }
     if (edn_at(reading->edn, node)->kind != EDN_BOOL) {
-        return reading_refuse(reading, key, "true or false");
+        return reading_fail(reading, key, "true or false");
     }
     *flag = edn_at(reading->edn, node)->number != 0;
     return true;
@@ -67,14 +67,14 @@ bool reading_text(struct reading *reading, uint32_t map, const char *key, struct
         return true;
     }
     if (edn_at(reading->edn, node)->kind != EDN_STRING) {
-        return reading_refuse(reading, key, "a string");
+        return reading_fail(reading, key, "a string");
     }
     *text = edn_text(reading->edn, node);
     return true;
 }
 
-bool reading_word(struct reading *reading, uint32_t node, const char *key, int count,
-                  const char *(*names)(int), int *number)
+bool reading_keyword(struct reading *reading, uint32_t node, const char *key, int count,
+                     const char *(*names)(int), int *number)
 {
     for (int i = 0; i < count; i++) {
         if (edn_is_keyword(reading->edn, node, names(i))) {
@@ -82,7 +82,7 @@ bool reading_word(struct reading *reading, uint32_t node, const char *key, int c
             return true;
         }
     }
-    return reading_refuse(reading, key, "one of the words that are known");
+    return reading_fail(reading, key, "one of the words that are known");
 }
 
 /* ---- stock levels and collections ---- */
@@ -110,35 +110,34 @@ bool reading_stock_name(struct reading *reading, uint32_t node, struct bytes *sk
 }
 
 bool reading_open(struct reading *reading, uint32_t node, const char *key, enum edn_kind kind,
-                  uint32_t most, uint32_t *first)
+                  uint32_t max_count, uint32_t *first)
 {
     const struct edn_node *at = edn_at(reading->edn, node);
     if (at->kind != kind) {
-        return reading_refuse(reading, key, kind == EDN_MAP ? "a map" : "a vector");
+        return reading_fail(reading, key, kind == EDN_MAP ? "a map" : "a vector");
     }
-    if (at->count > most) {
-        return reading_refuse(reading, key, "as short as it must be");
+    if (at->count > max_count) {
+        return reading_fail(reading, key, "as short as it must be");
     }
     *first = at->first;
     return true;
 }
 
-bool reading_warehouses(struct reading *reading, uint32_t value, const char *key, uint32_t most,
-                        const uint32_t **warehouses, uint32_t *count)
+bool reading_warehouses(struct reading *reading, uint32_t value, const char *key,
+                        uint32_t max_count, const uint32_t **warehouses, uint32_t *count)
 {
     uint32_t node = edn_get(reading->edn, value, key);
     struct buffer *list = &reading->reader->warehouses;
     if (node == EDN_NONE) {
         return true;
     }
-    if (!reading_open(reading, node, key, EDN_VECTOR, most, &node)) {
+    if (!reading_open(reading, node, key, EDN_VECTOR, max_count, &node)) {
         return false;
     }
     for (; node != EDN_NONE; node = edn_at(reading->edn, node)->next) {
         const struct edn_node *number = edn_at(reading->edn, node);
         if (number->kind != EDN_INTEGER || number->number < 1 || number->number > UINT32_MAX) {
-            return reading_refuse(reading, key,
-                                  "a list of warehouses, which are numbers from 1 on");
+            return reading_fail(reading, key, "a list of warehouses, which are numbers from 1 on");
         }
         uint32_t warehouse = (uint32_t)number->number;
         buffer_append(list, &warehouse, sizeof warehouse);

@@ -7,7 +7,7 @@ static bool begins_with(struct bytes text, const char *prefix)
     return text.len > len && memcmp(text.data, prefix, len) == 0;
 }
 
-static struct bytes behind(struct bytes text, const char *prefix)
+static struct bytes strip_prefix(struct bytes text, const char *prefix)
 {
     return bytes_of(text.data + strlen(prefix), text.len - strlen(prefix));
 }
@@ -35,9 +35,9 @@ struct fault_window *fault_windows(const struct history *history, uint32_t *coun
         bool start = begins_with(word, "start-");
         bool finish = begins_with(word, "finish-"); /* cleanup that follows the stop */
         bool stop = begins_with(word, "stop-") || finish;
-        struct bytes name = start    ? behind(word, "start-")
-                            : finish ? behind(word, "finish-")
-                            : stop   ? behind(word, "stop-")
+        struct bytes name = start    ? strip_prefix(word, "start-")
+                            : finish ? strip_prefix(word, "finish-")
+                            : stop   ? strip_prefix(word, "stop-")
                                      : word;
         struct fault_window *known = last_of(windows, *count, name);
         if (stop) {

@@ -20,7 +20,8 @@
 #define PROCESS_IDLE 0
 #define PROCESS_GONE UINT32_MAX /* the process ended with an info event */
 
-static void *list_room(void *items, uint32_t *capacity, uint32_t count, uint32_t more, size_t size)
+static void *list_reserve(void *items, uint32_t *capacity, uint32_t count, uint32_t more,
+                          size_t size)
 {
     if (count + more > *capacity) {
         uint32_t wanted = *capacity < 64 ? 64 : *capacity + *capacity / 2;
@@ -30,10 +31,10 @@ static void *list_room(void *items, uint32_t *capacity, uint32_t count, uint32_t
     return items;
 }
 /* Ensures that the list has capacity for `more` additional items. */
-#define LIST_ROOM(list, more)                                                                      \
-    ((list)->items = list_room((list)->items, &(list)->capacity, (list)->count, (more),            \
-                               sizeof *(list)->items))
-#define LIST_ADD(list, ...) (LIST_ROOM(list, 1), (list)->items[(list)->count++] = (__VA_ARGS__))
+#define LIST_RESERVE(list, more)                                                                   \
+    ((list)->items = list_reserve((list)->items, &(list)->capacity, (list)->count, (more),         \
+                                  sizeof *(list)->items))
+#define LIST_ADD(list, ...) (LIST_RESERVE(list, 1), (list)->items[(list)->count++] = (__VA_ARGS__))
 
 struct history *history_new(void)
 {
@@ -290,14 +291,14 @@ static void place_lines(struct history *history, struct operation *operation,
 static void add_answer(struct history *history, struct operation *operation,
                        const struct event *event)
 {
-    int64_t told_ms = event->age_ms + event->held_ms; /* at most one is nonzero */
+    int64_t reported_ms = event->age_ms + event->held_ms; /* at most one is nonzero */
     operation->verdict = (uint8_t)event->verdict;
     operation->replayed = event->replayed;
     operation->existed = event->existed;
     operation->log_index = event->log_index;
     operation->log_position = event->log_position;
     operation->state = (uint8_t)event->state;
-    operation->age_ms = told_ms < (int64_t)UINT32_MAX ? (uint32_t)told_ms : UINT32_MAX;
+    operation->age_ms = reported_ms < (int64_t)UINT32_MAX ? (uint32_t)reported_ms : UINT32_MAX;
     switch (event->function) {
     case FUNCTION_SET_STOCK:
     case FUNCTION_ADJUST_STOCK:

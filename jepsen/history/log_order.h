@@ -10,8 +10,8 @@
 
 #include "history.h"
 
-#define LOG_INDEX_MOST UINT32_MAX
-#define KEY_NEVER      UINT64_MAX
+#define LOG_INDEX_MAX UINT32_MAX
+#define KEY_NEVER     UINT64_MAX
 
 static inline uint64_t key_of_index(uint64_t log_index)
 {

@@ -9,13 +9,13 @@
 
 #define BLOCK_BYTES ((size_t)1 << 20)
 
-static struct bytes keep(struct names *names, struct bytes text)
+static struct bytes store_text(struct names *names, struct bytes text)
 {
-    size_t room = text.len > BLOCK_BYTES ? text.len : BLOCK_BYTES;
+    size_t block_size = text.len > BLOCK_BYTES ? text.len : BLOCK_BYTES;
     if (names->block_count == 0 || names->block_used + text.len > BLOCK_BYTES) {
         names->blocks =
             memory_realloc(names->blocks, (names->block_count + 1) * sizeof *names->blocks);
-        names->blocks[names->block_count++] = memory_alloc(room);
+        names->blocks[names->block_count++] = memory_alloc(block_size);
         names->block_used = 0;
     }
     uint8_t *at = names->blocks[names->block_count - 1] + names->block_used;
@@ -60,7 +60,7 @@ uint32_t names_add(struct names *names, struct bytes text)
         names->capacity = names->capacity == 0 ? 64 : names->capacity * 2;
         names->items = memory_realloc(names->items, names->capacity * sizeof *names->items);
     }
-    names->items[names->count] = keep(names, text);
+    names->items[names->count] = store_text(names, text);
     names->table[slot] = ++names->count;
     return names->count - 1;
 }

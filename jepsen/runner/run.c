@@ -117,8 +117,8 @@ static bool write_test(struct run *run, struct error *error)
 static void choose_measure(struct run *run)
 {
     run->check = check_options_default();
-    run->check.least_operations = (uint64_t)(run->chaos.time_ms / 1000) * run->chaos.rate / 5 + 100;
-    run->check.least_faults = run->chaos.nemesis_count > 0;
+    run->check.min_operations = (uint64_t)(run->chaos.time_ms / 1000) * run->chaos.rate / 5 + 100;
+    run->check.min_faults = run->chaos.nemesis_count > 0;
     if (run->options->workload->judge != NULL) {
         run->options->workload->judge(&run->check);
     }

@@ -234,7 +234,7 @@ void overlay_settle(struct overlay *overlay)
 {
     for (size_t kind = 0; kind < KINDS; kind++) {
         if (overlay->orders[kind] != NULL) {
-            order_settle(overlay->orders[kind]);
+            order_close_if_empty(overlay->orders[kind]);
         }
     }
 }

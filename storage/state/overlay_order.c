@@ -179,7 +179,7 @@ static void unsort_if_few(struct overlay_order *order)
     }
 }
 
-void order_settle(struct overlay_order *order)
+void order_close_if_empty(struct overlay_order *order)
 {
     struct order_run *fresh = &order->fresh;
     if (fresh->count == 0) {
@@ -227,7 +227,7 @@ void order_add(struct overlay_order *order, const struct overlay_entry *entry)
 {
     struct order_run *fresh = &order->fresh;
     if (fresh->count == MAX_SORT_ITEMS) {
-        order_settle(order);
+        order_close_if_empty(order);
     }
     run_reserve(fresh, fresh->count + 1);
     /* Compute the prefix now, while the key is in the CPU cache. */
@@ -284,7 +284,7 @@ static void sift_down(struct order_walk *walk, size_t place)
 void order_walk_begin(struct order_walk *walk, struct overlay_order *order,
                       const struct order_range *range)
 {
-    order_settle(order);
+    order_close_if_empty(order);
     walk->back = range->back;
     walk->rest_count = 0;
     uint64_t from = prefix_of(order, range->from);

@@ -49,7 +49,7 @@ struct overlay_order *order_new(void);
 void order_free(struct overlay_order *order);
 void order_clear(struct overlay_order *order);
 /* Sorts the unsorted entries. Until the next change, walks then modify nothing. */
-void order_settle(struct overlay_order *order);
+void order_close_if_empty(struct overlay_order *order);
 void order_add(struct overlay_order *order, const struct overlay_entry *entry);
 
 /* The key range of a walk. `from` is inclusive unless after_from is set. `to` is exclusive, and an

@@ -89,7 +89,7 @@ static void leave_out_policies(struct partition *partition)
     const struct history *history = partition->history;
     struct stock_facts *stocks = stock_table(history);
     for (uint32_t stock = 0; stock < history_stock_count(history); stock++) {
-        partition->parts[stock].left_out |= !stock_is_told_by_commands(&stocks[stock]);
+        partition->parts[stock].left_out |= !stock_is_determined_by_commands(&stocks[stock]);
     }
     free(stocks);
     for (uint32_t i = 0; i < history->operations.count; i++) {
@@ -196,7 +196,7 @@ static void add_command(struct partition *partition, uint32_t at, uint32_t stock
         add_hidden(partition, at, stock, NAME_NONE);
         return;
     }
-    if (command_repeats_refusal(command)) {
+    if (command_replays_refusal(command)) {
         return; /* none of its attempts was granted */
     }
     /* A response that replays a request id adds no required item. The effect belongs to an earlier
@@ -281,7 +281,7 @@ static void add_operation(struct partition *partition, uint32_t at)
     }
     for (uint32_t i = 0; function == FUNCTION_READ_STOCK && i < operation->answered_count; i++) {
         uint32_t shown = operation->answered + i;
-        add_read(partition, at, history->stocks.items[shown].stock, SEARCH_SEE, shown);
+        add_read(partition, at, history->stocks.items[shown].stock, SEARCH_READ_STOCK, shown);
     }
 }
 
@@ -348,7 +348,7 @@ static void search_all(struct check *check, const struct partition *partition)
     }
     qsort(sized, count, sizeof *sized, by_count);
     for (uint32_t i = 0; i < count; i++) {
-        check_looked(check);
+        check_mark_examined(check);
         configurations += search_part(check, partition, sized[i].stock, deadline_ns);
     }
     check_add_fact(check, "searches", count);

@@ -6,7 +6,7 @@
  * replaced. A return, as after a failed shipment, can create a new order that holds the returned
  * units.
  */
-#include "order_parts.h"
+#include "order_internal.h"
 
 static void replace(struct order_state *order, struct order_answer *answer,
                     struct order_effects *effects)
@@ -22,7 +22,7 @@ static void replace(struct order_state *order, struct order_answer *answer,
         order->tombstone = true;
         order->state = HF_STATE_RELEASED;
     } else if (order->state == HF_STATE_ACTIVE) {
-        order_give_back(order, false, effects);
+        order_release_and_close(order, false, effects);
     }
     /* A late payment cannot reacquire the units of a replaced order. */
     for (uint32_t i = 0; i < order->line_count; i++) {
@@ -32,14 +32,14 @@ static void replace(struct order_state *order, struct order_answer *answer,
 
 /* Creates the order that holds returned units. It needs no available stock, because the same
  * command has just returned those units. */
-static bool hold_again(struct order_state *order, const struct order_wish *wish,
+static bool hold_again(struct order_state *order, const struct order_request_lines *requested,
                        struct order_answer *answer, struct order_effects *effects)
 {
     if (order->state != HF_STATE_NONE) {
         answer->verdict = HF_ALREADY_EXISTS;
         return true;
     }
-    if (!order_hold_new_lines(order, wish, effects)) {
+    if (!order_hold_new_lines(order, requested, effects)) {
         return false;
     }
     for (uint32_t i = 0; i < effects->count; i++) {
@@ -54,13 +54,13 @@ bool order_apply_other(struct order_state *order, const struct history *history,
                        const struct operation *command, struct order_answer *answer,
                        struct order_effects *effects)
 {
-    struct order_wish wish;
+    struct order_request_lines requested;
     *answer = (struct order_answer){.verdict = 0};
     effects->count = 0;
     if (command->function != FUNCTION_RETURN_ORDER) {
         replace(order, answer, effects);
         return true;
     }
-    return order_take_lines(&wish, history, command, 0) &&
-           hold_again(order, &wish, answer, effects);
+    return order_take_lines(&requested, history, command, 0) &&
+           hold_again(order, &requested, answer, effects);
 }

@@ -2,7 +2,7 @@
  * order_reserve.c - models the commands that can create an order: Reserve and DeductNow. Reserve
  * can also add lines to an existing order, or edit it.
  */
-#include "order_parts.h"
+#include "order_internal.h"
 
 /* ---- granted requests ---- */
 
@@ -37,30 +37,31 @@ static bool note_request(struct order_state *order, const struct history *histor
 
 /* Returns whether the requested lines or quantities differ from the order's. With `add_lines`, only
  * the lines that the order already has are compared. */
-static bool conflicts(struct order_state *order, const struct order_wish *wish, bool add_lines)
+static bool conflicts(struct order_state *order, const struct order_request_lines *requested,
+                      bool add_lines)
 {
     uint32_t left = 0;
     for (uint32_t i = 0; i < order->line_count; i++) {
         left += order_units_left(&order->lines[i]) > 0;
     }
-    if (!add_lines && wish->count != left) {
+    if (!add_lines && requested->count != left) {
         return true;
     }
-    for (uint32_t i = 0; i < wish->count; i++) {
-        const struct order_line_state *line = order_line(order, wish->items[i].stock);
-        if (line == NULL ? !add_lines : order_units_left(line) != wish->items[i].quantity) {
+    for (uint32_t i = 0; i < requested->count; i++) {
+        const struct order_line_state *line = order_line(order, requested->items[i].stock);
+        if (line == NULL ? !add_lines : order_units_left(line) != requested->items[i].quantity) {
             return true;
         }
     }
     return false;
 }
 
-bool order_hold_new_lines(struct order_state *order, const struct order_wish *wish,
+bool order_hold_new_lines(struct order_state *order, const struct order_request_lines *requested,
                           struct order_effects *effects)
 {
-    for (uint32_t i = 0; i < wish->count; i++) {
-        uint32_t stock = wish->items[i].stock;
-        int64_t quantity = wish->items[i].quantity;
+    for (uint32_t i = 0; i < requested->count; i++) {
+        uint32_t stock = requested->items[i].stock;
+        int64_t quantity = requested->items[i].quantity;
         if (order_line(order, stock) != NULL) {
             continue;
         }
@@ -74,11 +75,11 @@ bool order_hold_new_lines(struct order_state *order, const struct order_wish *wi
     return true;
 }
 
-static int64_t wished_units(const struct order_wish *wish, uint32_t stock)
+static int64_t requested_units(const struct order_request_lines *requested, uint32_t stock)
 {
-    for (uint32_t i = 0; i < wish->count; i++) {
-        if (wish->items[i].stock == stock) {
-            return wish->items[i].quantity;
+    for (uint32_t i = 0; i < requested->count; i++) {
+        if (requested->items[i].stock == stock) {
+            return requested->items[i].quantity;
         }
     }
     return 0;
@@ -86,13 +87,13 @@ static int64_t wished_units(const struct order_wish *wish, uint32_t stock)
 
 /* Sets the units held by each existing line to the requested quantity. A line that drops to 0 is
  * removed, unless some of its units were deducted, released or expired. */
-static void edit_lines(struct order_state *order, const struct order_wish *wish,
+static void edit_lines(struct order_state *order, const struct order_request_lines *requested,
                        struct order_effects *effects)
 {
     uint8_t kept = 0;
     for (uint32_t i = 0; i < order->line_count; i++) {
         struct order_line_state line = order->lines[i];
-        int64_t more = wished_units(wish, line.stock) - order_open_units(&line);
+        int64_t more = requested_units(requested, line.stock) - order_open_units(&line);
         line.reserved += more;
         if (more != 0) {
             order_add_effect(effects,
@@ -117,7 +118,7 @@ static bool needs_stock(const struct order_effects *effects)
 
 /* ---- commands ---- */
 
-bool order_reserve(struct order_state *order, const struct order_wish *wish,
+bool order_reserve(struct order_state *order, const struct order_request_lines *requested,
                    const struct history *history, const struct operation *command,
                    struct order_answer *answer, struct order_effects *effects)
 {
@@ -132,12 +133,12 @@ bool order_reserve(struct order_state *order, const struct order_wish *wish,
         return true;
     }
     if (is_known && command->set_lines) {
-        edit_lines(order, wish, effects);
-    } else if (is_known && conflicts(order, wish, command->add_lines)) {
+        edit_lines(order, requested, effects);
+    } else if (is_known && conflicts(order, requested, command->add_lines)) {
         answer->verdict = HF_ORDER_CONFLICT;
         return true;
     }
-    if (!order_hold_new_lines(order, wish, effects)) {
+    if (!order_hold_new_lines(order, requested, effects)) {
         return false;
     }
     answer->verdict = HF_OK;
@@ -150,10 +151,10 @@ bool order_reserve(struct order_state *order, const struct order_wish *wish,
     return note_request(order, history, command);
 }
 
-static bool sell(struct order_state *order, const struct order_wish *wish,
+static bool sell(struct order_state *order, const struct order_request_lines *requested,
                  struct order_effects *effects)
 {
-    if (!order_hold_new_lines(order, wish, effects)) {
+    if (!order_hold_new_lines(order, requested, effects)) {
         return false;
     }
     for (uint32_t i = 0; i < order->line_count; i++) {
@@ -167,7 +168,7 @@ static bool sell(struct order_state *order, const struct order_wish *wish,
     return true;
 }
 
-bool order_deduct_now(struct order_state *order, const struct order_wish *wish,
+bool order_deduct_now(struct order_state *order, const struct order_request_lines *requested,
                       const struct history *history, const struct operation *command,
                       struct order_answer *answer, struct order_effects *effects)
 {
@@ -182,12 +183,12 @@ bool order_deduct_now(struct order_state *order, const struct order_wish *wish,
     }
     answer->replayed = order->state != HF_STATE_NONE;
     if (answer->replayed &&
-        (order_shown_state(order) != HF_STATE_DEDUCTED || conflicts(order, wish, false))) {
+        (order_reported_state(order) != HF_STATE_DEDUCTED || conflicts(order, requested, false))) {
         answer->verdict = order_closed_verdict(order);
         answer->replayed = false;
         return true;
     }
-    if (!answer->replayed && !sell(order, wish, effects)) {
+    if (!answer->replayed && !sell(order, requested, effects)) {
         return false;
     }
     answer->verdict = HF_OK;

@@ -4,7 +4,7 @@
  * As in the specification, the order's state is checked first, then its lines, and then the stock
  * levels.
  */
-#include "order_parts.h"
+#include "order_internal.h"
 
 /* ---- Deduct and Release ---- */
 
@@ -13,32 +13,34 @@ static int64_t takeable(const struct order_line_state *line, bool reacquire)
     return reacquire ? line->last : order_open_units(line);
 }
 
-static bool has_all(struct order_state *order, const struct order_wish *wish, bool reacquire)
+static bool has_all(struct order_state *order, const struct order_request_lines *requested,
+                    bool reacquire)
 {
-    for (uint32_t i = 0; i < wish->count; i++) {
-        const struct order_line_state *line = order_line(order, wish->items[i].stock);
-        if (line == NULL || takeable(line, reacquire) < wish->items[i].quantity) {
+    for (uint32_t i = 0; i < requested->count; i++) {
+        const struct order_line_state *line = order_line(order, requested->items[i].stock);
+        if (line == NULL || takeable(line, reacquire) < requested->items[i].quantity) {
             return false;
         }
     }
     return true;
 }
 
-static void want_all(struct order_state *order, struct order_wish *wish, bool reacquire)
+static void want_all(struct order_state *order, struct order_request_lines *requested,
+                     bool reacquire)
 {
-    wish->count = 0;
+    requested->count = 0;
     for (uint32_t i = 0; i < order->line_count; i++) {
         int64_t quantity = takeable(&order->lines[i], reacquire);
         if (quantity > 0) {
-            wish->items[wish->count].stock = order->lines[i].stock;
-            wish->items[wish->count++].quantity = quantity;
+            requested->items[requested->count].stock = order->lines[i].stock;
+            requested->items[requested->count++].quantity = quantity;
         }
     }
 }
 
 /* Returns HF_ORDER_EXPIRED or HF_ORDER_RELEASED if the order is closed and has units that a late
  * payment could reacquire. Otherwise returns 0. */
-static int rest_of(const struct order_state *order)
+static int reacquirable_verdict(const struct order_state *order)
 {
     for (uint32_t i = 0; order->state != HF_STATE_ACTIVE && i < order->line_count; i++) {
         if (order->lines[i].last > 0) {
@@ -48,7 +50,7 @@ static int rest_of(const struct order_state *order)
     return 0;
 }
 
-static void deduct(struct order_state *order, struct order_wish *wish, bool whole,
+static void deduct(struct order_state *order, struct order_request_lines *requested, bool whole,
                    const struct operation *command, struct order_answer *answer,
                    struct order_effects *effects)
 {
@@ -56,12 +58,12 @@ static void deduct(struct order_state *order, struct order_wish *wish, bool whol
         answer->verdict = HF_ORDER_NOT_FOUND;
         return;
     }
-    if (command->reacquire && order_shown_state(order) == HF_STATE_RETURNED &&
-        rest_of(order) != 0) {
+    if (command->reacquire && order_reported_state(order) == HF_STATE_RETURNED &&
+        reacquirable_verdict(order) != 0) {
         answer->verdict = HF_ORDER_RETURNED;
         return;
     }
-    int rest = rest_of(order);
+    int rest = reacquirable_verdict(order);
     bool reacquire = rest != 0 && command->reacquire;
     if (whole && order->state == HF_STATE_DEDUCTED && rest == 0) {
         answer->verdict = HF_OK;
@@ -73,15 +75,15 @@ static void deduct(struct order_state *order, struct order_wish *wish, bool whol
         return;
     }
     if (whole) {
-        want_all(order, wish, reacquire);
+        want_all(order, requested, reacquire);
     }
-    if (!has_all(order, wish, reacquire)) {
+    if (!has_all(order, requested, reacquire)) {
         answer->verdict = HF_QUANTITY_EXCEEDS_OPEN;
         return;
     }
-    for (uint32_t i = 0; i < wish->count; i++) {
-        int64_t quantity = wish->items[i].quantity;
-        struct order_line_state *line = order_line(order, wish->items[i].stock);
+    for (uint32_t i = 0; i < requested->count; i++) {
+        int64_t quantity = requested->items[i].quantity;
+        struct order_line_state *line = order_line(order, requested->items[i].stock);
         line->deducted += quantity;
         *(line->expired > 0 ? &line->expired : &line->released) -= reacquire ? quantity : 0;
         line->last -= reacquire ? quantity : 0;
@@ -90,15 +92,15 @@ static void deduct(struct order_state *order, struct order_wish *wish, bool whol
                                                reacquire ? quantity : 0, 0});
     }
     if (command->final && !reacquire) {
-        order_give_back_open(order, false, effects);
+        order_release_open(order, false, effects);
     }
-    order_settle(order, HF_STATE_DEDUCTED);
+    order_close_if_empty(order, HF_STATE_DEDUCTED);
     answer->verdict = HF_OK;
     answer->on_stock = reacquire;
 }
 
-static void release(struct order_state *order, const struct order_wish *wish, bool whole,
-                    struct order_answer *answer, struct order_effects *effects)
+static void release(struct order_state *order, const struct order_request_lines *requested,
+                    bool whole, struct order_answer *answer, struct order_effects *effects)
 {
     answer->existed = order->state != HF_STATE_NONE && !order->tombstone;
     if (order->state == HF_STATE_NONE) {
@@ -116,28 +118,28 @@ static void release(struct order_state *order, const struct order_wish *wish, bo
         answer->verdict = order_closed_verdict(order);
         return;
     }
-    if (!has_all(order, wish, false)) {
+    if (!has_all(order, requested, false)) {
         answer->verdict = HF_QUANTITY_EXCEEDS_OPEN;
         return;
     }
     answer->verdict = HF_OK;
     if (whole) {
-        order_give_back(order, false, effects);
+        order_release_and_close(order, false, effects);
         return;
     }
-    for (uint32_t i = 0; i < wish->count; i++) {
-        struct order_line_state *line = order_line(order, wish->items[i].stock);
-        line->released += wish->items[i].quantity;
-        line->last = wish->items[i].quantity;
-        order_add_effect(effects,
-                         (struct order_effect){line->stock, 0, -wish->items[i].quantity, 0, 0});
+    for (uint32_t i = 0; i < requested->count; i++) {
+        struct order_line_state *line = order_line(order, requested->items[i].stock);
+        line->released += requested->items[i].quantity;
+        line->last = requested->items[i].quantity;
+        order_add_effect(
+            effects, (struct order_effect){line->stock, 0, -requested->items[i].quantity, 0, 0});
     }
-    order_settle(order, HF_STATE_RELEASED);
+    order_close_if_empty(order, HF_STATE_RELEASED);
 }
 
 /* Applies a ReturnOrder. Only units that were sold and not yet returned can be returned. */
-static void return_units(struct order_state *order, struct order_wish *wish, bool whole,
-                         struct order_answer *answer, struct order_effects *effects)
+static void return_units(struct order_state *order, struct order_request_lines *requested,
+                         bool whole, struct order_answer *answer, struct order_effects *effects)
 {
     if (order->state == HF_STATE_NONE) {
         answer->verdict = HF_ORDER_NOT_FOUND;
@@ -146,24 +148,24 @@ static void return_units(struct order_state *order, struct order_wish *wish, boo
     for (uint32_t i = 0; whole && i < order->line_count; i++) {
         int64_t away = order->lines[i].deducted - order->lines[i].returned;
         if (away > 0) {
-            wish->items[wish->count].stock = order->lines[i].stock;
-            wish->items[wish->count++].quantity = away;
+            requested->items[requested->count].stock = order->lines[i].stock;
+            requested->items[requested->count++].quantity = away;
         }
     }
-    answer->verdict = wish->count > 0 || order->state == HF_STATE_ACTIVE
+    answer->verdict = requested->count > 0 || order->state == HF_STATE_ACTIVE
                           ? HF_QUANTITY_EXCEEDS_OPEN
                           : order_closed_verdict(order);
-    for (uint32_t i = 0; i < wish->count; i++) {
-        const struct order_line_state *line = order_line(order, wish->items[i].stock);
-        if (line == NULL || wish->items[i].quantity > line->deducted - line->returned) {
+    for (uint32_t i = 0; i < requested->count; i++) {
+        const struct order_line_state *line = order_line(order, requested->items[i].stock);
+        if (line == NULL || requested->items[i].quantity > line->deducted - line->returned) {
             return;
         }
     }
-    for (uint32_t i = 0; i < wish->count; i++) {
-        struct order_line_state *line = order_line(order, wish->items[i].stock);
-        line->returned += wish->items[i].quantity;
+    for (uint32_t i = 0; i < requested->count; i++) {
+        struct order_line_state *line = order_line(order, requested->items[i].stock);
+        line->returned += requested->items[i].quantity;
         order_add_effect(effects,
-                         (struct order_effect){line->stock, wish->items[i].quantity, 0, 0, 0});
+                         (struct order_effect){line->stock, requested->items[i].quantity, 0, 0, 0});
         answer->verdict = HF_OK;
     }
 }
@@ -188,7 +190,7 @@ static void cancel(struct order_state *order, struct order_answer *answer,
         }
     }
     if (order->state == HF_STATE_ACTIVE) {
-        order_give_back(order, false, effects);
+        order_release_and_close(order, false, effects);
     }
     answer->replayed = effects->count == 0;
 }
@@ -209,30 +211,30 @@ static void extend(const struct order_state *order, struct order_answer *answer)
     }
 }
 
-bool order_apply_way(struct order_state *order, const struct history *history,
-                     const struct operation *command, uint32_t way, struct order_answer *answer,
-                     struct order_effects *effects)
+bool order_apply_choice(struct order_state *order, const struct history *history,
+                        const struct operation *command, uint32_t way, struct order_answer *answer,
+                        struct order_effects *effects)
 {
-    struct order_wish wish;
+    struct order_request_lines requested;
     bool fits = true;
     *answer = (struct order_answer){.verdict = 0};
     effects->count = 0;
-    if (!order_take_lines(&wish, history, command, way)) {
+    if (!order_take_lines(&requested, history, command, way)) {
         return false;
     }
-    bool whole = wish.count == 0;
+    bool whole = requested.count == 0;
     switch (command->function) {
     case FUNCTION_RESERVE:
-        fits = order_reserve(order, &wish, history, command, answer, effects);
+        fits = order_reserve(order, &requested, history, command, answer, effects);
         break;
     case FUNCTION_DEDUCT_NOW:
-        fits = order_deduct_now(order, &wish, history, command, answer, effects);
+        fits = order_deduct_now(order, &requested, history, command, answer, effects);
         break;
     case FUNCTION_DEDUCT:
-        deduct(order, &wish, whole, command, answer, effects);
+        deduct(order, &requested, whole, command, answer, effects);
         break;
     case FUNCTION_RETURN_ORDER:
-        return_units(order, &wish, whole, answer, effects);
+        return_units(order, &requested, whole, answer, effects);
         break;
     case FUNCTION_CANCEL:
         cancel(order, answer, effects);
@@ -241,10 +243,10 @@ bool order_apply_way(struct order_state *order, const struct history *history,
         extend(order, answer);
         break;
     default:
-        release(order, &wish, whole, answer, effects);
+        release(order, &requested, whole, answer, effects);
         break;
     }
-    answer->state = order_shown_state(order);
+    answer->state = order_reported_state(order);
     return fits;
 }
 
@@ -252,5 +254,5 @@ bool order_apply(struct order_state *order, const struct history *history,
                  const struct operation *command, struct order_answer *answer,
                  struct order_effects *effects)
 {
-    return order_apply_way(order, history, command, 0, answer, effects);
+    return order_apply_choice(order, history, command, 0, answer, effects);
 }

@@ -40,7 +40,7 @@ struct order_line_state {
 
 struct order_state {
     /* An hf_order_state. NONE means that the order does not exist. For a closed order, this is the
-     * action that closed it, and order_shown_state gives the reported state. */
+     * action that closed it, and order_reported_state gives the reported state. */
     uint8_t state;
     bool tombstone;
     bool shipped;
@@ -83,16 +83,16 @@ struct order_answer {
 };
 
 /* Returns whether the command's `replayed` flag is consistent with the model's answer. */
-static inline bool order_answer_repeats(const struct order_answer *answer,
-                                        const struct operation *command)
+static inline bool order_answer_matches_replayed(const struct order_answer *answer,
+                                                 const struct operation *command)
 {
     return answer->replayed == command->replayed || (answer->may_prolong && answer->is_first);
 }
 
 /* Returns whether the command's `existed` flag is consistent with the model's answer. Only Release
  * and Cancel report the flag, and not as part of a refused batch. */
-static inline bool order_answer_existed(const struct order_answer *answer,
-                                        const struct operation *command)
+static inline bool order_answer_matches_existed(const struct order_answer *answer,
+                                                const struct operation *command)
 {
     return (command->function != FUNCTION_RELEASE && command->function != FUNCTION_CANCEL) ||
            (command->batch != NAME_NONE && command->verdict != HF_OK) ||
@@ -105,13 +105,14 @@ bool order_apply(struct order_state *order, const struct history *history,
                  const struct operation *command, struct order_answer *answer,
                  struct order_effects *effects);
 /* Works like order_apply, for a command whose source warehouses the ledger chose but no response
- * reported. `way` selects one possible choice, from 0 to order_ways() - 1. */
-bool order_apply_way(struct order_state *order, const struct history *history,
-                     const struct operation *command, uint32_t way, struct order_answer *answer,
-                     struct order_effects *effects);
-#define ORDER_WAYS 64
-/* Returns the number of possible choices of source warehouses, or 0 if it exceeds ORDER_WAYS. */
-uint32_t order_ways(const struct operation *command);
+ * reported. `way` selects one possible choice, from 0 to order_source_choices() - 1. */
+bool order_apply_choice(struct order_state *order, const struct history *history,
+                        const struct operation *command, uint32_t way, struct order_answer *answer,
+                        struct order_effects *effects);
+#define ORDER_SOURCE_CHOICES 64
+/* Returns the number of possible choices of source warehouses, or 0 if it exceeds
+ * ORDER_SOURCE_CHOICES. */
+uint32_t order_source_choices(const struct operation *command);
 /* Applies the command to its second order (operation.other). That is the order that it replaces, or
  * the new order that holds the returned units. */
 bool order_apply_other(struct order_state *order, const struct history *history,
@@ -129,7 +130,7 @@ bool order_matches(const struct order_state *order, const struct history *histor
 /* Returns the units of this stock level that the order holds. */
 int64_t order_holds(const struct order_state *order, uint32_t stock);
 /* Returns the hf_order_state that responses and reads report for the order. */
-uint8_t order_shown_state(const struct order_state *order);
+uint8_t order_reported_state(const struct order_state *order);
 bool order_states_equal(const struct order_state *a, const struct order_state *b);
 void order_copy(struct order_state *to, const struct order_state *from);
 
@@ -156,7 +157,7 @@ static inline bool command_may_find_done(const struct operation *command)
 }
 /* Returns whether the response replays a refusal that the ledger stored for an earlier attempt of
  * the same call. Such a refusal was not decided at the log position that the response reports. */
-static inline bool command_repeats_refusal(const struct operation *command)
+static inline bool command_replays_refusal(const struct operation *command)
 {
     return command->replayed && command->verdict != HF_OK && command->attempts > 1 &&
            !command_needs_request(command);

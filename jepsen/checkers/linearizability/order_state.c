@@ -1,20 +1,21 @@
 /* order_state.c - shared helpers of the order model, and comparisons of orders and commands. */
-#include "order_parts.h"
+#include "order_internal.h"
 
 /* ---- lines ---- */
 
-static bool is_open(const struct operation *command)
+static bool has_unknown_source(const struct operation *command)
 {
     return operation_is_sourced(command) && !command->placed;
 }
 
 /* Without `split`, one source supplies all lines. With it, each line can come from any source. */
-uint32_t order_ways(const struct operation *command)
+uint32_t order_source_choices(const struct operation *command)
 {
-    uint32_t ways = is_open(command) ? command->places : 1;
-    for (uint32_t i = 1; is_open(command) && command->split && i < command->asked_count; i++) {
+    uint32_t ways = has_unknown_source(command) ? command->places : 1;
+    for (uint32_t i = 1; has_unknown_source(command) && command->split && i < command->asked_count;
+         i++) {
         ways *= command->places;
-        if (ways > ORDER_WAYS) {
+        if (ways > ORDER_SOURCE_CHOICES) {
             return 0;
         }
     }
@@ -24,7 +25,7 @@ uint32_t order_ways(const struct operation *command)
 static uint32_t stock_of_line(const struct history *history, const struct operation *command,
                               uint32_t line, uint32_t way)
 {
-    if (!is_open(command)) {
+    if (!has_unknown_source(command)) {
         return history->lines.items[command->asked + line].stock;
     }
     for (uint32_t i = 0; command->split && i < line; i++) {
@@ -33,25 +34,25 @@ static uint32_t stock_of_line(const struct history *history, const struct operat
     return operation_stock_at(history, command, way % command->places, line);
 }
 
-bool order_take_lines(struct order_wish *wish, const struct history *history,
+bool order_take_lines(struct order_request_lines *requested, const struct history *history,
                       const struct operation *command, uint32_t way)
 {
-    wish->count = 0;
+    requested->count = 0;
     for (uint32_t i = 0; i < command->asked_count; i++) {
         const struct history_line *line = &history->lines.items[command->asked + i];
         uint32_t stock = stock_of_line(history, command, i, way);
         uint32_t at = 0;
-        while (at < wish->count && wish->items[at].stock != stock) {
+        while (at < requested->count && requested->items[at].stock != stock) {
             at++;
         }
         if (at == ORDER_LINES) {
             return false;
         }
-        if (at == wish->count) {
-            wish->items[wish->count].stock = stock;
-            wish->items[wish->count++].quantity = 0;
+        if (at == requested->count) {
+            requested->items[requested->count].stock = stock;
+            requested->items[requested->count++].quantity = 0;
         }
-        wish->items[at].quantity += line->quantity;
+        requested->items[at].quantity += line->quantity;
     }
     return true;
 }
@@ -86,7 +87,7 @@ void order_add_effect(struct order_effects *effects, struct order_effect effect)
     effects->items[effects->count++] = effect;
 }
 
-uint8_t order_shown_state(const struct order_state *order)
+uint8_t order_reported_state(const struct order_state *order)
 {
     int64_t sold = 0;
     int64_t returned = 0;
@@ -101,7 +102,7 @@ uint8_t order_shown_state(const struct order_state *order)
 
 int order_closed_verdict(const struct order_state *order)
 {
-    if (order_shown_state(order) == HF_STATE_RETURNED) {
+    if (order_reported_state(order) == HF_STATE_RETURNED) {
         return HF_ORDER_RETURNED;
     }
     switch (order->state) {
@@ -114,28 +115,28 @@ int order_closed_verdict(const struct order_state *order)
     }
 }
 
-static void forget_last(struct order_state *order)
+static void clear_reacquirable(struct order_state *order)
 {
     for (uint32_t i = 0; i < order->line_count; i++) {
         order->lines[i].last = 0;
     }
 }
 
-void order_settle(struct order_state *order, uint8_t act)
+void order_close_if_empty(struct order_state *order, uint8_t act)
 {
     for (uint32_t i = 0; i < order->line_count; i++) {
         if (order_open_units(&order->lines[i]) > 0) {
-            forget_last(order);
+            clear_reacquirable(order);
             return;
         }
     }
     if (order->state == HF_STATE_ACTIVE && act == HF_STATE_DEDUCTED) {
-        forget_last(order);
+        clear_reacquirable(order);
     }
     order->state = act;
 }
 
-void order_give_back_open(struct order_state *order, bool expired, struct order_effects *effects)
+void order_release_open(struct order_state *order, bool expired, struct order_effects *effects)
 {
     for (uint32_t i = 0; i < order->line_count; i++) {
         struct order_line_state *line = &order->lines[i];
@@ -148,16 +149,16 @@ void order_give_back_open(struct order_state *order, bool expired, struct order_
     }
 }
 
-void order_give_back(struct order_state *order, bool expired, struct order_effects *effects)
+void order_release_and_close(struct order_state *order, bool expired, struct order_effects *effects)
 {
-    order_give_back_open(order, expired, effects);
-    order_settle(order, expired ? HF_STATE_EXPIRED : HF_STATE_RELEASED);
+    order_release_open(order, expired, effects);
+    order_close_if_empty(order, expired ? HF_STATE_EXPIRED : HF_STATE_RELEASED);
 }
 
 void order_expire(struct order_state *order, struct order_effects *effects)
 {
     effects->count = 0;
-    order_give_back(order, true, effects);
+    order_release_and_close(order, true, effects);
 }
 
 bool order_knows_request(const struct order_state *order, uint32_t request)
@@ -178,7 +179,7 @@ bool order_matches(const struct order_state *order, const struct history *histor
     if (read->verdict != HF_OK) {
         return order->state == HF_STATE_NONE;
     }
-    if (order_shown_state(order) != read->state || order->line_count != read->answered_count) {
+    if (order_reported_state(order) != read->state || order->line_count != read->answered_count) {
         return false;
     }
     for (uint32_t i = 0; i < read->answered_count; i++) {
@@ -235,8 +236,8 @@ void order_copy(struct order_state *to, const struct order_state *from)
 static bool lines_equal(const struct history *history, const struct operation *a,
                         const struct operation *b)
 {
-    struct order_wish left;
-    struct order_wish right;
+    struct order_request_lines left;
+    struct order_request_lines right;
     struct operation one = *a;
     struct operation other = *b;
     one.placed = other.placed = false;

@@ -123,7 +123,7 @@ static bool world_has(const struct orders *orders, const struct world *world,
     return false;
 }
 
-void orders_tell_effects(struct orders *orders)
+void orders_merge_effects(struct orders *orders)
 {
     struct witness *witness = orders->witness;
     uint32_t first = witness->effects.count;

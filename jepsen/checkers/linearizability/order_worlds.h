@@ -53,13 +53,14 @@ struct orders {
 };
 
 /* Returns whether the current order is the command's second order (operation.other). */
-static inline bool orders_name_beside(const struct orders *orders, const struct operation *command)
+static inline bool orders_is_second_order(const struct orders *orders,
+                                          const struct operation *command)
 {
     return command->other != NAME_NONE && command->other == orders->name &&
            command->order != orders->name;
 }
 /* Returns whether the verdict is a refusal caused by a stock level or its warehouse. */
-bool orders_is_on_stock(int verdict);
+bool orders_is_stock_refusal(int verdict);
 /* Records the facts about stock levels that follow from the operation's response. The worlds must
  * already agree with that response. */
 void orders_add_facts(struct orders *orders, uint32_t operation);
@@ -76,6 +77,6 @@ void orders_add_effects(struct orders *orders, struct world *world,
                         uint64_t until, bool expiry);
 /* Passes the effects of all worlds to the witness. An effect is marked `sure` only if every world
  * has it. */
-void orders_tell_effects(struct orders *orders);
+void orders_merge_effects(struct orders *orders);
 
 #endif

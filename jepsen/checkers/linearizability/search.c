@@ -78,10 +78,10 @@ static bool advance(struct search *search, struct frame *frame, const struct cha
         search_push(search, item);
         search_mark(search, item);
         search_unlink(search, item);
-        right = search_run_item(search, item) && search_remember(search);
+        right = search_run_item(search, item) && search_memoize(search);
     }
     if (!right) {
-        search_go_back(search, frame->undo_count);
+        search_backtrack(search, frame->undo_count);
     }
     return right;
 }
@@ -139,7 +139,7 @@ static enum search_outcome walk(struct search *search, int64_t deadline_ns)
             return search->incomplete || search->hopeless ? SEARCH_GAVE_UP : SEARCH_IMPOSSIBLE;
         }
         search->depth--;
-        search_go_back(search, search->frames[search->depth].undo_count);
+        search_backtrack(search, search->frames[search->depth].undo_count);
     }
 }
 

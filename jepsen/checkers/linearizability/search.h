@@ -14,13 +14,13 @@
 #include "check.h"
 
 enum search_kind {
-    SEARCH_COMMAND, /* the operation is a command */
-    SEARCH_EXPIRE,  /* expiry of the order that the operation, a Reserve, holds */
-    SEARCH_SEE,     /* a read that returned history.stocks.items[number] */
-    SEARCH_ORDER,   /* a read of an order */
-    SEARCH_NEED,    /* at least `number` units were available */
-    SEARCH_EXACTLY, /* exactly `number` units were available */
-    SEARCH_MISSING  /* the stock level did not exist */
+    SEARCH_COMMAND,    /* the operation is a command */
+    SEARCH_EXPIRE,     /* expiry of the order that the operation, a Reserve, holds */
+    SEARCH_READ_STOCK, /* a read that returned history.stocks.items[number] */
+    SEARCH_ORDER,      /* a read of an order */
+    SEARCH_NEED,       /* at least `number` units were available */
+    SEARCH_EXACTLY,    /* exactly `number` units were available */
+    SEARCH_MISSING     /* the stock level did not exist */
 };
 
 struct search_item {

@@ -30,7 +30,7 @@ static bool is_alone(const struct search *search, uint32_t item)
            search->items[item].kind == SEARCH_COMMAND && search->items[item].before == NAME_NONE;
 }
 
-static bool does_the_same(const struct search *search, uint32_t a, uint32_t b)
+static bool has_same_effect(const struct search *search, uint32_t a, uint32_t b)
 {
     const struct operation *one = search_operation(search, a);
     const struct operation *other = search_operation(search, b);
@@ -46,7 +46,8 @@ static bool has_equal(const struct search *search, uint32_t place)
     uint32_t item = search->optional[place];
     for (uint32_t i = 0; is_alone(search, item) && i < place; i++) {
         uint32_t other = search->optional[i];
-        if (!search->used[other] && is_alone(search, other) && does_the_same(search, item, other)) {
+        if (!search->used[other] && is_alone(search, other) &&
+            has_same_effect(search, item, other)) {
             return true;
         }
     }
@@ -73,7 +74,7 @@ static bool is_about_stock(struct search *search, uint32_t item)
 {
     const struct operation *operation = search_operation(search, item);
     return search->items[item].kind != SEARCH_ORDER &&
-           (operation->function == FUNCTION_SET_STOCK || !search_is_right(search, item));
+           (operation->function == FUNCTION_SET_STOCK || !search_item_fits(search, item));
 }
 
 static void keep_chain(struct search *search, struct frame *frame)
@@ -96,7 +97,7 @@ static void extend_chain(struct search *search, struct frame *frame, uint32_t it
     uint32_t order = search->order_of[item];
     uint32_t mark = search->undo_count;
     if (left == 0) {
-        if (stock_is_sound(&search->stock) && search_is_right(search, item)) {
+        if (stock_is_sound(&search->stock) && search_item_fits(search, item)) {
             keep_chain(search, frame);
         }
         return;
@@ -126,7 +127,7 @@ static void extend_chain(struct search *search, struct frame *frame, uint32_t it
             extend_chain(search, frame, item, before, left - 1);
             search->trying.count--;
         }
-        search_go_back(search, mark);
+        search_backtrack(search, mark);
     }
 }
 

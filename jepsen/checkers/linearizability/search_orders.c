@@ -42,11 +42,11 @@ static bool is_on_stock(int verdict)
 
 /* Applies the item to `order`, assuming that there is enough stock. Returns whether the item can be
  * linearized at this point. */
-static bool goes(struct alone *alone, const struct search_item *item, struct order_state *order)
+static bool try_item(struct alone *alone, const struct search_item *item, struct order_state *order)
 {
     const struct operation *operation = &alone->history->operations.items[item->operation];
     struct order_state after;
-    struct order_answer said;
+    struct order_answer expected;
     struct order_effects effects;
     if (item->kind == SEARCH_ORDER) {
         return order_matches(order, alone->history, operation);
@@ -59,24 +59,24 @@ static bool goes(struct alone *alone, const struct search_item *item, struct ord
         return true;
     }
     order_copy(&after, order);
-    if (!order_apply(&after, alone->history, operation, &said, &effects)) {
+    if (!order_apply(&after, alone->history, operation, &expected, &effects)) {
         alone->given_up = true;
         return false;
     }
     if (item->optional) {
         order_copy(order, &after);
-        return said.verdict == HF_OK && (!said.replayed || said.is_first);
+        return expected.verdict == HF_OK && (!expected.replayed || expected.is_first);
     }
-    if (!order_answer_repeats(&said, operation)) {
+    if (!order_answer_matches_replayed(&expected, operation)) {
         return false;
     }
     if (is_on_stock(operation->verdict)) {
-        return said.on_stock;
+        return expected.on_stock;
     }
     order_copy(order, &after);
-    return said.verdict == operation->verdict &&
-           (operation->state == HF_STATE_NONE || said.state == operation->state) &&
-           order_answer_existed(&said, operation);
+    return expected.verdict == operation->verdict &&
+           (operation->state == HF_STATE_NONE || expected.state == operation->state) &&
+           order_answer_matches_existed(&expected, operation);
 }
 
 /* Records a linearization that contains all required items. in_front[i] is the set of items that
@@ -128,7 +128,7 @@ static void walk(struct alone *alone, const struct order_state *order, uint64_t 
             late |= alone->places[k] == item->before && (alone->done >> k & 1) != 0;
         }
         order_copy(&next, order);
-        if (late || !goes(alone, item, &next)) {
+        if (late || !try_item(alone, item, &next)) {
             continue;
         }
         in_front[i] = alone->done;

@@ -61,7 +61,7 @@ static struct hash_pair hash_of_all(const struct search *search)
     return hash;
 }
 
-bool search_remember(struct search *search)
+bool search_memoize(struct search *search)
 {
     struct hash_pair hash = hash_of_all(search);
     if (search->seen_count >= search->seen_size / 2) {
@@ -162,7 +162,7 @@ static void restore(struct search *search, const struct undo *undo)
     }
 }
 
-void search_go_back(struct search *search, uint32_t to)
+void search_backtrack(struct search *search, uint32_t to)
 {
     while (search->undo_count > to) {
         const struct undo *undo = &search->undos[--search->undo_count];
@@ -220,25 +220,25 @@ static bool run_order_command(struct search *search, uint32_t item)
     const struct operation *command = search_operation(search, item);
     uint32_t number = search->order_of[item];
     struct order_state order;
-    struct order_answer said;
+    struct order_answer expected;
     struct order_effects effects;
     order_copy(&order, &search->orders[number]);
-    if (!order_apply(&order, search->history, command, &said, &effects)) {
+    if (!order_apply(&order, search->history, command, &expected, &effects)) {
         search->incomplete = true;
         return false;
     }
-    if (!order_answer_repeats(&said, command)) {
+    if (!order_answer_matches_replayed(&expected, command)) {
         return false;
     }
     if (is_on_stock(command->verdict)) {
-        return said.on_stock && agrees_with_refusal(search, command, &effects);
+        return expected.on_stock && agrees_with_refusal(search, command, &effects);
     }
-    if (said.verdict != command->verdict ||
-        (command->state != HF_STATE_NONE && said.state != command->state) ||
-        !order_answer_existed(&said, command)) {
+    if (expected.verdict != command->verdict ||
+        (command->state != HF_STATE_NONE && expected.state != command->state) ||
+        !order_answer_matches_existed(&expected, command)) {
         return false;
     }
-    if (said.verdict != HF_OK) {
+    if (expected.verdict != HF_OK) {
         return true;
     }
     for (uint32_t i = 0; i < effects.count; i++) {
@@ -257,8 +257,8 @@ bool search_run_item(struct search *search, uint32_t at)
     const struct operation *operation = search_operation(search, at);
     int64_t available = stock_free(&search->stock);
     switch (item->kind) {
-    case SEARCH_SEE:
-        return stock_is_as_seen(&search->stock, &search->history->stocks.items[item->number]);
+    case SEARCH_READ_STOCK:
+        return stock_matches_response(&search->stock, &search->history->stocks.items[item->number]);
     case SEARCH_ORDER:
         return order_matches(&search->orders[search->order_of[at]], search->history, operation);
     case SEARCH_NEED:
@@ -277,10 +277,11 @@ bool search_run_item(struct search *search, uint32_t at)
     }
     return stock_run(&search->stock, search->history, operation) == operation->verdict &&
            (operation->answered_count == 0 ||
-            stock_is_as_seen(&search->stock, &search->history->stocks.items[operation->answered]));
+            stock_matches_response(&search->stock,
+                                   &search->history->stocks.items[operation->answered]));
 }
 
-bool search_is_right(struct search *search, uint32_t item)
+bool search_item_fits(struct search *search, uint32_t item)
 {
     search_push(search, item);
     bool right = search_run_item(search, item);
@@ -294,7 +295,7 @@ bool search_run_optional(struct search *search, uint32_t at)
     const struct operation *operation = search_operation(search, at);
     uint32_t number = search->order_of[at];
     struct order_state order;
-    struct order_answer said;
+    struct order_answer expected;
     struct order_effects effects;
     if (number == NAME_NONE) {
         uint64_t version = search->stock.version;
@@ -312,10 +313,10 @@ bool search_run_optional(struct search *search, uint32_t at)
             return false;
         }
         order_expire(&order, &effects);
-    } else if (!order_apply(&order, search->history, operation, &said, &effects)) {
+    } else if (!order_apply(&order, search->history, operation, &expected, &effects)) {
         search->incomplete = true;
         return false;
-    } else if (said.verdict != HF_OK || (said.replayed && !said.is_first)) {
+    } else if (expected.verdict != HF_OK || (expected.replayed && !expected.is_first)) {
         return false;
     }
     set_order(search, number, &order);

@@ -98,7 +98,7 @@ const struct operation *search_operation(const struct search *search, uint32_t i
 void search_toggle(struct hash_pair *hash, struct hash_pair other);
 struct hash_pair search_hash_of_order(const struct search *search, uint32_t number);
 /* Memoizes the current configuration. Returns true if it was not seen before. */
-bool search_remember(struct search *search);
+bool search_memoize(struct search *search);
 /* Saves the state that the item can change on the undo stack. */
 void search_push(struct search *search, uint32_t item);
 /* Toggles whether the item is marked as linearized. */
@@ -106,12 +106,12 @@ void search_mark(struct search *search, uint32_t item);
 /* Removes the item's call and return from the list. */
 void search_unlink(struct search *search, uint32_t item);
 /* Undoes items until the undo stack has `to` entries. */
-void search_go_back(struct search *search, uint32_t to);
+void search_backtrack(struct search *search, uint32_t to);
 /* Applies the item to the state. Returns whether the model reproduces the item's response. If it
  * does not, the caller must restore the state. */
 bool search_run_item(struct search *search, uint32_t item);
 /* Returns whether the model would reproduce the item's response now. Leaves the state unchanged. */
-bool search_is_right(struct search *search, uint32_t item);
+bool search_item_fits(struct search *search, uint32_t item);
 /* Applies an optional item to the state. Returns false if the item would have no effect. */
 bool search_run_optional(struct search *search, uint32_t item);
 

@@ -9,7 +9,7 @@ bool stock_is_sound(const struct stock_state *stock)
            stock->reserved <= stock->on_hand && stock->on_hand <= LIMIT_QUANTITY;
 }
 
-bool stock_is_as_seen(const struct stock_state *stock, const struct history_stock *seen)
+bool stock_matches_response(const struct stock_state *stock, const struct history_stock *seen)
 {
     return seen->found
                ? stock->found && stock->on_hand == seen->on_hand &&

@@ -31,7 +31,7 @@ static inline int64_t stock_available(const struct stock_state *stock)
     return available > 0 ? available : 0;
 }
 /* Returns whether the stock level is for sale, which means that it exists and is not retired. */
-static inline bool stock_is_sold(const struct stock_state *stock)
+static inline bool stock_is_for_sale(const struct stock_state *stock)
 {
     return stock->found && !stock->retired;
 }
@@ -39,7 +39,7 @@ static inline bool stock_is_sold(const struct stock_state *stock)
 /* Returns whether the stock level satisfies the ledger's invariants. */
 bool stock_is_sound(const struct stock_state *stock);
 /* Returns whether the state matches the stock level that a response reported. */
-bool stock_is_as_seen(const struct stock_state *stock, const struct history_stock *seen);
+bool stock_matches_response(const struct stock_state *stock, const struct history_stock *seen);
 bool stock_states_equal(const struct stock_state *a, const struct stock_state *b);
 /* Applies a stock or warehouse command, and returns its verdict. A refused command changes
  * nothing. */

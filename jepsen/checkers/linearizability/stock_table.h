@@ -21,7 +21,7 @@ struct stock_facts *stock_table(const struct history *history);
 
 /* Returns whether the requests and responses alone determine every change to the stock level. If
  * they do not, check_record.c covers it by replaying its history rows. */
-static inline bool stock_is_told_by_commands(const struct stock_facts *facts)
+static inline bool stock_is_determined_by_commands(const struct stock_facts *facts)
 {
     return !facts->promised && !facts->counted;
 }

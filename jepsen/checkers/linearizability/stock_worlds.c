@@ -26,14 +26,14 @@ void world_set_placed(struct world *world, uint32_t slot, bool placed)
 
 /* Returns whether the effect can apply to the stock level. An effect that adds on-hand or incoming
  * units creates a missing stock level. */
-static bool may_be_on(const struct witness_effect *effect, const struct stock_state *stock)
+static bool can_apply(const struct witness_effect *effect, const struct stock_state *stock)
 {
     return stock->found || effect->on_hand > 0 || effect->incoming > 0;
 }
 
 void world_add(struct world *world, const struct witness_effect *effect)
 {
-    bool makes = !world->stock.found && may_be_on(effect, &world->stock);
+    bool makes = !world->stock.found && can_apply(effect, &world->stock);
     world->stock.found |= makes;
     world->stock.on_hand += effect->on_hand;
     world->stock.reserved += effect->reserved;
@@ -55,7 +55,7 @@ bool stocks_place(const struct stocks *stocks, struct world *world, uint32_t slo
 
 /* Returns whether the command may have been refused because of the largest_adjustment setting.
  * check_settings.c checks those refusals. */
-static bool may_be_beyond(const struct stocks *stocks, const struct operation *command)
+static bool may_exceed_setting(const struct stocks *stocks, const struct operation *command)
 {
     return command->verdict == HF_LIMIT_EXCEEDED &&
            names_find(&stocks->history->texts, BYTES_LITERAL("largest_adjustment")) != NAME_NONE;
@@ -65,14 +65,14 @@ static bool agrees_with_command(const struct stocks *stocks, struct world *world
 {
     const struct operation *command = &stocks->history->operations.items[at];
     if (command->verdict == HF_REQUEST_EXPIRED || command->verdict == HF_BATCH_REFUSED ||
-        stocks->witness->entangled[at] || may_be_beyond(stocks, command)) {
+        stocks->witness->entangled[at] || may_exceed_setting(stocks, command)) {
         return true;
     }
     if (stock_run(&world->stock, stocks->history, command) != command->verdict) {
         return false;
     }
     return command->answered_count == 0 ||
-           stock_is_as_seen(&world->stock, &stocks->history->stocks.items[command->answered]);
+           stock_matches_response(&world->stock, &stocks->history->stocks.items[command->answered]);
 }
 
 /*
@@ -101,7 +101,7 @@ bool stocks_agree(const struct stocks *stocks, struct world *world)
     const struct step *step = stocks->step;
     if (step->kind == STEP_APPLY || step->kind == STEP_GIVE) {
         const struct witness_effect *effect = &stocks->effects[step->place];
-        if (!may_be_on(effect, &world->stock) ||
+        if (!can_apply(effect, &world->stock) ||
             (effect->need > 0 &&
              available_to(stocks, &world->stock, effect->operation) < effect->need)) {
             return false;
@@ -118,17 +118,17 @@ bool stocks_agree(const struct stocks *stocks, struct world *world)
     case FACT_NEED:
         return stock_is_sound(&world->stock) && world->stock.found && available >= fact->number;
     case FACT_AVAILABLE:
-        return stock_is_sound(&world->stock) && stock_is_sold(&world->stock) &&
+        return stock_is_sound(&world->stock) && stock_is_for_sale(&world->stock) &&
                stock_available(&world->stock) == fact->number;
     case FACT_LESS:
         return stock_is_sound(&world->stock) && (!world->stock.found || available < fact->number);
     case FACT_MISSING:
-        return !stock_is_sold(&world->stock);
+        return !stock_is_for_sale(&world->stock);
     case FACT_DISABLED:
-        return stock_is_sold(&world->stock) && world->stock.disabled;
+        return stock_is_for_sale(&world->stock) && world->stock.disabled;
     case FACT_SEEN:
         return stock_is_sound(&world->stock) &&
-               stock_is_as_seen(&world->stock, &stocks->history->stocks.items[fact->number]);
+               stock_matches_response(&world->stock, &stocks->history->stocks.items[fact->number]);
     case FACT_COMMAND:
         return stock_is_sound(&world->stock) && agrees_with_command(stocks, world, fact->operation);
     }
@@ -255,7 +255,7 @@ static void sort_open(struct stocks *stocks, const struct world *world)
 }
 
 /* Returns whether the current choice of effects includes an explanation that was already found. */
-static bool is_more(const struct stocks *stocks)
+static bool includes_known_explanation(const struct stocks *stocks)
 {
     for (uint32_t i = 0; i < stocks->found_count; i++) {
         bool more = true;
@@ -294,7 +294,7 @@ static void try_chosen(struct stocks *stocks, const struct world *from)
     bool found = false;
     stocks->tries++;
     stocks->altogether++;
-    if (is_more(stocks)) {
+    if (includes_known_explanation(stocks)) {
         return;
     }
     for (int first = 0; first <= (stocks->open_commands > 0); first++) {
@@ -335,21 +335,22 @@ static void choose(struct stocks *stocks, const struct world *from, uint32_t kin
 
 void stocks_explain(struct stocks *stocks, const struct world *from)
 {
-    uint32_t most = 0;
+    uint32_t open_total = 0;
     sort_open(stocks, from);
     if (stocks->alike_count == 0) {
         return;
     }
     for (uint32_t kind = 0; kind < stocks->alike_count; kind++) {
-        most += stocks->alike[kind].count;
+        open_total += stocks->alike[kind].count;
     }
     memset(stocks->chosen, 0, sizeof stocks->chosen);
     stocks->found_count = 0;
     stocks->tries = 0;
-    uint32_t last = most;
+    uint32_t last = open_total;
     for (uint32_t total = 1; total <= last && stocks->tries < stocks->effort->tries; total++) {
         choose(stocks, from, 0, total);
-        if (stocks->found_count > 0 && last == most && most - total > stocks->effort->beyond) {
+        if (stocks->found_count > 0 && last == open_total &&
+            open_total - total > stocks->effort->beyond) {
             last = total + stocks->effort->beyond;
             stocks->dropped = true;
         }

@@ -5,9 +5,9 @@
  * or the transfer is cancelled. A transfer exists only while it has units in transit. After that,
  * its id can be reused.
  */
-#include "order_parts.h"
+#include "order_internal.h"
 
-static void forget(struct order_state *transfer)
+static void clear_transfer(struct order_state *transfer)
 {
     *transfer = (struct order_state){.state = HF_STATE_NONE};
 }
@@ -56,22 +56,22 @@ static void ship(struct order_state *transfer, const struct history *history,
     answer->on_stock = !command->from_outside;
 }
 
-static void receive(struct order_state *transfer, const struct order_wish *wish,
+static void receive(struct order_state *transfer, const struct order_request_lines *requested,
                     struct order_answer *answer, struct order_effects *effects)
 {
     int64_t left = 0;
-    for (uint32_t i = 0; i < wish->count; i++) {
-        const struct order_line_state *line = order_line(transfer, wish->items[i].stock);
-        if (line == NULL || wish->items[i].quantity > line->reserved) {
+    for (uint32_t i = 0; i < requested->count; i++) {
+        const struct order_line_state *line = order_line(transfer, requested->items[i].stock);
+        if (line == NULL || requested->items[i].quantity > line->reserved) {
             answer->verdict = HF_QUANTITY_EXCEEDS_OPEN;
             return;
         }
     }
     for (uint32_t i = 0; i < transfer->line_count; i++) {
         struct order_line_state *line = &transfer->lines[i];
-        int64_t comes = wish->count == 0 ? line->reserved : 0;
-        for (uint32_t k = 0; k < wish->count; k++) {
-            comes += wish->items[k].stock == line->stock ? wish->items[k].quantity : 0;
+        int64_t comes = requested->count == 0 ? line->reserved : 0;
+        for (uint32_t k = 0; k < requested->count; k++) {
+            comes += requested->items[k].stock == line->stock ? requested->items[k].quantity : 0;
         }
         if (comes > 0) {
             order_add_effect(effects, (struct order_effect){line->to, comes, 0, 0, -comes});
@@ -81,12 +81,12 @@ static void receive(struct order_state *transfer, const struct order_wish *wish,
     }
     answer->verdict = HF_OK;
     if (left == 0) {
-        forget(transfer);
+        clear_transfer(transfer);
     }
 }
 
-static void call_back(struct order_state *transfer, struct order_answer *answer,
-                      struct order_effects *effects)
+static void cancel_transfer(struct order_state *transfer, struct order_answer *answer,
+                            struct order_effects *effects)
 {
     for (uint32_t i = 0; i < transfer->line_count; i++) {
         const struct order_line_state *line = &transfer->lines[i];
@@ -99,17 +99,17 @@ static void call_back(struct order_state *transfer, struct order_answer *answer,
         order_add_effect(effects, (struct order_effect){line->to, 0, 0, 0, -line->reserved});
     }
     answer->verdict = HF_OK;
-    forget(transfer);
+    clear_transfer(transfer);
 }
 
 bool transfer_apply(struct order_state *transfer, const struct history *history,
                     const struct operation *command, struct order_answer *answer,
                     struct order_effects *effects)
 {
-    struct order_wish wish;
+    struct order_request_lines requested;
     *answer = (struct order_answer){.verdict = 0};
     effects->count = 0;
-    if (!order_take_lines(&wish, history, command, 0)) {
+    if (!order_take_lines(&requested, history, command, 0)) {
         return false;
     }
     if (command->function == FUNCTION_TRANSFER) {
@@ -119,9 +119,9 @@ bool transfer_apply(struct order_state *transfer, const struct history *history,
     } else if (!transfer->shipped) {
         answer->verdict = HF_TRANSFER_STATE;
     } else if (command->function == FUNCTION_RECEIVE_TRANSFER) {
-        receive(transfer, &wish, answer, effects);
+        receive(transfer, &requested, answer, effects);
     } else {
-        call_back(transfer, answer, effects);
+        cancel_transfer(transfer, answer, effects);
     }
     return true;
 }

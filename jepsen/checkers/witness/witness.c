@@ -9,8 +9,8 @@
  * 1. Real time. If an operation returned before a command was invoked, the command must have a
  *    larger key. A linearizable read must have a key that is at least as large. No two commands may
  *    have the same key.
- * 2. Orders and transfers (witness_lives.c, witness_orders.c). The commands and reads of each order
- *    are replayed in key order against the order model. This yields the order's effects on stock
+ * 2. Orders and transfers (witness_groups.c, witness_orders.c). The commands and reads of each
+ * order are replayed in key order against the order model. This yields the order's effects on stock
  *    levels. A command that names two orders is replayed for both.
  * 3. Stock levels (witness_stocks.c). The effects on each stock level are replayed in key order and
  *    compared with the "facts" about it. Facts come from reads, from failed lines, and from granted
@@ -54,7 +54,7 @@
 
 /* ---- lists ---- */
 
-static void *room(void *items, uint32_t count, uint32_t *capacity, size_t size)
+static void *grow_list(void *items, uint32_t count, uint32_t *capacity, size_t size)
 {
     if (count == *capacity) {
         *capacity = *capacity < 256 ? 256 : *capacity + *capacity / 2;
@@ -65,28 +65,28 @@ static void *room(void *items, uint32_t count, uint32_t *capacity, size_t size)
 
 void witness_add_effect(struct witness *witness, struct witness_effect effect)
 {
-    witness->effects.items = room(witness->effects.items, witness->effects.count,
-                                  &witness->effects.capacity, sizeof effect);
+    witness->effects.items = grow_list(witness->effects.items, witness->effects.count,
+                                       &witness->effects.capacity, sizeof effect);
     witness->effects.items[witness->effects.count++] = effect;
     witness->undecided += effect.from != effect.until;
 }
 
 void witness_add_fact(struct witness *witness, struct witness_fact fact)
 {
-    witness->facts.items =
-        room(witness->facts.items, witness->facts.count, &witness->facts.capacity, sizeof fact);
+    witness->facts.items = grow_list(witness->facts.items, witness->facts.count,
+                                     &witness->facts.capacity, sizeof fact);
     witness->facts.items[witness->facts.count++] = fact;
 }
 
 /* ---- stage 1: real time ---- */
 
-static bool must_be_behind(const struct operation *operation)
+static bool must_respect_real_time(const struct operation *operation)
 {
     return has_key(operation) && !operation->stale;
 }
 
 /* Returns an operation that has this key and completed before `event`, or NAME_NONE. */
-static uint32_t who_reached(const struct witness *witness, uint32_t event, uint64_t key)
+static uint32_t operation_with_key(const struct witness *witness, uint32_t event, uint64_t key)
 {
     const struct history *history = witness->history;
     for (uint32_t i = 0; i < history->operations.count; i++) {
@@ -102,13 +102,13 @@ static void begin_operation(struct witness *witness, uint32_t at)
 {
     const struct operation *operation = &witness->history->operations.items[at];
     uint64_t reached = witness->floors[at];
-    if (!must_be_behind(operation)) {
+    if (!must_respect_real_time(operation)) {
         return;
     }
     if (operation_is_command(operation) ? key_of(operation) <= reached && reached != 0
                                         : key_of(operation) < reached) {
         check_invalid(witness->check,
-                      CHECK_NAMES(at, who_reached(witness, operation->invoked, reached)),
+                      CHECK_NAMES(at, operation_with_key(witness, operation->invoked, reached)),
                       operation_is_command(operation)
                           ? "the log has a command before something that had returned when it was "
                             "invoked"
@@ -245,7 +245,7 @@ static bool keys_fit(struct witness *witness)
 {
     const struct history *history = witness->history;
     for (uint32_t i = 0; i < history->operations.count; i++) {
-        if (history->operations.items[i].log_index >= LOG_INDEX_MOST) {
+        if (history->operations.items[i].log_index >= LOG_INDEX_MAX) {
             check_unknown(witness->check, CHECK_NAMES(i), "a log index of more than 32 bits");
             return false;
         }
@@ -262,7 +262,7 @@ void check_witness(struct check *check, const struct history *history,
     if (history->operations.count == 0 || !keys_fit(&witness)) {
         return;
     }
-    check_looked(check);
+    check_mark_examined(check);
     witness.stocks = stock_table(history);
     witness.floors = log_floors(history);
     witness.times_ns = memory_alloc(operations * sizeof *witness.times_ns);
@@ -274,7 +274,7 @@ void check_witness(struct check *check, const struct history *history,
     guess_stamps(&witness, sorted, count);
     witness.entangled = memory_zalloc(operations * sizeof *witness.entangled);
     witness_batches(&witness, sorted, count);
-    witness_lives(&witness, sorted, count);
+    witness_groups(&witness, sorted, count);
     witness_requests(&witness, sorted, count);
     add_reads(&witness, sorted, count);
     witness_stocks(&witness);

@@ -89,14 +89,14 @@ void witness_batches(struct witness *witness, const uint32_t *sorted, uint32_t c
 /* Replays each order and transfer separately, and checks its responses against the model. Records
  * the resulting effects on stock levels and the facts about them. `sorted` lists the operations
  * that have a response, sorted by key. */
-void witness_lives(struct witness *witness, const uint32_t *sorted, uint32_t count);
+void witness_groups(struct witness *witness, const uint32_t *sorted, uint32_t count);
 /* Checks that the calls with one request id take effect only once, and records the effects and
  * facts of stock and warehouse commands. */
 void witness_requests(struct witness *witness, const uint32_t *sorted, uint32_t count);
 /* Returns a copy of the effects in which those without an exact position are moved to their history
  * rows. Uncertain effects that the rows rule out are omitted. The result is only a hint, which the
  * replay must verify. The caller frees the array. */
-struct witness_effect *witness_effects_shown(const struct witness *witness, uint32_t *count);
+struct witness_effect *witness_effects_from_rows(const struct witness *witness, uint32_t *count);
 /* Replays each stock level separately, and checks the facts against the effects. */
 void witness_stocks(struct witness *witness);
 

@@ -27,7 +27,7 @@ static bool names_stock(const struct history *history, const struct operation *c
 
 /* Returns whether the command's lines list every stock level that it changes. The lines of a
  * ReceiveTransfer do not, because they name the source and not the destination. */
-static bool tells_its_stocks(const struct operation *command)
+static bool lists_all_stocks(const struct operation *command)
 {
     return command->asked_count > 0 && command->other == NAME_NONE &&
            command->function != FUNCTION_RECEIVE_TRANSFER;
@@ -38,7 +38,7 @@ static bool may_matter(const struct history *history, const struct operation *be
                        const struct operation *command)
 {
     uint32_t count = (command->places + 1u) * command->asked_count;
-    if (!tells_its_stocks(before) || names_order(before, command->order) ||
+    if (!lists_all_stocks(before) || names_order(before, command->order) ||
         names_order(before, command->other)) {
         return true;
     }

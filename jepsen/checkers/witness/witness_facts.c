@@ -6,7 +6,7 @@
  */
 #include "linearizability/order_worlds.h"
 
-bool orders_is_on_stock(int verdict)
+bool orders_is_stock_refusal(int verdict)
 {
     return verdict == HF_INSUFFICIENT_STOCK || verdict == HF_SKU_NOT_FOUND ||
            verdict == HF_WAREHOUSE_DISABLED;
@@ -29,7 +29,7 @@ static bool held_units(const struct orders *orders, uint32_t stock, int64_t *hel
  * edits the order or replaces it. */
 static bool counts_held(const struct orders *orders, const struct operation *command)
 {
-    return command->set_lines || orders_name_beside(orders, command);
+    return command->set_lines || orders_is_second_order(orders, command);
 }
 
 static void add_need(struct orders *orders, uint32_t at, const struct history_line *line)
@@ -58,8 +58,9 @@ static void add_refusal(struct orders *orders, uint32_t at)
     }
     bool asks = function_makes_order(function) || function == FUNCTION_TRANSFER ||
                 function == FUNCTION_SHIP_TRANSFER;
-    bool tells_all = asks && !command->add_lines && !command->split && command->answered_count > 0;
-    for (uint32_t i = 0; tells_all && i < command->asked_count; i++) {
+    bool reports_all =
+        asks && !command->add_lines && !command->split && command->answered_count > 0;
+    for (uint32_t i = 0; reports_all && i < command->asked_count; i++) {
         const struct history_line *line = &history->lines.items[command->asked + i];
         if (!operation_failed_on(history, command, line->stock)) {
             add_need(orders, at, line);
@@ -69,10 +70,10 @@ static void add_refusal(struct orders *orders, uint32_t at)
 
 /* Returns whether the units available to the command cannot be derived from the current order
  * alone, because they depend on the other order that the command names. */
-static bool is_of_two(const struct orders *orders, const struct operation *command)
+static bool depends_on_other_order(const struct orders *orders, const struct operation *command)
 {
     return command->other != NAME_NONE &&
-           (command->set_lines || !orders_name_beside(orders, command));
+           (command->set_lines || !orders_is_second_order(orders, command));
 }
 
 /* ---- source warehouses ---- */
@@ -115,10 +116,11 @@ static void add_choice(struct orders *orders, uint32_t at)
 void orders_add_facts(struct orders *orders, uint32_t at)
 {
     const struct operation *command = &orders->history->operations.items[at];
-    if (command->replayed || is_of_two(orders, command) || orders->witness->entangled[at]) {
+    if (command->replayed || depends_on_other_order(orders, command) ||
+        orders->witness->entangled[at]) {
         return;
     }
-    if (orders_is_on_stock(command->verdict)) {
+    if (orders_is_stock_refusal(command->verdict)) {
         add_refusal(orders, at);
     } else if (command->verdict == HF_OK && command->placed && !command->set_lines &&
                !command->add_lines && command->other == NAME_NONE) {

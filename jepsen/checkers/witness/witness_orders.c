@@ -72,7 +72,7 @@ static void set_expiry(const struct orders *orders, struct world *world,
 static bool may_lack(const struct orders *orders, const struct order_state *order)
 {
     for (uint32_t i = 0; i < order->line_count; i++) {
-        if (!stock_is_told_by_commands(&orders->witness->stocks[order->lines[i].stock])) {
+        if (!stock_is_determined_by_commands(&orders->witness->stocks[order->lines[i].stock])) {
             return true;
         }
     }
@@ -83,19 +83,19 @@ static bool apply(const struct orders *orders, struct order_state *order,
                   const struct operation *command, uint32_t way, struct order_answer *answer,
                   struct order_effects *effects)
 {
-    if (orders_name_beside(orders, command)) {
+    if (orders_is_second_order(orders, command)) {
         return order_apply_other(order, orders->history, command, answer, effects);
     }
     if (function_is_transfer((enum event_function)command->function)) {
         return transfer_apply(order, orders->history, command, answer, effects);
     }
-    bool fits = order_apply_way(order, orders->history, command, way, answer, effects);
+    bool fits = order_apply_choice(order, orders->history, command, way, answer, effects);
     answer->on_stock |= command->function == FUNCTION_DEDUCT && may_lack(orders, order);
     return fits;
 }
 
 /* Returns whether the verdict is independent of the order's state. */
-static bool is_beside_order(int verdict)
+static bool is_independent_of_order(int verdict)
 {
     return verdict == HF_IDEMPOTENCY_MISMATCH || verdict == HF_REQUEST_EXPIRED ||
            verdict == HF_LIMIT_EXCEEDED || verdict == HF_OVERFLOW ||
@@ -112,21 +112,21 @@ static bool is_refused_for_other(const struct operation *command)
                (command->function == FUNCTION_RETURN_ORDER ? HF_ALREADY_EXISTS : HF_ORDER_DEDUCTED);
 }
 
-/* Returns whether the command's refusal is consistent with the model's answer `said`. `state` is
- * the order's state before the command. A refusal for lack of stock is consistent whenever the
+/* Returns whether the command's refusal is consistent with the model's answer `expected`. `state`
+ * is the order's state before the command. A refusal for lack of stock is consistent whenever the
  * answer depends on stock. */
-static bool is_refused_so(const struct operation *command, const struct order_answer *said,
-                          uint8_t state)
+static bool refusal_matches(const struct operation *command, const struct order_answer *expected,
+                            uint8_t state)
 {
-    if (is_refused_for_other(command) && said->verdict == HF_OK) {
+    if (is_refused_for_other(command) && expected->verdict == HF_OK) {
         return command->state == HF_STATE_NONE || command->state == state;
     }
-    if (orders_is_on_stock(command->verdict)) {
-        return said->on_stock && (command->state == HF_STATE_NONE || command->state == state);
+    if (orders_is_stock_refusal(command->verdict)) {
+        return expected->on_stock && (command->state == HF_STATE_NONE || command->state == state);
     }
-    return command->verdict == said->verdict && command->verdict != HF_OK &&
-           (command->state == HF_STATE_NONE || command->state == said->state) &&
-           order_answer_existed(said, command);
+    return command->verdict == expected->verdict && command->verdict != HF_OK &&
+           (command->state == HF_STATE_NONE || command->state == expected->state) &&
+           order_answer_matches_existed(expected, command);
 }
 
 /* ---- hidden operations and expiries ---- */
@@ -177,10 +177,10 @@ static void try_hidden(struct orders *orders, const struct world *world, uint32_
         ((world->done | world->refused) & request_bit(orders, command)) != 0 ||
         (operation_answered(command) &&
          (key > key_of(command) ||
-          (command->verdict != HF_OK && orders_name_beside(orders, command))))) {
+          (command->verdict != HF_OK && orders_is_second_order(orders, command))))) {
         return;
     }
-    uint32_t ways = order_ways(command);
+    uint32_t ways = order_source_choices(command);
     orders->dropped |= ways == 0;
     for (uint32_t way = 0; way < ways; way++) {
         try_way(orders, world, which, way, before, key);
@@ -197,7 +197,7 @@ static void try_refusal(struct orders *orders, const struct world *world, uint32
     struct order_effects effects;
     uint32_t at = orders->hidden[which];
     const struct operation *command = operation_at(orders, at);
-    if (!command_repeats_refusal(command) || orders_name_beside(orders, command) ||
+    if (!command_replays_refusal(command) || orders_is_second_order(orders, command) ||
         (world->kept >> which & 1) != 0 || orders->witness->floors[at] >= key ||
         key > key_of(command)) {
         return;
@@ -207,7 +207,7 @@ static void try_refusal(struct orders *orders, const struct world *world, uint32
         orders->dropped = true;
         return;
     }
-    if (is_refused_so(command, &answer, order_shown_state(&world->order))) {
+    if (refusal_matches(command, &answer, order_reported_state(&world->order))) {
         order_world_copy(&tried, world);
         tried.kept |= UINT64_C(1) << which;
         orders_add_world(orders, &tried);
@@ -271,53 +271,53 @@ static void take_granted(struct orders *orders, struct world *world, uint32_t at
     orders_add_effects(orders, world, effects, at, key, key, false);
 }
 
-/* Works like takes_command, for a command whose second order is the current order. Only the effect
- * on this order is checked. The replay of the command's own order checks other refusals. */
-static bool takes_beside(struct orders *orders, struct world *world, uint32_t at,
-                         struct order_answer *said)
+/* Works like accepts_command, for a command whose second order is the current order. Only the
+ * effect on this order is checked. The replay of the command's own order checks other refusals. */
+static bool accepts_as_second_order(struct orders *orders, struct world *world, uint32_t at,
+                                    struct order_answer *expected)
 {
     const struct operation *command = operation_at(orders, at);
     struct order_effects effects;
     struct order_state order;
-    *said = (struct order_answer){.verdict = 0};
+    *expected = (struct order_answer){.verdict = 0};
     if (command->replayed || orders->witness->entangled[at] ||
         (command->verdict != HF_OK && command->verdict != HF_ALREADY_EXISTS)) {
         return true;
     }
     order_copy(&order, &world->order);
-    if (!apply(orders, &order, command, 0, said, &effects)) {
+    if (!apply(orders, &order, command, 0, expected, &effects)) {
         orders->dropped = true;
         return false;
     }
-    said->state = order_shown_state(&world->order);
-    if (command->verdict != said->verdict || is_among(orders, world->used, at)) {
+    expected->state = order_reported_state(&world->order);
+    if (command->verdict != expected->verdict || is_among(orders, world->used, at)) {
         return false;
     }
-    if (said->verdict == HF_OK) {
+    if (expected->verdict == HF_OK) {
         take_granted(orders, world, at, &order, &effects);
     }
     return true;
 }
 
 /* Applies the command to the world. Returns whether the model reproduces its response, and stores
- * the model's answer in `said`. */
-static bool takes_command(struct orders *orders, struct world *world, uint32_t at,
-                          struct order_answer *said)
+ * the model's answer in `expected`. */
+static bool accepts_command(struct orders *orders, struct world *world, uint32_t at,
+                            struct order_answer *expected)
 {
     const struct operation *command = operation_at(orders, at);
     struct order_effects effects;
     uint64_t request = request_bit(orders, command);
-    uint8_t state = order_shown_state(&world->order);
-    *said = (struct order_answer){.verdict = 0};
-    if (is_beside_order(command->verdict)) {
+    uint8_t state = order_reported_state(&world->order);
+    *expected = (struct order_answer){.verdict = 0};
+    if (is_independent_of_order(command->verdict)) {
         return true;
     }
-    if (command_repeats_refusal(command)) {
+    if (command_replays_refusal(command)) {
         return is_among(orders, world->kept, at);
     }
     if (((world->done | world->refused) & request) != 0) {
-        said->verdict = (world->done & request) != 0 ? HF_OK : 0;
-        said->replayed = true;
+        expected->verdict = (world->done & request) != 0 ? HF_OK : 0;
+        expected->replayed = true;
         return command->replayed && (command->verdict == HF_OK) == ((world->done & request) != 0);
     }
     if (command->verdict == HF_BATCH_REFUSED || orders->witness->entangled[at]) {
@@ -326,44 +326,45 @@ static bool takes_command(struct orders *orders, struct world *world, uint32_t a
     }
     struct order_state order;
     order_copy(&order, &world->order);
-    if (!apply(orders, &order, command, 0, said, &effects)) {
+    if (!apply(orders, &order, command, 0, expected, &effects)) {
         orders->dropped = true;
         return false;
     }
-    if (!order_answer_repeats(said, command)) {
+    if (!order_answer_matches_replayed(expected, command)) {
         return false;
     }
     if (command->verdict != HF_OK) {
         world->refused |= request;
-        return is_refused_so(command, said, state);
+        return refusal_matches(command, expected, state);
     }
-    if (said->verdict != HF_OK ||
-        (command->state != HF_STATE_NONE && command->state != said->state) ||
-        !order_answer_existed(said, command)) {
+    if (expected->verdict != HF_OK ||
+        (command->state != HF_STATE_NONE && command->state != expected->state) ||
+        !order_answer_matches_existed(expected, command)) {
         return false;
     }
     world->done |= request;
-    if (!said->replayed || said->is_first) {
+    if (!expected->replayed || expected->is_first) {
         take_granted(orders, world, at, &order, &effects);
     }
     return true;
 }
 
-static bool takes(struct orders *orders, struct world *world, uint32_t at,
-                  struct order_answer *said)
+static bool accepts(struct orders *orders, struct world *world, uint32_t at,
+                    struct order_answer *expected)
 {
     const struct operation *operation = operation_at(orders, at);
     if (operation->function == FUNCTION_READ_ORDER) {
-        *said = (struct order_answer){.state = order_shown_state(&world->order)};
+        *expected = (struct order_answer){.state = order_reported_state(&world->order)};
         return order_matches(&world->order, orders->history, operation);
     }
-    return (orders_name_beside(orders, operation) ? takes_beside : takes_command)(orders, world, at,
-                                                                                  said);
+    return (orders_is_second_order(orders, operation) ? accepts_as_second_order : accepts_command)(
+        orders, world, at, expected);
 }
 
-/* Reports that no world agrees with the response orders->answers[place]. `said` is the answer that
- * the first world expected. */
-static void complain(struct orders *orders, uint32_t place, const struct order_answer *said)
+/* Reports that no world agrees with the response orders->answers[place]. `expected` is the answer
+ * that the first world expected. */
+static void report_mismatch(struct orders *orders, uint32_t place,
+                            const struct order_answer *expected)
 {
     struct check *check = orders->witness->check;
     uint32_t at = orders->answers[place];
@@ -377,16 +378,16 @@ static void complain(struct orders *orders, uint32_t place, const struct order_a
                       "the model has %s)",
                       operation->verdict == HF_OK ? event_state_name(operation->state)
                                                   : "not found",
-                      event_state_name(said->state));
-    } else if (said->replayed != operation->replayed) {
+                      event_state_name(expected->state));
+    } else if (expected->replayed != operation->replayed) {
         check_invalid(check, CHECK_NAMES(at, before),
-                      said->replayed ? "done a second time: the order had done this already"
-                                     : "called a repetition, but nothing before it did this");
+                      expected->replayed ? "done a second time: the order had done this already"
+                                         : "called a repetition, but nothing before it did this");
     } else {
         check_invalid(check, CHECK_NAMES(at, before),
                       "the verdict is %s, state %s; by the log before it, it must be %s, state %s",
                       event_verdict_name(operation->verdict), event_state_name(operation->state),
-                      event_verdict_name(said->verdict), event_state_name(said->state));
+                      event_verdict_name(expected->verdict), event_state_name(expected->state));
     }
 }
 
@@ -411,8 +412,8 @@ static bool is_expired_of(const struct orders *orders, const struct world *expir
  * redundant. Keeping both would make each of their deductions optional, so the replay of the stock
  * levels would accept a history with no deduction at all.
  */
-static bool is_said_by_other(const struct orders *orders, const uint32_t *befores, uint32_t kept,
-                             uint32_t which, uint32_t at)
+static bool is_redundant_world(const struct orders *orders, const uint32_t *befores, uint32_t kept,
+                               uint32_t which, uint32_t at)
 {
     const struct operation *command = operation_at(orders, at);
     const struct world *world = &orders->next[which];
@@ -436,12 +437,12 @@ static bool is_said_by_other(const struct orders *orders, const uint32_t *before
 static bool replay_answers(struct orders *orders)
 {
     uint32_t befores[ORDER_WORLDS]; /* index in orders->worlds of each entry of orders->next */
-    bool said_by_other[ORDER_WORLDS];
+    bool redundant[ORDER_WORLDS];
     uint64_t before = 0;
     for (uint32_t place = 0; place < orders->answer_count; place++) {
         uint32_t at = orders->answers[place];
         uint64_t key = key_of(operation_at(orders, at));
-        struct order_answer said;
+        struct order_answer expected;
         struct order_answer first = {0};
         uint32_t kept = 0;
         if (key != before) {
@@ -449,21 +450,21 @@ static bool replay_answers(struct orders *orders)
         }
         for (uint32_t i = 0; i < orders->count; i++) {
             order_world_copy(&orders->next[kept], &orders->worlds[i]);
-            if (takes(orders, &orders->next[kept], at, &said)) {
+            if (accepts(orders, &orders->next[kept], at, &expected)) {
                 befores[kept++] = i;
             }
-            first = i == 0 ? said : first;
+            first = i == 0 ? expected : first;
         }
         if (kept == 0) {
-            complain(orders, place, &first);
+            report_mismatch(orders, place, &first);
             return false;
         }
         for (uint32_t i = 0; i < kept; i++) {
-            said_by_other[i] = is_said_by_other(orders, befores, kept, i, at);
+            redundant[i] = is_redundant_world(orders, befores, kept, i, at);
         }
         orders->count = 0;
         for (uint32_t i = 0; i < kept; i++) {
-            if (!said_by_other[i]) {
+            if (!redundant[i]) {
                 orders_add_world(orders, &orders->next[i]);
             }
         }
@@ -496,5 +497,5 @@ void orders_replay(struct orders *orders)
         check_unknown(orders->witness->check, CHECK_NAMES(any_operation(orders)),
                       "an order with too much that nobody knows");
     }
-    orders_tell_effects(orders);
+    orders_merge_effects(orders);
 }

@@ -107,11 +107,11 @@ static void add_fact(const struct requests *requests, uint32_t at)
 }
 
 /* Finds a hidden attempt that may have used the request id before the key `before`. `equal` selects
- * whether its content must equal or differ from that of `repetition`. Returns the candidate with
+ * whether its content must equal or differ from that of `retry`. Returns the candidate with
  * the lowest floor (see log_floors) and stores that floor, or returns NAME_NONE. A call that was
  * refused with HF_IDEMPOTENCY_MISMATCH is no candidate, because none of its attempts was
  * executed. */
-static uint32_t find_original(const struct requests *requests, const struct operation *repetition,
+static uint32_t find_original(const struct requests *requests, const struct operation *retry,
                               bool equal, uint64_t before, uint64_t *floor)
 {
     uint32_t found = NAME_NONE;
@@ -119,7 +119,7 @@ static uint32_t find_original(const struct requests *requests, const struct oper
         uint32_t at = requests->hidden[i].operation;
         uint64_t from = requests->witness->floors[at];
         if (from < before && operation_at(requests, at)->verdict != HF_IDEMPOTENCY_MISMATCH &&
-            commands_equal(requests->history, operation_at(requests, at), repetition) == equal &&
+            commands_equal(requests->history, operation_at(requests, at), retry) == equal &&
             (found == NAME_NONE || from < *floor)) {
             found = at;
             *floor = from;
@@ -128,8 +128,8 @@ static uint32_t find_original(const struct requests *requests, const struct oper
     return found;
 }
 
-static void complain(const struct requests *requests, uint32_t at, uint32_t original,
-                     const char *what)
+static void report_violation(const struct requests *requests, uint32_t at, uint32_t original,
+                             const char *what)
 {
     requests->witness->broken = true;
     check_invalid(requests->witness->check, CHECK_NAMES(at, original), "%s", what);
@@ -137,8 +137,8 @@ static void complain(const struct requests *requests, uint32_t at, uint32_t orig
 
 /* Checks that the responses from requests->answered[first] onward are consistent with `original`. A
  * replay's verdict is compared only if `sure_verdict` is set. */
-static void check_repetitions(const struct requests *requests, uint32_t original, uint32_t first,
-                              bool sure_verdict)
+static void check_retries(const struct requests *requests, uint32_t original, uint32_t first,
+                          bool sure_verdict)
 {
     const struct operation *one = operation_at(requests, original);
     for (uint32_t i = first; i < requests->answered_count; i++) {
@@ -146,14 +146,17 @@ static void check_repetitions(const struct requests *requests, uint32_t original
         const struct operation *other = operation_at(requests, at);
         bool equal = commands_equal(requests->history, one, other);
         if (equal && other->verdict == HF_IDEMPOTENCY_MISMATCH) {
-            complain(requests, at, original, "refused as another request, but it is the same");
+            report_violation(requests, at, original,
+                             "refused as another request, but it is the same");
         } else if (equal && !other->replayed && other->verdict != HF_REQUEST_EXPIRED) {
-            complain(requests, at, original, "done twice under one request id");
+            report_violation(requests, at, original, "done twice under one request id");
         } else if (equal && sure_verdict && other->replayed && other->verdict != one->verdict) {
-            complain(requests, at, original, "a repetition has another verdict than its original");
+            report_violation(requests, at, original,
+                             "a repetition has another verdict than its original");
         } else if (!equal && other->verdict != HF_IDEMPOTENCY_MISMATCH &&
                    other->verdict != HF_REQUEST_EXPIRED) {
-            complain(requests, at, original, "another command was taken under a request id in use");
+            report_violation(requests, at, original,
+                             "another command was taken under a request id in use");
         }
     }
 }
@@ -194,22 +197,22 @@ static void place_id(const struct requests *requests)
         if (is_on_stock(first)) {
             add_fact(requests, at);
         }
-        check_repetitions(requests, at, 1, true);
+        check_retries(requests, at, 1, true);
         return;
     }
     uint32_t original = find_original(requests, first, !mismatch, key, &floor);
     if (original == NAME_NONE) {
-        complain(requests, at, NAME_NONE,
-                 mismatch ? "refused for a request id in use, but nothing else used it"
-                          : "called a repetition, but nothing before it did this");
+        report_violation(requests, at, NAME_NONE,
+                         mismatch ? "refused for a request id in use, but nothing else used it"
+                                  : "called a repetition, but nothing before it did this");
     } else if (mismatch) {
         add_hidden(requests);
-        check_repetitions(requests, original, 1, false);
+        check_retries(requests, original, 1, false);
     } else {
         if (first->verdict == HF_OK && is_on_stock(first)) {
             add_effect(requests, original, floor, key, true);
         }
-        check_repetitions(requests, at, 1, true);
+        check_retries(requests, at, 1, true);
     }
 }
 

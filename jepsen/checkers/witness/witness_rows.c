@@ -153,7 +153,7 @@ static bool is_undecided(const struct witness_effect *effect)
            (effect->from != effect->until || !effect->sure);
 }
 
-struct witness_effect *witness_effects_shown(const struct witness *witness, uint32_t *count)
+struct witness_effect *witness_effects_from_rows(const struct witness *witness, uint32_t *count)
 {
     struct shown_rows shown;
     struct witness_effect *effects = memory_alloc((witness->effects.count + 1u) * sizeof *effects);

@@ -237,7 +237,7 @@ static void describe_seen(const struct stocks *stocks, char *text, size_t size)
     }
 }
 
-static void complain(const struct stocks *stocks)
+static void report_mismatch(const struct stocks *stocks)
 {
     struct witness *witness = stocks->witness;
     const struct step *step = stocks->step;
@@ -404,7 +404,7 @@ static bool replay(struct stocks *stocks, const struct script *script, const str
 
 /* Replays a stock level from the responses alone, without history rows. Only this replay reports a
  * mismatch. */
-static void replay_alone(struct stocks *stocks, const struct script *script)
+static void replay_without_rows(struct stocks *stocks, const struct script *script)
 {
     for (size_t i = 0; i < EFFORTS; i++) {
         if (replay(stocks, script, &efforts[i])) {
@@ -414,14 +414,14 @@ static void replay_alone(struct stocks *stocks, const struct script *script)
             break;
         }
     }
-    complain(stocks);
+    report_mismatch(stocks);
 }
 
 void witness_stocks(struct witness *witness)
 {
     struct stocks *stocks = memory_zalloc(sizeof *stocks);
     uint32_t shown_count;
-    struct witness_effect *shown = witness_effects_shown(witness, &shown_count);
+    struct witness_effect *shown = witness_effects_from_rows(witness, &shown_count);
     struct script as_shown = make_script(witness, shown, shown_count);
     struct script alone = make_script(witness, witness->effects.items, witness->effects.count);
     uint64_t seen = 0;
@@ -431,13 +431,13 @@ void witness_stocks(struct witness *witness)
     for (uint32_t stock = 0; stock < history_stock_count(witness->history); stock++) {
         seek(&as_shown, stock);
         seek(&alone, stock);
-        if (alone.first == alone.end || !stock_is_told_by_commands(&witness->stocks[stock])) {
+        if (alone.first == alone.end || !stock_is_determined_by_commands(&witness->stocks[stock])) {
             continue;
         }
         seen++;
         if (!replay(stocks, &as_shown, &as_shown_effort)) {
             unshown++;
-            replay_alone(stocks, &alone);
+            replay_without_rows(stocks, &alone);
         }
     }
     check_add_fact(witness->check, "stocks", (int64_t)seen);

@@ -353,13 +353,13 @@ static void test_enough(void **state)
 {
     struct check_options options = check_options_default();
     (void)state;
-    options.least_operations = 2;
+    options.min_operations = 2;
     expect_with(check_enough, &options, CHECK_VALID, NULL, ANSWERED(1, 2) ANSWERED(3, 4));
     expect_with(check_enough, &options, CHECK_UNKNOWN, "of 2 that a run needs", ANSWERED(1, 2));
-    options.least_operations = 1;
-    options.least_answered_permille = 600;
+    options.min_operations = 1;
+    options.min_answered_permille = 600;
     expect_with(check_enough, &options, CHECK_UNKNOWN, "less than 600", ANSWERED(1, 2) ASKED(2, 3));
-    options = (struct check_options){.least_operations = 1, .least_faults = 1};
+    options = (struct check_options){.min_operations = 1, .min_faults = 1};
     expect_with(check_enough, &options, CHECK_VALID, NULL,
                 FAULT("start-kill", 1) FAULT("stop-kill", 2) ANSWERED(3, 4));
     expect_with(check_enough, &options, CHECK_UNKNOWN, "0 faults, of 1",

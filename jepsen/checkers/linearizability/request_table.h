@@ -1,0 +1,53 @@
+/*
+ * request_table.h - locates each request id in the log.
+ *
+ * All calls with the same request id take effect at most once. This table bounds the log position
+ * at which that happened. The helpers then determine which of several requests can be the latest
+ * one at a given position.
+ *
+ * It is used by checkers that compare a command with a value written by another command, such as a
+ * setting or a counted quantity.
+ */
+#ifndef JEPSEN_REQUEST_TABLE_H
+#define JEPSEN_REQUEST_TABLE_H
+
+#include "log_order.h"
+
+struct request_span {
+    uint32_t first;          /* first call that may have been executed, or NAME_NONE */
+    uint32_t first_response; /* call whose response has the lowest key, or NAME_NONE if none has a
+                                response */
+    uint64_t from;           /* the request took effect after this key */
+    uint64_t until; /* it took effect at or before this key; KEY_NEVER if it may never have */
+};
+
+/* Returns an array that is indexed like history.texts. For a string that is not a request id,
+ * `first` is NAME_NONE. The caller frees the array. */
+struct request_span *request_table(const struct history *history);
+
+/* Returns whether the request may have succeeded, which means that no response refused it. */
+static inline bool request_may_have_succeeded(const struct history *history,
+                                              const struct request_span *request_span)
+{
+    return request_span->first != NAME_NONE &&
+           (request_span->first_response == NAME_NONE ||
+            history->operations.items[request_span->first_response].verdict == HF_OK);
+}
+
+/* Computes a cutoff for requests that overwrite the same value. A request that took effect at or
+ * before the cutoff has certainly been overwritten by `key`. Start with a `since` of 0, and call
+ * this once for each request, passing in the previous result. */
+static inline uint64_t
+request_overwrite_cutoff(uint64_t since, const struct request_span *request_span, uint64_t key)
+{
+    return request_span->until < key && request_span->from > since ? request_span->from : since;
+}
+/* Returns whether this request can be the latest write at `key`. `since` is the cutoff that
+ * request_overwrite_cutoff computed over all the requests. */
+static inline bool request_may_be_latest(const struct request_span *request_span, uint64_t since,
+                                         uint64_t key)
+{
+    return request_span->until > since && request_span->from < key;
+}
+
+#endif
