@@ -52,14 +52,14 @@ static int usage(void)
     return REPORT_UNREADABLE;
 }
 
-static bool read_number(const char *name, const char *text, uint64_t most, uint64_t *number)
+static bool read_number(const char *name, const char *text, uint64_t maximum, uint64_t *number)
 {
     char *end;
     errno = 0;
     unsigned long long read = strtoull(text, &end, 10);
-    if (errno != 0 || end == text || *end != '\0' || text[0] == '-' || read > most) {
+    if (errno != 0 || end == text || *end != '\0' || text[0] == '-' || read > maximum) {
         fprintf(stderr, "against: --%s %s: a number up to %" PRIu64 " is wanted\n", name, text,
-                most);
+                maximum);
         return false;
     }
     *number = read;
@@ -202,8 +202,8 @@ static bool write_test(const struct arguments *arguments, const struct workload 
         {"resends", NULL, arguments->resends},
     };
     struct check_options options = check_options_default();
-    if (workload->judge != NULL) {
-        workload->judge(&options);
+    if (workload->configure_checks != NULL) {
+        workload->configure_checks(&options);
     }
     return store_write_test(arguments->store, notes, sizeof notes / sizeof *notes, &options, error);
 }

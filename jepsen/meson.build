@@ -24,7 +24,7 @@ faketime_library = '/usr/lib' / run_command(cc, '-print-multiarch', check: true)
 jepsen_run_includes = include_directories('testbed')
 jepsen_run_lib = static_library('jepsen_run',
   files(
-    'testbed/disk.c', 'testbed/network.c', 'testbed/network_host.c', 'testbed/nodes.c', 'testbed/nodes_ask.c',
+    'testbed/disk.c', 'testbed/network.c', 'testbed/network_host.c', 'testbed/nodes.c', 'testbed/nodes_status.c',
     'testbed/nodes_spawn.c', 'testbed/sandbox.c'),
   include_directories: jepsen_run_includes, dependencies: [jepsen_dep, client_dep, threads])
 jepsen_run_dep = declare_dependency(link_with: jepsen_run_lib, include_directories: jepsen_run_includes,
@@ -49,7 +49,7 @@ jepsen_plan_dep = declare_dependency(link_with: jepsen_plan_lib,
   include_directories: include_directories('testbed', 'workloads', 'nemeses', 'runner'), dependencies: [jepsen_dep])
 
 chaos = executable('chaos',
-  files('nemeses/clocks.c', 'nemeses/corruption.c', 'nemeses/disks.c', 'nemeses/flips.c', 'nemeses/ground.c', 'nemeses/links.c', 'nemeses/member_plan.c',
+  files('nemeses/clocks.c', 'nemeses/corruption.c', 'nemeses/disks.c', 'nemeses/flips.c', 'nemeses/nemesis_helpers.c', 'nemeses/links.c', 'nemeses/member_plan.c',
     'nemeses/member_changes.c', 'nemeses/nemeses.c', 'nemeses/partitions.c', 'nemeses/processes.c',
     'runner/campaign.c', 'runner/certificates.c', 'runner/compare_digests.c', 'runner/directory.c', 'runner/interrupt.c', 'runner/main.c', 'runner/programs.c',
     'runner/provenance.c', 'runner/run.c', 'runner/shortfall.c', 'runner/stage.c', 'runner/storm.c', 'runner/run_summary.c'),

@@ -78,17 +78,17 @@ double plot_x(const struct plot *plot, double seconds)
 double plot_y(const struct plot *plot, double value)
 {
     double share = plot->log
-                       ? (log10(value < plot->least ? plot->least : value) - log10(plot->least)) /
-                             (log10(plot->most) - log10(plot->least))
-                       : (value - plot->least) / (plot->most - plot->least);
+                       ? (log10(value < plot->y_min ? plot->y_min : value) - log10(plot->y_min)) /
+                             (log10(plot->y_max) - log10(plot->y_min))
+                       : (value - plot->y_min) / (plot->y_max - plot->y_min);
     return TOP + HEIGHT * (1 - (share > 1 ? 1 : share));
 }
 
-/* Returns a tick step that divides `most` into about `parts` intervals. The step is 1, 2 or 5 times
- * a power of ten. */
-static double step_of(double most, int parts)
+/* Returns a tick step that divides `y_max` into about `parts` intervals. The step is 1, 2 or 5
+ * times a power of ten. */
+static double step_of(double y_max, int parts)
 {
-    double rough = most / parts;
+    double rough = y_max / parts;
     double power = pow(10, floor(log10(rough)));
     double times = rough / power;
     return power * (times <= 1 ? 1 : times <= 2 ? 2 : times <= 5 ? 5 : 10);
@@ -211,18 +211,18 @@ static void draw_y_axis(struct plot *plot, const char *unit)
 {
     if (plot->log) {
         for (int decade = 0;; decade++) {
-            double power = plot->least * pow(10, decade);
-            if (power > plot->most * 1.0001) {
+            double power = plot->y_min * pow(10, decade);
+            if (power > plot->y_max * 1.0001) {
                 break;
             }
             draw_y_mark(plot, power, true);
-            for (int i = 2; i < 10 && power * i < plot->most; i++) {
+            for (int i = 2; i < 10 && power * i < plot->y_max; i++) {
                 draw_y_mark(plot, power * i, false);
             }
         }
     } else {
-        double step = step_of(plot->most, 6);
-        for (int i = 0; i * step <= plot->most * 1.0001; i++) {
+        double step = step_of(plot->y_max, 6);
+        for (int i = 0; i * step <= plot->y_max * 1.0001; i++) {
             draw_y_mark(plot, i * step, true);
         }
     }
@@ -233,9 +233,10 @@ static void draw_y_axis(struct plot *plot, const char *unit)
 }
 
 void plot_begin(struct plot *plot, struct buffer *out, const struct history *history,
-                const char *title, const char *unit, double least, double most, bool log)
+                const char *title, const char *unit, double y_min, double y_max, bool log)
 {
-    *plot = (struct plot){.out = out, .history = history, .least = least, .most = most, .log = log};
+    *plot =
+        (struct plot){.out = out, .history = history, .y_min = y_min, .y_max = y_max, .log = log};
     plot->windows = fault_windows(history, &plot->window_count);
     plot->seconds = history->end_ns > 0 ? (double)history->end_ns / 1e9 : 1;
     make_lanes(plot);

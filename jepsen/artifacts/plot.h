@@ -22,16 +22,16 @@ struct plot {
     struct bytes kinds[PLOT_LANES]; /* each lane's kind of fault, in order of appearance */
     uint32_t lanes;
     double seconds; /* upper end of the x axis */
-    double least;   /* lower end of the y axis */
-    double most;    /* upper end of the y axis */
+    double y_min;   /* lower end of the y axis */
+    double y_max;   /* upper end of the y axis */
     bool log;
     uint32_t legend; /* number of legend entries drawn so far */
 };
 
 /* Starts a plot by drawing the background, title, faults, axes and grid. The y axis ranges from
- * `least` to `most`, and is logarithmic if `log` is true. */
+ * `y_min` to `y_max`, and is logarithmic if `log` is true. */
 void plot_begin(struct plot *plot, struct buffer *out, const struct history *history,
-                const char *title, const char *unit, double least, double most, bool log);
+                const char *title, const char *unit, double y_min, double y_max, bool log);
 void plot_end(struct plot *plot);
 /* These two functions convert data values to SVG coordinates. */
 double plot_x(const struct plot *plot, double seconds);

@@ -4,10 +4,10 @@
 
 #include "plot.h"
 
-#define COLUMNS   860 /* COLUMNS and ROWS define a grid with at most one point per cell */
-#define ROWS      360
-#define LEAST_MS  0.1
-#define QUANTILES 4
+#define COLUMNS        860 /* COLUMNS and ROWS define a grid with at most one point per cell */
+#define ROWS           360
+#define MIN_LATENCY_MS 0.1
+#define QUANTILES      4
 
 static double latency_ms(const struct operation *operation)
 {
@@ -15,16 +15,16 @@ static double latency_ms(const struct operation *operation)
 }
 
 /* Returns the smallest power of ten, at least 1, that no latency in milliseconds exceeds. */
-static double most_ms(const struct history *history)
+static double latency_ceiling_ms(const struct history *history)
 {
-    double most = 1;
+    double y_max = 1;
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *operation = &history->operations.items[i];
-        while (operation->completed != HISTORY_NEVER && latency_ms(operation) > most) {
-            most *= 10;
+        while (operation->completed != HISTORY_NEVER && latency_ms(operation) > y_max) {
+            y_max *= 10;
         }
     }
-    return most;
+    return y_max;
 }
 
 static uint32_t place_in(double share, uint32_t count)
@@ -49,8 +49,8 @@ static void draw_points(struct plot *plot, enum outcome outcome)
         double x = plot_x(plot, seconds);
         double y = plot_y(plot, latency);
         uint32_t column = place_in(seconds / plot->seconds, COLUMNS);
-        uint32_t row = place_in((y - plot_y(plot, plot->most)) /
-                                    (plot_y(plot, plot->least) - plot_y(plot, plot->most)),
+        uint32_t row = place_in((y - plot_y(plot, plot->y_max)) /
+                                    (plot_y(plot, plot->y_min) - plot_y(plot, plot->y_max)),
                                 ROWS);
         if (drawn[(size_t)row * COLUMNS + column]) {
             continue;
@@ -77,8 +77,8 @@ void plot_latency_raw(struct buffer *out, const struct history *history)
     static const enum outcome order[] = {OUTCOME_OK, OUTCOME_REFUSED, OUTCOME_FAILED,
                                          OUTCOME_UNKNOWN};
     struct plot plot;
-    plot_begin(&plot, out, history, "Latency of each operation", "milliseconds (log)", LEAST_MS,
-               most_ms(history), true);
+    plot_begin(&plot, out, history, "Latency of each operation", "milliseconds (log)",
+               MIN_LATENCY_MS, latency_ceiling_ms(history), true);
     for (size_t i = 0; i < sizeof order / sizeof *order; i++) {
         draw_points(&plot, order[i]);
         plot_legend(&plot, plot_outcome_colour(order[i]), plot_outcome_name(order[i]));
@@ -158,7 +158,7 @@ void plot_latency_quantiles(struct buffer *out, const struct history *history)
     struct plot plot;
     uint32_t count;
     plot_begin(&plot, out, history, "Latency of answered operations, by time", "milliseconds (log)",
-               LEAST_MS, most_ms(history), true);
+               MIN_LATENCY_MS, latency_ceiling_ms(history), true);
     uint32_t slices = plot.seconds < 30 ? 60 : plot.seconds < 120 ? 120 : 200;
     struct sample *samples = take_samples(&plot, slices, &count);
     for (uint32_t i = 0; i < QUANTILES; i++) {

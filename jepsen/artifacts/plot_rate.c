@@ -74,12 +74,12 @@ void plot_rate(struct buffer *out, const struct history *history)
     }
     char title[128] = "Completions a second, by outcome";
     uint32_t highest;
-    double most = top_of(counts, slices, &highest);
-    if (most < highest) {
+    double y_max = top_of(counts, slices, &highest);
+    if (y_max < highest) {
         snprintf(title, sizeof title, "Completions a second, by outcome; the highest peak is %.0f",
                  highest / slice_seconds);
     }
-    plot_begin(&plot, out, history, title, "operations a second", 0, most / slice_seconds, false);
+    plot_begin(&plot, out, history, title, "operations a second", 0, y_max / slice_seconds, false);
     for (uint32_t i = 0; i < OUTCOMES; i++) {
         draw_rate(&plot, counts + (size_t)i * slices, slices, slice_seconds, (enum outcome)i);
         plot_legend(&plot, plot_outcome_colour((enum outcome)i),

@@ -16,7 +16,7 @@
 #include "plot.h"
 #include "timeline.h"
 
-#define TEST_MOST ((size_t)1 << 20)
+#define TEST_FILE_MAX_BYTES ((size_t)1 << 20)
 
 static bool write_all(int file, struct bytes text)
 {
@@ -35,23 +35,23 @@ static bool write_file(const char *directory, const char *name, struct bytes tex
                        struct error *error)
 {
     char path[PATH_MAX];
-    char beside[PATH_MAX];
+    char temporary[PATH_MAX];
     int len = snprintf(path, sizeof path, "%s/%s", directory, name);
-    int beside_len = snprintf(beside, sizeof beside, "%s/.%s.new", directory, name);
-    if (len < 0 || (size_t)len >= sizeof path || beside_len < 0 ||
-        (size_t)beside_len >= sizeof beside) {
+    int temporary_len = snprintf(temporary, sizeof temporary, "%s/.%s.new", directory, name);
+    if (len < 0 || (size_t)len >= sizeof path || temporary_len < 0 ||
+        (size_t)temporary_len >= sizeof temporary) {
         return error_set(error, "%s: the path is too long", directory);
     }
-    int file = open(beside, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
+    int file = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
     if (file < 0) {
-        return error_set(error, "%s: can't be made: %s", beside, strerror(errno));
+        return error_set(error, "%s: can't be made: %s", temporary, strerror(errno));
     }
     bool fine = write_all(file, text) && fsync(file) == 0;
     int why = errno;
     fine = close(file) == 0 && fine;
-    if (!fine || rename(beside, path) != 0) {
+    if (!fine || rename(temporary, path) != 0) {
         why = fine ? errno : why;
-        (void)unlink(beside);
+        (void)unlink(temporary);
         return error_set(error, "%s: can't be written: %s", path, strerror(why));
     }
     return true;
@@ -130,7 +130,7 @@ static bool read_file(const char *path, struct buffer *out, struct error *error)
         if (got == 0) {
             break;
         }
-        if ((got < 0 && errno != EINTR) || out->len > TEST_MOST) {
+        if ((got < 0 && errno != EINTR) || out->len > TEST_FILE_MAX_BYTES) {
             int why = got < 0 ? errno : EFBIG;
             close(file);
             return error_set(error, "%s: can't be read: %s", path, strerror(why));
@@ -264,8 +264,8 @@ static void format_results(struct buffer *out, const struct history *history,
     buffer_printf(out, "}\n");
 }
 
-static bool write_picture(const char *directory, const char *name, struct buffer *out,
-                          struct error *error)
+static bool write_and_clear(const char *directory, const char *name, struct buffer *out,
+                            struct error *error)
 {
     bool fine = write_file(directory, name, buffer_bytes(out), error);
     buffer_clear(out);
@@ -277,22 +277,22 @@ bool store_write_results(const char *directory, const char *name, const struct h
 {
     struct buffer out = {0};
     format_results(&out, history, analysis);
-    bool fine = write_picture(directory, "results.edn", &out, error);
+    bool fine = write_and_clear(directory, "results.edn", &out, error);
     if (fine) {
         timeline_write(&out, history, analysis, name);
-        fine = write_picture(directory, "timeline.html", &out, error);
+        fine = write_and_clear(directory, "timeline.html", &out, error);
     }
     if (fine) {
         plot_latency_raw(&out, history);
-        fine = write_picture(directory, "latency-raw.svg", &out, error);
+        fine = write_and_clear(directory, "latency-raw.svg", &out, error);
     }
     if (fine) {
         plot_latency_quantiles(&out, history);
-        fine = write_picture(directory, "latency-quantiles.svg", &out, error);
+        fine = write_and_clear(directory, "latency-quantiles.svg", &out, error);
     }
     if (fine) {
         plot_rate(&out, history);
-        fine = write_picture(directory, "rate.svg", &out, error);
+        fine = write_and_clear(directory, "rate.svg", &out, error);
     }
     buffer_free(&out);
     return fine;

@@ -66,7 +66,7 @@ static void show_faults(struct timeline *timeline, uint32_t *left)
 static void choose(struct timeline *timeline)
 {
     const struct history *history = timeline->history;
-    uint32_t left = TIMELINE_MOST;
+    uint32_t left = TIMELINE_MAX;
     for (uint32_t i = 0; i < timeline->analysis->count; i++) {
         const struct check *check = &timeline->analysis->checks[i];
         for (uint32_t k = 0; k < check->reason_count; k++) {
@@ -253,13 +253,13 @@ static void write_operation(struct timeline *timeline, uint32_t at)
                   (end > top ? end - top + 1 : 1) * ROW - 3);
     history_write_invocation(&text, history, at);
     history_write_completion(&text, history, at);
-    size_t most = text.len < 1500 ? text.len : 1500;
+    size_t tooltip_len = text.len < 1500 ? text.len : 1500;
     buffer_printf(timeline->out, "process %" PRIu32 ", %.3f ms at %.3f s&#10;", operation->process,
                   operation->completed != HISTORY_NEVER
                       ? (double)(operation->completed_ns - operation->invoked_ns) / 1e6
                       : 0,
                   (double)operation->invoked_ns / 1e9);
-    plot_escape(timeline->out, bytes_of(text.data, most));
+    plot_escape(timeline->out, bytes_of(text.data, tooltip_len));
     buffer_printf(timeline->out, "\">");
     buffer_clear(&text);
     history_describe_asked(&text, history, at);

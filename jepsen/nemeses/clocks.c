@@ -10,73 +10,73 @@
  *
  * The run ends with an error if a clock's control file cannot be written.
  */
-#include "ground.h"
+#include "nemesis_helpers.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#define ASK_MS 1000
+#define CALL_TIMEOUT_MS 1000
 
-static struct ground_ids a_minority(struct nemesis_ground *ground)
+static struct host_list a_minority(struct nemesis_context *context)
 {
-    struct ground_ids nodes = ground_members(ground);
-    ground_shuffle(ground, &nodes);
-    nodes.count = nodes.count < 3 ? 0 : 1 + ground_draw(ground, (nodes.count - 1) / 2);
+    struct host_list nodes = nemesis_members(context);
+    nemesis_shuffle(context, &nodes);
+    nodes.count = nodes.count < 3 ? 0 : 1 + nemesis_draw(context, (nodes.count - 1) / 2);
     return nodes;
 }
 
 /* Returns a random offset in seconds. Its scale is seconds, minutes or hours, with equal
  * probability. */
-static double draw_offset_s(struct nemesis_ground *ground)
+static double draw_offset_s(struct nemesis_context *context)
 {
     static const double scales_s[] = {1, 60, 3600};
-    double scale_s = scales_s[ground_draw(ground, 3)];
-    double offset_s = scale_s * (double)(1 + ground_draw(ground, 10000)) / 1000;
-    return ground_draw(ground, 2) == 0 ? offset_s : -offset_s;
+    double scale_s = scales_s[nemesis_draw(context, 3)];
+    double offset_s = scale_s * (double)(1 + nemesis_draw(context, 10000)) / 1000;
+    return nemesis_draw(context, 2) == 0 ? offset_s : -offset_s;
 }
 
-static bool set_clock(struct nemesis_ground *ground, uint32_t id, const char *offset,
+static bool set_clock(struct nemesis_context *context, uint32_t id, const char *offset,
                       struct error *error)
 {
-    return nodes_life(ground->nodes, id) == NODE_GONE ||
-           nodes_set_clock(ground->nodes, id, offset, error);
+    return nodes_state(context->nodes, id) == NODE_GONE ||
+           nodes_set_clock(context->nodes, id, offset, error);
 }
 
 /* Gives each node of a minority its own random offset or, if `rate` is true, its own rate. */
-static bool start(struct nemesis_ground *ground, bool rate, void **state, struct buffer *value,
+static bool start(struct nemesis_context *context, bool rate, void **state, struct buffer *value,
                   struct error *error)
 {
-    struct ground_ids nodes = a_minority(ground);
+    struct host_list nodes = a_minority(context);
     bool fine = true;
     buffer_printf(value, "{:clocks {");
     for (uint32_t i = 0; fine && i < nodes.count; i++) {
         char offset[64];
         if (rate) {
             snprintf(offset, sizeof offset, "+0 x%.3f",
-                     0.5 + (double)ground_draw(ground, 1501) / 1000);
+                     0.5 + (double)nemesis_draw(context, 1501) / 1000);
         } else {
-            snprintf(offset, sizeof offset, "%+.3f", draw_offset_s(ground));
+            snprintf(offset, sizeof offset, "%+.3f", draw_offset_s(context));
         }
-        ground_write_host(value, ground, nodes.ids[i]);
+        nemesis_write_host(value, context, nodes.ids[i]);
         buffer_printf(value, " \"%s\" ", offset);
-        fine = set_clock(ground, nodes.ids[i], offset, error);
+        fine = set_clock(context, nodes.ids[i], offset, error);
     }
     buffer_printf(value, "}}");
     *state = memory_copy(&nodes, sizeof nodes);
     return fine;
 }
 
-static bool start_jump(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_jump(struct nemesis_context *context, void **state, struct buffer *value,
                        struct error *error)
 {
-    return start(ground, false, state, value, error);
+    return start(context, false, state, value, error);
 }
 
-static bool start_skew(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_skew(struct nemesis_context *context, void **state, struct buffer *value,
                        struct error *error)
 {
-    return start(ground, true, state, value, error);
+    return start(context, true, state, value, error);
 }
 
 /* Returns the member with this id, or NULL if it is missing or its clock offset is unknown. */
@@ -91,9 +91,9 @@ static const hf_member *find_member(const hf_status *status, uint32_t id)
 }
 
 /* Returns a running node whose clock is correct, or 0 if there is none. */
-static uint32_t find_asked(struct nemesis_ground *ground, const struct ground_ids *wrong)
+static uint32_t find_unaffected(struct nemesis_context *context, const struct host_list *wrong)
 {
-    struct ground_ids running = ground_living(ground, NODE_RUNNING);
+    struct host_list running = nemesis_nodes_in_state(context, NODE_RUNNING);
     for (uint32_t i = 0; i < running.count; i++) {
         uint32_t k = 0;
         while (k < wrong->count && wrong->ids[k] != running.ids[i]) {
@@ -108,21 +108,21 @@ static uint32_t find_asked(struct nemesis_ground *ground, const struct ground_id
 
 /* Writes the measured clock offsets in milliseconds, as in {:seen {"n1" 19987 "n3" nil}}. An
  * unknown offset is written as nil. */
-static void write_seen(struct nemesis_ground *ground, const struct ground_ids *nodes,
-                       struct buffer *value)
+static void write_measured_offsets(struct nemesis_context *context, const struct host_list *nodes,
+                                   struct buffer *value)
 {
-    static const hf_call_options options = {.timeout_ms = ASK_MS};
+    static const hf_call_options options = {.timeout_ms = CALL_TIMEOUT_MS};
     struct error error;
     hf_status *status = NULL;
-    uint32_t asked = find_asked(ground, nodes);
-    hf_client *client = asked != 0 ? nodes_operator(ground->nodes, &error) : NULL;
-    bool told = client != NULL && hf_get_status(client, nodes_endpoint(ground->nodes, asked),
-                                                &options, &status) == HF_OK;
+    uint32_t asked = find_unaffected(context, nodes);
+    hf_client *client = asked != 0 ? nodes_operator(context->nodes, &error) : NULL;
+    bool has_status = client != NULL && hf_get_status(client, nodes_endpoint(context->nodes, asked),
+                                                      &options, &status) == HF_OK;
     buffer_printf(value, "{:seen {");
     for (uint32_t i = 0; i < nodes->count; i++) {
-        const hf_member *member = told ? find_member(status, nodes->ids[i]) : NULL;
+        const hf_member *member = has_status ? find_member(status, nodes->ids[i]) : NULL;
         buffer_printf(value, "%s", i > 0 ? " " : "");
-        ground_write_host(value, ground, nodes->ids[i]);
+        nemesis_write_host(value, context, nodes->ids[i]);
         if (member != NULL) {
             buffer_printf(value, " %" PRId64, member->clock_offset_ms);
         } else {
@@ -133,14 +133,14 @@ static void write_seen(struct nemesis_ground *ground, const struct ground_ids *n
     hf_free(status);
 }
 
-static bool stop(struct nemesis_ground *ground, void *state, struct buffer *value,
+static bool stop(struct nemesis_context *context, void *state, struct buffer *value,
                  struct error *error)
 {
-    struct ground_ids *nodes = state;
+    struct host_list *nodes = state;
     bool fine = true;
-    write_seen(ground, nodes, value);
+    write_measured_offsets(context, nodes, value);
     for (uint32_t i = 0; fine && i < nodes->count; i++) {
-        fine = set_clock(ground, nodes->ids[i], NULL, error);
+        fine = set_clock(context, nodes->ids[i], NULL, error);
     }
     free(nodes);
     return fine;
@@ -148,51 +148,51 @@ static bool stop(struct nemesis_ground *ground, void *state, struct buffer *valu
 
 /* Ticks between two changes of the clocks. Nodes reread their clock file once per second (nodes.h),
  * so faster changes would be missed. */
-#define STROBE_TURNS (1200 / NEMESIS_TURN_MS)
+#define STROBE_TICKS (1200 / NEMESIS_TICK_MS)
 
 struct strobe {
-    struct ground_ids nodes;
+    struct host_list nodes;
     char offset[64];
     bool off; /* true if the clocks are correct now, so that the next change applies the offset */
-    uint32_t turns;
+    uint32_t ticks;
 };
 
-static bool strobe_turn(struct nemesis_ground *ground, void *state, struct error *error)
+static bool tick_strobe(struct nemesis_context *context, void *state, struct error *error)
 {
     struct strobe *strobe = state;
     bool fine = true;
-    if (strobe->turns++ % STROBE_TURNS != 0) {
+    if (strobe->ticks++ % STROBE_TICKS != 0) {
         return true;
     }
     for (uint32_t i = 0; fine && i < strobe->nodes.count; i++) {
-        fine = set_clock(ground, strobe->nodes.ids[i], strobe->off ? strobe->offset : NULL, error);
+        fine = set_clock(context, strobe->nodes.ids[i], strobe->off ? strobe->offset : NULL, error);
     }
     strobe->off = !strobe->off;
     return fine;
 }
 
-static bool start_strobe(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_strobe(struct nemesis_context *context, void **state, struct buffer *value,
                          struct error *error)
 {
     struct strobe *strobe = memory_zalloc(sizeof *strobe);
-    strobe->nodes = a_minority(ground);
+    strobe->nodes = a_minority(context);
     strobe->off = true;
-    snprintf(strobe->offset, sizeof strobe->offset, "%+.3f", draw_offset_s(ground));
+    snprintf(strobe->offset, sizeof strobe->offset, "%+.3f", draw_offset_s(context));
     buffer_printf(value, "{:nodes ");
-    ground_write_hosts(value, ground, &strobe->nodes);
+    nemesis_write_hosts(value, context, &strobe->nodes);
     buffer_printf(value, " :between [\"+0\" \"%s\"] :every-ms %u}", strobe->offset,
-                  STROBE_TURNS * NEMESIS_TURN_MS);
+                  STROBE_TICKS * NEMESIS_TICK_MS);
     *state = strobe;
-    return strobe_turn(ground, strobe, error);
+    return tick_strobe(context, strobe, error);
 }
 
-static bool stop_strobe(struct nemesis_ground *ground, void *state, struct buffer *value,
+static bool stop_strobe(struct nemesis_context *context, void *state, struct buffer *value,
                         struct error *error)
 {
     struct strobe *strobe = state;
     void *nodes = memory_copy(&strobe->nodes, sizeof strobe->nodes);
     free(strobe);
-    return stop(ground, nodes, value, error);
+    return stop(context, nodes, value, error);
 }
 
 #define KIND "clock"
@@ -202,7 +202,7 @@ const struct nemesis nemesis_clock_jump = {
     .kind = KIND,
     .help = "a minority's wall clocks jump by seconds to hours, ahead or back, and back again",
     .needs_clock_faults = true,
-    .least_nodes = 3,
+    .min_nodes = 3,
     .start = start_jump,
     .stop = stop,
 };
@@ -211,7 +211,7 @@ const struct nemesis nemesis_clock_skew = {
     .kind = KIND,
     .help = "a minority's wall clocks run at half to twice their rate",
     .needs_clock_faults = true,
-    .least_nodes = 3,
+    .min_nodes = 3,
     .start = start_skew,
     .stop = stop,
 };
@@ -220,8 +220,8 @@ const struct nemesis nemesis_clock_strobe = {
     .kind = KIND,
     .help = "a minority's wall clocks jump to and fro, about once a second",
     .needs_clock_faults = true,
-    .least_nodes = 3,
+    .min_nodes = 3,
     .start = start_strobe,
     .stop = stop_strobe,
-    .turn = strobe_turn,
+    .tick = tick_strobe,
 };

@@ -17,12 +17,12 @@
 
 #include "clock.h"
 #include "flips.h"
-#include "ground.h"
+#include "nemesis_helpers.h"
 
 #define MAX_VICTIMS      2
 #define MAX_FILES        3 /* per victim */
-#define TURNS_PER_KILL   12
-#define TURNS_PER_START  4
+#define TICKS_PER_KILL   12
+#define TICKS_PER_START  4
 #define CALL_TIMEOUT_MS  10000
 #define REPAIR_LIMIT_MS  120000
 #define POLL_INTERVAL_MS 100
@@ -36,27 +36,27 @@ struct corruption {
 
 /* Picks a state file: usually a table, but one time in four RocksDB's MANIFEST or CURRENT. Returns
  * its path, which the caller frees, or NULL if there is no such file. */
-static char *draw_file(struct nemesis_ground *ground, uint32_t id)
+static char *draw_file(struct nemesis_context *context, uint32_t id)
 {
     static const char *const names[] = {"MANIFEST-*", "CURRENT", "[0-9]*.sst"};
-    uint32_t drawn = ground_draw(ground, 8);
+    uint32_t drawn = nemesis_draw(context, 8);
     char pattern[PATH_MAX];
     glob_t found;
     char *path = NULL;
-    snprintf(pattern, sizeof pattern, "%s/state.*/%s", nodes_data(ground->nodes, id),
+    snprintf(pattern, sizeof pattern, "%s/state.*/%s", nodes_data(context->nodes, id),
              names[drawn < 2 ? drawn : 2]);
     if (glob(pattern, 0, NULL, &found) == 0) {
-        path = memory_strdup(found.gl_pathv[ground_draw(ground, (uint32_t)found.gl_pathc)]);
+        path = memory_strdup(found.gl_pathv[nemesis_draw(context, (uint32_t)found.gl_pathc)]);
     }
     globfree(&found);
     return path;
 }
 
-static bool corrupt_file(struct nemesis_ground *ground, struct corruption *corruption, uint32_t id,
-                         struct buffer *value, struct error *error)
+static bool corrupt_file(struct nemesis_context *context, struct corruption *corruption,
+                         uint32_t id, struct buffer *value, struct error *error)
 {
     struct stat status;
-    char *path = draw_file(ground, id);
+    char *path = draw_file(context, id);
     bool is_usable = path != NULL && stat(path, &status) == 0 && status.st_size > 0;
     for (uint32_t i = 0; is_usable && i < corruption->path_count; i++) {
         /* A second flip in the same file could undo the first. */
@@ -67,32 +67,32 @@ static bool corrupt_file(struct nemesis_ground *ground, struct corruption *corru
         return true;
     }
     corruption->paths[corruption->path_count++] = path;
-    uint64_t offset = random_next(&ground->random) % (uint64_t)status.st_size;
-    uint8_t mask = (uint8_t)(1 + ground_draw(ground, UINT8_MAX));
+    uint64_t offset = random_next(&context->random) % (uint64_t)status.st_size;
+    uint8_t mask = (uint8_t)(1 + nemesis_draw(context, UINT8_MAX));
     buffer_printf(value, "{:node \"n%u\" :file \"%s\" :offset %" PRIu64 " :mask %u}", id,
-                  path + strlen(nodes_data(ground->nodes, id)) + 1, offset, mask);
+                  path + strlen(nodes_data(context->nodes, id)) + 1, offset, mask);
     return flip_bits(path, offset, mask, error);
 }
 
 /* Corrupts some files of one node. One time in three the node is killed first and restarted
  * afterwards, so that it encounters the damage during startup. */
-static bool corrupt_node(struct nemesis_ground *ground, struct corruption *corruption, uint32_t id,
-                         struct buffer *value, struct error *error)
+static bool corrupt_node(struct nemesis_context *context, struct corruption *corruption,
+                         uint32_t id, struct buffer *value, struct error *error)
 {
     const hf_call_options options = {.timeout_ms = CALL_TIMEOUT_MS};
-    hf_client *client = nodes_operator(ground->nodes, error);
+    hf_client *client = nodes_operator(context->nodes, error);
     if (client == NULL) {
         return false;
     }
     /* A snapshot writes table files. It does not matter if the node cannot take one now. */
-    (void)!hf_take_snapshot(client, nodes_endpoint(ground->nodes, id), &options, NULL);
-    bool is_down = ground_draw(ground, 3) == 0;
-    bool ok = !is_down || nodes_kill(ground->nodes, id, error);
-    for (uint32_t left = 1 + ground_draw(ground, MAX_FILES); ok && left > 0; left--) {
-        ok = corrupt_file(ground, corruption, id, value, error);
+    (void)!hf_take_snapshot(client, nodes_endpoint(context->nodes, id), &options, NULL);
+    bool is_down = nemesis_draw(context, 3) == 0;
+    bool ok = !is_down || nodes_kill(context->nodes, id, error);
+    for (uint32_t left = 1 + nemesis_draw(context, MAX_FILES); ok && left > 0; left--) {
+        ok = corrupt_file(context, corruption, id, value, error);
     }
     corruption->kills += is_down;
-    return ok && (!is_down || nodes_start(ground->nodes, id, error));
+    return ok && (!is_down || nodes_start(context->nodes, id, error));
 }
 
 static void free_corruption(struct corruption *corruption)
@@ -103,17 +103,17 @@ static void free_corruption(struct corruption *corruption)
     free(corruption);
 }
 
-static bool start(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start(struct nemesis_context *context, void **state, struct buffer *value,
                   struct error *error)
 {
     struct corruption *corruption = memory_zalloc(sizeof *corruption);
-    struct ground_ids members = ground_members(ground);
-    uint32_t victims = 1 + ground_draw(ground, MAX_VICTIMS);
+    struct host_list members = nemesis_members(context);
+    uint32_t victims = 1 + nemesis_draw(context, MAX_VICTIMS);
     bool ok = true;
-    ground_shuffle(ground, &members);
+    nemesis_shuffle(context, &members);
     buffer_printf(value, "[");
     for (uint32_t i = 0; ok && i < victims && i + 1 < members.count; i++) {
-        ok = corrupt_node(ground, corruption, members.ids[i], value, error);
+        ok = corrupt_node(context, corruption, members.ids[i], value, error);
     }
     buffer_printf(value, "]");
     if (!ok) {
@@ -124,46 +124,46 @@ static bool start(struct nemesis_ground *ground, void **state, struct buffer *va
     return true;
 }
 
-static bool restart(struct nemesis_ground *ground, struct corruption *corruption,
+static bool restart(struct nemesis_context *context, struct corruption *corruption,
                     struct error *error)
 {
     uint32_t id = corruption->down_id;
     corruption->down_id = 0;
-    return id == 0 || nodes_start(ground->nodes, id, error);
+    return id == 0 || nodes_start(context->nodes, id, error);
 }
 
 /* Randomly kills or restarts a node. Any node may be killed, even the only one with an intact
  * state. */
-static bool turn(struct nemesis_ground *ground, void *state, struct error *error)
+static bool tick(struct nemesis_context *context, void *state, struct error *error)
 {
     struct corruption *corruption = state;
     if (corruption->down_id != 0) {
-        return ground_draw(ground, TURNS_PER_START) != 0 || restart(ground, corruption, error);
+        return nemesis_draw(context, TICKS_PER_START) != 0 || restart(context, corruption, error);
     }
-    struct ground_ids running = ground_living(ground, NODE_RUNNING);
-    if (running.count == 0 || ground_draw(ground, TURNS_PER_KILL) != 0) {
+    struct host_list running = nemesis_nodes_in_state(context, NODE_RUNNING);
+    if (running.count == 0 || nemesis_draw(context, TICKS_PER_KILL) != 0) {
         return true;
     }
-    corruption->down_id = running.ids[ground_draw(ground, running.count)];
+    corruption->down_id = running.ids[nemesis_draw(context, running.count)];
     corruption->kills++;
-    return nodes_kill(ground->nodes, corruption->down_id, error);
+    return nodes_kill(context->nodes, corruption->down_id, error);
 }
 
-static bool stop(struct nemesis_ground *ground, void *state, struct buffer *value,
+static bool stop(struct nemesis_context *context, void *state, struct buffer *value,
                  struct error *error)
 {
     struct corruption *corruption = state;
     buffer_printf(value, "{:kills %u}", corruption->kills);
-    return restart(ground, corruption, error);
+    return restart(context, corruption, error);
 }
 
 /* ---- waiting for the repair ---- */
 
-static bool is_repaired(struct nemesis_ground *ground, const struct corruption *corruption,
+static bool is_repaired(struct nemesis_context *context, const struct corruption *corruption,
                         struct error *error)
 {
     /* The health check also fails while any node reports damage. */
-    if (!nodes_wait_healthy(ground->nodes, 0, error)) {
+    if (!nodes_wait_healthy(context->nodes, 0, error)) {
         return false;
     }
     for (uint32_t i = 0; i < corruption->path_count; i++) {
@@ -174,15 +174,15 @@ static bool is_repaired(struct nemesis_ground *ground, const struct corruption *
     return true;
 }
 
-static bool verify(struct nemesis_ground *ground, uint32_t id, struct error *error)
+static bool verify(struct nemesis_context *context, uint32_t id, struct error *error)
 {
     const hf_call_options options = {.timeout_ms = REPAIR_LIMIT_MS};
-    hf_client *client = nodes_operator(ground->nodes, error);
+    hf_client *client = nodes_operator(context->nodes, error);
     hf_verification *answer = NULL;
     if (client == NULL) {
         return false;
     }
-    hf_verdict verdict = hf_verify(client, nodes_endpoint(ground->nodes, id), &options, &answer);
+    hf_verdict verdict = hf_verify(client, nodes_endpoint(context->nodes, id), &options, &answer);
     bool is_sound = verdict == HF_OK && answer->sound;
     if (!is_sound) {
         error_set(error, "node %u fails its verification after the repair: %s", id,
@@ -192,21 +192,21 @@ static bool verify(struct nemesis_ground *ground, uint32_t id, struct error *err
     return is_sound;
 }
 
-static bool finish(struct nemesis_ground *ground, void *state, struct buffer *value,
+static bool finish(struct nemesis_context *context, void *state, struct buffer *value,
                    struct error *error)
 {
     struct corruption *corruption = state;
     int64_t begun_ms = clock_now_ms();
     bool ok;
-    while (!(ok = is_repaired(ground, corruption, error)) &&
+    while (!(ok = is_repaired(context, corruption, error)) &&
            clock_now_ms() - begun_ms < REPAIR_LIMIT_MS) {
         (void)poll(NULL, 0, POLL_INTERVAL_MS);
     }
     buffer_printf(value, "{:files %u :repaired %s :waited-ms %" PRId64 "}", corruption->path_count,
                   ok ? "true" : "false", clock_now_ms() - begun_ms);
-    struct ground_ids members = ground_members(ground);
+    struct host_list members = nemesis_members(context);
     for (uint32_t i = 0; ok && i < members.count; i++) {
-        ok = verify(ground, members.ids[i], error);
+        ok = verify(context, members.ids[i], error);
     }
     free_corruption(corruption);
     return ok;
@@ -217,9 +217,9 @@ const struct nemesis nemesis_corrupt_state = {
     .kind = "disk",
     .help = "changes bytes in the states of up to two nodes, kills nodes, and waits for the repair",
     .destroys = true,
-    .least_nodes = 3,
+    .min_nodes = 3,
     .start = start,
     .stop = stop,
-    .turn = turn,
+    .tick = tick,
     .finish = finish,
 };

@@ -13,7 +13,7 @@
  * The run ends with an error if a disk fault cannot be injected or removed, or if a node cannot be
  * started.
  */
-#include "ground.h"
+#include "nemesis_helpers.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -25,58 +25,58 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-#define MOMENT_MS 2000 /* total time to wait for nodes that are about to exit */
-#define MEBIBYTE  ((uint64_t)1 << 20)
+#define EXIT_GRACE_MS 2000 /* total time to wait for nodes that are about to exit */
+#define MEBIBYTE      ((uint64_t)1 << 20)
 
-static bool is_there(struct nemesis_ground *ground, uint32_t id)
+static bool node_exists(struct nemesis_context *context, uint32_t id)
 {
-    enum node_life life = nodes_life(ground->nodes, id);
-    return life != NODE_GONE && life != NODE_ABSENT;
+    enum node_process_state process_state = nodes_state(context->nodes, id);
+    return process_state != NODE_GONE && process_state != NODE_ABSENT;
 }
 
 /* Picks one node, a minority, a majority or all nodes, with equal probability. */
-static struct ground_ids some_members(struct nemesis_ground *ground)
+static struct host_list some_members(struct nemesis_context *context)
 {
-    struct ground_ids hits = ground_leader_first(ground);
+    struct host_list hits = nemesis_members_leader_first(context);
     const uint32_t counts[] = {1, (hits.count - 1) / 2, hits.count / 2 + 1, hits.count};
-    uint32_t count = counts[ground_draw(ground, 4)];
+    uint32_t count = counts[nemesis_draw(context, 4)];
     /* Half of the time the leader stays first in the list, and so is certain to be hit. */
-    if (ground_draw(ground, 2) == 0) {
-        ground_shuffle(ground, &hits);
+    if (nemesis_draw(context, 2) == 0) {
+        nemesis_shuffle(context, &hits);
     }
     hits.count = count > 0 ? count : 1;
     return hits;
 }
 
-static void keep_hits(struct nemesis_ground *ground, const struct ground_ids *hits, void **state,
+static void keep_hits(struct nemesis_context *context, const struct host_list *hits, void **state,
                       struct buffer *value)
 {
     buffer_printf(value, ":nodes ");
-    ground_write_hosts(value, ground, hits);
+    nemesis_write_hosts(value, context, hits);
     *state = memory_copy(hits, sizeof *hits);
 }
 
 /* Starts the nodes in `hits` that are down. Records in `value` which nodes were started, and which
  * of them had exited on their own. */
-static bool start_ended(struct nemesis_ground *ground, const struct ground_ids *hits,
+static bool start_ended(struct nemesis_context *context, const struct host_list *hits,
                         struct buffer *value, struct error *error)
 {
-    struct ground_ids started = {.count = 0};
-    struct ground_ids ended = {.count = 0};
+    struct host_list started = {.count = 0};
+    struct host_list ended = {.count = 0};
     bool fine = true;
     for (uint32_t i = 0; fine && i < hits->count; i++) {
-        if (nodes_life(ground->nodes, hits->ids[i]) == NODE_DOWN) {
-            if (nodes_ended_by_itself(ground->nodes, hits->ids[i])) {
+        if (nodes_state(context->nodes, hits->ids[i]) == NODE_DOWN) {
+            if (nodes_exited_on_its_own(context->nodes, hits->ids[i])) {
                 ended.ids[ended.count++] = hits->ids[i];
             }
-            fine = nodes_start(ground->nodes, hits->ids[i], error);
+            fine = nodes_start(context->nodes, hits->ids[i], error);
             started.ids[started.count++] = hits->ids[i];
         }
     }
     buffer_printf(value, "{:ended ");
-    ground_write_hosts(value, ground, &ended);
+    nemesis_write_hosts(value, context, &ended);
     buffer_printf(value, " :started ");
-    ground_write_hosts(value, ground, &started);
+    nemesis_write_hosts(value, context, &started);
     buffer_printf(value, "}");
     return fine;
 }
@@ -89,7 +89,7 @@ struct rule {
     const char *fault;
 };
 
-static bool set_rule(struct nemesis_ground *ground, const struct ground_ids *hits,
+static bool set_rule(struct nemesis_context *context, const struct host_list *hits,
                      const struct rule *rule, struct error *error)
 {
     for (uint32_t i = 0; i < hits->count; i++) {
@@ -99,25 +99,25 @@ static bool set_rule(struct nemesis_ground *ground, const struct ground_ids *hit
             snprintf(line, sizeof line, "%s /n%u/data/%s %s\n", rule->call, id, rule->where,
                      rule->fault);
         }
-        if (is_there(ground, id) && !nodes_set_disk_faults(ground->nodes, id, line, error)) {
+        if (node_exists(context, id) && !nodes_set_disk_faults(context->nodes, id, line, error)) {
             return false;
         }
     }
     return true;
 }
 
-static bool start_rule(struct nemesis_ground *ground, const struct rule *rule, void **state,
+static bool start_rule(struct nemesis_context *context, const struct rule *rule, void **state,
                        struct buffer *value, struct error *error)
 {
-    struct ground_ids hits = some_members(ground);
+    struct host_list hits = some_members(context);
     buffer_printf(value, "{:call :%s :below \"%s\" :fault \"%s\" ", rule->call, rule->where,
                   rule->fault);
-    keep_hits(ground, &hits, state, value);
+    keep_hits(context, &hits, state, value);
     buffer_printf(value, "}");
-    return set_rule(ground, &hits, rule, error);
+    return set_rule(context, &hits, rule, error);
 }
 
-static bool start_error(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_error(struct nemesis_context *context, void **state, struct buffer *value,
                         struct error *error)
 {
     static const struct rule rules[] = {
@@ -125,41 +125,41 @@ static bool start_error(struct nemesis_ground *ground, void **state, struct buff
         {"write", "log/", "EIO"}, {"write", "", "EIO"},      {"sync", "log/", "EROFS"},
         {"allocate", "", "EIO"},  {"write", "", "ENOSPC"},   {"name", "", "EIO"},
     };
-    return start_rule(ground, &rules[ground_draw(ground, sizeof rules / sizeof *rules)], state,
+    return start_rule(context, &rules[nemesis_draw(context, sizeof rules / sizeof *rules)], state,
                       value, error);
 }
 
-static bool start_slow(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_slow(struct nemesis_context *context, void **state, struct buffer *value,
                        struct error *error)
 {
     static const struct rule rules[] = {
         {"sync", "log/", NULL}, {"sync", "", NULL}, {"write", "log/", NULL}, {"read", "", NULL}};
     static const char *const delays_ms[] = {"10", "50", "200"};
-    struct rule rule = rules[ground_draw(ground, sizeof rules / sizeof *rules)];
-    rule.fault = delays_ms[ground_draw(ground, 3)];
-    return start_rule(ground, &rule, state, value, error);
+    struct rule rule = rules[nemesis_draw(context, sizeof rules / sizeof *rules)];
+    rule.fault = delays_ms[nemesis_draw(context, 3)];
+    return start_rule(context, &rule, state, value, error);
 }
 
-static bool stop_slow(struct nemesis_ground *ground, void *state, struct buffer *value,
+static bool stop_slow(struct nemesis_context *context, void *state, struct buffer *value,
                       struct error *error)
 {
-    struct ground_ids *hits = state;
-    bool fine = set_rule(ground, hits, NULL, error);
+    struct host_list *hits = state;
+    bool fine = set_rule(context, hits, NULL, error);
     (void)value;
     free(hits);
     return fine;
 }
 
-static bool stop_error(struct nemesis_ground *ground, void *state, struct buffer *value,
+static bool stop_error(struct nemesis_context *context, void *state, struct buffer *value,
                        struct error *error)
 {
-    struct ground_ids *hits = state;
-    bool fine = set_rule(ground, hits, NULL, error);
+    struct host_list *hits = state;
+    bool fine = set_rule(context, hits, NULL, error);
     for (uint32_t i = 0; fine && i < hits->count; i++) {
-        fine =
-            !is_there(ground, hits->ids[i]) || nodes_terminate(ground->nodes, hits->ids[i], error);
+        fine = !node_exists(context, hits->ids[i]) ||
+               nodes_terminate(context->nodes, hits->ids[i], error);
     }
-    fine = fine && start_ended(ground, hits, value, error);
+    fine = fine && start_ended(context, hits, value, error);
     free(hits);
     return fine;
 }
@@ -167,15 +167,15 @@ static bool stop_error(struct nemesis_ground *ground, void *state, struct buffer
 /* ---- full disks ---- */
 
 struct filled {
-    struct ground_ids hits;
+    struct host_list hits;
     uint64_t left_bytes;
 };
 
 /* Returns the path of the file that fills the node's disk, or NULL if the path is too long. The
  * file is next to the data directory, which does not exist until the node first starts. */
-static char *filler_of(struct nemesis_ground *ground, uint32_t id, char path[PATH_MAX])
+static char *filler_of(struct nemesis_context *context, uint32_t id, char path[PATH_MAX])
 {
-    const char *data = nodes_data(ground->nodes, id);
+    const char *data = nodes_data(context->nodes, id);
     int disk_len = (int)(strrchr(data, '/') - data);
     int len = snprintf(path, PATH_MAX, "%.*s/filler", disk_len, data);
     return len > 0 && len < PATH_MAX ? path : NULL;
@@ -183,12 +183,12 @@ static char *filler_of(struct nemesis_ground *ground, uint32_t id, char path[PAT
 
 /* Grows the filler file until at most `left` bytes are free. Blocks reserved for root count as
  * free, because the nodes run as root. Other processes may allocate space at the same time. */
-static bool fill(struct nemesis_ground *ground, uint32_t id, uint64_t left, struct error *error)
+static bool fill(struct nemesis_context *context, uint32_t id, uint64_t left, struct error *error)
 {
     char path[PATH_MAX];
     struct statvfs disk;
     struct stat filler;
-    if (filler_of(ground, id, path) == NULL) {
+    if (filler_of(context, id, path) == NULL) {
         return error_set(error, "the path of node %u's disk is too long", id);
     }
     int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
@@ -206,50 +206,50 @@ static bool fill(struct nemesis_ground *ground, uint32_t id, uint64_t left, stru
     return fine;
 }
 
-static bool start_filled(struct nemesis_ground *ground, uint64_t left_bytes, void **state,
+static bool start_filled(struct nemesis_context *context, uint64_t left_bytes, void **state,
                          struct buffer *value, struct error *error)
 {
     struct filled *filled = memory_zalloc(sizeof *filled);
     bool fine = true;
-    filled->hits = some_members(ground);
+    filled->hits = some_members(context);
     filled->left_bytes = left_bytes;
     *state = filled;
     buffer_printf(value, "{:left-bytes %llu :nodes ", (unsigned long long)left_bytes);
-    ground_write_hosts(value, ground, &filled->hits);
+    nemesis_write_hosts(value, context, &filled->hits);
     buffer_printf(value, "}");
     for (uint32_t i = 0; fine && i < filled->hits.count; i++) {
-        fine = fill(ground, filled->hits.ids[i], left_bytes, error);
+        fine = fill(context, filled->hits.ids[i], left_bytes, error);
     }
     return fine;
 }
 
 /* Leaves no free space, or so little that a node runs out in the middle of an operation. */
-static bool start_full(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_full(struct nemesis_context *context, void **state, struct buffer *value,
                        struct error *error)
 {
-    return start_filled(ground, ground_draw(ground, 4) * (MEBIBYTE / 4), state, value, error);
+    return start_filled(context, nemesis_draw(context, 4) * (MEBIBYTE / 4), state, value, error);
 }
 
 /* Leaves less free space than a node's disk reserve, but enough that no node has to exit. */
-static bool start_low(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_low(struct nemesis_context *context, void **state, struct buffer *value,
                       struct error *error)
 {
-    return start_filled(ground, (32 + ground_draw(ground, 32)) * MEBIBYTE, state, value, error);
+    return start_filled(context, (32 + nemesis_draw(context, 32)) * MEBIBYTE, state, value, error);
 }
 
 /* Refills the disks, because trimming the log and committing the journal free some space. */
-static bool turn_filled(struct nemesis_ground *ground, void *state, struct error *error)
+static bool tick_filled(struct nemesis_context *context, void *state, struct error *error)
 {
     struct filled *filled = state;
     bool fine = true;
     for (uint32_t i = 0; fine && i < filled->hits.count; i++) {
-        fine = !is_there(ground, filled->hits.ids[i]) ||
-               fill(ground, filled->hits.ids[i], filled->left_bytes, error);
+        fine = !node_exists(context, filled->hits.ids[i]) ||
+               fill(context, filled->hits.ids[i], filled->left_bytes, error);
     }
     return fine;
 }
 
-static bool stop_filled(struct nemesis_ground *ground, void *state, struct buffer *value,
+static bool stop_filled(struct nemesis_context *context, void *state, struct buffer *value,
                         struct error *error)
 {
     struct filled *filled = state;
@@ -257,7 +257,7 @@ static bool stop_filled(struct nemesis_ground *ground, void *state, struct buffe
     for (uint32_t i = 0; fine && i < filled->hits.count; i++) {
         char path[PATH_MAX];
         uint32_t id = filled->hits.ids[i];
-        if (is_there(ground, id) && filler_of(ground, id, path) != NULL && unlink(path) != 0 &&
+        if (node_exists(context, id) && filler_of(context, id, path) != NULL && unlink(path) != 0 &&
             errno != ENOENT) {
             fine = error_set(error, "can't make room on the disk of node %u: %s: %s", id, path,
                              strerror(errno));
@@ -266,54 +266,54 @@ static bool stop_filled(struct nemesis_ground *ground, void *state, struct buffe
     struct error runs_on;
     for (uint32_t i = 0; fine && i < filled->hits.count; i++) {
         uint32_t id = filled->hits.ids[i];
-        if (nodes_life(ground->nodes, id) == NODE_PAUSED) {
-            fine = nodes_kill(ground->nodes, id, error); /* it might exit as soon as it resumes */
-        } else if (is_there(ground, id)) {
-            (void)nodes_wait_end(ground->nodes, id, MOMENT_MS / filled->hits.count, &runs_on);
+        if (nodes_state(context->nodes, id) == NODE_PAUSED) {
+            fine = nodes_kill(context->nodes, id, error); /* it might exit as soon as it resumes */
+        } else if (node_exists(context, id)) {
+            (void)nodes_wait_exit(context->nodes, id, EXIT_GRACE_MS / filled->hits.count, &runs_on);
         }
     }
-    fine = fine && start_ended(ground, &filled->hits, value, error);
+    fine = fine && start_ended(context, &filled->hits, value, error);
     free(filled);
     return fine;
 }
 
 /* ---- power cuts ---- */
 
-static bool start_cut(struct nemesis_ground *ground, uint32_t count, void **state,
+static bool start_cut(struct nemesis_context *context, uint32_t count, void **state,
                       struct buffer *value, struct error *error)
 {
-    struct ground_ids hits = ground_members(ground);
-    ground_shuffle(ground, &hits);
+    struct host_list hits = nemesis_members(context);
+    nemesis_shuffle(context, &hits);
     hits.count = hits.count < count ? hits.count : count;
     buffer_printf(value, "{");
-    keep_hits(ground, &hits, state, value);
+    keep_hits(context, &hits, state, value);
     buffer_printf(value, "}");
-    return nodes_cut_power_of(ground->nodes, hits.ids, hits.count, error);
+    return nodes_cut_power_of(context->nodes, hits.ids, hits.count, error);
 }
 
-static bool start_cut_one(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_cut_one(struct nemesis_context *context, void **state, struct buffer *value,
                           struct error *error)
 {
-    return start_cut(ground, 1, state, value, error);
+    return start_cut(context, 1, state, value, error);
 }
 
-static bool start_cut_majority(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_cut_majority(struct nemesis_context *context, void **state, struct buffer *value,
                                struct error *error)
 {
-    return start_cut(ground, ground_members(ground).count / 2 + 1, state, value, error);
+    return start_cut(context, nemesis_members(context).count / 2 + 1, state, value, error);
 }
 
-static bool start_cut_all(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_cut_all(struct nemesis_context *context, void **state, struct buffer *value,
                           struct error *error)
 {
-    return start_cut(ground, NODES_MOST, state, value, error);
+    return start_cut(context, NODES_MAX, state, value, error);
 }
 
-static bool stop_cut(struct nemesis_ground *ground, void *state, struct buffer *value,
+static bool stop_cut(struct nemesis_context *context, void *state, struct buffer *value,
                      struct error *error)
 {
-    struct ground_ids *hits = state;
-    bool fine = start_ended(ground, hits, value, error);
+    struct host_list *hits = state;
+    bool fine = start_ended(context, hits, value, error);
     free(hits);
     return fine;
 }
@@ -324,7 +324,7 @@ const struct nemesis nemesis_disk_error = {
     .name = "disk-error",
     .kind = KIND,
     .help = "syncs, writes or allocations fail on one to all nodes",
-    .ends_nodes = true,
+    .nodes_may_exit = true,
     .needs_disk_faults = true,
     .start = start_error,
     .stop = stop_error,
@@ -341,7 +341,7 @@ const struct nemesis nemesis_disk_full = {
     .name = "disk-full",
     .kind = KIND,
     .help = "the disks of one to all nodes are full, or all but full",
-    .ends_nodes = true,
+    .nodes_may_exit = true,
     .start = start_full,
     .stop = stop_filled,
 };
@@ -349,16 +349,16 @@ const struct nemesis nemesis_disk_low = {
     .name = "disk-low",
     .kind = KIND,
     .help = "the disks of one to all nodes have less free than their reserve",
-    .ends_nodes = true,
+    .nodes_may_exit = true,
     .start = start_low,
     .stop = stop_filled,
-    .turn = turn_filled,
+    .tick = tick_filled,
 };
 const struct nemesis nemesis_power_cut_one = {
     .name = "power-cut-one",
     .kind = KIND,
     .help = "the power of a node goes: what was not synced is gone",
-    .ends_nodes = true,
+    .nodes_may_exit = true,
     .start = start_cut_one,
     .stop = stop_cut,
 };
@@ -366,7 +366,7 @@ const struct nemesis nemesis_power_cut_majority = {
     .name = "power-cut-majority",
     .kind = KIND,
     .help = "the power of a majority goes, at one moment",
-    .ends_nodes = true,
+    .nodes_may_exit = true,
     .start = start_cut_majority,
     .stop = stop_cut,
 };
@@ -374,7 +374,7 @@ const struct nemesis nemesis_power_cut_all = {
     .name = "power-cut-all",
     .kind = KIND,
     .help = "the power of all nodes goes, at one moment",
-    .ends_nodes = true,
+    .nodes_may_exit = true,
     .start = start_cut_all,
     .stop = stop_cut,
 };

@@ -32,28 +32,28 @@
 
 #include "member_plan.h"
 
-#define FILES_MOST  512
-#define FLIPS_MOST  8
-#define LEADER_MS   20000 /* time allowed for the other nodes to elect a leader */
-#define LOOK_MS     100
-#define END_MS      10000
-#define VERIFY_MS   10000
-#define SNAPSHOT_MS 3000
-#define WALK_DEPTH  16
+#define FILES_MAX        512
+#define FLIPS_MAX        8
+#define LEADER_MS        20000 /* time allowed for the other nodes to elect a leader */
+#define POLL_INTERVAL_MS 100
+#define END_MS           10000
+#define VERIFY_MS        10000
+#define SNAPSHOT_MS      3000
+#define WALK_DEPTH       16
 
 /* The files found by nftw. This is global because nftw has no context argument. Only the nemesis
  * thread uses it. */
 static struct {
     const char *part;
-    char *paths[FILES_MOST];
-    uint64_t bytes[FILES_MOST];
+    char *paths[FILES_MAX];
+    uint64_t bytes[FILES_MAX];
     uint32_t count;
 } found;
 
 static int note_file(const char *path, const struct stat *stat, int type, struct FTW *walk)
 {
     (void)walk;
-    if (type == FTW_F && stat->st_size > 0 && found.count < FILES_MOST &&
+    if (type == FTW_F && stat->st_size > 0 && found.count < FILES_MAX &&
         strstr(path, found.part) != NULL) {
         found.paths[found.count] = memory_strdup(path);
         found.bytes[found.count++] = (uint64_t)stat->st_size;
@@ -64,18 +64,18 @@ static int note_file(const char *path, const struct stat *stat, int type, struct
 /* Returns the index of a random file in `found`. Half of the time the choice is weighted by size,
  * because large files hold most of the data. Otherwise it is uniform, because small files hold the
  * metadata. */
-static uint32_t draw_found(struct nemesis_ground *ground)
+static uint32_t draw_found(struct nemesis_context *context)
 {
     uint64_t all_bytes = 0;
     uint32_t drawn = 0;
-    if (ground_draw(ground, 2) == 0) {
-        return ground_draw(ground, found.count);
+    if (nemesis_draw(context, 2) == 0) {
+        return nemesis_draw(context, found.count);
     }
     for (uint32_t i = 0; i < found.count; i++) {
         all_bytes += found.bytes[i];
     }
     assert(all_bytes > 0); /* note_file skips empty files */
-    uint64_t byte = random_next(&ground->random) % all_bytes;
+    uint64_t byte = random_next(&context->random) % all_bytes;
     while (byte >= found.bytes[drawn]) {
         byte -= found.bytes[drawn++];
     }
@@ -84,7 +84,7 @@ static uint32_t draw_found(struct nemesis_ground *ground)
 
 /* Picks a file under `data` whose path contains `part`, and stores its size in *bytes. Returns its
  * path, which the caller frees, or NULL if there is no such file. */
-static char *draw_file(struct nemesis_ground *ground, const char *data, const char *part,
+static char *draw_file(struct nemesis_context *context, const char *data, const char *part,
                        uint64_t *bytes)
 {
     char *path = NULL;
@@ -92,7 +92,7 @@ static char *draw_file(struct nemesis_ground *ground, const char *data, const ch
     found.count = 0;
     (void)nftw(data, note_file, WALK_DEPTH, FTW_PHYS);
     if (found.count > 0) {
-        uint32_t drawn = draw_found(ground);
+        uint32_t drawn = draw_found(context);
         path = memory_strdup(found.paths[drawn]);
         *bytes = found.bytes[drawn];
     }
@@ -121,23 +121,23 @@ bool flip_bits(const char *path, uint64_t at, uint8_t mask, struct error *error)
     return fine;
 }
 
-static bool flip(struct nemesis_ground *ground, uint32_t id, const char *part, struct buffer *value,
-                 struct error *error)
+static bool flip(struct nemesis_context *context, uint32_t id, const char *part,
+                 struct buffer *value, struct error *error)
 {
-    const char *data = nodes_data(ground->nodes, id);
+    const char *data = nodes_data(context->nodes, id);
     uint64_t bytes = 0;
-    char *path = draw_file(ground, data, part, &bytes);
+    char *path = draw_file(context, data, part, &bytes);
     if (path == NULL) {
         buffer_printf(value, "{:node \"n%u\" :file nil}", id); /* a new node may have none yet */
         return true;
     }
-    uint32_t count = 1 + ground_draw(ground, FLIPS_MOST);
+    uint32_t count = 1 + nemesis_draw(context, FLIPS_MAX);
     bool fine = true;
     buffer_printf(value, "{:node \"n%u\" :file \"%s\" :bytes %" PRIu64 " :bits [", id,
                   path + strlen(data) + 1, bytes);
     for (uint32_t i = 0; fine && i < count; i++) {
-        uint64_t at = random_next(&ground->random) % bytes;
-        uint32_t bit = ground_draw(ground, 8);
+        uint64_t at = random_next(&context->random) % bytes;
+        uint32_t bit = nemesis_draw(context, 8);
         buffer_printf(value, "%s[%" PRIu64 " %u]", i > 0 ? " " : "", at, bit);
         fine = flip_bits(path, at, (uint8_t)(1U << bit), error);
     }
@@ -151,14 +151,14 @@ struct flipped {
     uint32_t id; /* the victim, or 0 if there is no host for a replacement */
 };
 
-static struct flipped *draw_node(struct nemesis_ground *ground, struct buffer *value)
+static struct flipped *draw_node(struct nemesis_context *context, struct buffer *value)
 {
-    struct ground_ids nodes = ground_members(ground);
+    struct host_list nodes = nemesis_members(context);
     struct flipped *flipped = memory_zalloc(sizeof *flipped);
-    if (!member_plan_has_room(ground, 1, value)) {
+    if (!member_plan_has_hosts(context, 1, value)) {
         return flipped;
     }
-    flipped->id = nodes.ids[ground_draw(ground, nodes.count)];
+    flipped->id = nodes.ids[nemesis_draw(context, nodes.count)];
     member_plan_leave(&flipped->plan, flipped->id);
     member_plan_join(&flipped->plan);
     return flipped;
@@ -166,63 +166,63 @@ static struct flipped *draw_node(struct nemesis_ground *ground, struct buffer *v
 
 /* Stops a node, flips bits in one of its files, and restarts it. Before the flip it waits for the
  * other nodes to have a leader. They hold all committed entries and bring the victim up to date. */
-static bool start_down(struct nemesis_ground *ground, const char *part, void **state,
+static bool start_down(struct nemesis_context *context, const char *part, void **state,
                        struct buffer *value, struct error *error)
 {
-    struct flipped *flipped = draw_node(ground, value);
+    struct flipped *flipped = draw_node(context, value);
     *state = flipped;
     if (flipped->id == 0) {
         return true;
     }
-    bool fine = ground_draw(ground, 2) == 0 ? nodes_kill(ground->nodes, flipped->id, error)
-                                            : nodes_terminate(ground->nodes, flipped->id, error);
-    for (int left = LEADER_MS / LOOK_MS; fine && left > 0 && nodes_leader(ground->nodes) == 0;
-         left--) {
-        (void)poll(NULL, 0, LOOK_MS);
+    bool fine = nemesis_draw(context, 2) == 0 ? nodes_kill(context->nodes, flipped->id, error)
+                                              : nodes_terminate(context->nodes, flipped->id, error);
+    for (int left = LEADER_MS / POLL_INTERVAL_MS;
+         fine && left > 0 && nodes_leader(context->nodes) == 0; left--) {
+        (void)poll(NULL, 0, POLL_INTERVAL_MS);
     }
-    return fine && flip(ground, flipped->id, part, value, error) &&
-           nodes_start(ground->nodes, flipped->id, error);
+    return fine && flip(context, flipped->id, part, value, error) &&
+           nodes_start(context->nodes, flipped->id, error);
 }
 
 /* Flips bits in a table file of a running node. It first requests a snapshot, which writes table
  * files. Those files are never modified afterwards. */
-static bool start_tables(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_tables(struct nemesis_context *context, void **state, struct buffer *value,
                          struct error *error)
 {
     const hf_call_options options = {.timeout_ms = SNAPSHOT_MS};
-    struct flipped *flipped = draw_node(ground, value);
+    struct flipped *flipped = draw_node(context, value);
     *state = flipped;
     if (flipped->id == 0) {
         return true;
     }
-    hf_client *client = nodes_operator(ground->nodes, error);
+    hf_client *client = nodes_operator(context->nodes, error);
     if (client == NULL) {
         return false;
     }
-    (void)!hf_take_snapshot(client, nodes_endpoint(ground->nodes, flipped->id), &options, NULL);
-    return flip(ground, flipped->id, ".sst", value, error);
+    (void)!hf_take_snapshot(client, nodes_endpoint(context->nodes, flipped->id), &options, NULL);
+    return flip(context, flipped->id, ".sst", value, error);
 }
 
 /* Runs a full verification on a running node and writes the result to `value`. */
-static void write_verification(struct nemesis_ground *ground, uint32_t id, struct buffer *value)
+static void write_verification(struct nemesis_context *context, uint32_t id, struct buffer *value)
 {
     const hf_call_options options = {.timeout_ms = VERIFY_MS};
     struct error error;
     hf_verification *answer = NULL;
-    hf_client *client = nodes_operator(ground->nodes, &error);
+    hf_client *client = nodes_operator(context->nodes, &error);
     hf_verdict verdict =
-        client != NULL ? hf_verify(client, nodes_endpoint(ground->nodes, id), &options, &answer)
+        client != NULL ? hf_verify(client, nodes_endpoint(context->nodes, id), &options, &answer)
                        : HF_UNREACHABLE;
     if (verdict == HF_OK) {
         buffer_printf(value, ":sound %s", answer->sound ? "true" : "false");
     } else {
         /* The node has presumably read the damaged data and is about to exit. */
-        (void)nodes_wait_end(ground->nodes, id, END_MS, &error);
+        (void)nodes_wait_exit(context->nodes, id, END_MS, &error);
     }
     hf_free(answer);
 }
 
-static bool stop(struct nemesis_ground *ground, void *state, struct buffer *value,
+static bool stop(struct nemesis_context *context, void *state, struct buffer *value,
                  struct error *error)
 {
     struct flipped *flipped = state;
@@ -231,43 +231,43 @@ static bool stop(struct nemesis_ground *ground, void *state, struct buffer *valu
         return true;
     }
     buffer_printf(value, "{");
-    if (nodes_life(ground->nodes, flipped->id) == NODE_RUNNING) {
-        write_verification(ground, flipped->id, value);
+    if (nodes_state(context->nodes, flipped->id) == NODE_RUNNING) {
+        write_verification(context, flipped->id, value);
     }
-    if (nodes_life(ground->nodes, flipped->id) == NODE_DOWN) {
+    if (nodes_state(context->nodes, flipped->id) == NODE_DOWN) {
         buffer_printf(value, ":ended true :exit-status %d",
-                      nodes_exit_status(ground->nodes, flipped->id));
+                      nodes_exit_status(context->nodes, flipped->id));
     }
     buffer_printf(value, "}");
     return true;
 }
 
-static bool finish(struct nemesis_ground *ground, void *state, struct buffer *value,
+static bool finish(struct nemesis_context *context, void *state, struct buffer *value,
                    struct error *error)
 {
     struct flipped *flipped = state;
-    bool fine = member_plan_finish(ground, &flipped->plan, error);
-    member_plan_write(value, ground, &flipped->plan);
+    bool fine = member_plan_finish(context, &flipped->plan, error);
+    member_plan_write(value, context, &flipped->plan);
     free(flipped);
     return fine;
 }
 
-static bool start_log(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_log(struct nemesis_context *context, void **state, struct buffer *value,
                       struct error *error)
 {
-    return start_down(ground, "/data/log/", state, value, error);
+    return start_down(context, "/data/log/", state, value, error);
 }
 
-static bool start_state(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_state(struct nemesis_context *context, void **state, struct buffer *value,
                         struct error *error)
 {
-    return start_down(ground, "/data/state.", state, value, error);
+    return start_down(context, "/data/state.", state, value, error);
 }
 
-static bool start_any(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_any(struct nemesis_context *context, void **state, struct buffer *value,
                       struct error *error)
 {
-    return start_down(ground, "/data/", state, value, error);
+    return start_down(context, "/data/", state, value, error);
 }
 
 #define KIND "disk"
@@ -277,8 +277,8 @@ const struct nemesis nemesis_flip_log = {
     .kind = KIND,
     .help = "bits of a node's log flip while it is down; it is replaced",
     .destroys = true,
-    .ends_nodes = true,
-    .least_nodes = 3,
+    .nodes_may_exit = true,
+    .min_nodes = 3,
     .start = start_log,
     .stop = stop,
     .finish = finish,
@@ -288,8 +288,8 @@ const struct nemesis nemesis_flip_state = {
     .kind = KIND,
     .help = "bits of a node's state flip while it is down; it is replaced",
     .destroys = true,
-    .ends_nodes = true,
-    .least_nodes = 3,
+    .nodes_may_exit = true,
+    .min_nodes = 3,
     .start = start_state,
     .stop = stop,
     .finish = finish,
@@ -299,8 +299,8 @@ const struct nemesis nemesis_flip_any = {
     .kind = KIND,
     .help = "bits of any file of a node flip while it is down; it is replaced",
     .destroys = true,
-    .ends_nodes = true,
-    .least_nodes = 3,
+    .nodes_may_exit = true,
+    .min_nodes = 3,
     .start = start_any,
     .stop = stop,
     .finish = finish,
@@ -311,8 +311,8 @@ const struct nemesis nemesis_flip_tables = {
     .help =
         "bits of a node's tables, which its snapshots share, flip while it runs; it is replaced",
     .destroys = true,
-    .ends_nodes = true,
-    .least_nodes = 3,
+    .nodes_may_exit = true,
+    .min_nodes = 3,
     .start = start_tables,
     .stop = stop,
     .finish = finish,

@@ -9,41 +9,41 @@
  *
  * These nemeses cannot fail.
  */
-#include "ground.h"
+#include "nemesis_helpers.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 
 /* The state of a link fault. */
 struct bad_links {
-    bool concerned[NETWORK_HOSTS + 1];
+    bool affected[NETWORK_HOSTS + 1];
     bool is_from_clients; /* true if only packets from clients to the affected hosts are hit */
-    uint32_t turns;       /* ticks so far, for a fault that turns on and off */
+    uint32_t ticks;       /* ticks so far, for a fault that turns on and off */
     struct network_fault fault;
     struct network_counts before;
 };
 
-static void set_link(struct nemesis_ground *ground, uint32_t from, uint32_t to,
+static void set_link(struct nemesis_context *context, uint32_t from, uint32_t to,
                      struct network_fault fault)
 {
-    fault.cut = network_fault_of(ground->network, from, to).cut;
-    network_set_fault(ground->network, from, to, fault);
+    fault.cut = network_fault_of(context->network, from, to).cut;
+    network_set_fault(context->network, from, to, fault);
 }
 
 static bool is_bad(const struct bad_links *links, uint32_t from, uint32_t to, bool is_client)
 {
     if (links->is_from_clients) {
-        return is_client && links->concerned[to];
+        return is_client && links->affected[to];
     }
-    return from != to && (links->concerned[from] || links->concerned[to]);
+    return from != to && (links->affected[from] || links->affected[to]);
 }
 
-static void set_links(struct nemesis_ground *ground, const struct bad_links *links,
+static void set_links(struct nemesis_context *context, const struct bad_links *links,
                       struct network_fault fault)
 {
-    struct ground_ids hosts = ground_clients(ground);
+    struct host_list hosts = nemesis_client_hosts(context);
     uint32_t client_count = hosts.count;
-    for (uint32_t id = 1; id <= nodes_last(ground->nodes); id++) {
+    for (uint32_t id = 1; id <= nodes_last(context->nodes); id++) {
         hosts.ids[hosts.count++] = id;
     }
     for (uint32_t i = 0; i < hosts.count; i++) {
@@ -51,25 +51,25 @@ static void set_links(struct nemesis_ground *ground, const struct bad_links *lin
             uint32_t from = hosts.ids[i];
             uint32_t to = hosts.ids[k];
             if (is_bad(links, from, to, i < client_count)) {
-                set_link(ground, from, to, fault);
+                set_link(context, from, to, fault);
             }
         }
     }
 }
 
-static bool begin(struct nemesis_ground *ground, struct ground_ids nodes, bool is_from_clients,
+static bool begin(struct nemesis_context *context, struct host_list nodes, bool is_from_clients,
                   struct network_fault fault, void **state, struct buffer *value)
 {
     struct bad_links *links = memory_zalloc(sizeof *links);
     links->is_from_clients = is_from_clients;
     for (uint32_t i = 0; i < nodes.count; i++) {
-        links->concerned[nodes.ids[i]] = true;
+        links->affected[nodes.ids[i]] = true;
     }
     links->fault = fault;
-    links->before = network_count(ground->network);
-    set_links(ground, links, fault);
+    links->before = network_count(context->network);
+    set_links(context, links, fault);
     buffer_printf(value, "{:links-of ");
-    ground_write_hosts(value, ground, &nodes);
+    nemesis_write_hosts(value, context, &nodes);
     buffer_printf(value,
                   " :delay-ms %u :jitter-ms %u :loss-permille %u :duplicate-permille %u"
                   " :bytes-per-second %" PRIu64 "}",
@@ -79,67 +79,68 @@ static bool begin(struct nemesis_ground *ground, struct ground_ids nodes, bool i
     return true;
 }
 
-static bool start(struct nemesis_ground *ground, struct network_fault fault, void **state,
+static bool start(struct nemesis_context *context, struct network_fault fault, void **state,
                   struct buffer *value)
 {
-    struct ground_ids nodes = ground_members(ground);
-    ground_shuffle(ground, &nodes);
-    if (ground_draw(ground, 2) == 0) {
-        nodes.count = 1 + ground_draw(ground, nodes.count);
+    struct host_list nodes = nemesis_members(context);
+    nemesis_shuffle(context, &nodes);
+    if (nemesis_draw(context, 2) == 0) {
+        nodes.count = 1 + nemesis_draw(context, nodes.count);
     }
-    return begin(ground, nodes, false, fault, state, value);
+    return begin(context, nodes, false, fault, state, value);
 }
 
-static bool stop(struct nemesis_ground *ground, void *state, struct buffer *value,
+static bool stop(struct nemesis_context *context, void *state, struct buffer *value,
                  struct error *error)
 {
     struct bad_links *links = state;
-    struct network_counts now = network_count(ground->network);
+    struct network_counts now = network_count(context->network);
     (void)error;
     buffer_printf(
         value,
         "{:delayed %" PRIu64 " :lost %" PRIu64 " :duplicated %" PRIu64 " :overflowed %" PRIu64 "}",
         now.delayed - links->before.delayed, now.lost - links->before.lost,
         now.duplicated - links->before.duplicated, now.overflowed - links->before.overflowed);
-    set_links(ground, links, (struct network_fault){.cut = false});
+    set_links(context, links, (struct network_fault){.cut = false});
     free(links);
     return true;
 }
 
-static bool start_slow(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_slow(struct nemesis_context *context, void **state, struct buffer *value,
                        struct error *error)
 {
     (void)error;
-    return start(ground,
-                 (struct network_fault){.delay_ms = 10 + ground_draw(ground, 190),
-                                        .jitter_ms = ground_draw(ground, 50)},
+    return start(context,
+                 (struct network_fault){.delay_ms = 10 + nemesis_draw(context, 190),
+                                        .jitter_ms = nemesis_draw(context, 50)},
                  state, value);
 }
 
-static bool start_lossy(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_lossy(struct nemesis_context *context, void **state, struct buffer *value,
                         struct error *error)
 {
     (void)error;
-    return start(ground, (struct network_fault){.loss_permille = 10 + ground_draw(ground, 190)},
+    return start(context, (struct network_fault){.loss_permille = 10 + nemesis_draw(context, 190)},
                  state, value);
 }
 
-static bool start_untidy(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_untidy(struct nemesis_context *context, void **state, struct buffer *value,
                          struct error *error)
 {
     (void)error;
-    return start(ground,
-                 (struct network_fault){.jitter_ms = 5 + ground_draw(ground, 95),
-                                        .duplicate_permille = 10 + ground_draw(ground, 300)},
+    return start(context,
+                 (struct network_fault){.jitter_ms = 5 + nemesis_draw(context, 95),
+                                        .duplicate_permille = 10 + nemesis_draw(context, 300)},
                  state, value);
 }
 
-static bool start_narrow(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_narrow(struct nemesis_context *context, void **state, struct buffer *value,
                          struct error *error)
 {
     (void)error;
     return start(
-        ground, (struct network_fault){.bytes_per_second = 20000 + 1000 * ground_draw(ground, 180)},
+        context,
+        (struct network_fault){.bytes_per_second = 20000 + 1000 * nemesis_draw(context, 180)},
         state, value);
 }
 
@@ -152,26 +153,26 @@ static bool start_narrow(struct nemesis_ground *ground, void **state, struct buf
  * The fault turns on and off. A request written to a connection that is already stalled would
  * arrive together with its own cancellation.
  */
-#define LATE_TURNS 6 /* length of each on and off phase, in ticks */
+#define LATE_TICKS 6 /* length of each on and off phase, in ticks */
 
-static bool start_late(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_late(struct nemesis_context *context, void **state, struct buffer *value,
                        struct error *error)
 {
     (void)error;
-    struct ground_ids nodes = ground_leader_first(ground);
-    nodes.count = 1 + ground_draw(ground, (nodes.count + 1) / 2);
-    return begin(ground, nodes, true,
-                 (struct network_fault){.delay_ms = 1000 + ground_draw(ground, 2000)}, state,
+    struct host_list nodes = nemesis_members_leader_first(context);
+    nodes.count = 1 + nemesis_draw(context, (nodes.count + 1) / 2);
+    return begin(context, nodes, true,
+                 (struct network_fault){.delay_ms = 1000 + nemesis_draw(context, 2000)}, state,
                  value);
 }
 
-static bool turn_late(struct nemesis_ground *ground, void *state, struct error *error)
+static bool tick_late(struct nemesis_context *context, void *state, struct error *error)
 {
     struct bad_links *links = state;
     (void)error;
-    if (++links->turns % LATE_TURNS == 0) {
-        bool is_late = links->turns / LATE_TURNS % 2 == 0;
-        set_links(ground, links, is_late ? links->fault : (struct network_fault){.cut = false});
+    if (++links->ticks % LATE_TICKS == 0) {
+        bool is_late = links->ticks / LATE_TICKS % 2 == 0;
+        set_links(context, links, is_late ? links->fault : (struct network_fault){.cut = false});
     }
     return true;
 }
@@ -205,7 +206,7 @@ const struct nemesis nemesis_links_late = {
     .help = "what clients send to some nodes takes 1 to 3 s, on and off: they don't wait for it",
     .start = start_late,
     .stop = stop,
-    .turn = turn_late,
+    .tick = tick_late,
 };
 const struct nemesis nemesis_links_narrow = {
     .name = "links-narrow",

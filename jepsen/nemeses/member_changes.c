@@ -15,11 +15,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define TURN_MS 400 /* time that one tick may spend on membership changes */
+#define TICK_BUDGET_MS 400 /* time that one tick may spend on membership changes */
 
 struct members {
     struct member_plan plan;
-    uint32_t meanwhile; /* number of steps to attempt during the fault; the rest follow after it */
+    uint32_t steps_during_fault; /* number of steps to attempt during the fault; the rest follow
+                                    after it */
 };
 
 static struct members *members_new(void)
@@ -27,44 +28,45 @@ static struct members *members_new(void)
     return memory_zalloc(sizeof(struct members));
 }
 
-static bool turn(struct nemesis_ground *ground, void *state, struct error *error)
+static bool tick(struct nemesis_context *context, void *state, struct error *error)
 {
     struct members *members = state;
-    return member_plan_advance(ground, &members->plan, members->meanwhile, TURN_MS, error);
+    return member_plan_advance(context, &members->plan, members->steps_during_fault, TICK_BUDGET_MS,
+                               error);
 }
 
-static bool stop(struct nemesis_ground *ground, void *state, struct buffer *value,
+static bool stop(struct nemesis_context *context, void *state, struct buffer *value,
                  struct error *error)
 {
     struct members *members = state;
     (void)error;
-    members->meanwhile = members->plan.count;
-    member_plan_write(value, ground, &members->plan);
+    members->steps_during_fault = members->plan.count;
+    member_plan_write(value, context, &members->plan);
     return true;
 }
 
-static bool finish(struct nemesis_ground *ground, void *state, struct buffer *value,
+static bool finish(struct nemesis_context *context, void *state, struct buffer *value,
                    struct error *error)
 {
     struct members *members = state;
-    bool fine = member_plan_finish(ground, &members->plan, error);
-    member_plan_write(value, ground, &members->plan);
+    bool fine = member_plan_finish(context, &members->plan, error);
+    member_plan_write(value, context, &members->plan);
     free(members);
     return fine;
 }
 
 /* ---- replacing a node ---- */
 
-static bool start_replace(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_replace(struct nemesis_context *context, void **state, struct buffer *value,
                           struct error *error)
 {
     struct members *members = members_new();
-    struct ground_ids nodes = ground_members(ground);
-    uint32_t id = nodes.ids[ground_draw(ground, nodes.count)];
-    bool joins_first = ground_draw(ground, 2) == 0;
+    struct host_list nodes = nemesis_members(context);
+    uint32_t id = nodes.ids[nemesis_draw(context, nodes.count)];
+    bool joins_first = nemesis_draw(context, 2) == 0;
     (void)error;
     *state = members;
-    if (!member_plan_has_room(ground, 1, value)) {
+    if (!member_plan_has_hosts(context, 1, value)) {
         return true;
     }
     if (joins_first) {
@@ -74,42 +76,42 @@ static bool start_replace(struct nemesis_ground *ground, void **state, struct bu
     if (!joins_first) {
         member_plan_join(&members->plan);
     }
-    members->meanwhile = members->plan.count;
+    members->steps_during_fault = members->plan.count;
     buffer_printf(value, "{:leaves \"n%u\" :first %s}", id, joins_first ? ":join" : ":leave");
     return true;
 }
 
-static bool start_lost(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_lost(struct nemesis_context *context, void **state, struct buffer *value,
                        struct error *error)
 {
     struct members *members = members_new();
-    struct ground_ids nodes = ground_members(ground);
-    uint32_t id = nodes.ids[ground_draw(ground, nodes.count)];
+    struct host_list nodes = nemesis_members(context);
+    uint32_t id = nodes.ids[nemesis_draw(context, nodes.count)];
     *state = members;
-    if (!member_plan_has_room(ground, 1, value)) {
+    if (!member_plan_has_hosts(context, 1, value)) {
         return true;
     }
     member_plan_leave(&members->plan, id);
     member_plan_join(&members->plan);
-    members->meanwhile = members->plan.count;
+    members->steps_during_fault = members->plan.count;
     buffer_printf(value, "{:lost \"n%u\"}", id);
-    return nodes_wipe(ground->nodes, id, error);
+    return nodes_wipe(context->nodes, id, error);
 }
 
 /* ---- adding two nodes, then removing two ---- */
 
 #define GROWTH 2
 
-static bool start_grow(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_grow(struct nemesis_context *context, void **state, struct buffer *value,
                        struct error *error)
 {
     struct members *members = members_new();
-    struct ground_ids leaving = ground_members(ground);
+    struct host_list leaving = nemesis_members(context);
     (void)error;
-    ground_shuffle(ground, &leaving);
+    nemesis_shuffle(context, &leaving);
     leaving.count = leaving.count < GROWTH ? leaving.count : GROWTH;
     *state = members;
-    if (!member_plan_has_room(ground, leaving.count, value)) {
+    if (!member_plan_has_hosts(context, leaving.count, value)) {
         return true;
     }
     for (uint32_t i = 0; i < leaving.count; i++) {
@@ -118,9 +120,9 @@ static bool start_grow(struct nemesis_ground *ground, void **state, struct buffe
     for (uint32_t i = 0; i < leaving.count; i++) {
         member_plan_leave(&members->plan, leaving.ids[i]);
     }
-    members->meanwhile = leaving.count; /* only the joins happen during the fault */
+    members->steps_during_fault = leaving.count; /* only the joins happen during the fault */
     buffer_printf(value, "{:join %u :will-leave ", leaving.count);
-    ground_write_hosts(value, ground, &leaving);
+    nemesis_write_hosts(value, context, &leaving);
     buffer_printf(value, "}");
     return true;
 }
@@ -128,76 +130,76 @@ static bool start_grow(struct nemesis_ground *ground, void **state, struct buffe
 /* ---- leadership transfers and snapshots ---- */
 
 /* The state of a nemesis that repeats one request. A refused request is not an error. */
-struct asking {
-    uint32_t turns;
+struct periodic {
+    uint32_t ticks;
     uint32_t asked;
     uint32_t taken;
 };
 
-#define ASK_MS    1000
-#define ASK_TURNS (1000 / NEMESIS_TURN_MS)
+#define CALL_TIMEOUT_MS 1000
+#define REQUEST_TICKS   (1000 / NEMESIS_TICK_MS)
 
-static bool start_asking(struct nemesis_ground *ground, void **state, struct buffer *value,
-                         struct error *error)
+static bool start_periodic(struct nemesis_context *context, void **state, struct buffer *value,
+                           struct error *error)
 {
-    (void)ground;
+    (void)context;
     (void)value;
     (void)error;
-    *state = memory_zalloc(sizeof(struct asking));
+    *state = memory_zalloc(sizeof(struct periodic));
     return true;
 }
 
-static bool stop_asking(struct nemesis_ground *ground, void *state, struct buffer *value,
-                        struct error *error)
+static bool stop_periodic(struct nemesis_context *context, void *state, struct buffer *value,
+                          struct error *error)
 {
-    struct asking *asking = state;
-    (void)ground;
+    struct periodic *periodic = state;
+    (void)context;
     (void)error;
-    buffer_printf(value, "{:asked %u :taken %u}", asking->asked, asking->taken);
-    free(asking);
+    buffer_printf(value, "{:asked %u :taken %u}", periodic->asked, periodic->taken);
+    free(periodic);
     return true;
 }
 
-static bool is_asking_turn(struct asking *asking)
+static bool is_request_due(struct periodic *periodic)
 {
-    return asking->turns++ % ASK_TURNS == 0;
+    return periodic->ticks++ % REQUEST_TICKS == 0;
 }
 
-static bool turn_leader(struct nemesis_ground *ground, void *state, struct error *error)
+static bool tick_leader(struct nemesis_context *context, void *state, struct error *error)
 {
-    static const hf_call_options options = {.timeout_ms = ASK_MS};
-    struct asking *asking = state;
-    struct ground_ids nodes = ground_living(ground, NODE_RUNNING);
-    if (nodes.count == 0 || !is_asking_turn(asking)) {
+    static const hf_call_options options = {.timeout_ms = CALL_TIMEOUT_MS};
+    struct periodic *periodic = state;
+    struct host_list nodes = nemesis_nodes_in_state(context, NODE_RUNNING);
+    if (nodes.count == 0 || !is_request_due(periodic)) {
         return true;
     }
-    uint32_t drawn = ground_draw(ground, nodes.count + 1); /* 0 lets the leader choose */
-    hf_client *client = nodes_operator(ground->nodes, error);
+    uint32_t drawn = nemesis_draw(context, nodes.count + 1); /* 0 lets the leader choose */
+    hf_client *client = nodes_operator(context->nodes, error);
     if (client == NULL) {
         return false;
     }
-    asking->asked++;
-    asking->taken += hf_transfer_leadership(client, drawn > 0 ? nodes.ids[drawn - 1] : 0, &options,
-                                            NULL) == HF_OK;
+    periodic->asked++;
+    periodic->taken += hf_transfer_leadership(client, drawn > 0 ? nodes.ids[drawn - 1] : 0,
+                                              &options, NULL) == HF_OK;
     return true;
 }
 
-static bool turn_snapshot(struct nemesis_ground *ground, void *state, struct error *error)
+static bool tick_snapshot(struct nemesis_context *context, void *state, struct error *error)
 {
-    static const hf_call_options options = {.timeout_ms = ASK_MS};
-    struct asking *asking = state;
-    struct ground_ids nodes = ground_living(ground, NODE_RUNNING);
-    if (nodes.count == 0 || !is_asking_turn(asking)) {
+    static const hf_call_options options = {.timeout_ms = CALL_TIMEOUT_MS};
+    struct periodic *periodic = state;
+    struct host_list nodes = nemesis_nodes_in_state(context, NODE_RUNNING);
+    if (nodes.count == 0 || !is_request_due(periodic)) {
         return true;
     }
-    uint32_t id = nodes.ids[ground_draw(ground, nodes.count)];
-    hf_client *client = nodes_operator(ground->nodes, error);
+    uint32_t id = nodes.ids[nemesis_draw(context, nodes.count)];
+    hf_client *client = nodes_operator(context->nodes, error);
     if (client == NULL) {
         return false;
     }
-    asking->asked++;
-    asking->taken +=
-        hf_take_snapshot(client, nodes_endpoint(ground->nodes, id), &options, NULL) == HF_OK;
+    periodic->asked++;
+    periodic->taken +=
+        hf_take_snapshot(client, nodes_endpoint(context->nodes, id), &options, NULL) == HF_OK;
     return true;
 }
 
@@ -207,48 +209,48 @@ const struct nemesis nemesis_member_replace = {
     .name = "member-replace",
     .kind = KIND,
     .help = "a node leaves the cluster and another joins, in either order",
-    .ends_nodes = true,
-    .least_nodes = 3,
+    .nodes_may_exit = true,
+    .min_nodes = 3,
     .start = start_replace,
     .stop = stop,
-    .turn = turn,
+    .tick = tick,
     .finish = finish,
 };
 const struct nemesis nemesis_member_grow = {
     .name = "member-grow",
     .kind = KIND,
     .help = "two nodes join; then two of those that were there before leave",
-    .ends_nodes = true,
+    .nodes_may_exit = true,
     .start = start_grow,
     .stop = stop,
-    .turn = turn,
+    .tick = tick,
     .finish = finish,
 };
 const struct nemesis nemesis_member_lost = {
     .name = "member-lost",
     .kind = KIND,
     .help = "a node's disk is lost with all that was on it; it is replaced under a new id",
-    .ends_nodes = true,
+    .nodes_may_exit = true,
     .destroys = true,
-    .least_nodes = 3,
+    .min_nodes = 3,
     .start = start_lost,
     .stop = stop,
-    .turn = turn,
+    .tick = tick,
     .finish = finish,
 };
 const struct nemesis nemesis_leader_transfer = {
     .name = "leader-transfer",
     .kind = "leader",
     .help = "the leader hands over to one node or another, each second",
-    .start = start_asking,
-    .stop = stop_asking,
-    .turn = turn_leader,
+    .start = start_periodic,
+    .stop = stop_periodic,
+    .tick = tick_leader,
 };
 const struct nemesis nemesis_snapshots = {
     .name = "snapshots",
     .kind = "snapshot",
     .help = "some node takes a snapshot and trims its log, each second",
-    .start = start_asking,
-    .stop = stop_asking,
-    .turn = turn_snapshot,
+    .start = start_periodic,
+    .stop = stop_periodic,
+    .tick = tick_snapshot,
 };

@@ -21,13 +21,13 @@
 #define CALL_MS  1000
 #define PAUSE_MS 50
 
-bool member_plan_has_room(struct nemesis_ground *ground, uint32_t joins, struct buffer *value)
+bool member_plan_has_hosts(struct nemesis_context *context, uint32_t joins, struct buffer *value)
 {
-    bool room = nodes_last(ground->nodes) + joins <= nodes_most(ground->nodes);
-    if (!room) {
+    bool has_hosts = nodes_last(context->nodes) + joins <= nodes_max_id(context->nodes);
+    if (!has_hosts) {
         buffer_printf(value, "{:left-out \"there is no host for another node\"}");
     }
-    return room;
+    return has_hosts;
 }
 
 static void plan_step(struct member_plan *plan, bool joins, uint32_t id)
@@ -49,7 +49,7 @@ void member_plan_leave(struct member_plan *plan, uint32_t id)
 
 /* Returns true if the cluster accepted the call. Otherwise saves the error message in the plan.
  * Frees `answer`. */
-static bool is_taken(struct member_plan *plan, hf_verdict verdict, hf_membership *answer)
+static bool was_accepted(struct member_plan *plan, hf_verdict verdict, hf_membership *answer)
 {
     if (verdict != HF_OK) {
         snprintf(plan->refusal, sizeof plan->refusal, "%s", answer->message);
@@ -61,56 +61,56 @@ static bool is_taken(struct member_plan *plan, hf_verdict verdict, hf_membership
 static const hf_call_options call_options = {.timeout_ms = CALL_MS};
 
 /* Attempts a join, and sets *done if it is complete. Returns false on a testbed error. */
-static bool try_join(struct nemesis_ground *ground, struct member_plan *plan, uint32_t *id,
+static bool try_join(struct nemesis_context *context, struct member_plan *plan, uint32_t *id,
                      bool *done, struct error *error)
 {
     hf_membership *answer;
-    if (*id == 0 && (*id = nodes_add(ground->nodes, error)) == 0) {
+    if (*id == 0 && (*id = nodes_add(context->nodes, error)) == 0) {
         return false;
     }
-    hf_client *client = nodes_operator(ground->nodes, error);
+    hf_client *client = nodes_operator(context->nodes, error);
     if (client == NULL) {
         return false;
     }
     if (!plan->added) {
-        hf_verdict verdict = hf_add_server(client, *id, nodes_peer_address(ground->nodes, *id),
+        hf_verdict verdict = hf_add_server(client, *id, nodes_peer_address(context->nodes, *id),
                                            &call_options, &answer);
-        if (!is_taken(plan, verdict, answer)) {
+        if (!was_accepted(plan, verdict, answer)) {
             return true;
         }
         /* Another nemesis may already have started the node. */
-        if (nodes_life(ground->nodes, *id) == NODE_DOWN &&
-            !nodes_start(ground->nodes, *id, error)) {
+        if (nodes_state(context->nodes, *id) == NODE_DOWN &&
+            !nodes_start(context->nodes, *id, error)) {
             return false;
         }
         plan->added = true;
     }
     hf_verdict verdict = hf_promote_server(client, *id, &call_options, &answer);
-    *done = is_taken(plan, verdict, answer);
+    *done = was_accepted(plan, verdict, answer);
     return true;
 }
 
-static bool try_leave(struct nemesis_ground *ground, struct member_plan *plan, uint32_t id,
+static bool try_leave(struct nemesis_context *context, struct member_plan *plan, uint32_t id,
                       bool *done, struct error *error)
 {
     hf_membership *answer;
-    hf_client *client = nodes_operator(ground->nodes, error);
+    hf_client *client = nodes_operator(context->nodes, error);
     if (client == NULL) {
         return false;
     }
     hf_verdict verdict = hf_remove_server(client, id, &call_options, &answer);
-    if (!is_taken(plan, verdict, answer)) {
-        if (nodes_leader(ground->nodes) == id) {
+    if (!was_accepted(plan, verdict, answer)) {
+        if (nodes_leader(context->nodes) == id) {
             /* The leader cannot be removed, so transfer leadership before the next attempt. */
             (void)!hf_transfer_leadership(client, 0, &call_options, NULL);
         }
         return true;
     }
     *done = true;
-    return nodes_life(ground->nodes, id) == NODE_GONE || nodes_wipe(ground->nodes, id, error);
+    return nodes_state(context->nodes, id) == NODE_GONE || nodes_wipe(context->nodes, id, error);
 }
 
-bool member_plan_advance(struct nemesis_ground *ground, struct member_plan *plan, uint32_t until,
+bool member_plan_advance(struct nemesis_context *context, struct member_plan *plan, uint32_t until,
                          uint32_t timeout_ms, struct error *error)
 {
     int64_t deadline_ms = clock_now_ms() + timeout_ms;
@@ -118,8 +118,8 @@ bool member_plan_advance(struct nemesis_ground *ground, struct member_plan *plan
     while (plan->done < until) {
         bool done = false;
         uint32_t *id = &plan->steps[plan->done].id;
-        bool fine = plan->steps[plan->done].joins ? try_join(ground, plan, id, &done, error)
-                                                  : try_leave(ground, plan, *id, &done, error);
+        bool fine = plan->steps[plan->done].joins ? try_join(context, plan, id, &done, error)
+                                                  : try_leave(context, plan, *id, &done, error);
         if (!fine) {
             return false;
         }
@@ -136,28 +136,28 @@ bool member_plan_advance(struct nemesis_ground *ground, struct member_plan *plan
     return true;
 }
 
-bool member_plan_finish(struct nemesis_ground *ground, struct member_plan *plan,
+bool member_plan_finish(struct nemesis_context *context, struct member_plan *plan,
                         struct error *error)
 {
-    return member_plan_advance(ground, plan, plan->count, MEMBER_PLAN_FINISH_MS, error) &&
+    return member_plan_advance(context, plan, plan->count, MEMBER_PLAN_FINISH_MS, error) &&
            (plan->done == plan->count ||
             error_set(error, "node %u can't %s the cluster, for %d s without a fault: %s",
                       plan->steps[plan->done].id, plan->steps[plan->done].joins ? "join" : "leave",
                       MEMBER_PLAN_FINISH_MS / 1000, plan->refusal));
 }
 
-void member_plan_write(struct buffer *out, const struct nemesis_ground *ground,
+void member_plan_write(struct buffer *out, const struct nemesis_context *context,
                        const struct member_plan *plan)
 {
-    struct ground_ids left = {.count = 0};
-    struct ground_ids joined = {.count = 0};
+    struct host_list left = {.count = 0};
+    struct host_list joined = {.count = 0};
     for (uint32_t i = 0; i < plan->done; i++) {
-        struct ground_ids *ids = plan->steps[i].joins ? &joined : &left;
+        struct host_list *ids = plan->steps[i].joins ? &joined : &left;
         ids->ids[ids->count++] = plan->steps[i].id;
     }
     buffer_printf(out, "{:left ");
-    ground_write_hosts(out, ground, &left);
+    nemesis_write_hosts(out, context, &left);
     buffer_printf(out, " :joined ");
-    ground_write_hosts(out, ground, &joined);
+    nemesis_write_hosts(out, context, &joined);
     buffer_printf(out, " :open %u}", plan->count - plan->done);
 }

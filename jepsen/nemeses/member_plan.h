@@ -15,7 +15,7 @@
 #ifndef JEPSEN_MEMBER_PLAN_H
 #define JEPSEN_MEMBER_PLAN_H
 
-#include "ground.h"
+#include "nemesis_helpers.h"
 
 #define MEMBER_PLAN_STEPS 16
 
@@ -32,22 +32,22 @@ struct member_plan {
 
 /* Returns true if there are hosts for `joins` more nodes. Otherwise records in `value` that the
  * fault is skipped. Node ids are never reused, so a long run eventually exhausts them
- * (nodes_most). */
-bool member_plan_has_room(struct nemesis_ground *ground, uint32_t joins, struct buffer *value);
+ * (nodes_max_id). */
+bool member_plan_has_hosts(struct nemesis_context *context, uint32_t joins, struct buffer *value);
 void member_plan_join(struct member_plan *plan);
 void member_plan_leave(struct member_plan *plan, uint32_t id);
 /* Works on the plan until `until` steps are done or about `timeout_ms` has passed. A timeout is not
  * an error. */
-bool member_plan_advance(struct nemesis_ground *ground, struct member_plan *plan, uint32_t until,
+bool member_plan_advance(struct nemesis_context *context, struct member_plan *plan, uint32_t until,
                          uint32_t timeout_ms, struct error *error);
 /* member_plan_finish completes the plan after all faults have stopped, and fails if that takes
  * longer than this. */
 #define MEMBER_PLAN_FINISH_MS 120000
-bool member_plan_finish(struct nemesis_ground *ground, struct member_plan *plan,
+bool member_plan_finish(struct nemesis_context *context, struct member_plan *plan,
                         struct error *error);
 /* Writes the completed steps and the number of remaining ones, as in {:left ["n1"] :joined ["n4"]
  * :open 1}. */
-void member_plan_write(struct buffer *out, const struct nemesis_ground *ground,
+void member_plan_write(struct buffer *out, const struct nemesis_context *context,
                        const struct member_plan *plan);
 
 #endif

@@ -23,10 +23,10 @@
 #include "network.h"
 #include "nodes.h"
 
-#define NEMESIS_TURN_MS 200
+#define NEMESIS_TICK_MS 200
 
 /* The context that is passed to a nemesis. */
-struct nemesis_ground {
+struct nemesis_context {
     struct network *network;
     struct nodes *nodes;
     uint32_t first_client_host; /* client hosts are numbered consecutively from here */
@@ -41,22 +41,22 @@ struct nemesis {
     bool destroys;
     /* True if affected nodes may exit on their own, for example after a disk error or after removal
      * from the cluster. */
-    bool ends_nodes;
+    bool nodes_may_exit;
     bool needs_disk_faults; /* this flag and the next request the preloaded libraries */
     bool needs_clock_faults;
-    uint32_t least_nodes; /* minimum cluster size for the fault to have an effect */
+    uint32_t min_nodes; /* minimum cluster size for the fault to have an effect */
     /* `start` and `stop` write an EDN description of what they did to `value`. They return false on
      * an error, which ends the run. `start` allocates *state and `stop` frees it. */
-    bool (*start)(struct nemesis_ground *ground, void **state, struct buffer *value,
+    bool (*start)(struct nemesis_context *context, void **state, struct buffer *value,
                   struct error *error);
-    bool (*stop)(struct nemesis_ground *ground, void *state, struct buffer *value,
+    bool (*stop)(struct nemesis_context *context, void *state, struct buffer *value,
                  struct error *error);
-    /* Called about every NEMESIS_TURN_MS (one tick) while the fault is active. May be NULL. */
-    bool (*turn)(struct nemesis_ground *ground, void *state, struct error *error);
+    /* Called about every NEMESIS_TICK_MS (one tick) while the fault is active. May be NULL. */
+    bool (*tick)(struct nemesis_context *context, void *state, struct error *error);
     /* Called after all faults have stopped and before the health check, to complete work that the
      * cluster may have refused during other faults. May be NULL. If it is set, it frees the state
      * instead of `stop`. */
-    bool (*finish)(struct nemesis_ground *ground, void *state, struct buffer *value,
+    bool (*finish)(struct nemesis_context *context, void *state, struct buffer *value,
                    struct error *error);
 };
 

@@ -7,20 +7,20 @@
  *
  * The run ends with an error if a process cannot be killed, paused or started.
  */
-#include "ground.h"
+#include "nemesis_helpers.h"
 
 #include <stdlib.h>
 
 typedef bool (*node_action)(struct nodes *nodes, uint32_t id, struct error *error);
 
-static bool hit(struct nemesis_ground *ground, struct ground_ids hits, node_action action,
+static bool hit(struct nemesis_context *context, struct host_list hits, node_action action,
                 void **state, struct buffer *value, struct error *error)
 {
     buffer_printf(value, "{:nodes ");
-    ground_write_hosts(value, ground, &hits);
+    nemesis_write_hosts(value, context, &hits);
     buffer_printf(value, "}");
     for (uint32_t i = 0; i < hits.count; i++) {
-        if (!action(ground->nodes, hits.ids[i], error)) {
+        if (!action(context->nodes, hits.ids[i], error)) {
             return false;
         }
     }
@@ -28,71 +28,71 @@ static bool hit(struct nemesis_ground *ground, struct ground_ids hits, node_acti
     return true;
 }
 
-/* Picks up to `most` random running nodes. Nodes that another nemesis has stopped are not
+/* Picks up to `max_count` random running nodes. Nodes that another nemesis has stopped are not
  * eligible. */
-static struct ground_ids some_running(struct nemesis_ground *ground, uint32_t most)
+static struct host_list some_running(struct nemesis_context *context, uint32_t max_count)
 {
-    struct ground_ids running = ground_living(ground, NODE_RUNNING);
-    ground_shuffle(ground, &running);
-    running.count = running.count < most ? running.count : most;
+    struct host_list running = nemesis_nodes_in_state(context, NODE_RUNNING);
+    nemesis_shuffle(context, &running);
+    running.count = running.count < max_count ? running.count : max_count;
     return running;
 }
 
-static struct ground_ids the_leader(struct nemesis_ground *ground)
+static struct host_list the_leader(struct nemesis_context *context)
 {
-    struct ground_ids found = {.count = 1};
-    found.ids[0] = nodes_leader(ground->nodes);
-    if (found.ids[0] == 0 || nodes_life(ground->nodes, found.ids[0]) != NODE_RUNNING) {
-        found = some_running(ground, 1);
+    struct host_list found = {.count = 1};
+    found.ids[0] = nodes_leader(context->nodes);
+    if (found.ids[0] == 0 || nodes_state(context->nodes, found.ids[0]) != NODE_RUNNING) {
+        found = some_running(context, 1);
     }
     return found;
 }
 
-static struct ground_ids a_majority(struct nemesis_ground *ground)
+static struct host_list a_majority(struct nemesis_context *context)
 {
-    return some_running(ground, ground_members(ground).count / 2 + 1);
+    return some_running(context, nemesis_members(context).count / 2 + 1);
 }
 
 /* ---- kill -9 ---- */
 
-static bool kill_one(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool kill_one(struct nemesis_context *context, void **state, struct buffer *value,
                      struct error *error)
 {
-    return hit(ground, some_running(ground, 1), nodes_kill, state, value, error);
+    return hit(context, some_running(context, 1), nodes_kill, state, value, error);
 }
 
-static bool kill_leader(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool kill_leader(struct nemesis_context *context, void **state, struct buffer *value,
                         struct error *error)
 {
-    return hit(ground, the_leader(ground), nodes_kill, state, value, error);
+    return hit(context, the_leader(context), nodes_kill, state, value, error);
 }
 
-static bool kill_majority(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool kill_majority(struct nemesis_context *context, void **state, struct buffer *value,
                           struct error *error)
 {
-    return hit(ground, a_majority(ground), nodes_kill, state, value, error);
+    return hit(context, a_majority(context), nodes_kill, state, value, error);
 }
 
-static bool kill_all(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool kill_all(struct nemesis_context *context, void **state, struct buffer *value,
                      struct error *error)
 {
-    return hit(ground, some_running(ground, NODES_MOST), nodes_kill, state, value, error);
+    return hit(context, some_running(context, NODES_MAX), nodes_kill, state, value, error);
 }
 
-static bool start_again(struct nemesis_ground *ground, void *state, struct buffer *value,
+static bool start_again(struct nemesis_context *context, void *state, struct buffer *value,
                         struct error *error)
 {
-    struct ground_ids *hits = state;
-    struct ground_ids started = {.count = 0};
+    struct host_list *hits = state;
+    struct host_list started = {.count = 0};
     bool fine = true;
     for (uint32_t i = 0; fine && i < hits->count; i++) {
-        if (nodes_life(ground->nodes, hits->ids[i]) == NODE_DOWN) {
-            fine = nodes_start(ground->nodes, hits->ids[i], error);
+        if (nodes_state(context->nodes, hits->ids[i]) == NODE_DOWN) {
+            fine = nodes_start(context->nodes, hits->ids[i], error);
             started.ids[started.count++] = hits->ids[i];
         }
     }
     buffer_printf(value, "{:started ");
-    ground_write_hosts(value, ground, &started);
+    nemesis_write_hosts(value, context, &started);
     buffer_printf(value, "}");
     free(hits);
     return fine;
@@ -100,57 +100,57 @@ static bool start_again(struct nemesis_ground *ground, void *state, struct buffe
 
 /* ---- SIGTERM ---- */
 
-static bool restart_all(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool restart_all(struct nemesis_context *context, void **state, struct buffer *value,
                         struct error *error)
 {
-    return hit(ground, some_running(ground, NODES_MOST), nodes_terminate, state, value, error);
+    return hit(context, some_running(context, NODES_MAX), nodes_terminate, state, value, error);
 }
 
 /* A rolling restart restarts one node at a time, as an operator would. It moves on to the next node
  * when the cluster is healthy again. Other faults may prevent that, so it also moves on after
- * ROLL_TURNS ticks. */
-#define ROLL_LOOK_MS 20
-#define ROLL_TURNS   15
+ * ROLL_TICKS ticks. */
+#define ROLL_HEALTH_WAIT_MS 20
+#define ROLL_TICKS          15
 
 struct rolling {
-    struct ground_ids left; /* nodes still to restart, taken from the end of the list */
-    uint32_t turns;         /* ticks since the last restart */
+    struct host_list left; /* nodes still to restart, taken from the end of the list */
+    uint32_t ticks;        /* ticks since the last restart */
     uint32_t restarted;
 };
 
-static bool roll(struct nemesis_ground *ground, void *state, struct error *error)
+static bool roll(struct nemesis_context *context, void *state, struct error *error)
 {
     struct rolling *rolling = state;
     struct error why;
-    bool patient = rolling->restarted > 0 && ++rolling->turns < ROLL_TURNS;
+    bool patient = rolling->restarted > 0 && ++rolling->ticks < ROLL_TICKS;
     if (rolling->left.count == 0 ||
-        (patient && !nodes_wait_healthy(ground->nodes, ROLL_LOOK_MS, &why))) {
+        (patient && !nodes_wait_healthy(context->nodes, ROLL_HEALTH_WAIT_MS, &why))) {
         return true;
     }
     uint32_t id = rolling->left.ids[--rolling->left.count];
-    rolling->turns = 0;
+    rolling->ticks = 0;
     rolling->restarted++;
-    return nodes_life(ground->nodes, id) != NODE_RUNNING ||
-           (nodes_terminate(ground->nodes, id, error) && nodes_start(ground->nodes, id, error));
+    return nodes_state(context->nodes, id) != NODE_RUNNING ||
+           (nodes_terminate(context->nodes, id, error) && nodes_start(context->nodes, id, error));
 }
 
-static bool start_rolling(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool start_rolling(struct nemesis_context *context, void **state, struct buffer *value,
                           struct error *error)
 {
     struct rolling *rolling = memory_zalloc(sizeof *rolling);
-    rolling->left = some_running(ground, NODES_MOST);
+    rolling->left = some_running(context, NODES_MAX);
     buffer_printf(value, "{:nodes ");
-    ground_write_hosts(value, ground, &rolling->left);
+    nemesis_write_hosts(value, context, &rolling->left);
     buffer_printf(value, "}");
     *state = rolling;
-    return roll(ground, rolling, error);
+    return roll(context, rolling, error);
 }
 
-static bool stop_rolling(struct nemesis_ground *ground, void *state, struct buffer *value,
+static bool stop_rolling(struct nemesis_context *context, void *state, struct buffer *value,
                          struct error *error)
 {
     struct rolling *rolling = state;
-    (void)ground;
+    (void)context;
     (void)error;
     buffer_printf(value, "{:restarted %u}", rolling->restarted);
     free(rolling);
@@ -159,38 +159,38 @@ static bool stop_rolling(struct nemesis_ground *ground, void *state, struct buff
 
 /* ---- SIGSTOP ---- */
 
-static bool pause_one(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool pause_one(struct nemesis_context *context, void **state, struct buffer *value,
                       struct error *error)
 {
-    return hit(ground, some_running(ground, 1), nodes_pause, state, value, error);
+    return hit(context, some_running(context, 1), nodes_pause, state, value, error);
 }
 
-static bool pause_leader(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool pause_leader(struct nemesis_context *context, void **state, struct buffer *value,
                          struct error *error)
 {
-    return hit(ground, the_leader(ground), nodes_pause, state, value, error);
+    return hit(context, the_leader(context), nodes_pause, state, value, error);
 }
 
-static bool pause_majority(struct nemesis_ground *ground, void **state, struct buffer *value,
+static bool pause_majority(struct nemesis_context *context, void **state, struct buffer *value,
                            struct error *error)
 {
-    return hit(ground, a_majority(ground), nodes_pause, state, value, error);
+    return hit(context, a_majority(context), nodes_pause, state, value, error);
 }
 
-static bool go_on(struct nemesis_ground *ground, void *state, struct buffer *value,
-                  struct error *error)
+static bool resume_paused(struct nemesis_context *context, void *state, struct buffer *value,
+                          struct error *error)
 {
-    struct ground_ids *hits = state;
-    struct ground_ids resumed = {.count = 0};
+    struct host_list *hits = state;
+    struct host_list resumed = {.count = 0};
     bool fine = true;
     for (uint32_t i = 0; fine && i < hits->count; i++) {
-        if (nodes_life(ground->nodes, hits->ids[i]) == NODE_PAUSED) {
-            fine = nodes_resume(ground->nodes, hits->ids[i], error);
+        if (nodes_state(context->nodes, hits->ids[i]) == NODE_PAUSED) {
+            fine = nodes_resume(context->nodes, hits->ids[i], error);
             resumed.ids[resumed.count++] = hits->ids[i];
         }
     }
     buffer_printf(value, "{:resumed ");
-    ground_write_hosts(value, ground, &resumed);
+    nemesis_write_hosts(value, context, &resumed);
     buffer_printf(value, "}");
     free(hits);
     return fine;
@@ -239,26 +239,26 @@ const struct nemesis nemesis_restart_rolling = {
     .help = "SIGTERM and start of one node after the other",
     .start = start_rolling,
     .stop = stop_rolling,
-    .turn = roll,
+    .tick = roll,
 };
 const struct nemesis nemesis_pause_one = {
     .name = "pause-one",
     .kind = KIND,
     .help = "SIGSTOP of a node",
     .start = pause_one,
-    .stop = go_on,
+    .stop = resume_paused,
 };
 const struct nemesis nemesis_pause_leader = {
     .name = "pause-leader",
     .kind = KIND,
     .help = "SIGSTOP of the leader",
     .start = pause_leader,
-    .stop = go_on,
+    .stop = resume_paused,
 };
 const struct nemesis nemesis_pause_majority = {
     .name = "pause-majority",
     .kind = KIND,
     .help = "SIGSTOP of a majority",
     .start = pause_majority,
-    .stop = go_on,
+    .stop = resume_paused,
 };

@@ -24,7 +24,8 @@
 
 struct sum {
     uint32_t runs;
-    uint32_t turns[CHAOS_CHOSEN_MOST]; /* how often each nemesis ran, as in struct run_result */
+    uint32_t
+        fault_counts[CHAOS_CHOSEN_MAX]; /* how often each nemesis ran, as in struct run_result */
     uint64_t operations;
     uint64_t answered;
     uint64_t unknown;
@@ -123,22 +124,22 @@ static void add(struct sum *sum, const struct run_result *result)
     if (result->longest_ms > sum->longest_ms) {
         sum->longest_ms = result->longest_ms;
     }
-    for (uint32_t i = 0; i < CHAOS_CHOSEN_MOST; i++) {
-        sum->turns[i] += result->turns[i];
+    for (uint32_t i = 0; i < CHAOS_CHOSEN_MAX; i++) {
+        sum->fault_counts[i] += result->fault_counts[i];
     }
 }
 
 /* Prints how many of the selected nemeses have run, and names those that have not. */
-static void print_met(const struct sum *sum, const struct chaos_options *options)
+static void print_nemesis_coverage(const struct sum *sum, const struct chaos_options *options)
 {
     uint32_t met = 0;
     const char *before = "; not: ";
     for (uint32_t i = 0; i < options->nemesis_count; i++) {
-        met += sum->turns[i] > 0;
+        met += sum->fault_counts[i] > 0;
     }
     printf("nemeses: %u of %u", met, options->nemesis_count);
     for (uint32_t i = 0; i < options->nemesis_count; i++) {
-        if (sum->turns[i] == 0) {
+        if (sum->fault_counts[i] == 0) {
             printf("%s%s", before, options->nemeses[i]->name);
             before = ", ";
         }
@@ -149,12 +150,12 @@ static void print_met(const struct sum *sum, const struct chaos_options *options
 static void print_sum(const struct sum *sum, const struct chaos_options *options, int64_t took_ms,
                       enum run_status status)
 {
-    static const char *const words[] = {"all valid", "the last one invalid",
-                                        "the last one could not run", "the last one unknown"};
+    static const char *const summaries[] = {"all valid", "the last one invalid",
+                                            "the last one could not run", "the last one unknown"};
     printf("\n%u runs in %" PRId64 " s: %" PRIu64 " operations, %" PRIu64 " answered, %" PRIu64
            " of unknown outcome, %" PRIu64 " faults, longest recovery %" PRId64 " ms; %s\n",
            sum->runs, took_ms / 1000, sum->operations, sum->answered, sum->unknown, sum->faults,
-           sum->longest_ms, words[status]);
+           sum->longest_ms, summaries[status]);
     printf("workloads: %u of %u\n",
            sum->runs < options->workload_count ? sum->runs : options->workload_count,
            options->workload_count);
@@ -162,7 +163,7 @@ static void print_sum(const struct sum *sum, const struct chaos_options *options
         printf("consumers of events: ended and resumed %" PRIu64 " times\n", sum->resumptions);
     }
     if (options->nemesis_count > 0) {
-        print_met(sum, options);
+        print_nemesis_coverage(sum, options);
     }
 }
 
@@ -217,7 +218,7 @@ enum run_status campaign_execute(const struct chaos_options *given)
         status = run_one(&options, number, result, &kept);
         add(&sum, result);
         options.first_count =
-            schedule_owed(options.nemeses, sum.turns, options.nemesis_count, options.first);
+            schedule_owed(options.nemeses, sum.fault_counts, options.nemesis_count, options.first);
         more = status == RUN_VALID && interrupted == 0 &&
                (options.soak_ms > 0 ? clock_now_ms() - began_ms < options.soak_ms
                                     : number + 1 < options.workload_count);

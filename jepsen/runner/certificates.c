@@ -33,10 +33,10 @@ static bool write_file(const char *directory, const char *name, const struct buf
 bool certificates_make(struct certificates *certificates, const char *directory,
                        const struct network *network, uint32_t host_count, struct error *error)
 {
-    const char *hosts[NODES_MOST];
+    const char *hosts[NODES_MAX];
     struct tls_pair authority = {0};
     struct tls_pair pair = {0};
-    assert(host_count <= NODES_MOST);
+    assert(host_count <= NODES_MAX);
     for (uint32_t i = 0; i < host_count; i++) {
         hosts[i] = network_address(network, i + 1);
     }

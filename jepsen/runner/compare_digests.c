@@ -18,63 +18,62 @@
  * it. */
 #define AHEAD 200
 
-struct question {
+struct query {
     const struct digests_options *options;
     uint32_t node;
     uint64_t at_index;
     char endpoint[64];
     pthread_t thread;
-    bool told;
+    bool responded;
     bool failed;
     struct error error;
 };
 
-static void record_unsound(const struct question *question, const hf_verification *answer)
+static void record_unsound(const struct query *query, const hf_verification *answer)
 {
     struct buffer value = {0};
     const char *first = answer->violation_text_count > 0 ? answer->violations[0]
                                                          : "the digest is not that of the records";
-    buffer_printf(&value, "{:node \"n%u\" :violations %" PRIu64 " :first ", question->node,
+    buffer_printf(&value, "{:node \"n%u\" :violations %" PRIu64 " :first ", query->node,
                   answer->violation_count);
     event_write_string(&value, bytes_of_string(first));
     buffer_printf(&value, "}");
-    recorder_add(question->options->recorder, (struct event){
-                                                  .type = EVENT_INFO,
-                                                  .function = FUNCTION_FAULT,
-                                                  .process = EVENT_NEMESIS,
-                                                  .fault = BYTES_LITERAL("not-sound"),
-                                                  .fault_value = buffer_bytes(&value),
-                                              });
+    recorder_add(query->options->recorder, (struct event){
+                                               .type = EVENT_INFO,
+                                               .function = FUNCTION_FAULT,
+                                               .process = EVENT_NEMESIS,
+                                               .fault = BYTES_LITERAL("not-sound"),
+                                               .fault_value = buffer_bytes(&value),
+                                           });
     buffer_free(&value);
 }
 
-static void *ask(void *context)
+static void *query_node(void *context)
 {
-    struct question *question = context;
-    const struct digests_options *options = question->options;
+    struct query *query = context;
+    const struct digests_options *options = query->options;
     const hf_verification *answer = NULL;
-    if (!network_enter(options->network, options->host, &question->error)) {
-        question->failed = true;
+    if (!network_enter(options->network, options->host, &query->error)) {
+        query->failed = true;
         return NULL;
     }
     struct client_options client_options = {
         .recorder = options->recorder,
         .processes = options->processes,
-        .endpoints = question->endpoint,
+        .endpoints = query->endpoint,
         .timeout_ms = options->timeout_ms,
         .tls = options->tls,
-        .seed = question->node,
+        .seed = query->node,
     };
-    struct client *client = client_open(&client_options, &question->error);
+    struct client *client = client_open(&client_options, &query->error);
     if (client == NULL) {
-        question->failed = true;
+        query->failed = true;
         return NULL;
     }
-    question->told =
-        client_read_digest(client, question->node, question->endpoint, question->at_index,
-                           options->timeout_ms, &answer) == CLIENT_OK;
-    if (question->told && answer != NULL && !answer->sound) {
-        record_unsound(question, answer);
+    query->responded = client_read_digest(client, query->node, query->endpoint, query->at_index,
+                                          options->timeout_ms, &answer) == CLIENT_OK;
+    if (query->responded && answer != NULL && !answer->sound) {
+        record_unsound(query, answer);
     }
     client_close(client);
     return NULL;
@@ -88,7 +87,7 @@ static uint64_t find_applied(struct nodes *nodes, struct error *error)
     hf_call_options call = {.timeout_ms = 1000};
     for (uint32_t id = 1; asker != NULL && id <= nodes_last(nodes); id++) {
         hf_status *status = NULL;
-        if (nodes_life(nodes, id) == NODE_RUNNING &&
+        if (nodes_state(nodes, id) == NODE_RUNNING &&
             hf_get_status(asker, nodes_endpoint(nodes, id), &call, &status) == HF_OK &&
             status->applied_index > applied) {
             applied = status->applied_index;
@@ -98,23 +97,22 @@ static uint64_t find_applied(struct nodes *nodes, struct error *error)
     return applied;
 }
 
-bool digests_read(const struct digests_options *options, uint32_t *told, struct error *error)
+bool digests_read(const struct digests_options *options, uint32_t *responded, struct error *error)
 {
-    struct question *questions = memory_zalloc((NODES_MOST + 1) * sizeof *questions);
+    struct query *queries = memory_zalloc((NODES_MAX + 1) * sizeof *queries);
     uint32_t count = 0;
     bool fine = true;
     error->text[0] = '\0';
     uint64_t applied = find_applied(options->nodes, error);
-    *told = 0;
+    *responded = 0;
     for (uint32_t id = 1; fine && applied > 0 && id <= nodes_last(options->nodes); id++) {
-        struct question *question = &questions[count];
-        if (nodes_life(options->nodes, id) != NODE_RUNNING) {
+        struct query *query = &queries[count];
+        if (nodes_state(options->nodes, id) != NODE_RUNNING) {
             continue;
         }
-        *question = (struct question){.options = options, .node = id, .at_index = applied + AHEAD};
-        snprintf(question->endpoint, sizeof question->endpoint, "%s",
-                 nodes_endpoint(options->nodes, id));
-        int status = pthread_create(&question->thread, NULL, ask, question);
+        *query = (struct query){.options = options, .node = id, .at_index = applied + AHEAD};
+        snprintf(query->endpoint, sizeof query->endpoint, "%s", nodes_endpoint(options->nodes, id));
+        int status = pthread_create(&query->thread, NULL, query_node, query);
         if (status != 0) {
             fine = error_set(error, "no thread to ask node %u: %s", id, strerror(status));
         } else {
@@ -122,13 +120,13 @@ bool digests_read(const struct digests_options *options, uint32_t *told, struct 
         }
     }
     for (uint32_t i = 0; i < count; i++) {
-        pthread_join(questions[i].thread, NULL);
-        *told += questions[i].told;
-        if (questions[i].failed && fine) {
-            *error = questions[i].error;
+        pthread_join(queries[i].thread, NULL);
+        *responded += queries[i].responded;
+        if (queries[i].failed && fine) {
+            *error = queries[i].error;
             fine = false;
         }
     }
-    free(questions);
+    free(queries);
     return fine && (error->text[0] == '\0');
 }

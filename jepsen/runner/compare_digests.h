@@ -26,7 +26,7 @@ struct digests_options {
     const hf_tls *tls; /* NULL for plaintext */
 };
 
-/* Reads the digests, and stores the number of nodes that returned one in `told`. */
-bool digests_read(const struct digests_options *options, uint32_t *told, struct error *error);
+/* Reads the digests, and stores the number of nodes that returned one in `responded`. */
+bool digests_read(const struct digests_options *options, uint32_t *responded, struct error *error);
 
 #endif

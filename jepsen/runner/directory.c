@@ -33,16 +33,16 @@ static bool join(char out[PATH_MAX], const char *directory, const char *name, st
 static bool link_latest(const char *directory, const char *target, struct error *error)
 {
     char path[PATH_MAX];
-    char beside[PATH_MAX];
+    char temporary[PATH_MAX];
     char name[64];
     snprintf(name, sizeof name, ".latest.%ld", (long)getpid());
-    if (!join(path, directory, "latest", error) || !join(beside, directory, name, error)) {
+    if (!join(path, directory, "latest", error) || !join(temporary, directory, name, error)) {
         return false;
     }
-    (void)unlink(beside); /* may be left over from a run that crashed */
-    if (symlink(target, beside) != 0 || rename(beside, path) != 0) {
+    (void)unlink(temporary); /* may be left over from a run that crashed */
+    if (symlink(target, temporary) != 0 || rename(temporary, path) != 0) {
         int why = errno;
-        (void)unlink(beside);
+        (void)unlink(temporary);
         return error_set(error, "%s: can't be linked to %s: %s", path, target, strerror(why));
     }
     return true;

@@ -50,7 +50,7 @@ bool interrupt_watch(struct error *error)
     return true;
 }
 
-bool interrupt_came(void)
+bool interrupt_received(void)
 {
     return atomic_load(&first_ns) != 0;
 }
@@ -58,7 +58,7 @@ bool interrupt_came(void)
 bool interrupt_wait(int64_t time_ms)
 {
     int64_t until_ns = clock_now_ns() + time_ms * 1000000;
-    while (!interrupt_came()) {
+    while (!interrupt_received()) {
         struct pollfd watched = {.fd = event, .events = POLLIN};
         int64_t left_ms = (until_ns - clock_now_ns() + 999999) / 1000000;
         if (left_ms <= 0) {

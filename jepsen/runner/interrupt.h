@@ -16,7 +16,7 @@
 /* Installs the signal handlers and clears any earlier interrupt. Call it once per process, before
  * creating threads. */
 bool interrupt_watch(struct error *error);
-bool interrupt_came(void);
+bool interrupt_received(void);
 /* Sleeps for `time_ms`, or until an interrupt arrives. Returns true if there has been an
  * interrupt. */
 bool interrupt_wait(int64_t time_ms);

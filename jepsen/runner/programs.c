@@ -103,8 +103,9 @@ bool programs_find(struct programs *programs, const struct chaos_options *option
     return true;
 }
 
-static const char *what_lacks(const struct nemesis *nemesis, const struct chaos_options *options,
-                              const struct programs *programs)
+static const char *missing_requirement(const struct nemesis *nemesis,
+                                       const struct chaos_options *options,
+                                       const struct programs *programs)
 {
     if (nemesis->needs_disk_faults && programs->disk_faults[0] == '\0') {
         return "the library disk_faults (--disk-faults)";
@@ -112,7 +113,7 @@ static const char *what_lacks(const struct nemesis *nemesis, const struct chaos_
     if (nemesis->needs_clock_faults && programs->faketime[0] == '\0') {
         return "libfaketime (--faketime)";
     }
-    return options->node_count < nemesis->least_nodes ? "more nodes (--nodes)" : NULL;
+    return options->node_count < nemesis->min_nodes ? "more nodes (--nodes)" : NULL;
 }
 
 bool programs_check_nemeses(struct chaos_options *options, const struct programs *programs,
@@ -121,7 +122,7 @@ bool programs_check_nemeses(struct chaos_options *options, const struct programs
     uint32_t kept = 0;
     for (uint32_t i = 0; i < options->nemesis_count; i++) {
         const struct nemesis *nemesis = options->nemeses[i];
-        const char *lacks = what_lacks(nemesis, options, programs);
+        const char *lacks = missing_requirement(nemesis, options, programs);
         if (lacks == NULL) {
             options->nemeses[kept++] = nemesis;
         } else if (!options->all_nemeses) {

@@ -18,7 +18,7 @@
 
 /* Runs a command and stores the first line of its output in `out`. Stores "unknown" if the command
  * cannot be run or fails. */
-static void ask(char *out, size_t size, const char *const *words)
+static void read_first_line(char *out, size_t size, const char *const *arguments)
 {
     int ends[2];
     pid_t child;
@@ -34,8 +34,8 @@ static void ask(char *out, size_t size, const char *const *words)
     posix_spawn_file_actions_addclose(&actions, ends[0]);
     posix_spawn_file_actions_addclose(&actions, ends[1]);
     /* posix_spawn does not modify the arguments, although its parameter is not const. */
-    char *const *argv = (char *const *)(uintptr_t)words;
-    bool spawned = posix_spawnp(&child, words[0], &actions, NULL, argv, environ) == 0;
+    char *const *argv = (char *const *)(uintptr_t)arguments;
+    bool spawned = posix_spawnp(&child, arguments[0], &actions, NULL, argv, environ) == 0;
     posix_spawn_file_actions_destroy(&actions);
     close(ends[1]);
     if (spawned) {
@@ -61,9 +61,10 @@ static void find_commit(char *out, size_t size)
     char self[PATH_MAX];
     ssize_t len = readlink("/proc/self/exe", self, sizeof self - 1);
     self[len > 0 ? len : 0] = '\0';
-    const char *const words[] = {"git",         "-C",      dirname(self), "describe", "--always",
-                                 "--abbrev=40", "--dirty", "--exclude=*", NULL};
-    ask(out, size, words);
+    const char *const arguments[] = {"git",      "-C",          dirname(self),
+                                     "describe", "--always",    "--abbrev=40",
+                                     "--dirty",  "--exclude=*", NULL};
+    read_first_line(out, size, arguments);
 }
 
 void provenance_find(struct provenance *provenance, const char *program, const char *planted)
@@ -72,12 +73,12 @@ void provenance_find(struct provenance *provenance, const char *program, const c
     const char *const sum[] = {"sha256sum", "--", program, NULL};
     const char *const version[] = {program, "--version", NULL};
     find_commit(provenance->commit, sizeof provenance->commit);
-    ask(provenance->sha256, sizeof provenance->sha256, sum);
+    read_first_line(provenance->sha256, sizeof provenance->sha256, sum);
     provenance->sha256[strcspn(provenance->sha256, " ")] = '\0';
     if (planted != NULL) {
         (void)setenv("HOLDFAST_PLANTED", planted, 1); /* holdfastd-planted exits if this is unset */
     }
-    ask(provenance->version, sizeof provenance->version, version);
+    read_first_line(provenance->version, sizeof provenance->version, version);
     (void)unsetenv("HOLDFAST_PLANTED");
     if (uname(&system) == 0) {
         snprintf(provenance->kernel, sizeof provenance->kernel, "%s %s %s", system.sysname,

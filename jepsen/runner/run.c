@@ -38,7 +38,7 @@
 #define DIGEST_TIMEOUT_MS 30000
 #define DIGEST_PROCESSES  1000000000u /* first process number, far above the load's */
 #define DIGEST_TRIES      5
-#define LOOK_MS           20
+#define POLL_INTERVAL_MS  20
 #define ROUND_MS          10000 /* length of an extension round; enough for at least one storm */
 
 struct run {
@@ -114,13 +114,13 @@ static bool write_test(struct run *run, struct error *error)
 /* Sets the checker options. A run needs 100 operations plus a fifth of the requested number. If it
  * has nemeses, it also needs at least one fault. The linearizability search keeps its default limit
  * of one minute. */
-static void choose_measure(struct run *run)
+static void set_check_options(struct run *run)
 {
     run->check = check_options_default();
     run->check.min_operations = (uint64_t)(run->chaos.time_ms / 1000) * run->chaos.rate / 5 + 100;
     run->check.min_faults = run->chaos.nemesis_count > 0;
-    if (run->options->workload->judge != NULL) {
-        run->options->workload->judge(&run->check);
+    if (run->options->workload->configure_checks != NULL) {
+        run->options->workload->configure_checks(&run->check);
     }
 }
 
@@ -136,7 +136,7 @@ static bool prepare(struct run *run, struct error *error)
                         error)) {
         return false;
     }
-    choose_measure(run);
+    set_check_options(run);
     return write_test(run, error);
 }
 
@@ -149,7 +149,7 @@ static bool open_recorder(struct run *run, struct error *error)
 
 /* Returns the path of the clock or disk fault library if a selected nemesis needs it, and NULL
  * otherwise. Preloading changes the program under test, so it is avoided if possible. */
-static const char *wanted(const struct run *run, bool clock)
+static const char *library_to_preload(const struct run *run, bool clock)
 {
     const char *library = clock ? run->programs.faketime : run->programs.disk_faults;
     for (uint32_t i = 0; i < run->chaos.nemesis_count; i++) {
@@ -169,18 +169,18 @@ static bool open_stage(struct run *run, struct error *error)
         .recorder = run->recorder,
         .directory = run->result->directory,
         .program = run->programs.node,
-        .disk_faults = wanted(run, false),
-        .faketime = wanted(run, true),
+        .disk_faults = library_to_preload(run, false),
+        .faketime = library_to_preload(run, true),
         .seed = run->options->seed,
     };
     if (!stage_open(&run->stage, &options, error)) {
         return false;
     }
     run->storm = (struct storm){
-        .ground = {.network = run->stage.network,
-                   .nodes = run->stage.nodes,
-                   .first_client_host = run->stage.first_client_host,
-                   .client_host_count = run->stage.client_host_count},
+        .context = {.network = run->stage.network,
+                    .nodes = run->stage.nodes,
+                    .first_client_host = run->stage.first_client_host,
+                    .client_host_count = run->stage.client_host_count},
         .recorder = run->recorder,
         .digests = {.recorder = run->recorder,
                     .network = run->stage.network,
@@ -200,15 +200,15 @@ static bool open_stage(struct run *run, struct error *error)
  * example because it had already passed the index. The run fails without this final comparison. */
 static bool read_digests(struct run *run, struct error *error)
 {
-    uint32_t told = 0;
-    for (uint32_t i = 0; i < DIGEST_TRIES && told < run->chaos.node_count; i++) {
-        if (!digests_read(&run->storm.digests, &told, error)) {
+    uint32_t responded = 0;
+    for (uint32_t i = 0; i < DIGEST_TRIES && responded < run->chaos.node_count; i++) {
+        if (!digests_read(&run->storm.digests, &responded, error)) {
             return false;
         }
     }
-    return told >= run->chaos.node_count ||
+    return responded >= run->chaos.node_count ||
            error_set(error, "only %u of %u nodes have told the digest of their state at one index",
-                     told, run->chaos.node_count);
+                     responded, run->chaos.node_count);
 }
 
 /* Waits for the cluster to become healthy after all faults have stopped. Then lets the load run for
@@ -220,7 +220,7 @@ static enum storm_end heal(struct run *run, struct error *error)
     int64_t until_ms = clock_now_ms() + run->check.recovery_limit_ms;
     while (end == STORM_OVER && load_operations(run->stage.load) < enough &&
            clock_now_ms() < until_ms) {
-        (void)poll(NULL, 0, LOOK_MS);
+        (void)poll(NULL, 0, POLL_INTERVAL_MS);
     }
     return end;
 }
@@ -233,7 +233,7 @@ static enum storm_end run_round(struct run *run, const struct schedule_choice *c
     schedule_make(&schedule, choice, seed, time_ms);
     enum storm_end end = storm_run(&run->storm, &schedule, time_ms, error);
     schedule_free(&schedule);
-    run->result->interrupted = interrupt_came();
+    run->result->interrupted = interrupt_received();
     return end == STORM_OVER || end == STORM_INTERRUPTED ? heal(run, error) : end;
 }
 
@@ -322,14 +322,14 @@ static void make_history(struct run *run)
 
 /* Counts how often each nemesis ran. The counts are indexed by the original options, which include
  * the nemeses that this machine cannot run. */
-static void note_turns(struct run *run, const struct history *history)
+static void count_faults(struct run *run, const struct history *history)
 {
     const struct chaos_options *chaos = run->options->chaos;
     uint32_t count;
     struct fault_window *windows = fault_windows(history, &count);
     for (uint32_t i = 0; i < count; i++) {
         for (uint32_t k = 0; k < chaos->nemesis_count; k++) {
-            run->result->turns[k] +=
+            run->result->fault_counts[k] +=
                 bytes_equal(windows[i].name, bytes_of_string(chaos->nemeses[k]->name));
         }
     }
@@ -340,7 +340,7 @@ static void note_result(struct run *run, const struct history *history,
                         const struct analysis *analysis)
 {
     struct run_result *result = run->result;
-    note_turns(run, history);
+    count_faults(run, history);
     for (uint32_t i = 0; i < analysis->count; i++) {
         const struct check *check = &analysis->checks[i];
         if (strcmp(check->name, "enough") == 0) {

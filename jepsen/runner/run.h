@@ -27,9 +27,9 @@ struct run_result {
     uint64_t answered; /* operations that succeeded or were refused */
     uint64_t unknown;
     uint32_t faults;
-    int64_t longest_ms;                /* longest recovery time */
-    uint64_t resumptions;              /* number of times that change feed consumers resumed */
-    uint32_t turns[CHAOS_CHOSEN_MOST]; /* how often each nemesis in the options ran */
+    int64_t longest_ms;   /* longest recovery time */
+    uint64_t resumptions; /* number of times that change feed consumers resumed */
+    uint32_t fault_counts[CHAOS_CHOSEN_MAX]; /* how often each nemesis in the options ran */
 };
 
 struct run_options {

@@ -28,12 +28,12 @@ enum option_kind {
 
 #define HOUR_MS INT64_C(3600000)
 
-/* TIME_MS is the default for --time. A soak test shortens it, but not below TIME_LEAST_MS, so that
- * every workload gets to run. TIME_BESIDES_MS estimates a run's overhead for startup and
+/* TIME_MS is the default for --time. A soak test shortens it, but not below TIME_MIN_MS, so that
+ * every workload gets to run. RUN_OVERHEAD_MS estimates a run's overhead for startup and
  * analysis. */
 #define TIME_MS         120000
-#define TIME_LEAST_MS   15000
-#define TIME_BESIDES_MS 15000
+#define TIME_MIN_MS     15000
+#define RUN_OVERHEAD_MS 15000
 
 #define DEFAULT_EXTEND_MS 600000
 
@@ -60,10 +60,10 @@ static const struct option {
      "(default 10m; 0: never)"},
     {"seed", "S", KIND_SEED, offsetof(struct chaos_options, seed), 0, 0,
      "what workloads and faults are drawn from (default: a fresh one, printed)"},
-    {"nodes", "K", KIND_COUNT, offsetof(struct chaos_options, node_count), 1, CHAOS_NODES_MOST,
+    {"nodes", "K", KIND_COUNT, offsetof(struct chaos_options, node_count), 1, CHAOS_NODES_MAX,
      "of the cluster (default 5)"},
-    {"clients", "C", KIND_COUNT, offsetof(struct chaos_options, client_count), 1,
-     CHAOS_CLIENTS_MOST, "that work at once (default 20)"},
+    {"clients", "C", KIND_COUNT, offsetof(struct chaos_options, client_count), 1, CHAOS_CLIENTS_MAX,
+     "that work at once (default 20)"},
     {"rate", "R", KIND_COUNT, offsetof(struct chaos_options, rate), 1, 100000,
      "operations a second at most, of all clients together (default 800)"},
     {"soak", "T", KIND_TIME, offsetof(struct chaos_options, soak_ms), 60000, 240 * HOUR_MS,
@@ -254,8 +254,9 @@ static const struct option *find_option(struct bytes name)
 
 /* Parses the option at argv[*at]. If its value is a separate argument, advances *at to the
  * value. */
-static bool take_word(struct chaos_options *options, int argc, char **argv, int *at, uint64_t *seen,
-                      const struct chaos_catalogue *catalogue, struct error *error)
+static bool parse_argument(struct chaos_options *options, int argc, char **argv, int *at,
+                           uint64_t *seen, const struct chaos_catalogue *catalogue,
+                           struct error *error)
 {
     char *word = argv[*at];
     if (strcmp(word, "-h") == 0) {
@@ -291,8 +292,8 @@ static bool take_word(struct chaos_options *options, int argc, char **argv, int 
 
 static int64_t time_of_soak(const struct chaos_options *options)
 {
-    int64_t time_ms = options->soak_ms / options->workload_count - TIME_BESIDES_MS;
-    return time_ms < TIME_LEAST_MS ? TIME_LEAST_MS : time_ms < TIME_MS ? time_ms : TIME_MS;
+    int64_t time_ms = options->soak_ms / options->workload_count - RUN_OVERHEAD_MS;
+    return time_ms < TIME_MIN_MS ? TIME_MIN_MS : time_ms < TIME_MS ? time_ms : TIME_MS;
 }
 
 static uint64_t bit_of(const char *name)
@@ -302,12 +303,12 @@ static uint64_t bit_of(const char *name)
 
 static bool check_together(const struct chaos_options *options, struct error *error)
 {
-    if (options->time_ms / 1000 * options->rate > CHAOS_OPERATIONS_MOST) {
+    if (options->time_ms / 1000 * options->rate > CHAOS_OPERATIONS_MAX) {
         return error_set(error,
                          "--time and --rate make up to %" PRId64
                          " operations, more than the %" PRId64
                          " that can be analysed in memory: lower one of them",
-                         options->time_ms / 1000 * options->rate, CHAOS_OPERATIONS_MOST);
+                         options->time_ms / 1000 * options->rate, CHAOS_OPERATIONS_MAX);
     }
     if (options->soak_ms > 0 && options->soak_ms < options->time_ms) {
         return error_set(error, "--soak is shorter than the --time of one run");
@@ -335,7 +336,7 @@ bool chaos_options_parse(struct chaos_options *options, int argc, char **argv,
         .store = "store",
     };
     for (int at = 1; at < argc; at++) {
-        if (!take_word(options, argc, argv, &at, &seen, catalogue, error)) {
+        if (!parse_argument(options, argc, argv, &at, &seen, catalogue, error)) {
             return false;
         }
     }
@@ -412,7 +413,7 @@ static void write_duration(struct buffer *out, int64_t ms)
 
 /* Writes an option and its value, quoted for the shell if necessary. Writes nothing if `text` is
  * NULL. */
-static void write_word(struct buffer *out, const char *option, const char *text)
+static void write_option(struct buffer *out, const char *option, const char *text)
 {
     if (text == NULL) {
         return;
@@ -448,11 +449,11 @@ void chaos_options_write(struct buffer *out, const struct chaos_options *options
     buffer_printf(out, " --nodes %u --clients %u --rate %u", options->node_count,
                   options->client_count, options->rate);
     buffer_printf(out, "%s", options->has_tls ? " --tls" : "");
-    write_word(out, "planted", options->planted);
-    write_word(out, "program", options->program);
-    write_word(out, "disk-faults", options->disk_faults);
-    write_word(out, "faketime", options->faketime);
-    write_word(out, "store", strcmp(options->store, "store") == 0 ? NULL : options->store);
+    write_option(out, "planted", options->planted);
+    write_option(out, "program", options->program);
+    write_option(out, "disk-faults", options->disk_faults);
+    write_option(out, "faketime", options->faketime);
+    write_option(out, "store", strcmp(options->store, "store") == 0 ? NULL : options->store);
 }
 
 void chaos_options_name(struct buffer *out, const struct chaos_options *options,

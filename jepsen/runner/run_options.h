@@ -12,22 +12,22 @@
 #include "nemesis.h"
 #include "workload.h"
 
-#define CHAOS_NODES_MOST   9
-#define CHAOS_CLIENTS_MOST 256
-#define CHAOS_CHOSEN_MOST  64
+#define CHAOS_NODES_MAX   9
+#define CHAOS_CLIENTS_MAX 256
+#define CHAOS_CHOSEN_MAX  64
 /* The history is analyzed in memory, which takes about 300 bytes per operation. */
-#define CHAOS_OPERATIONS_MOST INT64_C(20000000)
+#define CHAOS_OPERATIONS_MAX INT64_C(20000000)
 
 enum chaos_task { CHAOS_RUN, CHAOS_LIST, CHAOS_HELP };
 
 struct chaos_options {
     enum chaos_task task;
-    const struct workload *workloads[CHAOS_CHOSEN_MOST]; /* one run for each */
+    const struct workload *workloads[CHAOS_CHOSEN_MAX]; /* one run for each */
     uint32_t workload_count;
-    const struct nemesis *nemeses[CHAOS_CHOSEN_MOST]; /* empty for a run without faults */
+    const struct nemesis *nemeses[CHAOS_CHOSEN_MAX]; /* empty for a run without faults */
     uint32_t nemesis_count;
     bool all_nemeses; /* true if the nemeses were selected with "all" rather than by name */
-    const struct nemesis *first[CHAOS_CHOSEN_MOST]; /* the nemeses to schedule before the others */
+    const struct nemesis *first[CHAOS_CHOSEN_MAX]; /* the nemeses to schedule before the others */
     uint32_t first_count;
     uint32_t node_count;
     uint32_t client_count;

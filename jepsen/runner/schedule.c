@@ -8,9 +8,9 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#define FIRST_QUIET_MS 3000 /* warm-up without faults, which serves as the baseline */
-#define LAST_QUIET_MS  2000 /* time to observe the recovery from the last storm */
-#define AT_ONCE_MOST   4
+#define FIRST_QUIET_MS        3000 /* warm-up without faults, which serves as the baseline */
+#define LAST_QUIET_MS         2000 /* time to observe the recovery from the last storm */
+#define CONCURRENT_FAULTS_MAX 4
 
 /* The nemeses that have not been scheduled since the bag was last filled. */
 struct bag {
@@ -21,14 +21,14 @@ struct bag {
 
 struct chapter {
     int64_t until_ms;
-    uint32_t most; /* maximum number of concurrent faults */
+    uint32_t maximum; /* maximum number of concurrent faults */
     int64_t storm_ms;
     int64_t quiet_ms;
 };
 
-static int64_t draw(struct random *random, int64_t least, int64_t most)
+static int64_t draw(struct random *random, int64_t minimum, int64_t maximum)
 {
-    return least + (int64_t)(random_next(random) % (uint64_t)(most - least + 1));
+    return minimum + (int64_t)(random_next(random) % (uint64_t)(maximum - minimum + 1));
 }
 
 static void add(struct schedule *schedule, int64_t at_ms, enum act_kind kind,
@@ -57,8 +57,8 @@ static void fill_bag(struct bag *bag, const struct nemesis *const *list, uint32_
     }
 }
 
-static bool goes_with(const struct nemesis *nemesis, const struct nemesis *const *chosen,
-                      uint32_t count)
+static bool is_compatible(const struct nemesis *nemesis, const struct nemesis *const *chosen,
+                          uint32_t count)
 {
     if (count > 0 && (nemesis->destroys || chosen[0]->destroys)) {
         return false;
@@ -71,20 +71,20 @@ static bool goes_with(const struct nemesis *nemesis, const struct nemesis *const
     return true;
 }
 
-/* Takes up to `most` compatible nemeses from the bag, and returns their number. Incompatible ones
- * stay in the bag. */
-static uint32_t choose(struct bag *bag, struct random *random, uint32_t most,
+/* Takes up to `maximum` compatible nemeses from the bag, and returns their number. Incompatible
+ * ones stay in the bag. */
+static uint32_t choose(struct bag *bag, struct random *random, uint32_t maximum,
                        const struct nemesis **chosen)
 {
     uint32_t count = 0;
     uint32_t kept = 0;
-    assert(bag->choice->count > 0 && most > 0);
+    assert(bag->choice->count > 0 && maximum > 0);
     if (bag->left_count == 0) {
         fill_bag(bag, bag->choice->among, bag->choice->count, random);
     }
     for (uint32_t i = 0; i < bag->left_count; i++) {
         const struct nemesis *nemesis = bag->left[i];
-        if (count < most && goes_with(nemesis, chosen, count)) {
+        if (count < maximum && is_compatible(nemesis, chosen, count)) {
             chosen[count++] = nemesis;
         } else {
             bag->left[kept++] = nemesis;
@@ -133,7 +133,7 @@ static struct chapter draw_chapter(struct random *random, int64_t at_ms, int64_t
     int64_t chapter_ms = time_ms / 3 > 120000 ? 120000 : time_ms / 3;
     return (struct chapter){
         .until_ms = at_ms + draw(random, chapter_ms / 2, chapter_ms),
-        .most = (uint32_t)draw(random, 1, AT_ONCE_MOST),
+        .maximum = (uint32_t)draw(random, 1, CONCURRENT_FAULTS_MAX),
         .storm_ms = draw(random, 4000, longest_ms),
         .quiet_ms = draw(random, 2000, longest_ms / 2 > 2000 ? longest_ms / 2 : 2000),
     };
@@ -155,7 +155,7 @@ void schedule_make(struct schedule *schedule, const struct schedule_choice *choi
                    int64_t time_ms)
 {
     struct random random = {seed};
-    const struct nemesis *chosen[AT_ONCE_MOST];
+    const struct nemesis *chosen[CONCURRENT_FAULTS_MAX];
     struct bag bag = {.choice = choice,
                       .left = memory_zalloc((choice->count + 1) * sizeof *bag.left)};
     struct chapter chapter = draw_chapter(&random, 0, time_ms);
@@ -168,8 +168,8 @@ void schedule_make(struct schedule *schedule, const struct schedule_choice *choi
         if (at_ms + length_ms + LAST_QUIET_MS > time_ms) {
             break;
         }
-        uint32_t most = (uint32_t)draw(&random, 1, chapter.most);
-        uint32_t together = choose(&bag, &random, most, chosen);
+        uint32_t maximum = (uint32_t)draw(&random, 1, chapter.maximum);
+        uint32_t together = choose(&bag, &random, maximum, chosen);
         add_storm(schedule, &random, chosen, together, at_ms, length_ms);
         at_ms += length_ms;
         if (draw(&random, 0, 2) == 0) {
@@ -182,19 +182,19 @@ void schedule_make(struct schedule *schedule, const struct schedule_choice *choi
     }
     free(bag.left);
     give_sequences(schedule, seed);
-    assert(schedule_fault(schedule, time_ms) == NULL);
+    assert(schedule_violation(schedule, time_ms) == NULL);
 }
 
-uint32_t schedule_owed(const struct nemesis *const *among, const uint32_t *turns, uint32_t count,
-                       const struct nemesis **owed)
+uint32_t schedule_owed(const struct nemesis *const *among, const uint32_t *fault_counts,
+                       uint32_t count, const struct nemesis **owed)
 {
-    uint32_t most = 0;
+    uint32_t maximum = 0;
     uint32_t owed_count = 0;
     for (uint32_t i = 0; i < count; i++) {
-        most = turns[i] > most ? turns[i] : most;
+        maximum = fault_counts[i] > maximum ? fault_counts[i] : maximum;
     }
     for (uint32_t i = 0; i < count; i++) {
-        if (turns[i] < most) {
+        if (fault_counts[i] < maximum) {
             owed[owed_count++] = among[i];
         }
     }
@@ -208,12 +208,12 @@ void schedule_free(struct schedule *schedule)
 }
 
 /* Stores in `on` the faults that are active just before act `at`, and returns their number. */
-static uint32_t find_on(const struct schedule *schedule, uint32_t at, const struct nemesis **on)
+static uint32_t find_active(const struct schedule *schedule, uint32_t at, const struct nemesis **on)
 {
     uint32_t count = 0;
     for (uint32_t i = 0; i < at; i++) {
         const struct act *act = &schedule->acts[i];
-        if (act->kind == ACT_START && count < AT_ONCE_MOST) {
+        if (act->kind == ACT_START && count < CONCURRENT_FAULTS_MAX) {
             on[count++] = act->nemesis;
         } else if (act->kind == ACT_STOP) {
             for (uint32_t k = 0; k < count; k++) {
@@ -227,23 +227,23 @@ static uint32_t find_on(const struct schedule *schedule, uint32_t at, const stru
     return count;
 }
 
-static const char *act_fault(const struct schedule *schedule, uint32_t at)
+static const char *act_violation(const struct schedule *schedule, uint32_t at)
 {
-    const struct nemesis *on[AT_ONCE_MOST];
+    const struct nemesis *on[CONCURRENT_FAULTS_MAX];
     const struct act *act = &schedule->acts[at];
-    uint32_t count = find_on(schedule, at, on);
+    uint32_t count = find_active(schedule, at, on);
     switch (act->kind) {
     case ACT_HEALTH:
     case ACT_DIGESTS:
         return count > 0 ? "the health is checked while a fault is on" : NULL;
     case ACT_START:
-        if (count == AT_ONCE_MOST) {
+        if (count == CONCURRENT_FAULTS_MAX) {
             return "too many faults at once";
         }
         if (act->nemesis->destroys && (at == 0 || schedule->acts[at - 1].kind != ACT_HEALTH)) {
             return "something is destroyed without a check of the health before";
         }
-        return goes_with(act->nemesis, on, count) ? NULL : "two faults that don't go together";
+        return is_compatible(act->nemesis, on, count) ? NULL : "two faults that don't go together";
     case ACT_STOP:
         for (uint32_t i = 0; i < count; i++) {
             if (on[i] == act->nemesis) {
@@ -255,13 +255,13 @@ static const char *act_fault(const struct schedule *schedule, uint32_t at)
     return "an act of no kind";
 }
 
-const char *schedule_fault(const struct schedule *schedule, int64_t time_ms)
+const char *schedule_violation(const struct schedule *schedule, int64_t time_ms)
 {
-    const struct nemesis *on[AT_ONCE_MOST];
+    const struct nemesis *on[CONCURRENT_FAULTS_MAX];
     int64_t before_ms = 0;
     for (uint32_t i = 0; i < schedule->count; i++) {
         const struct act *act = &schedule->acts[i];
-        const char *fault = act_fault(schedule, i);
+        const char *fault = act_violation(schedule, i);
         if (fault != NULL) {
             return fault;
         }
@@ -270,5 +270,5 @@ const char *schedule_fault(const struct schedule *schedule, int64_t time_ms)
         }
         before_ms = act->at_ms;
     }
-    return find_on(schedule, schedule->count, on) > 0 ? "a fault is never stopped" : NULL;
+    return find_active(schedule, schedule->count, on) > 0 ? "a fault is never stopped" : NULL;
 }

@@ -54,11 +54,12 @@ struct schedule_choice {
 void schedule_make(struct schedule *schedule, const struct schedule_choice *choice, uint64_t seed,
                    int64_t time_ms);
 void schedule_free(struct schedule *schedule);
-/* Finds the nemeses in `among` that have run less often than some other, according to `turns`.
- * Stores them in `owed`, which must have space for `count` entries, and returns their number. */
-uint32_t schedule_owed(const struct nemesis *const *among, const uint32_t *turns, uint32_t count,
-                       const struct nemesis **owed);
+/* Finds the nemeses in `among` that have run less often than some other, according to
+ * `fault_counts`. Stores them in `owed`, which must have space for `count` entries, and returns
+ * their number. */
+uint32_t schedule_owed(const struct nemesis *const *among, const uint32_t *fault_counts,
+                       uint32_t count, const struct nemesis **owed);
 /* Returns a description of the first violated invariant, or NULL if the schedule is valid. */
-const char *schedule_fault(const struct schedule *schedule, int64_t time_ms);
+const char *schedule_violation(const struct schedule *schedule, int64_t time_ms);
 
 #endif

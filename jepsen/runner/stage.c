@@ -10,8 +10,8 @@
 
 #include "directory.h"
 
-#define NODE_HOSTS        NODES_MOST /* one host per node id, because ids are never reused */
-#define CLIENT_HOSTS_MOST 8
+#define NODE_HOSTS        NODES_MAX /* one host per node id, because ids are never reused */
+#define CLIENT_HOSTS_MAX  8
 #define CLIENT_TIMEOUT_MS 3000
 #define DISK_BYTES        (UINT64_C(1) << 30) /* the image is a sparse file */
 #define ELECTION_MS       500 /* the default of 300 is too short when everything shares two cores */
@@ -27,7 +27,7 @@ static const char *endpoints_of(void *context, uint32_t client_number)
 {
     struct stage *stage = context;
     if (client_number % 4 == 3) {
-        return nodes_endpoint(stage->nodes, nodes_present(stage->nodes, client_number / 4));
+        return nodes_endpoint(stage->nodes, nodes_nth_member(stage->nodes, client_number / 4));
     }
     return nodes_endpoints(stage->nodes);
 }
@@ -81,7 +81,7 @@ bool stage_open(struct stage *stage, const struct stage_options *options, struct
     uint32_t clients = options->chaos->client_count;
     *stage = (struct stage){
         .first_client_host = NODE_HOSTS + 1,
-        .client_host_count = clients < CLIENT_HOSTS_MOST ? clients : CLIENT_HOSTS_MOST,
+        .client_host_count = clients < CLIENT_HOSTS_MAX ? clients : CLIENT_HOSTS_MAX,
     };
     stage->network = network_open(NODE_HOSTS + stage->client_host_count + 1, options->seed, error);
     if (stage->network == NULL ||
@@ -112,7 +112,7 @@ bool stage_end_nodes(struct stage *stage, struct error *error)
     bool fine = true;
     for (uint32_t id = 1; id <= nodes_last(stage->nodes); id++) {
         struct error this_error;
-        if (nodes_life(stage->nodes, id) == NODE_RUNNING &&
+        if (nodes_state(stage->nodes, id) == NODE_RUNNING &&
             !nodes_terminate(stage->nodes, id, &this_error) && fine) {
             *error = this_error;
             fine = false;
@@ -130,7 +130,7 @@ void stage_close(struct stage *stage)
 
 bool stage_remove_disks(const char *directory, struct error *error)
 {
-    for (uint32_t id = 1; id <= NODES_MOST; id++) {
+    for (uint32_t id = 1; id <= NODES_MAX; id++) {
         char path[PATH_MAX + 16];
         snprintf(path, sizeof path, "%s/n%u", directory, id);
         if (access(path, F_OK) == 0 && !directory_remove(path, error)) {

@@ -15,7 +15,8 @@
 #include "clock.h"
 #include "interrupt.h"
 
-#define LOOK_MS 1000 /* interval between checks for an interrupt while waiting for health */
+#define POLL_INTERVAL_MS                                                                           \
+    1000 /* interval between checks for an interrupt while waiting for health */
 /* How long the run continues after a node exits unexpectedly, so that clients observe the
  * effects. */
 #define ENDED_MS 5000
@@ -41,10 +42,10 @@ static bool start(struct storm *storm, const struct act *act, struct error *erro
     assert(storm->on_count < sizeof storm->on / sizeof *storm->on);
     struct on *on = &storm->on[storm->on_count];
     *on = (struct on){.nemesis = nemesis, .random = act->random};
-    storm->ground.random = on->random;
+    storm->context.random = on->random;
     record(storm, "start-", nemesis->name, bytes_of(NULL, 0));
-    bool fine = nemesis->start(&storm->ground, &on->state, &value, error);
-    on->random = storm->ground.random;
+    bool fine = nemesis->start(&storm->context, &on->state, &value, error);
+    on->random = storm->context.random;
     if (fine) {
         storm->on_count++;
         record(storm, "start-", nemesis->name, buffer_bytes(&value));
@@ -63,9 +64,9 @@ static bool stop(struct storm *storm, const struct nemesis *nemesis, struct erro
     assert(at < storm->on_count);
     struct on on = storm->on[at];
     storm->on[at] = storm->on[--storm->on_count];
-    storm->ground.random = on.random;
+    storm->context.random = on.random;
     record(storm, "stop-", nemesis->name, bytes_of(NULL, 0));
-    bool fine = nemesis->stop(&storm->ground, on.state, &value, error);
+    bool fine = nemesis->stop(&storm->context, on.state, &value, error);
     record(storm, "stop-", nemesis->name, buffer_bytes(&value));
     buffer_free(&value);
     if (fine && nemesis->finish != NULL) {
@@ -83,9 +84,9 @@ static bool finish_all(struct storm *storm, struct error *error)
     for (uint32_t i = 0; i < storm->unfinished_count && fine; i++) {
         struct on *on = &storm->unfinished[i];
         struct buffer value = {0};
-        storm->ground.random = on->random;
+        storm->context.random = on->random;
         record(storm, "finish-", on->nemesis->name, bytes_of(NULL, 0));
-        fine = on->nemesis->finish(&storm->ground, on->state, &value, error);
+        fine = on->nemesis->finish(&storm->context, on->state, &value, error);
         record(storm, "finish-", on->nemesis->name, buffer_bytes(&value));
         buffer_free(&value);
     }
@@ -104,21 +105,21 @@ static enum storm_end not_healthy(struct storm *storm, const struct error *error
     return STORM_NOT_HEALTHY;
 }
 
-/* Returns true if nodes are allowed to exit on their own, because a fault with `ends_nodes` is
+/* Returns true if nodes are allowed to exit on their own, because a fault with `nodes_may_exit` is
  * active or not yet finished. */
-static bool may_end(const struct storm *storm)
+static bool is_exit_allowed(const struct storm *storm)
 {
     bool may = false;
     for (uint32_t i = 0; i < storm->on_count; i++) {
-        may = may || storm->on[i].nemesis->ends_nodes;
+        may = may || storm->on[i].nemesis->nodes_may_exit;
     }
     for (uint32_t i = 0; i < storm->unfinished_count; i++) {
-        may = may || storm->unfinished[i].nemesis->ends_nodes;
+        may = may || storm->unfinished[i].nemesis->nodes_may_exit;
     }
     return may;
 }
 
-static enum storm_end tell_ended(struct storm *storm, struct error *error)
+static enum storm_end report_exited(struct storm *storm, struct error *error)
 {
     error_set(error, "node %u has ended by itself, with status %d: its log tells more",
               storm->ended_id, storm->ended_status);
@@ -127,11 +128,11 @@ static enum storm_end tell_ended(struct storm *storm, struct error *error)
 
 /* Checks for a node that has exited without cause, and returns STORM_NOT_HEALTHY once ENDED_MS has
  * passed since then. The node's id is saved because a later fault may restart it. */
-static enum storm_end look_for_ended(struct storm *storm, struct error *error)
+static enum storm_end check_for_exited(struct storm *storm, struct error *error)
 {
-    struct nodes *nodes = storm->ground.nodes;
-    uint32_t id = storm->ended_id != 0 || may_end(storm) ? 0 : nodes_last(nodes);
-    while (id > 0 && !nodes_ended_by_itself(nodes, id)) {
+    struct nodes *nodes = storm->context.nodes;
+    uint32_t id = storm->ended_id != 0 || is_exit_allowed(storm) ? 0 : nodes_last(nodes);
+    while (id > 0 && !nodes_exited_on_its_own(nodes, id)) {
         id--;
     }
     if (id != 0) {
@@ -141,24 +142,24 @@ static enum storm_end look_for_ended(struct storm *storm, struct error *error)
     }
     return storm->ended_id == 0 || clock_now_ms() - storm->ended_ms < ENDED_MS
                ? STORM_OVER
-               : tell_ended(storm, error);
+               : report_exited(storm, error);
 }
 
 bool storm_end_nodes(struct storm *storm, struct error *error)
 {
-    struct nodes *nodes = storm->ground.nodes;
+    struct nodes *nodes = storm->context.nodes;
     for (uint32_t id = 1; id <= nodes_last(nodes); id++) {
-        enum node_life life = nodes_life(nodes, id);
-        if (life == NODE_GONE || life == NODE_ABSENT) {
+        enum node_process_state process_state = nodes_state(nodes, id);
+        if (process_state == NODE_GONE || process_state == NODE_ABSENT) {
             continue;
         }
         if (!nodes_terminate(nodes, id, error)) {
             return false;
         }
-        if (life == NODE_DOWN || nodes_exit_status(nodes, id) != 0) {
+        if (process_state == NODE_DOWN || nodes_exit_status(nodes, id) != 0) {
             struct error why;
             error_set(&why, "node %u has ended %s, with status %d: its log tells more", id,
-                      life == NODE_DOWN ? "by itself" : "as it was told to",
+                      process_state == NODE_DOWN ? "by itself" : "as it was told to",
                       nodes_exit_status(nodes, id));
             (void)not_healthy(storm, &why);
         }
@@ -180,16 +181,16 @@ static bool stop_all(struct storm *storm, struct error *error)
     return fine;
 }
 
-static bool take_turns(struct storm *storm, struct error *error)
+static bool tick_faults(struct storm *storm, struct error *error)
 {
     for (uint32_t i = 0; i < storm->on_count; i++) {
         struct on *on = &storm->on[i];
-        if (on->nemesis->turn != NULL) {
-            storm->ground.random = on->random;
-            if (!on->nemesis->turn(&storm->ground, on->state, error)) {
+        if (on->nemesis->tick != NULL) {
+            storm->context.random = on->random;
+            if (!on->nemesis->tick(&storm->context, on->state, error)) {
                 return error_wrap(error, "%s can't go on", on->nemesis->name);
             }
-            on->random = storm->ground.random;
+            on->random = storm->context.random;
         }
     }
     return true;
@@ -202,8 +203,8 @@ enum storm_end storm_wait_healthy(struct storm *storm, bool patient, struct erro
         return not_healthy(storm, error);
     }
     int64_t until_ms = clock_now_ms() + storm->healthy_limit_ms;
-    while (!nodes_wait_healthy(storm->ground.nodes, LOOK_MS, error)) {
-        if (!patient && interrupt_came()) {
+    while (!nodes_wait_healthy(storm->context.nodes, POLL_INTERVAL_MS, error)) {
+        if (!patient && interrupt_received()) {
             return STORM_INTERRUPTED;
         }
         if (clock_now_ms() > until_ms) {
@@ -211,21 +212,21 @@ enum storm_end storm_wait_healthy(struct storm *storm, bool patient, struct erro
             error_set(&why, "for %u s: %.400s", storm->healthy_limit_ms / 1000, error->text);
             return not_healthy(storm, &why);
         }
-        if (look_for_ended(storm, error) != STORM_OVER) {
+        if (check_for_exited(storm, error) != STORM_OVER) {
             return STORM_NOT_HEALTHY;
         }
     }
-    return storm->ended_id == 0 ? STORM_OVER : tell_ended(storm, error);
+    return storm->ended_id == 0 ? STORM_OVER : report_exited(storm, error);
 }
 
 static enum storm_end perform(struct storm *storm, const struct act *act, struct error *error)
 {
-    uint32_t told;
+    uint32_t responded;
     switch (act->kind) {
     case ACT_HEALTH:
         return storm_wait_healthy(storm, false, error);
     case ACT_DIGESTS:
-        return digests_read(&storm->digests, &told, error) ? STORM_OVER : STORM_BROKEN;
+        return digests_read(&storm->digests, &responded, error) ? STORM_OVER : STORM_BROKEN;
     case ACT_START:
         return start(storm, act, error) ? STORM_OVER : STORM_BROKEN;
     case ACT_STOP:
@@ -239,18 +240,18 @@ static enum storm_end wait_until(struct storm *storm, int64_t until_ms, struct e
 {
     while (clock_now_ms() < until_ms) {
         int64_t left_ms = until_ms - clock_now_ms();
-        bool turns = storm->on_count > 0 && left_ms > NEMESIS_TURN_MS;
-        if (interrupt_wait(turns ? NEMESIS_TURN_MS : left_ms > 1000 ? 1000 : left_ms)) {
+        bool ticks = storm->on_count > 0 && left_ms > NEMESIS_TICK_MS;
+        if (interrupt_wait(ticks ? NEMESIS_TICK_MS : left_ms > 1000 ? 1000 : left_ms)) {
             return STORM_INTERRUPTED;
         }
-        if ((turns && !take_turns(storm, error)) || recorder_failed(storm->recorder, error)) {
+        if ((ticks && !tick_faults(storm, error)) || recorder_failed(storm->recorder, error)) {
             return STORM_BROKEN;
         }
-        if (look_for_ended(storm, error) != STORM_OVER) {
+        if (check_for_exited(storm, error) != STORM_OVER) {
             return STORM_NOT_HEALTHY;
         }
     }
-    return interrupt_came() ? STORM_INTERRUPTED : STORM_OVER;
+    return interrupt_received() ? STORM_INTERRUPTED : STORM_OVER;
 }
 
 enum storm_end storm_run(struct storm *storm, const struct schedule *schedule, int64_t time_ms,

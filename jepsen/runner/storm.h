@@ -27,7 +27,7 @@ enum storm_end {
 };
 
 struct storm {
-    struct nemesis_ground ground;
+    struct nemesis_context context;
     struct recorder *recorder;
     struct digests_options digests;
     uint32_t healthy_limit_ms; /* time allowed for recovery after all faults have stopped */

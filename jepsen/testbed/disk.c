@@ -40,7 +40,7 @@
 
 bool disk_run_program(const char *const *arguments, struct error *error)
 {
-    char words[256] = "";
+    char message[256] = "";
     size_t len = 0;
     int output[2];
     if (pipe2(output, O_CLOEXEC) != 0) {
@@ -69,19 +69,20 @@ bool disk_run_program(const char *const *arguments, struct error *error)
         if (got <= 0) {
             break;
         }
-        size_t room = sizeof words - 1 - len;
-        size_t kept = (size_t)got < room ? (size_t)got : room;
-        memcpy(words + len, piece, kept);
+        size_t available = sizeof message - 1 - len;
+        size_t kept = (size_t)got < available ? (size_t)got : available;
+        memcpy(message + len, piece, kept);
         len += kept;
     }
-    words[len] = '\0';
-    words[strcspn(words, "\n")] = '\0';
+    message[len] = '\0';
+    message[strcspn(message, "\n")] = '\0';
     (void)close(output[0]);
     int status;
     while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
     }
     return (WIFEXITED(status) && WEXITSTATUS(status) == 0) ||
-           error_set(error, "%s failed: %s", arguments[0], words[0] != '\0' ? words : "no words");
+           error_set(error, "%s failed: %s", arguments[0],
+                     message[0] != '\0' ? message : "no words");
 }
 
 /* Creates a sparse file and unlinks it. Returns its descriptor, or -1 on error. */

@@ -42,7 +42,7 @@
 
 #define PACKET_BYTES (sizeof(struct virtio_net_hdr) + NETWORK_MTU)
 /* Maximum number of packets read from one host before the switch moves on to the next. */
-#define TURN_PACKETS 64
+#define BATCH_PACKETS 64
 /* Memory limits for delayed packets. The limit per link is the most that ten connections can have
  * in flight. The total is what a test machine can spare. */
 #define LINK_HELD_BYTES    ((size_t)16 << 20)
@@ -79,7 +79,7 @@ struct network {
     /* Binary heap of delayed packets, earliest first. Only the switch thread uses it. */
     struct held *heap;
     size_t heap_count;
-    size_t heap_room;
+    size_t heap_capacity;
     size_t held_bytes;
     uint64_t held_number;
 };
@@ -93,9 +93,10 @@ static bool is_before(const struct held *a, const struct held *b)
 
 static void heap_push(struct network *network, struct held held)
 {
-    if (network->heap_count == network->heap_room) {
-        network->heap_room = network->heap_room == 0 ? 256 : 2 * network->heap_room;
-        network->heap = memory_realloc(network->heap, network->heap_room * sizeof *network->heap);
+    if (network->heap_count == network->heap_capacity) {
+        network->heap_capacity = network->heap_capacity == 0 ? 256 : 2 * network->heap_capacity;
+        network->heap =
+            memory_realloc(network->heap, network->heap_capacity * sizeof *network->heap);
     }
     size_t at = network->heap_count++;
     for (; at > 0 && is_before(&held, &network->heap[(at - 1) / 2]); at = (at - 1) / 2) {
@@ -176,7 +177,7 @@ static bool draw(struct network *network, uint32_t permille)
 
 /* Applies the link's rate limit, if any, by advancing *at_ns to the time when the packet's last
  * byte has been sent. Returns false if the link's queue is too long to accept the packet. */
-static bool take_wire(struct link *link, size_t len, uint64_t *at_ns)
+static bool apply_rate_limit(struct link *link, size_t len, uint64_t *at_ns)
 {
     if (link->fault.bytes_per_second == 0) {
         return true;
@@ -200,7 +201,7 @@ static void send_once(struct network *network, uint32_t from, uint32_t to, const
         return;
     }
     uint64_t due_ns = (uint64_t)clock_now_ns();
-    if (!take_wire(link, len, &due_ns)) {
+    if (!apply_rate_limit(link, len, &due_ns)) {
         network->counts.overflowed++;
         return;
     }
@@ -225,7 +226,7 @@ static uint32_t destination_of(const struct network *network, const uint8_t *dat
     return is_ours ? (uint32_t)address[3] - 1 : network->host_count;
 }
 
-static void carry(struct network *network, uint32_t from, const uint8_t *data, size_t len)
+static void forward_packet(struct network *network, uint32_t from, const uint8_t *data, size_t len)
 {
     uint32_t to = destination_of(network, data, len);
     if (to == network->host_count) {
@@ -252,13 +253,13 @@ static void carry(struct network *network, uint32_t from, const uint8_t *data, s
 static void take_from(struct network *network, uint32_t from)
 {
     uint8_t packet[PACKET_BYTES];
-    for (int i = 0; i < TURN_PACKETS; i++) {
+    for (int i = 0; i < BATCH_PACKETS; i++) {
         ssize_t len = read(network->hosts[from].device_fd, packet, sizeof packet);
         if (len <= 0) {
             /* Usually EAGAIN. Other errors mean that the device is gone, and can be ignored. */
             return;
         }
-        carry(network, from, packet, (size_t)len);
+        forward_packet(network, from, packet, (size_t)len);
     }
 }
 

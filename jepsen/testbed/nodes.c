@@ -8,7 +8,7 @@
  * Invariants:
  * - A pid is signalled only before it is reaped, so it cannot belong to another process.
  * - Node ids are never reused.
- * - A node's `life` changes only under the mutex.
+ * - A node's `process_state` changes only under the mutex.
  *
  * Operations on disks (disk.c), starting a process and writing the control files can fail. A node
  * that does not exit in time after SIGTERM is a test finding rather than a testbed error. It is
@@ -41,17 +41,19 @@
 
 struct node *nodes_of(struct nodes *nodes, uint32_t id)
 {
-    assert(id >= 1 && id <= NODES_MOST);
+    assert(id >= 1 && id <= NODES_MAX);
     return &nodes->nodes[id];
 }
 
-static void set_life(struct nodes *nodes, struct node *node, enum node_life life)
+static void set_process_state(struct nodes *nodes, struct node *node,
+                              enum node_process_state process_state)
 {
     pthread_mutex_lock(&nodes->mutex);
-    if ((node->life == NODE_ABSENT) != (life == NODE_ABSENT) || life == NODE_GONE) {
+    if ((node->process_state == NODE_ABSENT) != (process_state == NODE_ABSENT) ||
+        process_state == NODE_GONE) {
         nodes->endpoints = NULL;
     }
-    node->life = life;
+    node->process_state = process_state;
     pthread_mutex_unlock(&nodes->mutex);
 }
 
@@ -85,12 +87,12 @@ static bool write_file(const char *path, int flags, const char *text, struct err
 /* Replaces the contents of a file atomically. */
 static bool replace_file(const char *path, const char *text, struct error *error)
 {
-    char *beside = nodes_format("%s.new", path);
-    bool ok = write_file(beside, O_TRUNC, text, error);
-    if (ok && rename(beside, path) != 0) {
+    char *temporary = nodes_format("%s.new", path);
+    bool ok = write_file(temporary, O_TRUNC, text, error);
+    if (ok && rename(temporary, path) != 0) {
         ok = error_set(error, "can't write %s: %s", path, strerror(errno));
     }
-    free(beside);
+    free(temporary);
     return ok;
 }
 
@@ -99,7 +101,7 @@ static bool replace_file(const char *path, const char *text, struct error *error
 /* Returns true if the wait status is the expected result of sending `signal`. A killed node must
  * die of exactly that signal. After SIGTERM a node must exit with status 0, or die of SIGTERM if it
  * had only just started. Anything else is a crash. */
-static bool is_as_told(int status, int signal)
+static bool is_expected_exit(int status, int signal)
 {
     return WIFSIGNALED(status) ? WTERMSIG(status) == signal
                                : signal == SIGTERM && WEXITSTATUS(status) == 0;
@@ -107,12 +109,12 @@ static bool is_as_told(int status, int signal)
 
 /* Records the wait status of a node that has been reaped, and notes an unexpected exit in its log.
  * `signal` is the signal that we sent, or 0 if we sent none. */
-static void ended(struct nodes *nodes, struct node *node, int status, int signal)
+static void record_exit(struct nodes *nodes, struct node *node, int status, int signal)
 {
     node->exit_status = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
-    node->by_itself = signal == 0;
-    set_life(nodes, node, NODE_DOWN);
-    if (is_as_told(status, signal)) {
+    node->exited_on_its_own = signal == 0;
+    set_process_state(nodes, node, NODE_DOWN);
+    if (is_expected_exit(status, signal)) {
         return;
     }
     char line[128];
@@ -130,21 +132,21 @@ static void ended(struct nodes *nodes, struct node *node, int status, int signal
     }
 }
 
-static bool runs(const struct node *node)
+static bool is_alive(const struct node *node)
 {
-    return node->life == NODE_RUNNING || node->life == NODE_PAUSED;
+    return node->process_state == NODE_RUNNING || node->process_state == NODE_PAUSED;
 }
 
-static void notice_end(struct nodes *nodes, struct node *node)
+static void poll_exit(struct nodes *nodes, struct node *node)
 {
     int status;
-    if (runs(node) && waitpid(node->pid, &status, WNOHANG) == node->pid) {
-        ended(nodes, node, status, 0);
+    if (is_alive(node) && waitpid(node->pid, &status, WNOHANG) == node->pid) {
+        record_exit(nodes, node, status, 0);
     }
 }
 
 /* Waits for the node to exit. Returns false on timeout. */
-static bool wait_end(struct nodes *nodes, struct node *node, int timeout_ms, int signal)
+static bool wait_exit(struct nodes *nodes, struct node *node, int timeout_ms, int signal)
 {
     struct pollfd process = {.fd = pidfd_open(node->pid, 0), .events = POLLIN};
     int status;
@@ -155,84 +157,85 @@ static bool wait_end(struct nodes *nodes, struct node *node, int timeout_ms, int
     }
     pid_t got = waitpid(node->pid, &status, WNOHANG);
     if (got == node->pid) {
-        ended(nodes, node, status, signal);
+        record_exit(nodes, node, status, signal);
     }
     return got == node->pid;
 }
 
 /* Sends `signal` to a running or paused node, and waits for it to exit. Returns false on timeout.
- * The exit is noted in the node's log unless it is the expected result of the signal `told`. */
-static bool end_by(struct nodes *nodes, struct node *node, int signal, int told,
-                   uint32_t timeout_ms)
+ * The exit is noted in the node's log unless it is the expected result of the signal
+ * `expected_signal`. */
+static bool signal_and_wait(struct nodes *nodes, struct node *node, int signal, int expected_signal,
+                            uint32_t timeout_ms)
 {
     (void)kill(node->pid, signal);
-    if (node->life == NODE_PAUSED) {
+    if (node->process_state == NODE_PAUSED) {
         (void)kill(node->pid, SIGCONT);
     }
-    return wait_end(nodes, node, (int)timeout_ms, told);
+    return wait_exit(nodes, node, (int)timeout_ms, expected_signal);
 }
 
-static bool kill_running(struct nodes *nodes, uint32_t id, int told, struct error *error)
+static bool kill_running(struct nodes *nodes, uint32_t id, int expected_signal, struct error *error)
 {
-    return end_by(nodes, nodes_of(nodes, id), SIGKILL, told, END_MS) ||
+    return signal_and_wait(nodes, nodes_of(nodes, id), SIGKILL, expected_signal, END_MS) ||
            error_set(error, "node %u has not ended within %d s of SIGKILL", id, END_MS / 1000);
 }
 
 bool nodes_kill(struct nodes *nodes, uint32_t id, struct error *error)
 {
     struct node *node = nodes_of(nodes, id);
-    notice_end(nodes, node);
-    return !runs(node) || kill_running(nodes, id, SIGKILL, error);
+    poll_exit(nodes, node);
+    return !is_alive(node) || kill_running(nodes, id, SIGKILL, error);
 }
 
 bool nodes_terminate(struct nodes *nodes, uint32_t id, struct error *error)
 {
     struct node *node = nodes_of(nodes, id);
     char line[128];
-    notice_end(nodes, node);
-    if (!runs(node) || end_by(nodes, node, SIGTERM, SIGTERM, nodes->end_timeout_ms)) {
+    poll_exit(nodes, node);
+    if (!is_alive(node) || signal_and_wait(nodes, node, SIGTERM, SIGTERM, nodes->end_timeout_ms)) {
         return true;
     }
     snprintf(line, sizeof line, "(the node had not ended %u ms after SIGTERM: SIGABRT)\n",
              nodes->end_timeout_ms);
     return write_file(node->log, O_APPEND, line, error) &&
-           (end_by(nodes, node, SIGABRT, SIGTERM, ABORT_MS) ||
+           (signal_and_wait(nodes, node, SIGABRT, SIGTERM, ABORT_MS) ||
             kill_running(nodes, id, SIGTERM, error));
 }
 
-bool nodes_wait_end(struct nodes *nodes, uint32_t id, uint32_t timeout_ms, struct error *error)
+bool nodes_wait_exit(struct nodes *nodes, uint32_t id, uint32_t timeout_ms, struct error *error)
 {
     struct node *node = nodes_of(nodes, id);
-    notice_end(nodes, node);
-    return !runs(node) || wait_end(nodes, node, (int)timeout_ms, 0) ||
+    poll_exit(nodes, node);
+    return !is_alive(node) || wait_exit(nodes, node, (int)timeout_ms, 0) ||
            error_set(error, "node %u still runs after %u ms", id, timeout_ms);
 }
 
-enum node_life nodes_life(struct nodes *nodes, uint32_t id)
+enum node_process_state nodes_state(struct nodes *nodes, uint32_t id)
 {
     struct node *node = nodes_of(nodes, id);
-    notice_end(nodes, node);
-    return node->life;
+    poll_exit(nodes, node);
+    return node->process_state;
 }
 
-bool nodes_ended_by_itself(struct nodes *nodes, uint32_t id)
+bool nodes_exited_on_its_own(struct nodes *nodes, uint32_t id)
 {
-    return nodes_life(nodes, id) == NODE_DOWN && nodes_of(nodes, id)->by_itself;
+    return nodes_state(nodes, id) == NODE_DOWN && nodes_of(nodes, id)->exited_on_its_own;
 }
 
-static bool signal_and_set(struct nodes *nodes, uint32_t id, enum node_life from, int signal,
-                           enum node_life to, struct error *error)
+static bool signal_and_set(struct nodes *nodes, uint32_t id, enum node_process_state from,
+                           int signal, enum node_process_state to, struct error *error)
 {
     struct node *node = nodes_of(nodes, id);
-    notice_end(nodes, node);
-    if (node->life != from) {
+    poll_exit(nodes, node);
+    if (node->process_state != from) {
         return error_set(error, "node %u can't be sent SIG%s: it is not %s", id,
                          sigabbrev_np(signal), from == NODE_PAUSED ? "paused" : "running");
     }
     if (kill(node->pid, signal) != 0) {
         return error_set(error, "node %u: SIG%s: %s", id, sigabbrev_np(signal), strerror(errno));
     }
-    set_life(nodes, node, to);
+    set_process_state(nodes, node, to);
     return true;
 }
 
@@ -251,12 +254,12 @@ bool nodes_resume(struct nodes *nodes, uint32_t id, struct error *error)
 bool nodes_start(struct nodes *nodes, uint32_t id, struct error *error)
 {
     struct node *node = nodes_of(nodes, id);
-    notice_end(nodes, node);
-    if (node->life != NODE_DOWN) {
+    poll_exit(nodes, node);
+    if (node->process_state != NODE_DOWN) {
         return error_set(error, "node %u can't be started: it %s", id,
-                         node->life == NODE_ABSENT ? "was never there"
-                         : node->life == NODE_GONE ? "is gone"
-                                                   : "runs already");
+                         node->process_state == NODE_ABSENT ? "was never there"
+                         : node->process_state == NODE_GONE ? "is gone"
+                                                            : "runs already");
     }
     if (node->joins && !nodes_learn_cluster_id(nodes, error)) {
         return error_wrap(error, "node %u can't join", id);
@@ -264,8 +267,8 @@ bool nodes_start(struct nodes *nodes, uint32_t id, struct error *error)
     pid_t pid = nodes_spawn(nodes, id, error);
     if (pid > 0) {
         node->pid = pid;
-        node->by_itself = false;
-        set_life(nodes, node, NODE_RUNNING);
+        node->exited_on_its_own = false;
+        set_process_state(nodes, node, NODE_RUNNING);
     }
     return pid > 0;
 }
@@ -278,10 +281,10 @@ bool nodes_wipe(struct nodes *nodes, uint32_t id, struct error *error)
     if (!nodes_kill(nodes, id, error)) {
         return false;
     }
-    if (node->life != NODE_DOWN) {
+    if (node->process_state != NODE_DOWN) {
         return error_set(error, "node %u has no disk to be wiped", id);
     }
-    set_life(nodes, node, NODE_GONE);
+    set_process_state(nodes, node, NODE_GONE);
     if (node->disk.path != NULL) {
         disk_close(&node->disk);
         return true;
@@ -305,8 +308,8 @@ bool nodes_cut_power_of(struct nodes *nodes, const uint32_t *ids, uint32_t count
      * A node that kept running would acknowledge that data. */
     for (uint32_t i = 0; i < count; i++) {
         struct node *node = nodes_of(nodes, ids[i]);
-        notice_end(nodes, node);
-        if (runs(node)) {
+        poll_exit(nodes, node);
+        if (is_alive(node)) {
             (void)kill(node->pid, SIGSTOP);
         }
     }
@@ -351,21 +354,21 @@ bool nodes_set_clock(struct nodes *nodes, uint32_t id, const char *offset, struc
 
 /* ---- the set of nodes ---- */
 
-uint32_t nodes_most(const struct nodes *nodes)
+uint32_t nodes_max_id(const struct nodes *nodes)
 {
-    return nodes->operator_host - 1 < NODES_MOST ? nodes->operator_host - 1 : NODES_MOST;
+    return nodes->operator_host - 1 < NODES_MAX ? nodes->operator_host - 1 : NODES_MAX;
 }
 
 uint32_t nodes_add(struct nodes *nodes, struct error *error)
 {
     uint32_t id = nodes->last + 1;
-    if (id > nodes_most(nodes)) {
+    if (id > nodes_max_id(nodes)) {
         error_set(error, "there is no host for another node: this run has had %u", id - 1);
         return 0;
     }
     struct node *node = nodes_of(nodes, id);
     const char *address = network_address(nodes->network, id);
-    *node = (struct node){.joins = id > nodes->founders, .disk.loop_fd = -1};
+    *node = (struct node){.joins = id > nodes->initial_members, .disk.loop_fd = -1};
     snprintf(node->endpoint, sizeof node->endpoint, "%s:%d", address, CLIENT_PORT);
     snprintf(node->peer_address, sizeof node->peer_address, "%s:%d", address, PEER_PORT);
     node->directory = nodes_format("%s/n%u", nodes->directory, id);
@@ -385,7 +388,7 @@ uint32_t nodes_add(struct nodes *nodes, struct error *error)
     /* Count the node even on failure, so that nodes_close frees what was allocated for it. */
     atomic_store(&nodes->last, id);
     if (ok) {
-        set_life(nodes, node, NODE_DOWN);
+        set_process_state(nodes, node, NODE_DOWN);
     }
     return ok ? id : 0;
 }
@@ -400,10 +403,10 @@ static bool resolve(const char *path, char **resolved, struct error *error)
 struct nodes *nodes_open(const struct nodes_options *options, struct error *error)
 {
     uint32_t host_count = network_host_count(options->network);
-    assert(options->count >= 1 && options->count <= NODES_MOST && host_count > options->count);
+    assert(options->count >= 1 && options->count <= NODES_MAX && host_count > options->count);
     struct nodes *nodes = memory_zalloc(sizeof *nodes);
     nodes->network = options->network;
-    nodes->founders = options->count;
+    nodes->initial_members = options->count;
     nodes->election_timeout_ms = options->election_timeout_ms;
     nodes->end_timeout_ms = options->end_timeout_ms != 0 ? options->end_timeout_ms : END_MS;
     nodes->disk_bytes = options->disk_bytes;
@@ -506,7 +509,7 @@ uint32_t nodes_last(const struct nodes *nodes)
     return nodes->last;
 }
 
-static const struct node *given(const struct nodes *nodes, uint32_t id)
+static const struct node *existing_node(const struct nodes *nodes, uint32_t id)
 {
     assert(id >= 1 && id <= nodes->last);
     return &nodes->nodes[id];
@@ -514,25 +517,25 @@ static const struct node *given(const struct nodes *nodes, uint32_t id)
 
 int nodes_exit_status(const struct nodes *nodes, uint32_t id)
 {
-    return given(nodes, id)->exit_status;
+    return existing_node(nodes, id)->exit_status;
 }
 
 const char *nodes_data(const struct nodes *nodes, uint32_t id)
 {
-    return given(nodes, id)->data;
+    return existing_node(nodes, id)->data;
 }
 
 const char *nodes_log(const struct nodes *nodes, uint32_t id)
 {
-    return given(nodes, id)->log;
+    return existing_node(nodes, id)->log;
 }
 
 const char *nodes_endpoint(const struct nodes *nodes, uint32_t id)
 {
-    return given(nodes, id)->endpoint;
+    return existing_node(nodes, id)->endpoint;
 }
 
 const char *nodes_peer_address(const struct nodes *nodes, uint32_t id)
 {
-    return given(nodes, id)->peer_address;
+    return existing_node(nodes, id)->peer_address;
 }

@@ -4,7 +4,7 @@
  * - a log file in the run's directory;
  * - optional preloaded libraries, which read control files and inject disk and clock faults.
  *
- * Node ids range from 1 to NODES_MOST and are never reused, so a replacement node gets the next id.
+ * Node ids range from 1 to NODES_MAX and are never reused, so a replacement node gets the next id.
  * The first `count` nodes bootstrap the cluster. Node N runs on host N of the network. The last
  * host belongs to the operator. It must be kept free of faults, because the status queries in this
  * header are sent from it.
@@ -12,8 +12,8 @@
  * If nodes_close is never reached, the nodes are killed when the run's sandbox ends (sandbox.h).
  *
  * Only one thread at a time, the nemesis thread, may call these functions. The exceptions are
- * nodes_endpoints, nodes_endpoint, nodes_present and nodes_leader, which are thread-safe. An error
- * message states what failed and why. A run must end if it can no longer control its nodes.
+ * nodes_endpoints, nodes_endpoint, nodes_nth_member and nodes_leader, which are thread-safe. An
+ * error message states what failed and why. A run must end if it can no longer control its nodes.
  */
 #ifndef JEPSEN_NODES_H
 #define JEPSEN_NODES_H
@@ -22,7 +22,7 @@
 
 #include "network.h"
 
-#define NODES_MOST 64 /* maximum number of nodes over a whole run */
+#define NODES_MAX 64 /* maximum number of nodes over a whole run */
 
 struct nodes;
 
@@ -44,7 +44,7 @@ struct nodes_options {
     const char *const *flags; /* NULL-terminated extra flags for holdfastd, or NULL */
 };
 
-enum node_life {
+enum node_process_state {
     NODE_ABSENT, /* never created */
     NODE_RUNNING,
     NODE_PAUSED,
@@ -61,14 +61,14 @@ void nodes_close(struct nodes *nodes, bool keep_data);
 
 /* Returns the highest node id assigned so far. */
 uint32_t nodes_last(const struct nodes *nodes);
-/* Returns the highest possible node id: NODES_MOST, or less if the network has fewer hosts. */
-uint32_t nodes_most(const struct nodes *nodes);
+/* Returns the highest possible node id: NODES_MAX, or less if the network has fewer hosts. */
+uint32_t nodes_max_id(const struct nodes *nodes);
 /* Returns the node's state, after checking whether its process has exited. */
-enum node_life nodes_life(struct nodes *nodes, uint32_t id);
+enum node_process_state nodes_state(struct nodes *nodes, uint32_t id);
 /* Returns the node's last exit status, or 128 + N if signal N killed it. */
 int nodes_exit_status(const struct nodes *nodes, uint32_t id);
 /* Returns true if the node is down although the testbed did not kill or terminate it. */
-bool nodes_ended_by_itself(struct nodes *nodes, uint32_t id);
+bool nodes_exited_on_its_own(struct nodes *nodes, uint32_t id);
 const char *nodes_data(const struct nodes *nodes, uint32_t id);
 const char *nodes_log(const struct nodes *nodes, uint32_t id);      /* path of the log file */
 const char *nodes_endpoint(const struct nodes *nodes, uint32_t id); /* such as "10.77.0.1:7070" */
@@ -77,7 +77,7 @@ const char *nodes_peer_address(const struct nodes *nodes, uint32_t id);
  * lives as long as `nodes`. */
 const char *nodes_endpoints(struct nodes *nodes);
 /* Returns the id of the n-th node that is not gone. `n` counts from 0 and wraps around. */
-uint32_t nodes_present(struct nodes *nodes, uint32_t n);
+uint32_t nodes_nth_member(struct nodes *nodes, uint32_t n);
 
 /* Starts the node's process. Use nodes_wait_healthy to wait until the node serves requests. */
 bool nodes_start(struct nodes *nodes, uint32_t id, struct error *error);
@@ -90,7 +90,7 @@ bool nodes_terminate(struct nodes *nodes, uint32_t id, struct error *error);
 bool nodes_pause(struct nodes *nodes, uint32_t id, struct error *error);
 bool nodes_resume(struct nodes *nodes, uint32_t id, struct error *error);
 /* Waits for a node that is expected to exit on its own. Returns false on timeout. */
-bool nodes_wait_end(struct nodes *nodes, uint32_t id, uint32_t timeout_ms, struct error *error);
+bool nodes_wait_exit(struct nodes *nodes, uint32_t id, uint32_t timeout_ms, struct error *error);
 /* Kills the node if it is running, and destroys its disk. The node becomes NODE_GONE. */
 bool nodes_wipe(struct nodes *nodes, uint32_t id, struct error *error);
 /* Creates a node with the next id and a new disk, but does not start it. Returns the id, or 0 on

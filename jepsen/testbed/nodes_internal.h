@@ -1,6 +1,6 @@
 /*
  * nodes_internal.h - definitions shared by nodes.c (life cycle and disks), nodes_spawn.c
- * (processes) and nodes_ask.c (status queries).
+ * (processes) and nodes_status.c (status queries).
  */
 #ifndef JEPSEN_NODES_INTERNAL_H
 #define JEPSEN_NODES_INTERNAL_H
@@ -13,24 +13,24 @@
 #include "nodes.h"
 
 struct node {
-    enum node_life life;
-    bool joins;        /* true if the node is not one of the initial members */
-    pid_t pid;         /* valid in NODE_RUNNING and NODE_PAUSED */
-    int exit_status;   /* status of the last exit; 0 before the first */
-    bool by_itself;    /* true if the last exit was not requested */
-    struct disk disk;  /* disk.path is NULL if the node uses a plain directory */
-    char *directory;   /* the disk's mount point, or a plain directory */
-    char *data;        /* data directory, inside `directory` */
-    char *log;         /* path of the log file, in the run's directory */
-    char *disk_faults; /* path of the control file for disk faults */
-    char *clock;       /* path of the control file for clock faults */
+    enum node_process_state process_state;
+    bool joins;             /* true if the node is not one of the initial members */
+    pid_t pid;              /* valid in NODE_RUNNING and NODE_PAUSED */
+    int exit_status;        /* status of the last exit; 0 before the first */
+    bool exited_on_its_own; /* true if the last exit was not requested */
+    struct disk disk;       /* disk.path is NULL if the node uses a plain directory */
+    char *directory;        /* the disk's mount point, or a plain directory */
+    char *data;             /* data directory, inside `directory` */
+    char *log;              /* path of the log file, in the run's directory */
+    char *disk_faults;      /* path of the control file for disk faults */
+    char *clock;            /* path of the control file for clock faults */
     char endpoint[32];
     char peer_address[32];
 };
 
 struct nodes {
     struct network *network;
-    uint32_t founders;
+    uint32_t initial_members;
     uint32_t election_timeout_ms;
     uint32_t end_timeout_ms;
     uint64_t disk_bytes;
@@ -44,12 +44,12 @@ struct nodes {
     char cluster_id[32]; /* empty until a node has reported it */
     uint32_t operator_host;
 
-    /* Held to change a node's `life`, and by the thread-safe functions to read it. */
+    /* Held to change a node's `process_state`, and by the thread-safe functions to read it. */
     pthread_mutex_t mutex;
     atomic_uint last;
-    struct node nodes[NODES_MOST + 1]; /* indexed by id */
-    char *endpoints;                   /* cached endpoint list; NULL if it must be rebuilt */
-    char **endpoints_given;            /* all lists ever returned, kept until nodes_close */
+    struct node nodes[NODES_MAX + 1]; /* indexed by id */
+    char *endpoints;                  /* cached endpoint list; NULL if it must be rebuilt */
+    char **endpoints_given;           /* all lists ever returned, kept until nodes_close */
     size_t endpoints_given_count;
 
     hf_client *watcher;         /* client for status queries to single nodes; used by any thread */

@@ -21,54 +21,55 @@
 #include "base/machine_memory.h"
 #include "nodes_internal.h"
 
-#define WORDS_MOST 128
+#define STRINGS_MAX 128
 
 /* A NULL-terminated list that owns its strings. */
-struct words {
-    char *items[WORDS_MOST + 1];
+struct strings {
+    char *items[STRINGS_MAX + 1];
     size_t count;
 };
 
-static void words_add(struct words *words, char *word)
+static void strings_add(struct strings *strings, char *string)
 {
-    assert(words->count < WORDS_MOST);
-    words->items[words->count++] = word;
+    assert(strings->count < STRINGS_MAX);
+    strings->items[strings->count++] = string;
 }
 
-static void words_free(struct words *words)
+static void strings_free(struct strings *strings)
 {
-    for (size_t i = 0; i < words->count; i++) {
-        free(words->items[i]);
+    for (size_t i = 0; i < strings->count; i++) {
+        free(strings->items[i]);
     }
 }
 
-static void flags_of(struct nodes *nodes, uint32_t id, struct words *words)
+static void flags_of(struct nodes *nodes, uint32_t id, struct strings *strings)
 {
     const struct node *node = nodes_of(nodes, id);
-    words_add(words, memory_strdup(nodes->program));
-    words_add(words, nodes_format("--id=%u", id));
-    words_add(words, nodes_format("--data=%s", node->data));
-    words_add(words, nodes_format("--client-address=%s", node->endpoint));
-    words_add(words, nodes_format("--peer-address=%s", node->peer_address));
+    strings_add(strings, memory_strdup(nodes->program));
+    strings_add(strings, nodes_format("--id=%u", id));
+    strings_add(strings, nodes_format("--data=%s", node->data));
+    strings_add(strings, nodes_format("--client-address=%s", node->endpoint));
+    strings_add(strings, nodes_format("--peer-address=%s", node->peer_address));
     if (nodes->election_timeout_ms > 0) {
-        words_add(words, nodes_format("--election-timeout-ms=%u", nodes->election_timeout_ms));
+        strings_add(strings, nodes_format("--election-timeout-ms=%u", nodes->election_timeout_ms));
     }
-    words_add(words,
-              nodes_format("--disk-reserve=%llu", (unsigned long long)nodes->disk_bytes / 4));
+    strings_add(strings,
+                nodes_format("--disk-reserve=%llu", (unsigned long long)nodes->disk_bytes / 4));
     for (char **flag = nodes->flags; *flag != NULL; flag++) {
-        words_add(words, memory_strdup(*flag));
+        strings_add(strings, memory_strdup(*flag));
     }
     if (node->joins) {
-        words_add(words, nodes_format("--cluster-id=%s", nodes->cluster_id));
+        strings_add(strings, nodes_format("--cluster-id=%s", nodes->cluster_id));
         return;
     }
-    struct buffer founders = {0};
-    for (uint32_t i = 1; i <= nodes->founders; i++) {
-        buffer_printf(&founders, "%s%u=%s", i > 1 ? "," : "", i, nodes_of(nodes, i)->peer_address);
+    struct buffer initial_members = {0};
+    for (uint32_t i = 1; i <= nodes->initial_members; i++) {
+        buffer_printf(&initial_members, "%s%u=%s", i > 1 ? "," : "", i,
+                      nodes_of(nodes, i)->peer_address);
     }
-    words_add(words,
-              nodes_format("--initial-cluster=%.*s", (int)founders.len, (char *)founders.data));
-    buffer_free(&founders);
+    strings_add(strings, nodes_format("--initial-cluster=%.*s", (int)initial_members.len,
+                                      (char *)initial_members.data));
+    buffer_free(&initial_members);
 }
 
 static bool is_set_here(const char *variable)
@@ -84,58 +85,60 @@ static bool is_set_here(const char *variable)
     return false;
 }
 
-static void environment_of(const struct nodes *nodes, const struct node *node, struct words *words)
+static void environment_of(const struct nodes *nodes, const struct node *node,
+                           struct strings *strings)
 {
     const char *disk_faults = nodes->disk_faults_library;
     const char *faketime = nodes->faketime_library;
     const char *sanitizer = getenv("ASAN_OPTIONS");
-    for (char **variable = environ; *variable != NULL && words->count < WORDS_MOST - 16;
+    for (char **variable = environ; *variable != NULL && strings->count < STRINGS_MAX - 16;
          variable++) {
         if (!is_set_here(*variable)) {
-            words_add(words, memory_strdup(*variable));
+            strings_add(strings, memory_strdup(*variable));
         }
     }
     if (disk_faults != NULL || faketime != NULL) {
-        words_add(words, nodes_format("LD_PRELOAD=%s%s%s", disk_faults != NULL ? disk_faults : "",
-                                      disk_faults != NULL && faketime != NULL ? ":" : "",
-                                      faketime != NULL ? faketime : ""));
+        strings_add(strings,
+                    nodes_format("LD_PRELOAD=%s%s%s", disk_faults != NULL ? disk_faults : "",
+                                 disk_faults != NULL && faketime != NULL ? ":" : "",
+                                 faketime != NULL ? faketime : ""));
         /* AddressSanitizer insists on being loaded first, but also works after these libraries. */
-        words_add(words,
-                  nodes_format("ASAN_OPTIONS=%s%sverify_asan_link_order=0",
-                               sanitizer != NULL ? sanitizer : "", sanitizer != NULL ? ":" : ""));
+        strings_add(strings,
+                    nodes_format("ASAN_OPTIONS=%s%sverify_asan_link_order=0",
+                                 sanitizer != NULL ? sanitizer : "", sanitizer != NULL ? ":" : ""));
     } else if (sanitizer != NULL) {
-        words_add(words, nodes_format("ASAN_OPTIONS=%s", sanitizer));
+        strings_add(strings, nodes_format("ASAN_OPTIONS=%s", sanitizer));
     }
     if (disk_faults != NULL) {
-        words_add(words, nodes_format("DISK_FAULTS=%s", node->disk_faults));
+        strings_add(strings, nodes_format("DISK_FAULTS=%s", node->disk_faults));
     }
     if (faketime != NULL) {
-        words_add(words, nodes_format("FAKETIME_TIMESTAMP_FILE=%s", node->clock));
-        words_add(words, memory_strdup("FAKETIME_CACHE_DURATION=1"));
-        words_add(words, memory_strdup("FAKETIME_DONT_FAKE_MONOTONIC=1"));
-        words_add(words, memory_strdup("NO_FAKE_STAT=1"));
+        strings_add(strings, nodes_format("FAKETIME_TIMESTAMP_FILE=%s", node->clock));
+        strings_add(strings, memory_strdup("FAKETIME_CACHE_DURATION=1"));
+        strings_add(strings, memory_strdup("FAKETIME_DONT_FAKE_MONOTONIC=1"));
+        strings_add(strings, memory_strdup("NO_FAKE_STAT=1"));
     }
     /* Limit the memory, because the nodes share this machine and larger write buffers would be
      * flushed less often during a run. Use the environment, because an earlier release would reject
      * the flag. */
-    uint64_t memory = machine_default_memory(nodes->founders);
+    uint64_t memory = machine_default_memory(nodes->initial_members);
     memory = memory < FULL_BUFFERS_MEMORY_BYTES ? memory : FULL_BUFFERS_MEMORY_BYTES;
-    words_add(words, nodes_format("HOLDFAST_MEMORY=%uMiB", (unsigned)(memory >> 20)));
+    strings_add(strings, nodes_format("HOLDFAST_MEMORY=%uMiB", (unsigned)(memory >> 20)));
     if (nodes->planted != NULL) {
-        words_add(words, nodes_format("HOLDFAST_PLANTED=%s", nodes->planted));
+        strings_add(strings, nodes_format("HOLDFAST_PLANTED=%s", nodes->planted));
     }
 }
 
 /* Executes holdfastd in the forked child. Must not call anything that takes a lock. */
-static _Noreturn void become(struct nodes *nodes, uint32_t id, int log, int nothing,
-                             const struct words *arguments, const struct words *environment)
+static _Noreturn void exec_node(struct nodes *nodes, uint32_t id, int log, int null_fd,
+                                const struct strings *arguments, const struct strings *environment)
 {
     struct error error = {.text = ""};
     sigset_t none;
     const struct rlimit core = {RLIM_INFINITY, RLIM_INFINITY};
     sigemptyset(&none);
     if (dup2(log, STDOUT_FILENO) >= 0 && dup2(log, STDERR_FILENO) >= 0 &&
-        dup2(nothing, STDIN_FILENO) >= 0 && network_enter(nodes->network, id, &error)) {
+        dup2(null_fd, STDIN_FILENO) >= 0 && network_enter(nodes->network, id, &error)) {
         (void)sigprocmask(SIG_SETMASK, &none, NULL);
         (void)setrlimit(RLIMIT_CORE, &core); /* best effort: run even without core dumps */
         if (chdir(nodes->directory) == 0) {
@@ -150,27 +153,27 @@ static _Noreturn void become(struct nodes *nodes, uint32_t id, int log, int noth
 pid_t nodes_spawn(struct nodes *nodes, uint32_t id, struct error *error)
 {
     const struct node *node = nodes_of(nodes, id);
-    struct words arguments = {0};
-    struct words environment = {0};
+    struct strings arguments = {0};
+    struct strings environment = {0};
     flags_of(nodes, id, &arguments);
     environment_of(nodes, node, &environment);
     int log = open(node->log, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
-    int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
+    int null_fd = open("/dev/null", O_RDONLY | O_CLOEXEC);
     pid_t pid = -1;
-    if (log < 0 || nothing < 0) {
+    if (log < 0 || null_fd < 0) {
         error_set(error, "can't open %s: %s", node->log, strerror(errno));
     } else if ((pid = fork()) == 0) {
-        become(nodes, id, log, nothing, &arguments, &environment);
+        exec_node(nodes, id, log, null_fd, &arguments, &environment);
     } else if (pid < 0) {
         error_set(error, "can't make a process for node %u: %s", id, strerror(errno));
     }
     if (log >= 0) {
         (void)close(log);
     }
-    if (nothing >= 0) {
-        (void)close(nothing);
+    if (null_fd >= 0) {
+        (void)close(null_fd);
     }
-    words_free(&arguments);
-    words_free(&environment);
+    strings_free(&arguments);
+    strings_free(&environment);
     return pid;
 }

@@ -96,7 +96,7 @@ static bool set_up(struct error *error)
 }
 
 /* Runs as the first process of the PID namespace. Returns only in the forked run process. */
-static void be_init(int channel, const sigset_t *signals_before)
+static void run_init(int channel, const sigset_t *signals_before)
 {
     struct error error = {.text = ""};
     struct pollfd parent = {.fd = channel, .events = 0};
@@ -143,7 +143,7 @@ bool sandbox_enter(struct error *error)
     long init = syscall(SYS_clone, (unsigned long)(CLONE_NEWPID | SIGCHLD), NULL, NULL, NULL, 0UL);
     if (init == 0) {
         (void)close(channel[0]);
-        be_init(channel[1], &before);
+        run_init(channel[1], &before);
         return true;
     }
     (void)close(channel[1]);

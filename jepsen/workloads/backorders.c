@@ -8,17 +8,17 @@
 
 #include "shop.h"
 
-#define PROMISED_MOST 60   /* backorder limit of each SKU */
-#define SHORT_TTL_MS  4000 /* TTL of every eighth order */
+#define BACKORDER_LIMIT 60   /* backorder limit of each SKU */
+#define SHORT_TTL_MS    4000 /* TTL of every eighth order */
 
 static void *backorders_open(const struct workload_options *options)
 {
     static const struct shop_shape shape = {.stock_count = 10,
                                             .hot_permille = 150,
-                                            .lines_most = 2,
-                                            .quantity_most = 4,
+                                            .max_lines = 2,
+                                            .max_quantity = 4,
                                             .on_hand = 12,
-                                            .open_most = 12};
+                                            .max_open = 12};
     return shop_open(&shape, options);
 }
 
@@ -32,7 +32,7 @@ static bool backorders_begin(void *shared, struct client *client, struct error *
         hf_request policy = HF_REQUEST(HF_SET_POLICY);
         policy.command.sku = shop_sku(shop, i);
         policy.has_backorder_limit = true;
-        policy.backorder_limit = PROMISED_MOST;
+        policy.backorder_limit = BACKORDER_LIMIT;
         if (client_request(client, &policy, NULL) != CLIENT_OK) {
             return error_set(error, "nobody can wait for %s", policy.command.sku);
         }
@@ -81,7 +81,7 @@ static void edit(struct shop *shop, struct client *client, uint32_t client_numbe
 
 /* Takes the next step with one of the client's open orders: pays, edits, replaces, cancels or
  * releases it. An order whose payment is refused keeps waiting. */
-static void go_on(struct shop *shop, struct client *client, uint32_t client_number)
+static void continue_order(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);
     struct shop_order order;
@@ -109,7 +109,7 @@ static void go_on(struct shop *shop, struct client *client, uint32_t client_numb
 }
 
 /* Sends a command for any client's recent order, to race with that client. */
-static void meddle(struct shop *shop, struct client *client, uint32_t client_number)
+static void race(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);
     struct shop_order order;
@@ -126,18 +126,18 @@ static void meddle(struct shop *shop, struct client *client, uint32_t client_num
     }
 }
 
-static void look(struct shop *shop, struct client *client)
+static void read_random(struct shop *shop, struct client *client)
 {
     struct random *random = client_random(client);
     struct shop_order order;
     if (draw_permille(random, 500)) {
-        shop_look_everywhere(shop, client, shop_draw_sku(shop, random));
+        shop_read_all_warehouses(shop, client, shop_draw_sku(shop, random));
     } else if (shop_recent_order(shop, random, &order)) {
         client_read_order(client, order.id, NULL, NULL);
     }
 }
 
-static void backorders_turn(void *shared, struct client *client, uint32_t client_number)
+static void backorders_step(void *shared, struct client *client, uint32_t client_number)
 {
     struct shop *shop = shared;
     struct random *random = client_random(client);
@@ -148,14 +148,14 @@ static void backorders_turn(void *shared, struct client *client, uint32_t client
     if (draw < 30) {
         make_order(shop, client, client_number, NULL);
     } else if (draw < 70) {
-        go_on(shop, client, client_number);
+        continue_order(shop, client, client_number);
     } else if (draw < 75) {
-        meddle(shop, client, client_number);
+        race(shop, client, client_number);
     } else if (draw < 85) {
         shop_adjust(shop, client, client_number, shop_draw_sku(shop, random),
                     1 + draw_below(random, 10), NULL);
     } else {
-        look(shop, client);
+        read_random(shop, client);
     }
 }
 
@@ -166,6 +166,6 @@ const struct workload workload_backorders = {
     .open = backorders_open,
     .close = shop_close,
     .begin = backorders_begin,
-    .turn = backorders_turn,
+    .step = backorders_step,
     .end = shop_end,
 };

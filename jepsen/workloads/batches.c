@@ -20,16 +20,16 @@ static void *batches_open(const struct workload_options *options)
 {
     static const struct shop_shape shape = {.stock_count = 24,
                                             .hot_permille = 250,
-                                            .quantity_most = 4,
+                                            .max_quantity = 4,
                                             .on_hand = 30,
                                             .group = GROUP,
-                                            .open_most = 8};
+                                            .max_open = 8};
     return shop_open(&shape, options);
 }
 
 /* ---- sending a batch ---- */
 
-enum act { HOLD, SELL, GIVE_BACK, HAVE_BACK };
+enum act { HOLD, SELL, RELEASE, CANCEL };
 
 static void name_part(char *name, const struct shop_order *order, uint32_t part)
 {
@@ -53,7 +53,7 @@ static enum client_outcome act_on(struct shop *shop, struct client *client, uint
         }
     }
     snprintf(id, sizeof id, "b%.40s-%c", order->id, (char)('0' + (int)act));
-    return shop_say(shop, client, client_number, requests, order->line_count, id);
+    return shop_send_requests(shop, client, client_number, requests, order->line_count, id);
 }
 
 /* ---- workload steps ---- */
@@ -64,7 +64,7 @@ static void make(struct shop *shop, struct client *client, uint32_t client_numbe
     shop_new_order(shop, &order);
     if (act_on(shop, client, client_number, &order, HOLD) == CLIENT_OK &&
         !shop_keep_open(shop, client_number, &order, 0)) {
-        act_on(shop, client, client_number, &order, GIVE_BACK);
+        act_on(shop, client, client_number, &order, RELEASE);
     }
 }
 
@@ -73,28 +73,25 @@ static void finish(struct shop *shop, struct client *client, uint32_t client_num
     struct shop_order order;
     uint32_t draw = draw_below(client_random(client), 100);
     if (shop_take_open(shop, client_number, &order, 0) &&
-        act_on(shop, client, client_number, &order, draw < 65 ? SELL : GIVE_BACK) == CLIENT_OK &&
+        act_on(shop, client, client_number, &order, draw < 65 ? SELL : RELEASE) == CLIENT_OK &&
         draw < 15) {
-        act_on(shop, client, client_number, &order, HAVE_BACK);
+        act_on(shop, client, client_number, &order, CANCEL);
     }
 }
 
 /* Sends a batch for any client's recent order. It may be a duplicate, or arrive before the
  * original. */
-static void say_again(struct shop *shop, struct client *client, uint32_t client_number)
+static void send_duplicate(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);
     struct shop_order order;
     if (shop_recent_order(shop, random, &order)) {
         uint32_t draw = draw_below(random, 100);
-        act_on(shop, client, client_number, &order,
-               draw < 60   ? HOLD
-               : draw < 80 ? SELL
-                           : GIVE_BACK);
+        act_on(shop, client, client_number, &order, draw < 60 ? HOLD : draw < 80 ? SELL : RELEASE);
     }
 }
 
-static void look(struct shop *shop, struct client *client)
+static void read_random(struct shop *shop, struct client *client)
 {
     struct random *random = client_random(client);
     struct shop_order order;
@@ -113,7 +110,7 @@ static void look(struct shop *shop, struct client *client)
     client_read_stock(client, stocks, count, NULL, NULL);
 }
 
-static void batches_turn(void *shared, struct client *client, uint32_t client_number)
+static void batches_step(void *shared, struct client *client, uint32_t client_number)
 {
     struct shop *shop = shared;
     struct random *random = client_random(client);
@@ -126,12 +123,12 @@ static void batches_turn(void *shared, struct client *client, uint32_t client_nu
     } else if (draw < 58) {
         finish(shop, client, client_number);
     } else if (draw < 68) {
-        say_again(shop, client, client_number);
+        send_duplicate(shop, client, client_number);
     } else if (draw < 76) {
         shop_adjust(shop, client, client_number, shop_draw_sku(shop, random),
                     1 + draw_below(random, 12), NULL);
     } else {
-        look(shop, client);
+        read_random(shop, client);
     }
 }
 
@@ -159,6 +156,6 @@ const struct workload workload_batches = {
     .open = batches_open,
     .close = shop_close,
     .begin = shop_begin,
-    .turn = batches_turn,
+    .step = batches_step,
     .end = batches_end,
 };

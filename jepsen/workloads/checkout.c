@@ -20,11 +20,11 @@ static void *checkout_open(const struct workload_options *options)
 {
     static const struct shop_shape shape = {.stock_count = 60,
                                             .even = true,
-                                            .lines_most = 3,
-                                            .quantity_most = 3,
+                                            .max_lines = 3,
+                                            .max_quantity = 3,
                                             .on_hand = 15,
                                             .ttl_ms = TTL_MS,
-                                            .open_most = 16};
+                                            .max_open = 16};
     return shop_open(&shape, options);
 }
 
@@ -63,15 +63,15 @@ static enum client_outcome edit(struct shop *shop, struct client *client, uint32
                                 const struct shop_order *cart)
 {
     struct random *random = client_random(client);
-    struct shop_order wish = *cart;
-    hf_line *line = &wish.lines[draw_below(random, wish.line_count)];
+    struct shop_order desired = *cart;
+    hf_line *line = &desired.lines[draw_below(random, desired.line_count)];
     line->quantity = 1 + draw_below(random, 4);
     if (draw_permille(random, 200)) {
         line->sku = shop_sku(shop, shop_draw_sku(shop, random));
-    } else if (wish.line_count > 1 && draw_permille(random, 300)) {
-        wish.line_count--;
+    } else if (desired.line_count > 1 && draw_permille(random, 300)) {
+        desired.line_count--;
     }
-    return shop_edit(shop, client, client_number, cart, &wish,
+    return shop_edit(shop, client, client_number, cart, &desired,
                      draw_permille(random, 300) ? TTL_MS : 0);
 }
 
@@ -96,8 +96,8 @@ static void fill_cart(struct shop *shop, struct client *client, uint32_t client_
     }
 }
 
-static void go_on_with(struct shop *shop, struct client *client, uint32_t client_number,
-                       const struct shop_order *cart)
+static void continue_cart(struct shop *shop, struct client *client, uint32_t client_number,
+                          const struct shop_order *cart)
 {
     uint32_t draw = draw_below(client_random(client), 100);
     if (draw < 50) {
@@ -129,7 +129,7 @@ static void interfere(struct shop *shop, struct client *client, uint32_t client_
     }
 }
 
-static void look(struct shop *shop, struct client *client)
+static void read_random(struct shop *shop, struct client *client)
 {
     struct random *random = client_random(client);
     struct shop_order cart;
@@ -141,7 +141,7 @@ static void look(struct shop *shop, struct client *client)
     }
 }
 
-static void checkout_turn(void *shared, struct client *client, uint32_t client_number)
+static void checkout_step(void *shared, struct client *client, uint32_t client_number)
 {
     struct shop *shop = shared;
     struct random *random = client_random(client);
@@ -150,7 +150,7 @@ static void checkout_turn(void *shared, struct client *client, uint32_t client_n
         return;
     }
     if (shop_take_open(shop, client_number, &cart, clock_now_ns())) {
-        go_on_with(shop, client, client_number, &cart);
+        continue_cart(shop, client, client_number, &cart);
         return;
     }
     uint32_t draw = draw_below(random, 100);
@@ -164,7 +164,7 @@ static void checkout_turn(void *shared, struct client *client, uint32_t client_n
         shop_adjust(shop, client, client_number, shop_draw_sku(shop, random),
                     1 + draw_below(random, 12), NULL);
     } else {
-        look(shop, client);
+        read_random(shop, client);
     }
 }
 
@@ -175,6 +175,6 @@ const struct workload workload_checkout = {
     .open = checkout_open,
     .close = shop_close,
     .begin = shop_begin,
-    .turn = checkout_turn,
+    .step = checkout_step,
     .end = shop_end,
 };

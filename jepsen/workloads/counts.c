@@ -35,10 +35,10 @@ static void *counts_open(const struct workload_options *options)
 {
     static const struct shop_shape shape = {.stock_count = 12,
                                             .hot_permille = 100,
-                                            .lines_most = 2,
-                                            .quantity_most = 3,
+                                            .max_lines = 2,
+                                            .max_quantity = 3,
                                             .on_hand = 40,
-                                            .open_most = 8};
+                                            .max_open = 8};
     struct counts *counts = memory_zalloc(sizeof *counts);
     counts->shop = shop_open(&shape, options);
     counts->stocktakings = memory_zalloc(options->client_count * sizeof *counts->stocktakings);
@@ -71,13 +71,14 @@ static void name_shelves(const struct counts *counts, const struct stocktaking *
     }
 }
 
-static enum client_outcome say(struct counts *counts, struct client *client, uint32_t client_number,
-                               hf_request request, const hf_line *lines)
+static enum client_outcome send_count_command(struct counts *counts, struct client *client,
+                                              uint32_t client_number, hf_request request,
+                                              const hf_line *lines)
 {
     request.count_id = counts->stocktakings[client_number].name;
     request.command.lines = lines;
     request.command.line_count = lines != NULL ? SHELVES : 0;
-    return shop_say(counts->shop, client, client_number, &request, 1, NULL);
+    return shop_send_requests(counts->shop, client, client_number, &request, 1, NULL);
 }
 
 static void open_count(struct counts *counts, struct client *client, uint32_t client_number)
@@ -91,7 +92,7 @@ static void open_count(struct counts *counts, struct client *client, uint32_t cl
     own->first = shop_draw_sku(counts->shop, random);
     open.strict = draw_permille(random, 300);
     name_shelves(counts, own, lines);
-    if (say(counts, client, client_number, open, lines) == CLIENT_OK) {
+    if (send_count_command(counts, client, client_number, open, lines) == CLIENT_OK) {
         own->stage = STAGE_OPEN;
     }
 }
@@ -118,8 +119,8 @@ static void submit(struct counts *counts, struct client *client, uint32_t client
     for (uint32_t i = 0; i < SHELVES; i++) {
         lines[i].quantity = draw_found(client_random(client), shelves->items[i].stock.on_hand);
     }
-    enum client_outcome outcome =
-        say(counts, client, client_number, (hf_request)HF_REQUEST(HF_SUBMIT_COUNT), lines);
+    enum client_outcome outcome = send_count_command(
+        counts, client, client_number, (hf_request)HF_REQUEST(HF_SUBMIT_COUNT), lines);
     own->stage = outcome == CLIENT_OK ? STAGE_SUBMITTED : STAGE_NONE;
 }
 
@@ -132,13 +133,14 @@ static void post(struct counts *counts, struct client *client, uint32_t client_n
     hf_line lines[SHELVES];
     name_shelves(counts, own, lines);
     enum client_outcome outcome =
-        say(counts, client, client_number, (hf_request)HF_REQUEST(HF_POST_COUNT),
-            draw_permille(random, 500) ? lines : NULL);
+        send_count_command(counts, client, client_number, (hf_request)HF_REQUEST(HF_POST_COUNT),
+                           draw_permille(random, 500) ? lines : NULL);
     own->stage = STAGE_NONE;
     if (outcome == CLIENT_REFUSED && draw_permille(random, 700)) {
         own->stage = STAGE_OPEN;
     } else if (outcome == CLIENT_REFUSED) {
-        say(counts, client, client_number, (hf_request)HF_REQUEST(HF_CANCEL_COUNT), NULL);
+        send_count_command(counts, client, client_number, (hf_request)HF_REQUEST(HF_CANCEL_COUNT),
+                           NULL);
     }
 }
 
@@ -171,7 +173,7 @@ static void finish_order(struct shop *shop, struct client *client, uint32_t clie
     }
 }
 
-static void counts_turn(void *shared, struct client *client, uint32_t client_number)
+static void counts_step(void *shared, struct client *client, uint32_t client_number)
 {
     struct counts *counts = shared;
     struct shop *shop = counts->shop;
@@ -190,7 +192,7 @@ static void counts_turn(void *shared, struct client *client, uint32_t client_num
         shop_adjust(shop, client, client_number, shop_draw_sku(shop, random),
                     1 + draw_below(random, 10), NULL);
     } else {
-        trade_look(shop, client);
+        trade_read(shop, client);
     }
 }
 
@@ -208,6 +210,6 @@ const struct workload workload_counts = {
     .open = counts_open,
     .close = counts_close,
     .begin = counts_begin,
-    .turn = counts_turn,
+    .step = counts_step,
     .end = counts_end,
 };

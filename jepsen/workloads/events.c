@@ -17,10 +17,10 @@ static void *events_open(const struct workload_options *options)
 {
     static const struct shop_shape shape = {.stock_count = 30,
                                             .hot_permille = 200,
-                                            .lines_most = 3,
-                                            .quantity_most = 3,
+                                            .max_lines = 3,
+                                            .max_quantity = 3,
                                             .on_hand = 40,
-                                            .open_most = 8};
+                                            .max_open = 8};
     return shop_open(&shape, options);
 }
 
@@ -43,15 +43,15 @@ static enum client_outcome follow(const struct shop *shop, struct client *client
     return client_read_events(client, &feed, age_ms);
 }
 
-static void events_turn(void *shared, struct client *client, uint32_t client_number)
+static void events_step(void *shared, struct client *client, uint32_t client_number)
 {
     static const struct trade_mix mix = {
-        .make = 35, .finish = 35, .meddle = 8, .restock = 7, .parts = 15, .edits = 10};
+        .make = 35, .finish = 35, .race = 8, .restock = 7, .parts = 15, .edits = 10};
     struct random *random = client_random(client);
     struct error unused;
     int64_t age_ms;
     if (!is_consumer(client_number)) {
-        trade_turn(shared, client, client_number, &mix);
+        trade_step(shared, client, client_number, &mix);
         return;
     }
     bool killed = draw_permille(random, 100);
@@ -95,6 +95,6 @@ const struct workload workload_events = {
     .open = events_open,
     .close = shop_close,
     .begin = shop_begin,
-    .turn = events_turn,
+    .step = events_step,
     .end = events_end,
 };

@@ -16,11 +16,11 @@ static void *expiry_open(const struct workload_options *options)
 {
     static const struct shop_shape shape = {.stock_count = 60,
                                             .even = true,
-                                            .lines_most = 2,
-                                            .quantity_most = 2,
+                                            .max_lines = 2,
+                                            .max_quantity = 2,
                                             .on_hand = 8,
                                             .ttl_ms = TTL_MS,
-                                            .open_most = 16};
+                                            .max_open = 16};
     return shop_open(&shape, options);
 }
 
@@ -45,8 +45,8 @@ static void make_order(struct shop *shop, struct client *client, uint32_t client
     }
 }
 
-static void look(struct shop *shop, struct client *client, uint32_t client_number,
-                 const struct shop_order *order)
+static void read_and_reschedule(struct shop *shop, struct client *client, uint32_t client_number,
+                                const struct shop_order *order)
 {
     const hf_order *shown = NULL;
     enum client_outcome outcome = client_read_order(client, order->id, NULL, &shown);
@@ -72,9 +72,9 @@ static void finish_order(struct shop *shop, struct client *client, uint32_t clie
         shop_release(shop, client, client_number, order);
     } else if (draw < 85) {
         shop_reserve(shop, client, client_number, order);
-        look(shop, client, client_number, order);
+        read_and_reschedule(shop, client, client_number, order);
     } else {
-        look(shop, client, client_number, order);
+        read_and_reschedule(shop, client, client_number, order);
     }
 }
 
@@ -85,7 +85,7 @@ static void restock(struct shop *shop, struct client *client, uint32_t client_nu
                 1 + draw_below(random, 12), NULL);
 }
 
-static void expiry_turn(void *shared, struct client *client, uint32_t client_number)
+static void expiry_step(void *shared, struct client *client, uint32_t client_number)
 {
     struct shop *shop = shared;
     struct shop_order order;
@@ -114,6 +114,6 @@ const struct workload workload_expiry = {
     .open = expiry_open,
     .close = shop_close,
     .begin = shop_begin,
-    .turn = expiry_turn,
+    .step = expiry_step,
     .end = shop_end,
 };

@@ -9,14 +9,14 @@ static void *flash_open(const struct workload_options *options)
 {
     static const struct shop_shape shape = {.stock_count = 8,
                                             .even = true,
-                                            .lines_most = 2,
-                                            .quantity_most = 1,
+                                            .max_lines = 2,
+                                            .max_quantity = 1,
                                             .on_hand = 3,
-                                            .open_most = 4};
+                                            .max_open = 4};
     return shop_open(&shape, options);
 }
 
-static void flash_turn(void *shared, struct client *client, uint32_t client_number)
+static void flash_step(void *shared, struct client *client, uint32_t client_number)
 {
     struct shop *shop = shared;
     if (shop_settle(shop, client, client_number)) {
@@ -31,7 +31,7 @@ static void flash_turn(void *shared, struct client *client, uint32_t client_numb
         shop_adjust(shop, client, client_number, shop_draw_sku(shop, client_random(client)), 1,
                     NULL);
     } else {
-        trade_look(shop, client);
+        trade_read(shop, client);
     }
 }
 
@@ -41,6 +41,6 @@ const struct workload workload_flash = {
     .open = flash_open,
     .close = shop_close,
     .begin = shop_begin,
-    .turn = flash_turn,
+    .step = flash_step,
     .end = shop_end,
 };

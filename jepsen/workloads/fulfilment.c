@@ -14,18 +14,18 @@ static void *fulfilment_open(const struct workload_options *options)
 {
     static const struct shop_shape shape = {.stock_count = 30,
                                             .hot_permille = 150,
-                                            .lines_most = 3,
-                                            .quantity_most = 3,
+                                            .max_lines = 3,
+                                            .max_quantity = 3,
                                             .on_hand = 12,
                                             .warehouses = WAREHOUSES,
-                                            .open_most = 10};
+                                            .max_open = 10};
     return shop_open(&shape, options);
 }
 
 /* Lets the ledger choose the warehouses. Clears the warehouse of each line, and lists two or three
  * warehouses as sources. */
-static void leave_open(struct client *client, hf_request *request, struct shop_order *wish,
-                       uint32_t *sources)
+static void use_sources(struct client *client, hf_request *request, struct shop_order *desired,
+                        uint32_t *sources)
 {
     struct random *random = client_random(client);
     uint32_t first = draw_below(random, WAREHOUSES);
@@ -35,8 +35,8 @@ static void leave_open(struct client *client, hf_request *request, struct shop_o
     for (uint32_t i = 0; i < request->source_count; i++) {
         sources[i] = 1 + (first + i) % WAREHOUSES;
     }
-    for (uint32_t i = 0; i < wish->line_count; i++) {
-        wish->lines[i].warehouse = 0;
+    for (uint32_t i = 0; i < desired->line_count; i++) {
+        desired->lines[i].warehouse = 0;
     }
 }
 
@@ -48,21 +48,21 @@ static enum client_outcome make(struct shop *shop, struct client *client, uint32
     uint32_t sources[WAREHOUSES];
     shop_new_order(shop, order);
     hf_request request = HF_REQUEST(draw_permille(random, 250) ? HF_DEDUCT_NOW : HF_RESERVE);
-    struct shop_order wish = *order;
+    struct shop_order desired = *order;
     if (cart != NULL) {
         /* Order the cart's contents, usually plus one unit. If stock is scarce, this succeeds only
          * because the order takes over the cart's units. */
         request.replaces = cart->id;
-        wish.line_count = cart->line_count;
+        desired.line_count = cart->line_count;
         for (uint32_t i = 0; i < cart->line_count; i++) {
-            wish.lines[i] = cart->lines[i];
+            desired.lines[i] = cart->lines[i];
         }
-        wish.lines[0].quantity += draw_permille(random, 700);
+        desired.lines[0].quantity += draw_permille(random, 700);
     } else if (draw_permille(random, 700)) {
-        leave_open(client, &request, &wish, sources);
+        use_sources(client, &request, &desired, sources);
     }
-    request.command.lines = wish.lines;
-    request.command.line_count = wish.line_count;
+    request.command.lines = desired.lines;
+    request.command.line_count = desired.line_count;
     return shop_request(shop, client, client_number, order, request);
 }
 
@@ -105,7 +105,7 @@ static void ship_again(struct shop *shop, struct client *client, uint32_t client
     }
 }
 
-static void go_on(struct shop *shop, struct client *client, uint32_t client_number)
+static void continue_order(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);
     struct shop_order order;
@@ -147,7 +147,7 @@ static void interfere(struct shop *shop, struct client *client, uint32_t client_
     }
 }
 
-static void fulfilment_turn(void *shared, struct client *client, uint32_t client_number)
+static void fulfilment_step(void *shared, struct client *client, uint32_t client_number)
 {
     struct shop *shop = shared;
     struct random *random = client_random(client);
@@ -158,7 +158,7 @@ static void fulfilment_turn(void *shared, struct client *client, uint32_t client
     if (draw < 25) {
         fill_cart(shop, client, client_number);
     } else if (draw < 65) {
-        go_on(shop, client, client_number);
+        continue_order(shop, client, client_number);
     } else if (draw < 75) {
         interfere(shop, client, client_number);
     } else if (draw < 85) {
@@ -167,11 +167,11 @@ static void fulfilment_turn(void *shared, struct client *client, uint32_t client
         adjust.command.warehouse = 1 + draw_below(random, WAREHOUSES);
         adjust.command.quantity = 1 + draw_below(random, 10);
         adjust.command.reason = "RECEIVE";
-        shop_say(shop, client, client_number, &adjust, 1, NULL);
+        shop_send_requests(shop, client, client_number, &adjust, 1, NULL);
     } else if (draw < 92) {
-        shop_look_everywhere(shop, client, shop_draw_sku(shop, random));
+        shop_read_all_warehouses(shop, client, shop_draw_sku(shop, random));
     } else {
-        trade_look(shop, client);
+        trade_read(shop, client);
     }
 }
 
@@ -183,6 +183,6 @@ const struct workload workload_fulfilment = {
     .open = fulfilment_open,
     .close = shop_close,
     .begin = shop_begin,
-    .turn = fulfilment_turn,
+    .step = fulfilment_step,
     .end = shop_end,
 };

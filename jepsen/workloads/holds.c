@@ -20,10 +20,10 @@ struct holds {
 static void *holds_open(const struct workload_options *options)
 {
     static const struct shop_shape shape = {.stock_count = 20,
-                                            .lines_most = 1,
-                                            .quantity_most = 1,
+                                            .max_lines = 1,
+                                            .max_quantity = 1,
                                             .on_hand = INT64_C(1000000000),
-                                            .open_most = 8};
+                                            .max_open = 8};
     struct holds *holds = memory_zalloc(sizeof *holds);
     holds->shop = shop_open(&shape, options);
     holds->rows = memory_zalloc(options->client_count * sizeof *holds->rows);
@@ -62,7 +62,7 @@ static void read_set(struct holds *holds, struct client *client, uint32_t client
     holds->rows[client_number] += count;
 }
 
-static void holds_turn(void *shared, struct client *client, uint32_t client_number)
+static void holds_step(void *shared, struct client *client, uint32_t client_number)
 {
     struct holds *holds = shared;
     if (shop_settle(holds->shop, client, client_number)) {
@@ -85,7 +85,7 @@ static bool holds_end(void *shared, struct client *client, uint32_t client_numbe
 
 /* Skips the linearizability search. It takes a minute for a stock level with 50,000 holds, and
  * finds nothing that the `set` checker would miss. */
-static void holds_judge(struct check_options *options)
+static void holds_configure_checks(struct check_options *options)
 {
     for (uint32_t i = 0; i < checker_count; i++) {
         if (checkers[i].run == check_linearizable) {
@@ -100,7 +100,7 @@ const struct workload workload_holds = {
     .open = holds_open,
     .close = holds_close,
     .begin = holds_begin,
-    .turn = holds_turn,
+    .step = holds_step,
     .end = holds_end,
-    .judge = holds_judge,
+    .configure_checks = holds_configure_checks,
 };

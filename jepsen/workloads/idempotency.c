@@ -27,10 +27,10 @@ static void *idempotency_open(const struct workload_options *options)
 {
     static const struct shop_shape shape = {.stock_count = 30,
                                             .hot_permille = 200,
-                                            .lines_most = 3,
-                                            .quantity_most = 4,
+                                            .max_lines = 3,
+                                            .max_quantity = 4,
                                             .on_hand = 80,
-                                            .open_most = 8};
+                                            .max_open = 8};
     struct idempotency *idempotency = memory_zalloc(sizeof *idempotency);
     idempotency->shop = shop_open(&shape, options);
     idempotency->seed = options->seed;
@@ -60,8 +60,8 @@ static bool idempotency_end(void *shared, struct client *client, uint32_t client
 /* ---- orders ---- */
 
 /* Sends a Reserve with the same order id but different lines. */
-static void reserve_otherwise(struct shop *shop, struct client *client, uint32_t client_number,
-                              struct shop_order *order)
+static void reserve_conflicting(struct shop *shop, struct client *client, uint32_t client_number,
+                                struct shop_order *order)
 {
     struct random *random = client_random(client);
     if (order->line_count > 1 && draw_permille(random, 300)) {
@@ -73,22 +73,22 @@ static void reserve_otherwise(struct shop *shop, struct client *client, uint32_t
 }
 
 /* Sends one of the order's PARTS partial Deducts. Its contents derive from the order and the part
- * number. If `otherwise` is true, it reuses the request id with a different quantity. */
+ * number. If `conflicting` is true, it reuses the request id with a different quantity. */
 static void deduct_part(struct idempotency *idempotency, struct client *client,
-                        uint32_t client_number, const struct shop_order *order, bool otherwise)
+                        uint32_t client_number, const struct shop_order *order, bool conflicting)
 {
     uint32_t part = draw_below(client_random(client), PARTS);
     char request[SHOP_NAME];
     snprintf(request, sizeof request, "d%" PRIx64 "-%" PRIu64 "-%" PRIu32, idempotency->seed,
              order->number, part);
     hf_line line = order->lines[part % order->line_count];
-    line.quantity = 1 + (otherwise ? line.quantity : part % line.quantity);
+    line.quantity = 1 + (conflicting ? line.quantity : part % line.quantity);
     hf_command deduct = {.kind = HF_DEDUCT, .lines = &line, .line_count = 1, .request_id = request};
     shop_command(idempotency->shop, client, client_number, order, deduct);
 }
 
-static void say_again(struct idempotency *idempotency, struct client *client,
-                      uint32_t client_number)
+static void send_duplicate(struct idempotency *idempotency, struct client *client,
+                           uint32_t client_number)
 {
     struct shop *shop = idempotency->shop;
     struct random *random = client_random(client);
@@ -100,7 +100,7 @@ static void say_again(struct idempotency *idempotency, struct client *client,
     if (draw < 35) {
         shop_reserve(shop, client, client_number, &order);
     } else if (draw < 50) {
-        reserve_otherwise(shop, client, client_number, &order);
+        reserve_conflicting(shop, client, client_number, &order);
     } else if (draw < 65) {
         shop_deduct(shop, client, client_number, &order);
     } else if (draw < 75) {
@@ -113,14 +113,14 @@ static void say_again(struct idempotency *idempotency, struct client *client,
 /* ---- restocks ---- */
 
 static void restock(struct idempotency *idempotency, struct client *client, uint32_t client_number,
-                    uint64_t number, bool otherwise)
+                    uint64_t number, bool conflicting)
 {
     struct random random = random_sequence(idempotency->seed, number);
     char request[SHOP_NAME];
     snprintf(request, sizeof request, "s%" PRIx64 "-%" PRIu64, idempotency->seed, number);
     uint32_t sku = shop_draw_sku(idempotency->shop, &random);
     int64_t change = 1 + draw_below(&random, 20);
-    shop_adjust(idempotency->shop, client, client_number, sku, otherwise ? change + 1 : change,
+    shop_adjust(idempotency->shop, client, client_number, sku, conflicting ? change + 1 : change,
                 request);
 }
 
@@ -138,7 +138,7 @@ static void restock_again(struct idempotency *idempotency, struct client *client
 
 /* ---- workload steps ---- */
 
-static void come_back(struct client *client)
+static void reopen_client(struct client *client)
 {
     struct error error;
     /* On failure the old connection stays in use, which only reduces coverage. */
@@ -147,13 +147,13 @@ static void come_back(struct client *client)
     }
 }
 
-static void idempotency_turn(void *shared, struct client *client, uint32_t client_number)
+static void idempotency_step(void *shared, struct client *client, uint32_t client_number)
 {
     struct idempotency *idempotency = shared;
     struct shop *shop = idempotency->shop;
     struct random *random = client_random(client);
     if (draw_permille(random, 5)) {
-        come_back(client);
+        reopen_client(client);
     }
     if (shop_settle(shop, client, client_number)) {
         return;
@@ -164,14 +164,14 @@ static void idempotency_turn(void *shared, struct client *client, uint32_t clien
     } else if (draw < 45) {
         trade_finish_order(shop, client, client_number, 0, 0);
     } else if (draw < 80) {
-        say_again(idempotency, client, client_number);
+        send_duplicate(idempotency, client, client_number);
     } else if (draw < 84) {
         restock(idempotency, client, client_number, atomic_fetch_add(&idempotency->restocks, 1) + 1,
                 false);
     } else if (draw < 90) {
         restock_again(idempotency, client, client_number);
     } else {
-        trade_look(shop, client);
+        trade_read(shop, client);
     }
 }
 
@@ -182,6 +182,6 @@ const struct workload workload_idempotency = {
     .open = idempotency_open,
     .close = idempotency_close,
     .begin = idempotency_begin,
-    .turn = idempotency_turn,
+    .step = idempotency_step,
     .end = idempotency_end,
 };

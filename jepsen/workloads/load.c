@@ -19,11 +19,11 @@
 #include <time.h>
 
 #define FLUSH_NS       INT64_C(1000000000)
-#define HELD_UP_NS     INT64_C(100000000)
+#define STALL_NS       INT64_C(100000000)
 #define CLIENT_STACK   ((size_t)1 << 20)
 #define TIMEOUT_MS_MAX 600000
 
-enum phase { PHASE_BEGIN, PHASE_TURNS, PHASE_END };
+enum phase { PHASE_BEGIN, PHASE_STEPS, PHASE_END };
 
 struct worker {
     struct load *load;
@@ -95,7 +95,7 @@ static uint32_t rate_of(const struct load_options *options)
     return options->rate == 0 || (own != 0 && own < options->rate) ? own : options->rate;
 }
 
-static bool make_turns(struct worker *worker)
+static bool run_steps(struct worker *worker)
 {
     struct load *load = worker->load;
     const struct load_options *options = &load->options;
@@ -119,10 +119,10 @@ static bool make_turns(struct worker *worker)
             return false;
         }
         uint64_t before = client_operations(client);
-        options->workload->turn(load->shared, client, worker->number);
+        options->workload->step(load->shared, client, worker->number);
         due_ns += interval_ns * (int64_t)(client_operations(client) - before);
         now_ns = recorder_now_ns(options->recorder);
-        if (due_ns < now_ns - HELD_UP_NS) {
+        if (due_ns < now_ns - STALL_NS) {
             due_ns = now_ns;
         }
     }
@@ -142,8 +142,8 @@ static bool do_part(struct worker *worker)
     switch (load->phase) {
     case PHASE_BEGIN:
         return options->workload->begin(load->shared, client, &worker->error);
-    case PHASE_TURNS:
-        return make_turns(worker);
+    case PHASE_STEPS:
+        return run_steps(worker);
     case PHASE_END:
         return options->workload->end(load->shared, client, worker->number, &worker->error);
     }
@@ -175,7 +175,7 @@ static bool join_phase(struct load *load, struct error *error)
     return fine;
 }
 
-static void tell_to_stop(struct load *load)
+static void request_stop(struct load *load)
 {
     pthread_mutex_lock(&load->lock);
     load->stop = true;
@@ -206,7 +206,7 @@ static bool start_phase(struct load *load, enum phase phase, uint32_t count, str
     pthread_attr_destroy(&attributes);
     if (status != 0) {
         struct error unused;
-        tell_to_stop(load);
+        request_stop(load);
         join_phase(load, &unused);
         return error_set(error, "client %u has no thread: %s", load->running, strerror(status));
     }
@@ -220,13 +220,13 @@ bool load_begin(struct load *load, struct error *error)
 
 bool load_start(struct load *load, struct error *error)
 {
-    return start_phase(load, PHASE_TURNS, load->options.client_count, error);
+    return start_phase(load, PHASE_STEPS, load->options.client_count, error);
 }
 
 bool load_stop(struct load *load, struct error *error)
 {
-    assert(load->phase == PHASE_TURNS);
-    tell_to_stop(load);
+    assert(load->phase == PHASE_STEPS);
+    request_stop(load);
     return join_phase(load, error);
 }
 

@@ -10,17 +10,17 @@ static void *membership_open(const struct workload_options *options)
 {
     static const struct shop_shape shape = {.stock_count = 200,
                                             .hot_permille = 100,
-                                            .lines_most = 4,
-                                            .quantity_most = 3,
+                                            .max_lines = 4,
+                                            .max_quantity = 3,
                                             .on_hand = 60,
-                                            .open_most = 16};
+                                            .max_open = 16};
     return shop_open(&shape, options);
 }
 
-static void membership_turn(void *shared, struct client *client, uint32_t client_number)
+static void membership_step(void *shared, struct client *client, uint32_t client_number)
 {
-    static const struct trade_mix mix = {.make = 40, .finish = 36, .meddle = 4, .restock = 8};
-    trade_turn(shared, client, client_number, &mix);
+    static const struct trade_mix mix = {.make = 40, .finish = 36, .race = 4, .restock = 8};
+    trade_step(shared, client, client_number, &mix);
 }
 
 const struct workload workload_membership = {
@@ -30,6 +30,6 @@ const struct workload workload_membership = {
     .open = membership_open,
     .close = shop_close,
     .begin = shop_begin,
-    .turn = membership_turn,
+    .step = membership_step,
     .end = shop_end,
 };

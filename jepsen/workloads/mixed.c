@@ -52,10 +52,10 @@ static bool mixed_begin(void *shared, struct client *client, struct error *error
     return true;
 }
 
-static void mixed_turn(void *shared, struct client *client, uint32_t client_number)
+static void mixed_step(void *shared, struct client *client, uint32_t client_number)
 {
     size_t own = client_number % PARTS;
-    parts[own].workload->turn(((void **)shared)[own], client, client_number);
+    parts[own].workload->step(((void **)shared)[own], client, client_number);
 }
 
 /* Does the final reads. Each client reads a share of every workload's state. */
@@ -76,6 +76,6 @@ const struct workload workload_mixed = {
     .open = mixed_open,
     .close = mixed_close,
     .begin = mixed_begin,
-    .turn = mixed_turn,
+    .step = mixed_step,
     .end = mixed_end,
 };

@@ -9,18 +9,18 @@ static void *orders_open(const struct workload_options *options)
 {
     static const struct shop_shape shape = {.stock_count = 50,
                                             .hot_permille = 300,
-                                            .lines_most = 3,
-                                            .quantity_most = 3,
+                                            .max_lines = 3,
+                                            .max_quantity = 3,
                                             .on_hand = 40,
-                                            .open_most = 8};
+                                            .max_open = 8};
     return shop_open(&shape, options);
 }
 
-static void orders_turn(void *shared, struct client *client, uint32_t client_number)
+static void orders_step(void *shared, struct client *client, uint32_t client_number)
 {
     static const struct trade_mix mix = {
-        .make = 35, .finish = 33, .meddle = 10, .restock = 5, .parts = 25, .edits = 10};
-    trade_turn(shared, client, client_number, &mix);
+        .make = 35, .finish = 33, .race = 10, .restock = 5, .parts = 25, .edits = 10};
+    trade_step(shared, client, client_number, &mix);
 }
 
 const struct workload workload_orders = {
@@ -30,6 +30,6 @@ const struct workload workload_orders = {
     .open = orders_open,
     .close = shop_close,
     .begin = shop_begin,
-    .turn = orders_turn,
+    .step = orders_step,
     .end = shop_end,
 };

@@ -11,11 +11,11 @@ static void *policies_open(const struct workload_options *options)
 {
     static const struct shop_shape shape = {.stock_count = 16,
                                             .hot_permille = 150,
-                                            .lines_most = 2,
-                                            .quantity_most = 3,
+                                            .max_lines = 2,
+                                            .max_quantity = 3,
                                             .on_hand = 25,
                                             .warehouses = WAREHOUSES,
-                                            .open_most = 8};
+                                            .max_open = 8};
     return shop_open(&shape, options);
 }
 
@@ -24,7 +24,7 @@ static uint32_t draw_warehouse(struct random *random)
     return 1 + draw_below(random, WAREHOUSES);
 }
 
-static void keep_back(struct shop *shop, struct client *client, uint32_t client_number)
+static void set_safety_stock(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);
     hf_request policy = HF_REQUEST(HF_SET_POLICY);
@@ -32,7 +32,7 @@ static void keep_back(struct shop *shop, struct client *client, uint32_t client_
     policy.command.warehouse = draw_warehouse(random);
     policy.has_safety_stock = true;
     policy.safety_stock = draw_permille(random, 400) ? 0 : draw_below(random, 15);
-    shop_say(shop, client, client_number, &policy, 1, NULL);
+    shop_send_requests(shop, client, client_number, &policy, 1, NULL);
 }
 
 /* Enables or disables a warehouse. Warehouse 1 is rarely chosen. */
@@ -43,13 +43,13 @@ static void open_or_close(struct shop *shop, struct client *client, uint32_t cli
     warehouse.command.warehouse = draw_permille(random, 100) ? 1 : WAREHOUSES;
     warehouse.has_enabled = true;
     warehouse.enabled = draw_permille(random, 650);
-    shop_say(shop, client, client_number, &warehouse, 1, NULL);
+    shop_send_requests(shop, client, client_number, &warehouse, 1, NULL);
 }
 
 /* Reactivates a retired SKU with a SetStock that keeps its current quantity. The expected version
  * makes the command fail if the stock level has changed since it was read. */
-static void bring_back(struct shop *shop, struct client *client, uint32_t client_number,
-                       hf_line stock)
+static void reactivate_sku(struct shop *shop, struct client *client, uint32_t client_number,
+                           hf_line stock)
 {
     const hf_stock_list *list = NULL;
     if (client_read_stock(client, &stock, 1, NULL, &list) != CLIENT_OK || list == NULL ||
@@ -62,54 +62,54 @@ static void bring_back(struct shop *shop, struct client *client, uint32_t client
     set.command.quantity = list->items[0].stock.on_hand;
     set.command.has_expected_version = true;
     set.command.expected_version = list->items[0].stock.version;
-    shop_say(shop, client, client_number, &set, 1, NULL);
+    shop_send_requests(shop, client, client_number, &set, 1, NULL);
 }
 
-static void change_range(struct shop *shop, struct client *client, uint32_t client_number)
+static void retire_or_reactivate(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);
     hf_line stock = {.sku = shop_sku(shop, shop_draw_sku(shop, random)),
                      .warehouse = draw_warehouse(random)};
     if (draw_permille(random, 800)) {
-        bring_back(shop, client, client_number, stock);
+        reactivate_sku(shop, client, client_number, stock);
         return;
     }
     hf_request retire = HF_REQUEST(HF_RETIRE_SKU);
     retire.command.sku = stock.sku;
     retire.command.warehouse = stock.warehouse;
-    shop_say(shop, client, client_number, &retire, 1, NULL);
+    shop_send_requests(shop, client, client_number, &retire, 1, NULL);
 }
 
-static void look(struct shop *shop, struct client *client)
+static void read_random(struct shop *shop, struct client *client)
 {
     struct random *random = client_random(client);
     uint32_t sku = shop_draw_sku(shop, random);
     if (draw_permille(random, 500)) {
-        shop_look_everywhere(shop, client, sku);
+        shop_read_all_warehouses(shop, client, sku);
         return;
     }
-    hf_line wish = {shop_sku(shop, sku), draw_warehouse(random), 1 + draw_below(random, 8)};
-    client_check_stock(client, &wish, 1, NULL, NULL);
+    hf_line desired = {shop_sku(shop, sku), draw_warehouse(random), 1 + draw_below(random, 8)};
+    client_check_stock(client, &desired, 1, NULL, NULL);
 }
 
-static void policies_turn(void *shared, struct client *client, uint32_t client_number)
+static void policies_step(void *shared, struct client *client, uint32_t client_number)
 {
-    static const struct trade_mix mix = {.make = 50, .finish = 38, .meddle = 5, .restock = 7};
+    static const struct trade_mix mix = {.make = 50, .finish = 38, .race = 5, .restock = 7};
     struct shop *shop = shared;
     if (shop_settle(shop, client, client_number)) {
         return;
     }
     uint32_t draw = draw_below(client_random(client), 1000);
     if (draw < 80) {
-        keep_back(shop, client, client_number);
+        set_safety_stock(shop, client, client_number);
     } else if (draw < 86) {
         open_or_close(shop, client, client_number);
     } else if (draw < 130) {
-        change_range(shop, client, client_number);
+        retire_or_reactivate(shop, client, client_number);
     } else if (draw < 300) {
-        look(shop, client);
+        read_random(shop, client);
     } else {
-        trade_turn(shop, client, client_number, &mix);
+        trade_step(shop, client, client_number, &mix);
     }
 }
 
@@ -120,6 +120,6 @@ const struct workload workload_policies = {
     .open = policies_open,
     .close = shop_close,
     .begin = shop_begin,
-    .turn = policies_turn,
+    .step = policies_step,
     .end = shop_end,
 };

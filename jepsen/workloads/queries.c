@@ -8,25 +8,25 @@
  */
 #include "trade.h"
 
-#define STOCKS_MOST    8
-#define ONLOOKER_EVERY 3
+#define STOCKS_MAX      8
+#define READ_ONLY_EVERY 3
 
 static void *queries_open(const struct workload_options *options)
 {
     static const struct shop_shape shape = {.stock_count = 40,
                                             .hot_permille = 200,
-                                            .lines_most = 3,
-                                            .quantity_most = 3,
+                                            .max_lines = 3,
+                                            .max_quantity = 3,
                                             .on_hand = 60,
-                                            .open_most = 8};
+                                            .max_open = 8};
     return shop_open(&shape, options);
 }
 
-static hf_call_options draw_freshness(struct client *client, bool is_onlooker)
+static hf_call_options draw_freshness(struct client *client, bool is_read_only)
 {
     struct random *random = client_random(client);
-    uint64_t told = client_log_index(client);
-    if (is_onlooker) {
+    uint64_t seen_index = client_log_index(client);
+    if (is_read_only) {
         return (hf_call_options){.consistency =
                                      draw_below(random, 3) == 0 ? HF_STALE : HF_LINEARIZABLE};
     }
@@ -35,12 +35,12 @@ static hf_call_options draw_freshness(struct client *client, bool is_onlooker)
     case 1:
         return (hf_call_options){.consistency = HF_STALE};
     case 2:
-        return (hf_call_options){.consistency = HF_STALE, .min_log_index = told};
+        return (hf_call_options){.consistency = HF_STALE, .min_log_index = seen_index};
     case 3:
         return (hf_call_options){.consistency = HF_STALE,
-                                 .min_log_index = told + draw_below(random, 3)};
+                                 .min_log_index = seen_index + draw_below(random, 3)};
     case 4:
-        return (hf_call_options){.min_log_index = told};
+        return (hf_call_options){.min_log_index = seen_index};
     default:
         return (hf_call_options){.consistency = HF_LINEARIZABLE};
     }
@@ -49,7 +49,7 @@ static hf_call_options draw_freshness(struct client *client, bool is_onlooker)
 /* Fills `lines` with distinct random SKUs, and returns their number. */
 static uint32_t draw_stocks(struct shop *shop, struct random *random, hf_line *lines)
 {
-    uint32_t wanted = 1 + draw_below(random, STOCKS_MOST);
+    uint32_t wanted = 1 + draw_below(random, STOCKS_MAX);
     uint32_t count = 0;
     for (uint32_t i = 0; i < wanted; i++) {
         const char *sku = shop_sku(shop, shop_draw_sku(shop, random));
@@ -64,11 +64,11 @@ static uint32_t draw_stocks(struct shop *shop, struct random *random, hf_line *l
     return count;
 }
 
-static void ask(struct shop *shop, struct client *client, bool is_onlooker)
+static void read_random(struct shop *shop, struct client *client, bool is_read_only)
 {
     struct random *random = client_random(client);
-    hf_call_options options = draw_freshness(client, is_onlooker);
-    hf_line lines[STOCKS_MOST];
+    hf_call_options options = draw_freshness(client, is_read_only);
+    hf_line lines[STOCKS_MAX];
     struct shop_order order;
     uint32_t draw = draw_below(random, 1000);
     if (draw < 350) {
@@ -88,16 +88,16 @@ static void ask(struct shop *shop, struct client *client, bool is_onlooker)
     }
 }
 
-static void queries_turn(void *shared, struct client *client, uint32_t client_number)
+static void queries_step(void *shared, struct client *client, uint32_t client_number)
 {
     static const struct trade_mix mix = {
-        .make = 40, .finish = 38, .meddle = 12, .restock = 6, .parts = 10};
+        .make = 40, .finish = 38, .race = 12, .restock = 6, .parts = 10};
     struct shop *shop = shared;
-    bool is_onlooker = client_number % ONLOOKER_EVERY == 0;
-    if (is_onlooker || draw_permille(client_random(client), 600)) {
-        ask(shop, client, is_onlooker);
+    bool is_read_only = client_number % READ_ONLY_EVERY == 0;
+    if (is_read_only || draw_permille(client_random(client), 600)) {
+        read_random(shop, client, is_read_only);
     } else {
-        trade_turn(shop, client, client_number, &mix);
+        trade_step(shop, client, client_number, &mix);
     }
 }
 
@@ -107,6 +107,6 @@ const struct workload workload_queries = {
     .open = queries_open,
     .close = shop_close,
     .begin = shop_begin,
-    .turn = queries_turn,
+    .step = queries_step,
     .end = shop_end,
 };

@@ -27,13 +27,13 @@ static void invoke(struct client *client, struct batch *batch, const hf_request 
     for (uint32_t i = 0; i < batch->count; i++) {
         struct event *asked = &batch->asked[i];
         snprintf(batch->requests[i], ID_BYTES, "%s/%" PRIu32, request_id, i);
-        *asked = recording_asked(client, &requests[i]);
+        *asked = recording_invocation(client, &requests[i]);
         asked->request = bytes_of_string(batch->requests[i]);
         asked->batch = bytes_of_string(request_id);
         if (i == 0) {
             recording_invoke(client, asked);
         } else {
-            recording_invoke_beside(client, asked);
+            recording_invoke_concurrent(client, asked);
         }
     }
 }
@@ -48,16 +48,16 @@ static enum client_outcome complete(struct client *client, const struct batch *b
         const hf_result *result = &results->items[i];
         const struct event *asked = &batch->asked[i];
         if (result->verdict < 0) {
-            outcome = recording_give_up(client, asked, result->verdict, result->message,
-                                        result->may_have_executed);
+            outcome = recording_no_response(client, asked, result->verdict, result->message,
+                                            result->may_have_executed);
             continue;
         }
-        struct recording_room room;
-        struct event with_lines = recording_asked(client, &requests[i]);
+        struct recording_storage storage;
+        struct event with_lines = recording_invocation(client, &requests[i]);
         size_t placed_count;
         const hf_line *placed = hf_placed_lines_at(results, i, &placed_count);
         struct event answer =
-            recording_answer(client, &with_lines, result, placed, placed_count, &room);
+            recording_answer(client, &with_lines, result, placed, placed_count, &storage);
         outcome = recording_complete(client, asked, &answer);
     }
     return results->verdict > HF_OK ? CLIENT_REFUSED : outcome;

@@ -127,7 +127,7 @@ static enum event_condition condition_of(hf_v1_condition condition)
                                                      : CONDITION_NONE;
 }
 
-struct event recording_asked(struct client *client, const hf_request *request)
+struct event recording_invocation(struct client *client, const hf_request *request)
 {
     const hf_command *command = &request->command;
     bool returns = command->kind == HF_RETURN_ORDER;
@@ -201,7 +201,7 @@ static uint32_t find_placed(const struct event *asked, const hf_line *placed, si
 
 struct event recording_answer(struct client *client, const struct event *asked,
                               const hf_result *result, const hf_line *placed, size_t placed_count,
-                              struct recording_room *room)
+                              struct recording_storage *storage)
 {
     struct event answer = {
         .type = result->verdict == HF_OK ? EVENT_OK : EVENT_FAIL,
@@ -215,14 +215,14 @@ struct event recording_answer(struct client *client, const struct event *asked,
         .attempts = client->resends ? result->attempts : 1,
         .failed = recording_failed(client, result->failed_lines, result->failed_line_count),
         .failed_count = (uint32_t)result->failed_line_count,
-        .placed = room->placed,
+        .placed = storage->placed,
     };
     if (placed_count > 0) {
-        answer.placed_count = find_placed(asked, placed, placed_count, room->placed);
+        answer.placed_count = find_placed(asked, placed, placed_count, storage->placed);
     }
     if (result->stock != NULL && function_is_stock_command(asked->function)) {
-        room->stock = recording_stock(result->stock, hf_result_details(result));
-        answer.stocks = &room->stock;
+        storage->stock = recording_stock(result->stock, hf_result_details(result));
+        answer.stocks = &storage->stock;
         answer.stock_count = 1;
     }
     return answer;
@@ -231,10 +231,10 @@ struct event recording_answer(struct client *client, const struct event *asked,
 static enum client_outcome record_result(struct client *client, const struct event *asked,
                                          const hf_result *result)
 {
-    struct recording_room room;
+    struct recording_storage storage;
     size_t placed_count;
     const hf_line *placed = hf_placed_lines(result, &placed_count);
-    struct event answer = recording_answer(client, asked, result, placed, placed_count, &room);
+    struct event answer = recording_answer(client, asked, result, placed, placed_count, &storage);
     return recording_complete(client, asked, &answer);
 }
 
@@ -249,7 +249,7 @@ enum client_outcome client_request(struct client *client, const hf_request *give
         snprintf(id, sizeof id, "r%" PRIx64 "-%" PRIu32, client->seed, ++client->requests);
         request.command.request_id = id;
     }
-    struct event asked = recording_asked(client, &request);
+    struct event asked = recording_invocation(client, &request);
     recording_invoke(client, &asked);
 
     hf_result *result = NULL;
@@ -261,7 +261,8 @@ enum client_outcome client_request(struct client *client, const hf_request *give
     if (verdict > 0) {
         return record_result(client, &asked, result);
     }
-    return recording_give_up(client, &asked, verdict, result->message, result->may_have_executed);
+    return recording_no_response(client, &asked, verdict, result->message,
+                                 result->may_have_executed);
 }
 
 enum client_outcome client_command(struct client *client, const hf_command *command,

@@ -15,10 +15,10 @@
 #include "clock.h"
 #include "recording.h"
 
-#define EVENTS_MOST 500 /* maximum number of events per call */
+#define EVENTS_MAX 500 /* maximum number of events per call */
 
 /* The result of reading from the stream during one call. */
-struct news {
+struct received {
     uint32_t count;
     int64_t age_ms; /* -1 if the stream did not report an age */
     char *position; /* position of the last event, or NULL if none arrived */
@@ -60,22 +60,23 @@ static const struct event_row *settle_rows(struct client *client, uint32_t count
     return rows;
 }
 
-/* Reads events until the stream has no more, `wait_ms` has passed, or EVENTS_MOST is reached. */
-static struct news take(struct client *client, uint32_t wait_ms)
+/* Reads events until the stream has no more, `wait_ms` has passed, or EVENTS_MAX is reached. */
+static struct received take(struct client *client, uint32_t wait_ms)
 {
-    struct news news = {.age_ms = -1, .verdict = HF_OK};
+    struct received received = {.age_ms = -1, .verdict = HF_OK};
     int64_t until_ms = clock_now_ms() + wait_ms;
     bool more = true;
     buffer_clear(&client->answered);
     buffer_clear(&client->row_texts);
-    while (more && news.verdict == HF_OK && news.count < EVENTS_MOST) {
+    while (more && received.verdict == HF_OK && received.count < EVENTS_MAX) {
         hf_event *event;
         int64_t left_ms = until_ms - clock_now_ms();
-        news.verdict = hf_watch_next(client->watch, left_ms > 1 ? (uint32_t)left_ms : 1, &event);
-        if (news.verdict == HF_OK) {
-            free(news.position);
-            news.position = memory_strdup(event->position);
-            news.age_ms = event->age_ms;
+        received.verdict =
+            hf_watch_next(client->watch, left_ms > 1 ? (uint32_t)left_ms : 1, &event);
+        if (received.verdict == HF_OK) {
+            free(received.position);
+            received.position = memory_strdup(event->position);
+            received.age_ms = event->age_ms;
         }
         const hf_v1_watch_event *message = hf_event_message(event);
         more = message != NULL && (message->change != NULL || message->warehouse_change != NULL);
@@ -83,19 +84,19 @@ static struct news take(struct client *client, uint32_t wait_ms)
         if (more && event->change != NULL && event->op != HF_OP_SOLD_OUT &&
             event->op != HF_OP_BACK_IN_STOCK) {
             add_row(client, event);
-            news.count++;
+            received.count++;
         }
         hf_free(event);
     }
-    return news;
+    return received;
 }
 
-static void keep_position(struct client *client, struct news *news)
+static void keep_position(struct client *client, struct received *received)
 {
-    if (news->position != NULL && news->position[0] != '\0') {
+    if (received->position != NULL && received->position[0] != '\0') {
         free(client->position);
-        client->position = news->position;
-        news->position = NULL;
+        client->position = received->position;
+        received->position = NULL;
     }
 }
 
@@ -114,28 +115,29 @@ enum client_outcome client_read_events(struct client *client, const struct clien
     *age_ms = -1;
     recording_invoke(client, &asked);
     if (begins && !begin(client, feed->sku_prefix)) {
-        return recording_give_up(client, &asked, HF_CLOSED, hf_last_error(), false);
+        return recording_no_response(client, &asked, HF_CLOSED, hf_last_error(), false);
     }
-    struct news news = take(client, feed->wait_ms);
-    struct event told = {.type = EVENT_OK, .verdict = HF_OK};
+    struct received received = take(client, feed->wait_ms);
+    struct event completion = {.type = EVENT_OK, .verdict = HF_OK};
     enum client_outcome outcome;
-    if (feed->killed || (news.count == 0 && news.verdict != HF_OK)) {
-        outcome = recording_give_up(client, &asked, feed->killed ? HF_CLOSED : news.verdict,
-                                    hf_verdict_text(news.verdict), false);
+    if (feed->killed || (received.count == 0 && received.verdict != HF_OK)) {
+        outcome = recording_no_response(client, &asked, feed->killed ? HF_CLOSED : received.verdict,
+                                        hf_verdict_text(received.verdict), false);
     } else {
-        keep_position(client, &news);
-        told.rows = settle_rows(client, news.count);
-        told.row_count = news.count;
-        told.log_index = news.count > 0 ? told.rows[news.count - 1].log_index : 0;
-        *age_ms = begins ? news.age_ms : -1;
-        told.age_ms = *age_ms + 1; /* 0 means that no age was reported */
-        outcome = recording_complete(client, &asked, &told);
+        keep_position(client, &received);
+        completion.rows = settle_rows(client, received.count);
+        completion.row_count = received.count;
+        completion.log_index =
+            received.count > 0 ? completion.rows[received.count - 1].log_index : 0;
+        *age_ms = begins ? received.age_ms : -1;
+        completion.age_ms = *age_ms + 1; /* 0 means that no age was reported */
+        outcome = recording_complete(client, &asked, &completion);
     }
-    bool has_ended = news.verdict != HF_OK && news.verdict != HF_UNREACHABLE;
+    bool has_ended = received.verdict != HF_OK && received.verdict != HF_UNREACHABLE;
     if (feed->killed || has_ended) {
         hf_watch_close(client->watch);
         client->watch = NULL;
     }
-    free(news.position);
+    free(received.position);
     return outcome;
 }

@@ -38,7 +38,7 @@ enum client_outcome client_read_item(struct client *client, const char *sku)
     hf_verdict verdict = hf_v1_get_item(client->library, &request, NULL, &response);
     client->answer = response;
     if (verdict <= 0) {
-        return recording_give_up(client, &asked, verdict, response->message, false);
+        return recording_no_response(client, &asked, verdict, response->message, false);
     }
     struct event answer = answered_at(verdict, response->log_index, response->age_ms);
     answer.name = bytes_of_string(response->item != NULL ? response->item->name : NULL);
@@ -94,7 +94,7 @@ enum client_outcome client_read_stock(struct client *client, const hf_line *stoc
         *answer = verdict > 0 ? list : NULL;
     }
     if (verdict < 0) {
-        return recording_give_up(client, &asked, verdict, list->message, false);
+        return recording_no_response(client, &asked, verdict, list->message, false);
     }
     struct event shown = answered_at(HF_OK, list->log_index, list->age_ms);
     shown.stocks = shown_stocks(client, list);
@@ -119,13 +119,13 @@ enum client_outcome client_check_stock(struct client *client, const hf_line *lin
         *answer = verdict > 0 ? availability : NULL;
     }
     if (verdict < 0) {
-        return recording_give_up(client, &asked, verdict, availability->message, false);
+        return recording_no_response(client, &asked, verdict, availability->message, false);
     }
-    struct event told = answered_at(verdict, availability->log_index, availability->age_ms);
-    told.failed =
+    struct event completion = answered_at(verdict, availability->log_index, availability->age_ms);
+    completion.failed =
         recording_failed(client, availability->failed_lines, availability->failed_line_count);
-    told.failed_count = (uint32_t)availability->failed_line_count;
-    return recording_complete(client, &asked, &told);
+    completion.failed_count = (uint32_t)availability->failed_line_count;
+    return recording_complete(client, &asked, &completion);
 }
 
 /* ---- orders ---- */
@@ -163,7 +163,7 @@ enum client_outcome client_read_order(struct client *client, const char *order,
         *answer = verdict > 0 ? read : NULL;
     }
     if (verdict < 0) {
-        return recording_give_up(client, &asked, verdict, read->message, false);
+        return recording_no_response(client, &asked, verdict, read->message, false);
     }
     struct event shown = answered_at(verdict, read->log_index, read->age_ms);
     if (verdict == HF_OK) {
@@ -224,13 +224,13 @@ enum client_outcome client_read_history(struct client *client, const char *sku, 
         hf_free(client->answer); /* the previous page, which owns `token` */
         client->answer = page;
         if (verdict < 0) {
-            return recording_give_up(client, &asked, verdict, page->message, false);
+            return recording_no_response(client, &asked, verdict, page->message, false);
         }
         keep_rows(client, page);
         count += page->count;
         if (count > EVENT_ROWS) {
-            return recording_give_up(client, &asked, HF_INVALID_ARGUMENT,
-                                     "more rows than a history can have here", false);
+            return recording_no_response(client, &asked, HF_INVALID_ARGUMENT,
+                                         "more rows than a history can have here", false);
         }
         token = page->next_page_token;
         options.min_log_index = page->log_index;
@@ -263,9 +263,9 @@ enum client_outcome client_read_digest(struct client *client, uint32_t node, con
         *answer = verdict > 0 ? verification : NULL;
     }
     if (verdict < 0) {
-        return recording_give_up(client, &asked, verdict, verification->message, false);
+        return recording_no_response(client, &asked, verdict, verification->message, false);
     }
-    struct event told = answered_at(verdict, verification->applied_index, 0);
-    told.digest = bytes_of_string(verification->recomputed_digest);
-    return recording_complete(client, &asked, &told);
+    struct event completion = answered_at(verdict, verification->applied_index, 0);
+    completion.digest = bytes_of_string(verification->recomputed_digest);
+    return recording_complete(client, &asked, &completion);
 }

@@ -2,8 +2,8 @@
  * recording.h - internal definitions of the recording client (recording_client.h).
  *
  * Between recording_invoke and recording_complete, a client keeps its process number and records no
- * other operations, except through recording_invoke_beside. After an :info completion, the client
- * takes a new process number.
+ * other operations, except through recording_invoke_concurrent. After an :info completion, the
+ * client takes a new process number.
  */
 #ifndef JEPSEN_RECORDING_H
 #define JEPSEN_RECORDING_H
@@ -36,29 +36,29 @@ struct client {
 void recording_invoke(struct client *client, struct event *asked);
 /* Records an invocation under a new single-use process, for an operation that overlaps the client's
  * own. */
-void recording_invoke_beside(struct client *client, struct event *asked);
+void recording_invoke_concurrent(struct client *client, struct event *asked);
 /* Records the completion of `asked`, and returns its outcome. The caller sets the type and the
  * response fields of `answer`. The function, process and order are copied from `asked`. */
 enum client_outcome recording_complete(struct client *client, const struct event *asked,
                                        struct event *answer);
 /* Records that there was no response: as :info if `may_have_executed` is true, otherwise as
  * :fail. */
-enum client_outcome recording_give_up(struct client *client, const struct event *asked,
-                                      hf_verdict verdict, const char *message,
-                                      bool may_have_executed);
+enum client_outcome recording_no_response(struct client *client, const struct event *asked,
+                                          hf_verdict verdict, const char *message,
+                                          bool may_have_executed);
 
 /* Converts a request to an invocation event. The event's lines are stored in the client's
  * buffer. */
-struct event recording_asked(struct client *client, const hf_request *request);
+struct event recording_invocation(struct client *client, const hf_request *request);
 /* Storage for recording_answer, which converts a result to a completion event. The event points
  * into this struct and into the client's buffers. */
-struct recording_room {
+struct recording_storage {
     struct event_stock stock;
     uint32_t placed[EVENT_LINES];
 };
 struct event recording_answer(struct client *client, const struct event *asked,
                               const hf_result *result, const hf_line *placed, size_t placed_count,
-                              struct recording_room *room);
+                              struct recording_storage *storage);
 struct event_stock recording_stock(const hf_stock *stock, const hf_stock_details *details);
 /* Converts a history row, leaving its string fields empty. */
 struct event_row recording_row(const hf_history_row *row, const hf_history_details *details);

@@ -132,7 +132,7 @@ void recording_invoke(struct client *client, struct event *asked)
     invoke_as(client, asked, client->process);
 }
 
-void recording_invoke_beside(struct client *client, struct event *asked)
+void recording_invoke_concurrent(struct client *client, struct event *asked)
 {
     uint32_t process = atomic_fetch_add(client->processes, 1);
     assert(process < EVENT_PROCESSES);
@@ -161,24 +161,25 @@ enum client_outcome recording_complete(struct client *client, const struct event
     return answer->verdict > 0 ? CLIENT_REFUSED : CLIENT_FAILED;
 }
 
-static struct bytes words_of(hf_verdict verdict, const char *message)
+static struct bytes error_text(hf_verdict verdict, const char *message)
 {
-    bool tells = verdict == HF_INVALID_ARGUMENT || verdict == HF_REFUSED || verdict == HF_DENIED;
-    return bytes_of_string(tells ? message : hf_verdict_name(verdict));
+    bool has_reason =
+        verdict == HF_INVALID_ARGUMENT || verdict == HF_REFUSED || verdict == HF_DENIED;
+    return bytes_of_string(has_reason ? message : hf_verdict_name(verdict));
 }
 
-enum client_outcome recording_give_up(struct client *client, const struct event *asked,
-                                      hf_verdict verdict, const char *message,
-                                      bool may_have_executed)
+enum client_outcome recording_no_response(struct client *client, const struct event *asked,
+                                          hf_verdict verdict, const char *message,
+                                          bool may_have_executed)
 {
     struct event answer = {.type = may_have_executed ? EVENT_INFO : EVENT_FAIL,
-                           .error = words_of(verdict, message)};
+                           .error = error_text(verdict, message)};
     return recording_complete(client, asked, &answer);
 }
 
 /* ---- converting the library's types to the history's ---- */
 
-static void *room_for(struct buffer *buffer, size_t count, size_t size)
+static void *reserve_array(struct buffer *buffer, size_t count, size_t size)
 {
     buffer_clear(buffer);
     return buffer_reserve(buffer, count * size);
@@ -211,7 +212,7 @@ struct event_row recording_row(const hf_history_row *row, const hf_history_detai
 
 const struct event_line *recording_lines(struct client *client, const hf_line *lines, size_t count)
 {
-    struct event_line *copies = room_for(&client->lines, count, sizeof *copies);
+    struct event_line *copies = reserve_array(&client->lines, count, sizeof *copies);
     for (size_t i = 0; i < count; i++) {
         copies[i] = (struct event_line){bytes_of_string(lines[i].sku), lines[i].warehouse,
                                         lines[i].quantity};
@@ -222,7 +223,7 @@ const struct event_line *recording_lines(struct client *client, const hf_line *l
 const struct event_failed_line *recording_failed(struct client *client,
                                                  const hf_failed_line *failed, size_t count)
 {
-    struct event_failed_line *copies = room_for(&client->answered, count, sizeof *copies);
+    struct event_failed_line *copies = reserve_array(&client->answered, count, sizeof *copies);
     for (size_t i = 0; i < count; i++) {
         copies[i] = (struct event_failed_line){bytes_of_string(failed[i].sku), failed[i].warehouse,
                                                failed[i].requested, failed[i].available,

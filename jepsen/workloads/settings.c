@@ -11,13 +11,13 @@
 
 #define HOUR_MS INT64_C(3600000)
 
-/* The settings that the workload changes. Values range from `least` to `most` times `unit`.
+/* The settings that the workload changes. Values range from `minimum` to `maximum` times `unit`.
  * `normal` is the ledger's default. */
 static const struct bound {
     const char *name;
     int64_t unit;
-    uint32_t least;
-    uint32_t most;
+    uint32_t minimum;
+    uint32_t maximum;
     int64_t normal;
 } bounds[] = {
     {"default_ttl", HOUR_MS, 1, 20, HOUR_MS / 2},
@@ -31,35 +31,35 @@ static void *settings_open(const struct workload_options *options)
 {
     static const struct shop_shape shape = {.stock_count = 30,
                                             .hot_permille = 50,
-                                            .lines_most = SHOP_LINES,
-                                            .quantity_most = 3,
+                                            .max_lines = SHOP_LINES,
+                                            .max_quantity = 3,
                                             .on_hand = 60,
-                                            .open_most = 8};
+                                            .max_open = 8};
     return shop_open(&shape, options);
 }
 
-static hf_request change(const struct bound *bound, int64_t value, hf_setting_value *room)
+static hf_request change(const struct bound *bound, int64_t value, hf_setting_value *storage)
 {
     hf_request request = HF_REQUEST(HF_CHANGE_SETTINGS);
-    *room = (hf_setting_value){bound->name, value};
-    request.settings = room;
+    *storage = (hf_setting_value){bound->name, value};
+    request.settings = storage;
     request.setting_count = 1;
     return request;
 }
 
 static int64_t draw_value(struct random *random, const struct bound *bound)
 {
-    return bound->unit * (bound->least + draw_below(random, bound->most - bound->least + 1));
+    return bound->unit * (bound->minimum + draw_below(random, bound->maximum - bound->minimum + 1));
 }
 
 /* Sets every setting to a random value, or to its default if `normal` is true. */
 static bool set_all(struct client *client, bool normal, struct error *error)
 {
     for (size_t i = 0; i < BOUNDS; i++) {
-        hf_setting_value room;
+        hf_setting_value storage;
         const struct bound *bound = &bounds[i];
-        hf_request request =
-            change(bound, normal ? bound->normal : draw_value(client_random(client), bound), &room);
+        hf_request request = change(
+            bound, normal ? bound->normal : draw_value(client_random(client), bound), &storage);
         if (client_request(client, &request, NULL) != CLIENT_OK) {
             return error_set(error, "%s can't be set", bound->name);
         }
@@ -76,9 +76,9 @@ static void change_one(struct shop *shop, struct client *client, uint32_t client
 {
     struct random *random = client_random(client);
     const struct bound *bound = &bounds[draw_below(random, BOUNDS)];
-    hf_setting_value room;
-    hf_request request = change(bound, draw_value(random, bound), &room);
-    shop_say(shop, client, client_number, &request, 1, NULL);
+    hf_setting_value storage;
+    hf_request request = change(bound, draw_value(random, bound), &storage);
+    shop_send_requests(shop, client, client_number, &request, 1, NULL);
 }
 
 /* Extends or reserves an order with an explicit TTL, which may exceed longest_ttl. Then releases
@@ -102,9 +102,9 @@ static void hold(struct shop *shop, struct client *client, uint32_t client_numbe
     shop_release(shop, client, client_number, &order);
 }
 
-static void settings_turn(void *shared, struct client *client, uint32_t client_number)
+static void settings_step(void *shared, struct client *client, uint32_t client_number)
 {
-    static const struct trade_mix mix = {.make = 55, .finish = 35, .meddle = 3};
+    static const struct trade_mix mix = {.make = 55, .finish = 35, .race = 3};
     struct shop *shop = shared;
     struct random *random = client_random(client);
     if (shop_settle(shop, client, client_number)) {
@@ -121,7 +121,7 @@ static void settings_turn(void *shared, struct client *client, uint32_t client_n
     } else if (draw < 40) {
         hold(shop, client, client_number);
     } else {
-        trade_turn(shop, client, client_number, &mix);
+        trade_step(shop, client, client_number, &mix);
     }
 }
 
@@ -141,6 +141,6 @@ const struct workload workload_settings = {
     .open = settings_open,
     .close = shop_close,
     .begin = settings_begin,
-    .turn = settings_turn,
+    .step = settings_step,
     .end = settings_end,
 };

@@ -75,7 +75,7 @@ static int64_t lagging_ms(void)
 static void *shelf_open(const struct workload_options *options)
 {
     static const struct shop_shape shape = {
-        .stock_count = 4, .even = true, .lines_most = 1, .warehouses = 2, .open_most = 1};
+        .stock_count = 4, .even = true, .max_lines = 1, .warehouses = 2, .max_open = 1};
     struct shelf *shelf = memory_zalloc(sizeof *shelf);
     shelf->shop = shop_open(&shape, options);
     shelf->tasks = memory_zalloc(options->client_count * sizeof *shelf->tasks);
@@ -310,13 +310,13 @@ static void send_request(struct task *task, struct client *client)
     }
 }
 
-static void shelf_turn(void *shared, struct client *client, uint32_t client_number)
+static void shelf_step(void *shared, struct client *client, uint32_t client_number)
 {
     struct shelf *shelf = shared;
     struct task *task = &shelf->tasks[client_number];
     struct random *random = client_random(client);
     if (draw_permille(random, 200)) {
-        shop_look_everywhere(shelf->shop, client, shop_draw_sku(shelf->shop, random));
+        shop_read_all_warehouses(shelf->shop, client, shop_draw_sku(shelf->shop, random));
         return;
     }
     if (draw_permille(random, 40)) {
@@ -344,7 +344,7 @@ static bool shelf_end(void *shared, struct client *client, uint32_t client_numbe
 }
 
 /* Skips the checkers that do not model observation times or the condition of units. */
-static void shelf_judge(struct check_options *options)
+static void shelf_configure_checks(struct check_options *options)
 {
     for (uint32_t i = 0; i < checker_count; i++) {
         checker_run run = checkers[i].run;
@@ -363,7 +363,7 @@ const struct workload workload_shelf = {
     .open = shelf_open,
     .close = shelf_close,
     .begin = shelf_begin,
-    .turn = shelf_turn,
+    .step = shelf_step,
     .end = shelf_end,
-    .judge = shelf_judge,
+    .configure_checks = shelf_configure_checks,
 };

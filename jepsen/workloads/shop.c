@@ -6,7 +6,7 @@
  * much of the history undecidable. The final reads fail if the cluster, which should be healthy by
  * then, does not respond in ATTEMPTS tries.
  */
-#include "shop_parts.h"
+#include "shop_internal.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -114,7 +114,7 @@ uint64_t shop_order_count(const struct shop *shop)
 static void draw_group(const struct shop *shop, struct random *random, struct shop_order *order)
 {
     uint32_t first = shop_draw_sku(shop, random) / shop->shape.group * shop->shape.group;
-    int64_t quantity = 1 + draw_below(random, (uint32_t)shop->shape.quantity_most);
+    int64_t quantity = 1 + draw_below(random, (uint32_t)shop->shape.max_quantity);
     for (uint32_t i = first; i < first + shop->shape.group && i < shop->shape.stock_count; i++) {
         order->lines[order->line_count++] = (hf_line){shop_sku(shop, i), 0, quantity};
     }
@@ -130,10 +130,10 @@ void shop_order(const struct shop *shop, uint64_t number, struct shop_order *ord
         draw_group(shop, &random, order);
         return;
     }
-    uint32_t wanted = 1 + draw_below(&random, shop->shape.lines_most);
+    uint32_t wanted = 1 + draw_below(&random, shop->shape.max_lines);
     for (uint32_t i = 0; i < wanted; i++) {
         const char *sku = shop_sku(shop, shop_draw_sku(shop, &random));
-        int64_t quantity = 1 + draw_below(&random, (uint32_t)shop->shape.quantity_most);
+        int64_t quantity = 1 + draw_below(&random, (uint32_t)shop->shape.max_quantity);
         bool is_new = true;
         for (uint32_t k = 0; k < order->line_count; k++) {
             is_new &= order->lines[k].sku != sku;
@@ -194,8 +194,8 @@ bool shop_begin(void *shared, struct client *client, struct error *error)
     return true;
 }
 
-enum client_outcome shop_look_everywhere(const struct shop *shop, struct client *client,
-                                         uint32_t sku)
+enum client_outcome shop_read_all_warehouses(const struct shop *shop, struct client *client,
+                                             uint32_t sku)
 {
     hf_line stocks[SHOP_WAREHOUSES];
     for (uint32_t i = 0; i < warehouses_of(shop); i++) {
@@ -228,7 +228,7 @@ static bool end_stock(struct shop *shop, struct client *client, uint32_t sku, st
     bool is_read = false;
     bool has_rows = true;
     for (int i = 0; i < ATTEMPTS && !is_read; i++) {
-        is_read = shop_look_everywhere(shop, client, sku) == CLIENT_OK;
+        is_read = shop_read_all_warehouses(shop, client, sku) == CLIENT_OK;
     }
     for (uint32_t i = 1; i <= warehouses_of(shop) && has_rows; i++) {
         has_rows = read_history(client, shop_sku(shop, sku), i);
@@ -271,8 +271,8 @@ struct shop *shop_open(const struct shop_shape *shape, const struct workload_opt
     if (options->stock_count != 0) {
         shop->shape.stock_count = options->stock_count;
     }
-    assert(shop->shape.stock_count <= WORKLOAD_STOCKS && shape->lines_most <= SHOP_LINES &&
-           shape->group <= SHOP_LINES && shape->open_most <= SHOP_OPEN &&
+    assert(shop->shape.stock_count <= WORKLOAD_STOCKS && shape->max_lines <= SHOP_LINES &&
+           shape->group <= SHOP_LINES && shape->max_open <= SHOP_OPEN &&
            shape->warehouses <= SHOP_WAREHOUSES);
     shop->weights = weight_table(shop->shape.stock_count, shape->even);
     shop->part = options->part != NULL ? options->part : "";
@@ -282,14 +282,14 @@ struct shop *shop_open(const struct shop_shape *shape, const struct workload_opt
         snprintf(shop->skus[i], sizeof shop->skus[i], "%s%s-%" PRIu32, shop->sku_prefix, shop->part,
                  i);
     }
-    shop->keepers = memory_zalloc(options->client_count * sizeof *shop->keepers);
+    shop->clients = memory_zalloc(options->client_count * sizeof *shop->clients);
     return shop;
 }
 
 void shop_close(void *shared)
 {
     struct shop *shop = shared;
-    free(shop->keepers);
+    free(shop->clients);
     free(shop->skus);
     free(shop->weights);
     free(shop);

@@ -29,8 +29,8 @@ struct shop_shape {
     uint32_t stock_count;
     bool even;             /* true for uniform demand, false for Zipf's law */
     uint32_t hot_permille; /* extra share of all lines that goes to the first (hot) SKU */
-    uint32_t lines_most;   /* maximum lines per order, at most SHOP_LINES */
-    int64_t quantity_most; /* maximum quantity per line */
+    uint32_t max_lines;    /* maximum lines per order, at most SHOP_LINES */
+    int64_t max_quantity;  /* maximum quantity per line */
     int64_t on_hand;       /* initial stock per SKU; a hot SKU gets ten times as much */
     uint32_t warehouses;   /* number of warehouses, each with every SKU; 0 means 1 */
     int64_t ttl_ms;        /* TTL of holds; 0 for the ledger's default */
@@ -38,7 +38,7 @@ struct shop_shape {
      * groups of this size, and an order has the same quantity of each SKU in one group. At most
      * SHOP_LINES. */
     uint32_t group;
-    uint32_t open_most; /* maximum open orders per client, from 1 to SHOP_OPEN */
+    uint32_t max_open; /* maximum open orders per client, from 1 to SHOP_OPEN */
 };
 
 struct shop;
@@ -68,8 +68,8 @@ uint32_t shop_client_count(const struct shop *shop);
 const char *shop_known_sku(const struct shop *shop, const char *sku);
 uint64_t shop_order_count(const struct shop *shop);
 /* Reads the stock levels of a SKU in all warehouses with one request. */
-enum client_outcome shop_look_everywhere(const struct shop *shop, struct client *client,
-                                         uint32_t sku);
+enum client_outcome shop_read_all_warehouses(const struct shop *shop, struct client *client,
+                                             uint32_t sku);
 /* Returns the index of a random SKU, with the same distribution as order lines. */
 uint32_t shop_draw_sku(const struct shop *shop, struct random *random);
 /* draw_below returns a random number from 0 to bound - 1. draw_permille returns true with a
@@ -99,10 +99,10 @@ enum client_outcome shop_return(struct shop *shop, struct client *client, uint32
                                 const struct shop_order *order);
 enum client_outcome shop_release_part(struct shop *shop, struct client *client,
                                       uint32_t client_number, const struct shop_order *order);
-/* Replaces the order's lines with those of `wish`. If `ttl_ms` is 0, the expiry time is
+/* Replaces the order's lines with those of `desired`. If `ttl_ms` is 0, the expiry time is
  * unchanged. */
 enum client_outcome shop_edit(struct shop *shop, struct client *client, uint32_t client_number,
-                              const struct shop_order *order, const struct shop_order *wish,
+                              const struct shop_order *order, const struct shop_order *desired,
                               int64_t ttl_ms);
 enum client_outcome shop_cancel(struct shop *shop, struct client *client, uint32_t client_number,
                                 const struct shop_order *order);
@@ -112,8 +112,9 @@ enum client_outcome shop_sell(struct shop *shop, struct client *client, uint32_t
 /* Sends one command, or up to SHOP_PARTS commands as an atomic Execute. If `request_id` is NULL, a
  * new id is generated. The requests are copied for retries, with their order, transfer or count id
  * and up to SHOP_LINES lines each. SKU strings are not copied, so they must belong to the shop. */
-enum client_outcome shop_say(struct shop *shop, struct client *client, uint32_t client_number,
-                             const hf_request *requests, uint32_t count, const char *request_id);
+enum client_outcome shop_send_requests(struct shop *shop, struct client *client,
+                                       uint32_t client_number, const hf_request *requests,
+                                       uint32_t count, const char *request_id);
 /* Adjusts the stock of a SKU by `change`. If `request` is NULL, a new request id is generated. */
 enum client_outcome shop_adjust(struct shop *shop, struct client *client, uint32_t client_number,
                                 uint32_t sku, int64_t change, const char *request);

@@ -8,23 +8,23 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "shop_parts.h"
+#include "shop_internal.h"
 
 /* ---- commands in doubt ---- */
 
-static struct keeper *keeper_of(struct shop *shop, uint32_t client_number)
+static struct shop_client *shop_client_of(struct shop *shop, uint32_t client_number)
 {
     assert(client_number < shop->options.client_count);
-    return &shop->keepers[client_number];
+    return &shop->clients[client_number];
 }
 
 /* Appends an empty doubt. The list cannot overflow, because a client resolves its doubts before it
  * sends new commands. */
 static struct doubt *add_doubt(struct shop *shop, uint32_t client_number)
 {
-    struct keeper *keeper = keeper_of(shop, client_number);
-    assert(keeper->doubt_count < DOUBTS);
-    struct doubt *doubt = &keeper->doubts[keeper->doubt_count++];
+    struct shop_client *shop_client = shop_client_of(shop, client_number);
+    assert(shop_client->doubt_count < DOUBTS);
+    struct doubt *doubt = &shop_client->doubts[shop_client->doubt_count++];
     *doubt = (struct doubt){0};
     return doubt;
 }
@@ -66,46 +66,49 @@ static bool settle_order(struct shop *shop, struct client *client, struct doubt 
 {
     struct shop_order order;
     shop_order(shop, doubt->order, &order);
-    if (!doubt->is_deep && draw_permille(client_random(client), doubt->may_exist ? 700 : 300)) {
+    if (!doubt->must_read_first &&
+        draw_permille(client_random(client), doubt->may_exist ? 700 : 300)) {
         hf_command release = {.kind = HF_RELEASE, .order_id = order.id};
         enum client_outcome outcome = client_command(client, &release, NULL);
-        doubt->is_deep = outcome == CLIENT_UNKNOWN;
+        doubt->must_read_first = outcome == CLIENT_UNKNOWN;
         return is_answer(outcome);
     }
     return is_answer(client_read_order(client, order.id, NULL, NULL));
 }
 
-static enum client_outcome say(struct client *client, const struct said *said)
+static enum client_outcome send_saved(struct client *client,
+                                      const struct saved_request *saved_request)
 {
-    if (said->count > 1) {
-        return client_batch(client, said->requests, said->count, said->id, NULL);
+    if (saved_request->count > 1) {
+        return client_batch(client, saved_request->requests, saved_request->count,
+                            saved_request->id, NULL);
     }
-    hf_request request = said->requests[0];
-    request.command.request_id = said->id;
+    hf_request request = saved_request->requests[0];
+    request.command.request_id = saved_request->id;
     return client_request(client, &request, NULL);
 }
 
-static bool settle_said(const struct shop *shop, struct client *client, struct doubt *doubt)
+static bool settle_by_retry(const struct shop *shop, struct client *client, struct doubt *doubt)
 {
-    if (doubt->is_deep) {
-        doubt->is_deep = !is_answer(shop_look_everywhere(shop, client, 0));
+    if (doubt->must_read_first) {
+        doubt->must_read_first = !is_answer(shop_read_all_warehouses(shop, client, 0));
         return false;
     }
-    enum client_outcome outcome = say(client, &doubt->said);
-    doubt->is_deep = outcome == CLIENT_UNKNOWN;
+    enum client_outcome outcome = send_saved(client, &doubt->saved_request);
+    doubt->must_read_first = outcome == CLIENT_UNKNOWN;
     return is_answer(outcome);
 }
 
 bool shop_settle(struct shop *shop, struct client *client, uint32_t client_number)
 {
-    struct keeper *keeper = keeper_of(shop, client_number);
-    if (keeper->doubt_count == 0) {
+    struct shop_client *shop_client = shop_client_of(shop, client_number);
+    if (shop_client->doubt_count == 0) {
         return false;
     }
-    struct doubt *doubt = &keeper->doubts[keeper->doubt_count - 1];
-    bool is_settled =
-        doubt->order != 0 ? settle_order(shop, client, doubt) : settle_said(shop, client, doubt);
-    keeper->doubt_count -= is_settled;
+    struct doubt *doubt = &shop_client->doubts[shop_client->doubt_count - 1];
+    bool is_settled = doubt->order != 0 ? settle_order(shop, client, doubt)
+                                        : settle_by_retry(shop, client, doubt);
+    shop_client->doubt_count -= is_settled;
     return true;
 }
 
@@ -140,13 +143,13 @@ enum client_outcome shop_return(struct shop *shop, struct client *client, uint32
 }
 
 enum client_outcome shop_edit(struct shop *shop, struct client *client, uint32_t client_number,
-                              const struct shop_order *order, const struct shop_order *wish,
+                              const struct shop_order *order, const struct shop_order *desired,
                               int64_t ttl_ms)
 {
     hf_request edit = HF_REQUEST(HF_RESERVE);
     edit.set_lines = true;
-    edit.command.lines = wish->lines;
-    edit.command.line_count = wish->line_count;
+    edit.command.lines = desired->lines;
+    edit.command.line_count = desired->line_count;
     edit.command.ttl_ms = ttl_ms;
     return shop_request(shop, client, client_number, order, edit);
 }
@@ -199,45 +202,47 @@ static const char **name_in(hf_request *request)
                                         : &request->command.order_id;
 }
 
-/* Copies the requests into `said`, including their ids, lines and settings. */
-static void keep_said(struct said *said, const hf_request *requests, uint32_t count)
+/* Copies the requests into `saved_request`, including their ids, lines and settings. */
+static void save_request(struct saved_request *saved_request, const hf_request *requests,
+                         uint32_t count)
 {
-    said->count = count;
+    saved_request->count = count;
     for (uint32_t i = 0; i < count; i++) {
-        hf_request *request = &said->requests[i];
+        hf_request *request = &saved_request->requests[i];
         *request = requests[i];
         assert(request->command.line_count <= SHOP_LINES);
         for (size_t k = 0; k < request->command.line_count; k++) {
-            said->lines[i][k] = request->command.lines[k];
+            saved_request->lines[i][k] = request->command.lines[k];
         }
-        request->command.lines = said->lines[i];
+        request->command.lines = saved_request->lines[i];
         if (request->setting_count != 0) {
-            said->settings[i] = request->settings[0];
-            request->settings = &said->settings[i];
+            saved_request->settings[i] = request->settings[0];
+            request->settings = &saved_request->settings[i];
         }
         const char **name = name_in(request);
         if (*name != NULL) {
-            snprintf(said->names[i], SHOP_NAME, "%s", *name);
-            *name = said->names[i];
+            snprintf(saved_request->names[i], SHOP_NAME, "%s", *name);
+            *name = saved_request->names[i];
         }
     }
 }
 
-enum client_outcome shop_say(struct shop *shop, struct client *client, uint32_t client_number,
-                             const hf_request *requests, uint32_t count, const char *request_id)
+enum client_outcome shop_send_requests(struct shop *shop, struct client *client,
+                                       uint32_t client_number, const hf_request *requests,
+                                       uint32_t count, const char *request_id)
 {
-    struct keeper *keeper = keeper_of(shop, client_number);
+    struct shop_client *shop_client = shop_client_of(shop, client_number);
     struct doubt *doubt = add_doubt(shop, client_number);
     assert(count >= 1 && count <= SHOP_PARTS);
     if (request_id != NULL) {
-        snprintf(doubt->said.id, SHOP_NAME, "%s", request_id);
+        snprintf(doubt->saved_request.id, SHOP_NAME, "%s", request_id);
     } else {
-        snprintf(doubt->said.id, SHOP_NAME, "a%" PRIx64 "-%" PRIu32 "-%" PRIu32, shop->options.seed,
-                 client_number, ++keeper->requests);
+        snprintf(doubt->saved_request.id, SHOP_NAME, "a%" PRIx64 "-%" PRIu32 "-%" PRIu32,
+                 shop->options.seed, client_number, ++shop_client->requests);
     }
-    keep_said(&doubt->said, requests, count);
-    enum client_outcome outcome = say(client, &doubt->said);
-    keeper->doubt_count -= outcome != CLIENT_UNKNOWN;
+    save_request(&doubt->saved_request, requests, count);
+    enum client_outcome outcome = send_saved(client, &doubt->saved_request);
+    shop_client->doubt_count -= outcome != CLIENT_UNKNOWN;
     return outcome;
 }
 
@@ -248,7 +253,7 @@ enum client_outcome shop_adjust(struct shop *shop, struct client *client, uint32
     adjust.command.sku = shop_sku(shop, sku);
     adjust.command.quantity = change;
     adjust.command.reason = change > 0 ? "RECEIVE" : "DAMAGE";
-    return shop_say(shop, client, client_number, &adjust, 1, request_id);
+    return shop_send_requests(shop, client, client_number, &adjust, 1, request_id);
 }
 
 /* ---- open orders ---- */
@@ -256,30 +261,30 @@ enum client_outcome shop_adjust(struct shop *shop, struct client *client, uint32
 bool shop_keep_open(struct shop *shop, uint32_t client_number, const struct shop_order *order,
                     int64_t due_ns)
 {
-    struct keeper *keeper = keeper_of(shop, client_number);
-    if (keeper->open_count == shop->shape.open_most) {
+    struct shop_client *shop_client = shop_client_of(shop, client_number);
+    if (shop_client->open_count == shop->shape.max_open) {
         return false;
     }
-    keeper->open[keeper->open_count].order = order->number;
-    keeper->open[keeper->open_count].due_ns = due_ns;
-    keeper->open_count++;
+    shop_client->open[shop_client->open_count].order = order->number;
+    shop_client->open[shop_client->open_count].due_ns = due_ns;
+    shop_client->open_count++;
     return true;
 }
 
 bool shop_take_open(struct shop *shop, uint32_t client_number, struct shop_order *order,
                     int64_t now_ns)
 {
-    struct keeper *keeper = keeper_of(shop, client_number);
+    struct shop_client *shop_client = shop_client_of(shop, client_number);
     uint32_t first = 0;
-    for (uint32_t i = 1; i < keeper->open_count; i++) {
-        first = keeper->open[i].due_ns < keeper->open[first].due_ns ? i : first;
+    for (uint32_t i = 1; i < shop_client->open_count; i++) {
+        first = shop_client->open[i].due_ns < shop_client->open[first].due_ns ? i : first;
     }
-    if (keeper->open_count == 0 || keeper->open[first].due_ns > now_ns) {
+    if (shop_client->open_count == 0 || shop_client->open[first].due_ns > now_ns) {
         return false;
     }
-    shop_order(shop, keeper->open[first].order, order);
-    keeper->open_count--;
-    memmove(keeper->open + first, keeper->open + first + 1,
-            (keeper->open_count - first) * sizeof *keeper->open);
+    shop_order(shop, shop_client->open[first].order, order);
+    shop_client->open_count--;
+    memmove(shop_client->open + first, shop_client->open + first + 1,
+            (shop_client->open_count - first) * sizeof *shop_client->open);
     return true;
 }

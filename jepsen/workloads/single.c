@@ -11,18 +11,18 @@ static void *single_open(const struct workload_options *options)
 {
     static const struct shop_shape shape = {.stock_count = 20,
                                             .hot_permille = 200,
-                                            .lines_most = 1,
-                                            .quantity_most = 3,
+                                            .max_lines = 1,
+                                            .max_quantity = 3,
                                             .on_hand = 30,
-                                            .open_most = 6};
+                                            .max_open = 6};
     return shop_open(&shape, options);
 }
 
-static void single_turn(void *shared, struct client *client, uint32_t client_number)
+static void single_step(void *shared, struct client *client, uint32_t client_number)
 {
     static const struct trade_mix mix = {
-        .make = 32, .finish = 28, .meddle = 10, .restock = 6, .parts = 15, .edits = 5};
-    trade_turn(shared, client, client_number, &mix);
+        .make = 32, .finish = 28, .race = 10, .restock = 6, .parts = 15, .edits = 5};
+    trade_step(shared, client, client_number, &mix);
 }
 
 const struct workload workload_single = {
@@ -32,6 +32,6 @@ const struct workload workload_single = {
     .open = single_open,
     .close = shop_close,
     .begin = shop_begin,
-    .turn = single_turn,
+    .step = single_step,
     .end = shop_end,
 };

@@ -12,14 +12,14 @@ static void *torn_open(const struct workload_options *options)
 {
     static const struct shop_shape shape = {.stock_count = 30,
                                             .hot_permille = 200,
-                                            .quantity_most = 4,
+                                            .max_quantity = 4,
                                             .on_hand = 200,
                                             .group = GROUP,
-                                            .open_most = 8};
+                                            .max_open = 8};
     return shop_open(&shape, options);
 }
 
-static void look_across(struct shop *shop, struct client *client)
+static void read_group(struct shop *shop, struct client *client)
 {
     struct random *random = client_random(client);
     uint32_t sku = shop_draw_sku(shop, random) / GROUP * GROUP;
@@ -45,14 +45,14 @@ static void look_across(struct shop *shop, struct client *client)
 
 /* Executes one step. SKUs are restocked one at a time, so a group often has enough of only some
  * SKUs. Orders are then refused because of one line in three. */
-static void torn_turn(void *shared, struct client *client, uint32_t client_number)
+static void torn_step(void *shared, struct client *client, uint32_t client_number)
 {
-    static const struct trade_mix mix = {.make = 42, .finish = 40, .meddle = 8, .restock = 10};
+    static const struct trade_mix mix = {.make = 42, .finish = 40, .race = 8, .restock = 10};
     struct shop *shop = shared;
     if (draw_permille(client_random(client), 300)) {
-        look_across(shop, client);
+        read_group(shop, client);
     } else {
-        trade_turn(shop, client, client_number, &mix);
+        trade_step(shop, client, client_number, &mix);
     }
 }
 
@@ -62,6 +62,6 @@ const struct workload workload_torn = {
     .open = torn_open,
     .close = shop_close,
     .begin = shop_begin,
-    .turn = torn_turn,
+    .step = torn_step,
     .end = shop_end,
 };

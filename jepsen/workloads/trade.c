@@ -45,12 +45,12 @@ static enum client_outcome change_mind(struct shop *shop, struct client *client,
                                        uint32_t client_number, const struct shop_order *order)
 {
     struct random *random = client_random(client);
-    struct shop_order wish = *order;
+    struct shop_order desired = *order;
     if (draw_permille(random, 400)) {
         return shop_cancel(shop, client, client_number, order);
     }
-    wish.lines[draw_below(random, wish.line_count)].quantity = 1 + draw_below(random, 4);
-    enum client_outcome outcome = shop_edit(shop, client, client_number, order, &wish, 0);
+    desired.lines[draw_below(random, desired.line_count)].quantity = 1 + draw_below(random, 4);
+    enum client_outcome outcome = shop_edit(shop, client, client_number, order, &desired, 0);
     return outcome == CLIENT_OK && draw_permille(random, 500)
                ? shop_edit(shop, client, client_number, order, order, 0)
                : outcome;
@@ -79,7 +79,7 @@ void trade_finish_order(struct shop *shop, struct client *client, uint32_t clien
 
 /* Sends a command for any client's recent order. Partial commands are rare, because each has a
  * request id and the checkers track only a limited number of these per order. */
-static void meddle(struct shop *shop, struct client *client, uint32_t client_number, uint32_t parts)
+static void race(struct shop *shop, struct client *client, uint32_t client_number, uint32_t parts)
 {
     struct random *random = client_random(client);
     struct shop_order order;
@@ -111,7 +111,7 @@ static void restock(struct shop *shop, struct client *client, uint32_t client_nu
     shop_adjust(shop, client, client_number, sku, damaged ? -change : change, NULL);
 }
 
-void trade_look(struct shop *shop, struct client *client)
+void trade_read(struct shop *shop, struct client *client)
 {
     struct random *random = client_random(client);
     struct shop_order order;
@@ -123,7 +123,7 @@ void trade_look(struct shop *shop, struct client *client)
     }
 }
 
-void trade_turn(struct shop *shop, struct client *client, uint32_t client_number,
+void trade_step(struct shop *shop, struct client *client, uint32_t client_number,
                 const struct trade_mix *mix)
 {
     if (shop_settle(shop, client, client_number)) {
@@ -136,11 +136,11 @@ void trade_turn(struct shop *shop, struct client *client, uint32_t client_number
         (at_once ? sell_at_once : trade_make_order)(shop, client, client_number);
     } else if (draw < (below += mix->finish)) {
         trade_finish_order(shop, client, client_number, mix->parts, mix->edits);
-    } else if (draw < (below += mix->meddle)) {
-        meddle(shop, client, client_number, mix->parts);
+    } else if (draw < (below += mix->race)) {
+        race(shop, client, client_number, mix->parts);
     } else if (draw < below + mix->restock) {
         restock(shop, client, client_number);
     } else {
-        trade_look(shop, client);
+        trade_read(shop, client);
     }
 }

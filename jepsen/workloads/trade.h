@@ -14,7 +14,7 @@
 struct trade_mix {
     uint32_t make;
     uint32_t finish;
-    uint32_t meddle;
+    uint32_t race;
     uint32_t restock;
     uint32_t parts; /* percentage of orders that are finished with partial commands */
     /* Percentage of orders that are edited or cancelled first. The same percentage of new orders is
@@ -24,7 +24,7 @@ struct trade_mix {
 
 /* Executes one step: resolves a command in doubt if there is one, or else picks an action from
  * `mix`. */
-void trade_turn(struct shop *shop, struct client *client, uint32_t client_number,
+void trade_step(struct shop *shop, struct client *client, uint32_t client_number,
                 const struct trade_mix *mix);
 
 void trade_make_order(struct shop *shop, struct client *client, uint32_t client_number);
@@ -32,6 +32,6 @@ void trade_make_order(struct shop *shop, struct client *client, uint32_t client_
  * trade_mix. */
 void trade_finish_order(struct shop *shop, struct client *client, uint32_t client_number,
                         uint32_t parts, uint32_t edits);
-void trade_look(struct shop *shop, struct client *client);
+void trade_read(struct shop *shop, struct client *client);
 
 #endif

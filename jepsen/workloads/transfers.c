@@ -28,11 +28,11 @@ static void *transfers_open(const struct workload_options *options)
 {
     static const struct shop_shape shape = {.stock_count = 15,
                                             .hot_permille = 150,
-                                            .lines_most = 2,
-                                            .quantity_most = 3,
+                                            .max_lines = 2,
+                                            .max_quantity = 3,
                                             .on_hand = 60,
                                             .warehouses = WAREHOUSES,
-                                            .open_most = 8};
+                                            .max_open = 8};
     struct transfers *transfers = memory_zalloc(sizeof *transfers);
     transfers->shop = shop_open(&shape, options);
     transfers->seed = options->seed;
@@ -95,7 +95,7 @@ static void act(struct transfers *transfers, struct client *client, uint32_t cli
     if (request.command.kind != HF_TRANSFER) {
         request.transfer_id = transfer->id;
     }
-    shop_say(transfers->shop, client, client_number, &request, 1, own ? id : NULL);
+    shop_send_requests(transfers->shop, client, client_number, &request, 1, own ? id : NULL);
 }
 
 static void send_off(struct transfers *transfers, struct client *client, uint32_t client_number,
@@ -153,9 +153,9 @@ static void move(struct transfers *transfers, struct client *client, uint32_t cl
     }
 }
 
-static void transfers_turn(void *shared, struct client *client, uint32_t client_number)
+static void transfers_step(void *shared, struct client *client, uint32_t client_number)
 {
-    static const struct trade_mix mix = {.make = 46, .finish = 42, .meddle = 4, .restock = 8};
+    static const struct trade_mix mix = {.make = 46, .finish = 42, .race = 4, .restock = 8};
     struct transfers *transfers = shared;
     struct random *random = client_random(client);
     if (shop_settle(transfers->shop, client, client_number)) {
@@ -165,9 +165,9 @@ static void transfers_turn(void *shared, struct client *client, uint32_t client_
     if (draw < 35) {
         move(transfers, client, client_number);
     } else if (draw < 80) {
-        trade_turn(transfers->shop, client, client_number, &mix);
+        trade_step(transfers->shop, client, client_number, &mix);
     } else {
-        shop_look_everywhere(transfers->shop, client, shop_draw_sku(transfers->shop, random));
+        shop_read_all_warehouses(transfers->shop, client, shop_draw_sku(transfers->shop, random));
     }
 }
 
@@ -179,6 +179,6 @@ const struct workload workload_transfers = {
     .open = transfers_open,
     .close = transfers_close,
     .begin = transfers_begin,
-    .turn = transfers_turn,
+    .step = transfers_step,
     .end = transfers_end,
 };

@@ -32,10 +32,10 @@ static void *undone_open(const struct workload_options *options)
 {
     static const struct shop_shape shape = {.stock_count = 40,
                                             .even = true,
-                                            .lines_most = 2,
-                                            .quantity_most = 3,
+                                            .max_lines = 2,
+                                            .max_quantity = 3,
                                             .on_hand = 150,
-                                            .open_most = 6};
+                                            .max_open = 6};
     struct undone *undone = memory_zalloc(sizeof *undone);
     undone->shop = shop_open(&shape, options);
     undone->seed = options->seed;
@@ -79,38 +79,39 @@ static uint32_t progress_of(struct undone *undone, uint64_t number)
 
 /* Prepares an edit that adds two units to the first line, or restores its quantity if `back` is
  * true. */
-static void edit(hf_request *request, struct shop_order *wish, bool back)
+static void edit(hf_request *request, struct shop_order *desired, bool back)
 {
     request->command.kind = HF_RESERVE;
     request->set_lines = true;
-    wish->lines[0].quantity += back ? 0 : 2;
-    request->command.lines = wish->lines;
-    request->command.line_count = wish->line_count;
+    desired->lines[0].quantity += back ? 0 : 2;
+    request->command.lines = desired->lines;
+    request->command.line_count = desired->line_count;
 }
 
 /* Prepares a return of one unit. */
-static void return_one(hf_request *request, struct shop_order *wish)
+static void return_one(hf_request *request, struct shop_order *desired)
 {
     request->command.kind = HF_RETURN_ORDER;
-    wish->lines[0].quantity = 1;
-    request->command.lines = wish->lines;
+    desired->lines[0].quantity = 1;
+    request->command.lines = desired->lines;
     request->command.line_count = 1;
 }
 
-static enum client_outcome say(struct undone *undone, struct client *client, uint32_t client_number,
-                               const struct shop_order *order, uint32_t act)
+static enum client_outcome send_act(struct undone *undone, struct client *client,
+                                    uint32_t client_number, const struct shop_order *order,
+                                    uint32_t act)
 {
-    struct shop_order wish = *order;
+    struct shop_order desired = *order;
     char id[SHOP_NAME];
     hf_request request = HF_REQUEST(HF_CANCEL);
     switch (act) {
     case 0:
     case 2:
-        edit(&request, &wish, false);
+        edit(&request, &desired, false);
         break;
     case 1:
     case 3:
-        edit(&request, &wish, true);
+        edit(&request, &desired, true);
         break;
     case 4:
         request.command.kind = HF_EXTEND;
@@ -118,7 +119,7 @@ static enum client_outcome say(struct undone *undone, struct client *client, uin
         break;
     case 5:
     case 6:
-        return_one(&request, &wish);
+        return_one(&request, &desired);
         break;
     default:
         break; /* the last act is the Cancel */
@@ -152,10 +153,10 @@ static enum client_outcome next_act(struct undone *undone, struct client *client
         return CLIENT_REFUSED;
     }
     note_progress(undone, order->number, act + 1);
-    return say(undone, client, client_number, order, act);
+    return send_act(undone, client, client_number, order, act);
 }
 
-static void go_on(struct undone *undone, struct client *client, uint32_t client_number)
+static void continue_order(struct undone *undone, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);
     struct shop_order order;
@@ -167,7 +168,7 @@ static void go_on(struct undone *undone, struct client *client, uint32_t client_
     uint32_t acts = progress_of(undone, order.number);
     if (outcome == CLIENT_UNKNOWN && acts > 0) {
         if (draw_permille(random, 500)) {
-            say(undone, client, client_number, &order, acts - 1);
+            send_act(undone, client, client_number, &order, acts - 1);
         } else {
             next_act(undone, client, client_number, &order);
         }
@@ -184,12 +185,12 @@ static void arrive_late(struct undone *undone, struct client *client, uint32_t c
     if (shop_recent_order(undone->shop, random, &order)) {
         uint32_t acts = progress_of(undone, order.number);
         if (acts > 0) {
-            say(undone, client, client_number, &order, draw_below(random, acts));
+            send_act(undone, client, client_number, &order, draw_below(random, acts));
         }
     }
 }
 
-static void undone_turn(void *shared, struct client *client, uint32_t client_number)
+static void undone_step(void *shared, struct client *client, uint32_t client_number)
 {
     struct undone *undone = shared;
     struct random *random = client_random(client);
@@ -200,11 +201,11 @@ static void undone_turn(void *shared, struct client *client, uint32_t client_num
     if (draw < 15) {
         begin_order(undone, client, client_number);
     } else if (draw < 65) {
-        go_on(undone, client, client_number);
+        continue_order(undone, client, client_number);
     } else if (draw < 85) {
         arrive_late(undone, client, client_number);
     } else {
-        trade_look(undone->shop, client);
+        trade_read(undone->shop, client);
     }
 }
 
@@ -215,6 +216,6 @@ const struct workload workload_undone = {
     .open = undone_open,
     .close = undone_close,
     .begin = undone_begin,
-    .turn = undone_turn,
+    .step = undone_step,
     .end = undone_end,
 };

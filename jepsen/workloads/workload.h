@@ -6,7 +6,7 @@
  * 1. `open` creates the state that the clients share.
  * 2. One client calls `begin` on a healthy cluster without faults. It must set every stock level,
  *    and no later call may set one again.
- * 3. Every client thread calls `turn` repeatedly while faults are injected. Each call is one step,
+ * 3. Every client thread calls `step` repeatedly while faults are injected. Each call is one step,
  *    which makes one operation or a few related ones. It must not block beyond the timeouts of its
  *    calls.
  * 4. After the cluster has recovered, every client thread calls `end` once. It reads the client's
@@ -37,10 +37,10 @@ struct workload {
     void *(*open)(const struct workload_options *options);
     void (*close)(void *shared);
     bool (*begin)(void *shared, struct client *client, struct error *error);
-    void (*turn)(void *shared, struct client *client, uint32_t client_number);
+    void (*step)(void *shared, struct client *client, uint32_t client_number);
     bool (*end)(void *shared, struct client *client, uint32_t client_number, struct error *error);
     /* Adjusts the checker options for this workload. NULL keeps the defaults. */
-    void (*judge)(struct check_options *options);
+    void (*configure_checks)(struct check_options *options);
 };
 
 extern const struct workload *const workloads[]; /* NULL-terminated */

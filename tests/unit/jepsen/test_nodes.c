@@ -133,9 +133,9 @@ static void test_they_serve(void **state)
     set_stock(10);
     assert_string_equal(nodes_endpoints(nodes), "10.77.0.3:7070,10.77.0.2:7070,10.77.0.1:7070");
     for (uint32_t id = 1; id <= 3; id++) {
-        assert_int_equal(nodes_life(nodes, id), NODE_RUNNING);
+        assert_int_equal(nodes_state(nodes, id), NODE_RUNNING);
         must(nodes_terminate(nodes, id, &error));
-        assert_int_equal(nodes_life(nodes, id), NODE_DOWN);
+        assert_int_equal(nodes_state(nodes, id), NODE_DOWN);
         assert_int_equal(nodes_exit_status(nodes, id), 0);
     }
     assert_int_equal(nodes_leader(nodes), 0);
@@ -153,7 +153,7 @@ static void test_kill_and_pause(void **state)
     must(nodes_kill(nodes, killed, &error));
     assert_int_equal(nodes_exit_status(nodes, killed), 128 + 9);
     assert_false(log_has(killed, "SIGKILL")); /* it was us */
-    assert_false(nodes_ended_by_itself(nodes, killed));
+    assert_false(nodes_exited_on_its_own(nodes, killed));
     set_stock(12);
     assert_false(nodes_wait_healthy(nodes, 10, &error));
     must(nodes_start(nodes, killed, &error));
@@ -188,7 +188,7 @@ static void test_power_cut(void **state)
     write_unsynced(id, path, sizeof path);
     must(nodes_cut_power(nodes, id, &error));
     assert_true(stat(path, &found) != 0 || found.st_size == 0);
-    assert_int_equal(nodes_life(nodes, id), NODE_DOWN);
+    assert_int_equal(nodes_state(nodes, id), NODE_DOWN);
     must(nodes_start(nodes, id, &error));
     must(nodes_wait_healthy(nodes, PATIENCE_MS, &error));
     must(nodes_cut_power_of(nodes, (uint32_t[]){1, 2, 3}, 3, &error));
@@ -208,10 +208,10 @@ static void test_disk_faults(void **state)
     uint32_t id = follower();
     must(nodes_set_disk_faults(nodes, id, "sync /log/ EIO\n", &error));
     set_stock(30);
-    must(nodes_wait_end(nodes, id, PATIENCE_MS, &error));
+    must(nodes_wait_exit(nodes, id, PATIENCE_MS, &error));
     assert_int_equal(nodes_exit_status(nodes, id), 1);
     assert_true(log_has(id, "ended by itself, with status 1"));
-    assert_true(nodes_ended_by_itself(nodes, id));
+    assert_true(nodes_exited_on_its_own(nodes, id));
     must(nodes_set_disk_faults(nodes, id, NULL, &error));
     must(nodes_start(nodes, id, &error));
     must(nodes_wait_healthy(nodes, PATIENCE_MS, &error));
@@ -260,7 +260,7 @@ static void test_clock(void **state)
     must(nodes_set_clock(nodes, id, "", &error));
     wait_offset(id, -1000, 1000);
     set_stock(40);
-    assert_int_equal(nodes_life(nodes, id), NODE_RUNNING);
+    assert_int_equal(nodes_state(nodes, id), NODE_RUNNING);
 }
 
 static void expect_changed(hf_verdict verdict, hf_membership *membership)
@@ -280,7 +280,7 @@ static void test_replace(void **state)
     const hf_call_options options = {.timeout_ms = PATIENCE_MS};
     uint32_t old = follower();
     must(nodes_wipe(nodes, old, &error));
-    assert_int_equal(nodes_life(nodes, old), NODE_GONE);
+    assert_int_equal(nodes_state(nodes, old), NODE_GONE);
     assert_false(nodes_start(nodes, old, &error));
     hf_client *client = nodes_operator(nodes, &error);
     verdict = hf_remove_server(client, old, &options, &membership);
@@ -300,7 +300,7 @@ static void test_replace(void **state)
     expect_changed(verdict, membership);
     must(nodes_wait_healthy(nodes, PATIENCE_MS, &error));
     assert_null(strstr(nodes_endpoints(nodes), nodes_endpoint(nodes, old)));
-    while (nodes_last(nodes) < nodes_most(nodes)) {
+    while (nodes_last(nodes) < nodes_max_id(nodes)) {
         must(nodes_add(nodes, &error) != 0);
     }
     assert_int_equal(nodes_add(nodes, &error), 0);
@@ -369,10 +369,10 @@ static void test_crash(void **state)
                 0);
     assert_false(nodes_cut_power(nodes, 1, &error)); /* it has no disk of its own */
     must(nodes_start(nodes, 1, &error));
-    must(nodes_wait_end(nodes, 1, PATIENCE_MS, &error));
+    must(nodes_wait_exit(nodes, 1, PATIENCE_MS, &error));
     assert_int_equal(nodes_exit_status(nodes, 1), 128 + 11);
     assert_true(log_has(1, "here\n(the node was ended by a signal: SIGSEGV)\n"));
-    assert_true(nodes_ended_by_itself(nodes, 1));
+    assert_true(nodes_exited_on_its_own(nodes, 1));
     /* also while it is told to end */
     snprintf(path, sizeof path, "%s/stays", directory);
     write_empty(path);
@@ -380,7 +380,7 @@ static void test_crash(void **state)
     wait_for_words("SIGSEGV)\nhere\n");
     must(nodes_terminate(nodes, 1, &error));
     assert_true(log_has(1, "SIGSEGV)\nhere\n(the node was ended by a signal: SIGSEGV)\n"));
-    assert_false(nodes_ended_by_itself(nodes, 1));
+    assert_false(nodes_exited_on_its_own(nodes, 1));
     assert_int_equal(close_nodes(state), 0);
 }
 
@@ -391,9 +391,9 @@ static void test_does_not_end(void **state)
     must(nodes_start(nodes, 1, &error));
     wait_for_words("here\n");
     must(nodes_terminate(nodes, 1, &error));
-    assert_int_equal(nodes_life(nodes, 1), NODE_DOWN);
+    assert_int_equal(nodes_state(nodes, 1), NODE_DOWN);
     assert_int_equal(nodes_exit_status(nodes, 1), 128 + 6);
-    assert_false(nodes_ended_by_itself(nodes, 1));
+    assert_false(nodes_exited_on_its_own(nodes, 1));
     assert_true(log_has(1, "here\n(the node had not ended 200 ms after SIGTERM: SIGABRT)\n"
                            "(the node was ended by a signal: SIGABRT)\n"));
     assert_int_equal(close_nodes(state), 0);

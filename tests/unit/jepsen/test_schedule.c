@@ -43,7 +43,7 @@ static void test_rules_are_kept(void **state)
         for (size_t i = 0; i < sizeof times_ms / sizeof *times_ms; i++) {
             struct schedule schedule;
             make(&schedule, (uint32_t)(seed % (SOME + 1)), seed, times_ms[i]);
-            const char *fault = schedule_fault(&schedule, times_ms[i]);
+            const char *fault = schedule_violation(&schedule, times_ms[i]);
             if (fault != NULL) {
                 fail_msg("seed %u, %u ms: %s", (unsigned)seed, (unsigned)times_ms[i], fault);
             }
@@ -150,7 +150,7 @@ static void test_runs_share_a_bag(void **state)
             uint32_t least;
             uint32_t most;
             schedule_make(&schedule, &choice, seed + run, 60000);
-            assert_null(schedule_fault(&schedule, 60000));
+            assert_null(schedule_violation(&schedule, 60000));
             schedule.count -= schedule.count / 4;
             for (uint32_t i = 0; i < SOME; i++) {
                 turns[i] += count_starts(&schedule, some[i].name);
@@ -258,7 +258,7 @@ static void test_faults_are_found(void **state)
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         struct schedule schedule = {.acts = (struct act *)cases[i].acts, .count = cases[i].count};
-        const char *fault = schedule_fault(&schedule, 10);
+        const char *fault = schedule_violation(&schedule, 10);
         if (cases[i].fault == NULL) {
             assert_null(fault);
         } else {

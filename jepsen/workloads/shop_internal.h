@@ -1,8 +1,9 @@
 /*
- * shop_parts.h - internal definitions of the shop (shop.h), shared by shop.c and shop_commands.c.
+ * shop_internal.h - internal definitions of the shop (shop.h), shared by shop.c and
+ * shop_commands.c.
  */
-#ifndef JEPSEN_SHOP_PARTS_H
-#define JEPSEN_SHOP_PARTS_H
+#ifndef JEPSEN_SHOP_INTERNAL_H
+#define JEPSEN_SHOP_INTERNAL_H
 
 #include <stdatomic.h>
 
@@ -13,7 +14,7 @@
 #define DOUBTS 16
 
 /* A copy of a command or batch, saved for retries. */
-struct said {
+struct saved_request {
     uint32_t count;
     hf_request requests[SHOP_PARTS];
     hf_line lines[SHOP_PARTS][SHOP_LINES];
@@ -23,17 +24,17 @@ struct said {
 };
 
 struct doubt {
-    uint64_t order; /* number of the order in doubt, or 0 if `said` must be retried */
+    uint64_t order; /* number of the order in doubt, or 0 if `saved_request` must be retried */
     bool may_exist; /* true if the command creates the order, so a read alone cannot resolve it */
     /* True if the command sent to resolve the doubt has an unknown outcome too. The client then
      * only reads until it gets a response. Otherwise a long outage would pile up unknown commands
      * on one order. */
-    bool is_deep;
-    struct said said;
+    bool must_read_first;
+    struct saved_request saved_request;
 };
 
 /* The state of one client. Only that client's thread accesses it. */
-struct keeper {
+struct shop_client {
     struct doubt doubts[DOUBTS];
     uint32_t doubt_count;
     struct {
@@ -52,7 +53,7 @@ struct shop {
     char (*skus)[SHOP_NAME];
     double *weights; /* cumulative distribution of demand over the SKUs */
     atomic_uint_fast64_t orders;
-    struct keeper *keepers;
+    struct shop_client *clients;
 };
 
 #endif

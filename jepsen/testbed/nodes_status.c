@@ -1,12 +1,12 @@
 /*
- * nodes_ask.c - queries the nodes' status through the client library. The queries come from the
+ * nodes_status.c - queries the nodes' status through the client library. The queries come from the
  * operator's host, which has no faults.
  *
  * The library opens its connections on its own thread, which inherits the network namespace of the
  * thread that opened the client. A client is therefore opened by a temporary thread that has
  * entered the operator's host. After that, any thread can use it.
  *
- * A node that does not respond within ASK_MS is treated as having no status.
+ * A node that does not respond within CALL_TIMEOUT_MS is treated as having no status.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -20,8 +20,8 @@
 #include "clock.h"
 #include "nodes_internal.h"
 
-#define ASK_MS  1000
-#define LOOK_MS 50 /* polling interval while waiting for the cluster */
+#define CALL_TIMEOUT_MS  1000
+#define POLL_INTERVAL_MS 50 /* polling interval while waiting for the cluster */
 
 /* ---- endpoints ---- */
 
@@ -32,7 +32,8 @@ static char *format_endpoints(const struct nodes *nodes)
     uint32_t count = 0;
     /* Start with the newest nodes, in case there are more than a client accepts. */
     for (uint32_t id = nodes->last; id >= 1 && count < LIMIT_CLIENT_GIVEN_ENDPOINTS; id--) {
-        if (nodes->nodes[id].life != NODE_GONE && nodes->nodes[id].life != NODE_ABSENT) {
+        if (nodes->nodes[id].process_state != NODE_GONE &&
+            nodes->nodes[id].process_state != NODE_ABSENT) {
             buffer_printf(&text, "%s%s", count++ > 0 ? "," : "", nodes->nodes[id].endpoint);
         }
     }
@@ -55,13 +56,14 @@ const char *nodes_endpoints(struct nodes *nodes)
     return endpoints;
 }
 
-uint32_t nodes_present(struct nodes *nodes, uint32_t n)
+uint32_t nodes_nth_member(struct nodes *nodes, uint32_t n)
 {
-    uint32_t ids[NODES_MOST];
+    uint32_t ids[NODES_MAX];
     uint32_t count = 0;
     pthread_mutex_lock(&nodes->mutex);
     for (uint32_t id = 1; id <= nodes->last; id++) {
-        if (nodes->nodes[id].life != NODE_GONE && nodes->nodes[id].life != NODE_ABSENT) {
+        if (nodes->nodes[id].process_state != NODE_GONE &&
+            nodes->nodes[id].process_state != NODE_ABSENT) {
             ids[count++] = id;
         }
     }
@@ -122,9 +124,10 @@ hf_client *nodes_operator(struct nodes *nodes, struct error *error)
 /* ---- status queries ---- */
 
 /* Returns a node's status, or NULL if it does not respond. Free the result with hf_free. */
-static hf_status *ask(struct nodes *nodes, uint32_t id)
+static hf_status *get_status(struct nodes *nodes, uint32_t id)
 {
-    const hf_call_options options = {.timeout_ms = ASK_MS, .attempt_timeout_ms = ASK_MS};
+    const hf_call_options options = {.timeout_ms = CALL_TIMEOUT_MS,
+                                     .attempt_timeout_ms = CALL_TIMEOUT_MS};
     hf_status *status;
     if (hf_get_status(nodes->watcher, nodes_of(nodes, id)->endpoint, &options, &status) == HF_OK) {
         return status;
@@ -140,7 +143,7 @@ static uint32_t running_ids(struct nodes *nodes, uint32_t *ids)
     uint32_t count = 0;
     pthread_mutex_lock(&nodes->mutex);
     for (uint32_t id = 1; id <= nodes->last; id++) {
-        if (nodes->nodes[id].life == NODE_RUNNING) {
+        if (nodes->nodes[id].process_state == NODE_RUNNING) {
             ids[count++] = id;
         }
     }
@@ -158,10 +161,10 @@ static void keep_cluster_id(struct nodes *nodes, const hf_status *status)
 
 bool nodes_learn_cluster_id(struct nodes *nodes, struct error *error)
 {
-    uint32_t ids[NODES_MOST];
+    uint32_t ids[NODES_MAX];
     uint32_t count = running_ids(nodes, ids);
     for (uint32_t i = 0; i < count && nodes->cluster_id[0] == '\0'; i++) {
-        hf_status *status = ask(nodes, ids[i]);
+        hf_status *status = get_status(nodes, ids[i]);
         if (status != NULL) {
             keep_cluster_id(nodes, status);
         }
@@ -172,13 +175,13 @@ bool nodes_learn_cluster_id(struct nodes *nodes, struct error *error)
 }
 
 /* Returns the status of the leader with the highest term, or NULL if there is no leader. */
-static hf_status *ask_leader(struct nodes *nodes)
+static hf_status *get_leader_status(struct nodes *nodes)
 {
-    uint32_t ids[NODES_MOST];
+    uint32_t ids[NODES_MAX];
     uint32_t count = running_ids(nodes, ids);
     hf_status *leader = NULL;
     for (uint32_t i = 0; i < count; i++) {
-        hf_status *status = ask(nodes, ids[i]);
+        hf_status *status = get_status(nodes, ids[i]);
         if (status != NULL && status->state == HF_SERVER_LEADER &&
             (leader == NULL || status->term > leader->term)) {
             hf_free(leader);
@@ -192,7 +195,7 @@ static hf_status *ask_leader(struct nodes *nodes)
 
 uint32_t nodes_leader(struct nodes *nodes)
 {
-    hf_status *leader = ask_leader(nodes);
+    hf_status *leader = get_leader_status(nodes);
     uint32_t id = leader != NULL ? (uint32_t)leader->node_id : 0;
     hf_free(leader);
     return id;
@@ -214,7 +217,7 @@ static bool is_node_healthy(struct nodes *nodes, uint32_t id, const hf_status *l
     if (!is_voter(leader, id)) {
         return error_set(error, "node %u is no member that votes", id);
     }
-    hf_status *status = ask(nodes, id);
+    hf_status *status = get_status(nodes, id);
     bool ok = true;
     if (status == NULL) {
         ok = error_set(error, "node %u does not answer", id);
@@ -237,20 +240,20 @@ static bool is_node_healthy(struct nodes *nodes, uint32_t id, const hf_status *l
 static bool is_healthy(struct nodes *nodes, struct error *error)
 {
     for (uint32_t id = 1; id <= nodes->last; id++) {
-        enum node_life life = nodes_life(nodes, id);
-        if (life != NODE_GONE && life != NODE_RUNNING) {
+        enum node_process_state process_state = nodes_state(nodes, id);
+        if (process_state != NODE_GONE && process_state != NODE_RUNNING) {
             return error_set(error, "node %u does not run%s", id,
-                             life == NODE_PAUSED ? ", but is paused" : "");
+                             process_state == NODE_PAUSED ? ", but is paused" : "");
         }
     }
-    hf_status *leader = ask_leader(nodes);
+    hf_status *leader = get_leader_status(nodes);
     if (leader == NULL) {
         return error_set(error, "nobody leads");
     }
     keep_cluster_id(nodes, leader);
     bool ok = true;
     for (uint32_t id = 1; id <= nodes->last && ok; id++) {
-        if (nodes_life(nodes, id) != NODE_GONE) {
+        if (nodes_state(nodes, id) != NODE_GONE) {
             ok = is_node_healthy(nodes, id, leader, error);
         }
     }
@@ -265,7 +268,7 @@ bool nodes_wait_healthy(struct nodes *nodes, uint32_t timeout_ms, struct error *
         if (clock_now_ms() >= deadline_ms) {
             return error_wrap(error, "the cluster is not healthy after %u ms", timeout_ms);
         }
-        (void)poll(NULL, 0, LOOK_MS);
+        (void)poll(NULL, 0, POLL_INTERVAL_MS);
     }
     return true;
 }
@@ -287,7 +290,7 @@ bool nodes_raise_ledger(struct nodes *nodes, uint32_t version, uint32_t timeout_
         if (is_raised || clock_now_ms() > until_ms) {
             return is_raised;
         }
-        (void)poll(NULL, 0, LOOK_MS);
+        (void)poll(NULL, 0, POLL_INTERVAL_MS);
     }
     return false;
 }
