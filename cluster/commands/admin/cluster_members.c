@@ -39,9 +39,9 @@
 /* The most entries that a caught-up standby may still have to apply. The number is small because
  * one entry of an import takes tens of milliseconds to apply. */
 #define MAX_UNAPPLIED_ENTRIES 50
-/* How often a refused promotion is retried. The leader may briefly refuse a standby that looks
- * ready, because the standby's data directory is not registered yet or another membership change is
- * in progress. */
+/* The maximum number of retries of a refused promotion. The leader may briefly refuse a standby
+ * that looks ready, because the standby's data directory is not registered yet or another
+ * membership change is in progress. */
 #define PROMOTION_REFUSALS 25
 /* A removal is retried because the node may become the leader between the poll and the request. */
 #define REMOVAL_ATTEMPTS 3
@@ -165,9 +165,9 @@ const struct subcommand cluster_add_subcommand = {
 
 enum standby { STANDBY_READY, STANDBY_BEHIND, STANDBY_SILENT, STANDBY_UNKNOWN, STANDBY_NONE };
 
-/* Classifies the standby from the leader's status, and stores its lag in `*lacks`. Returns
+/* Classifies the standby from the leader's status, and stores its lag in `*lag`. Returns
  * STANDBY_UNKNOWN if no leader answered. Returns STANDBY_NONE if the node is already a voter or is
- * not a member. The leader's reply to the promotion then explains which. */
+ * not a member; the leader's reply to the promotion distinguishes these two cases. */
 static enum standby classify_standby(const struct nodes *nodes, uint64_t id, uint64_t *lag)
 {
     const hf_status *leader = nodes_leader(nodes);
@@ -196,9 +196,9 @@ struct applying {
 };
 
 /* Returns true if the standby has too many entries left to apply. A node stores entries much faster
- * than it applies them. If it became the leader, it could not answer requests until it had applied
- * them all. Only the standby itself reports its applied index, so the result is false if it has
- * never answered. */
+ * than it applies them. A node that became the leader with such a backlog could not answer requests
+ * until the backlog was applied. Only the standby itself reports its applied index, so the result
+ * is false if the standby has never answered. */
 static bool is_still_applying(struct applying *applying, const struct nodes *nodes, uint64_t id)
 {
     const hf_status *own = nodes_status_of(nodes, id);

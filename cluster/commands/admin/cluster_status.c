@@ -107,7 +107,7 @@ static void report_unknown_address(struct cli *cli, const struct nodes *nodes, u
                         : "its client address is unknown");
 }
 
-/* Prints "<before>node <id><behind>: <text>" to standard error, unless `text` is empty. */
+/* Prints "<before>node <id><after>: <text>" to standard error, unless `text` is empty. */
 static void warn(const struct node_answer *answer, const char *before, const char *behind,
                  const char *text)
 {

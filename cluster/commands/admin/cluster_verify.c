@@ -43,8 +43,8 @@
 #define AHEAD_ENTRIES_MAX (LIMIT_AUDIT_ENTRIES - 24)
 /* Each attempt doubles the distance to the target index. */
 #define ATTEMPTS 4
-/* A call times out after ten minutes, but the node keeps verifying and is called again. This many
- * calls add up to one day. */
+/* The maximum number of calls to one node, which add up to one day. A call times out after ten
+ * minutes, but the node keeps verifying and is called again. */
 #define MAX_CALLS 144
 /* A node may notice that a call has timed out this much earlier or later than the client does. */
 #define DEADLINE_SLACK_MS 2000
@@ -155,7 +155,8 @@ static void choose_index(struct verify_run *run, unsigned attempt)
 
 /* ---- running the verification ---- */
 
-/* Returns true if the call reached its deadline without a result. */
+/* Makes one verification call and stores the reply in `node`. Returns true if the call reached its
+ * deadline without a result. */
 static bool call_times_out(struct asked_node *node)
 {
     const struct cli *cli = node->run->cli;
@@ -196,8 +197,8 @@ static void ask(void *item)
 
 /* Returns true if some node had already passed the target index. Such a node replies
  * INVALID_ARGUMENT, which has no other cause because the index is the only argument. That reply is
- * ignored for a resumed call: older releases send it instead of resuming, and would fail in the
- * same way at a later index. */
+ * ignored for a resumed call. Older releases cannot resume a verification and always reply
+ * INVALID_ARGUMENT, so a retry at a later index would not help. */
 static bool some_have_passed(const struct verify_run *run)
 {
     for (size_t i = 0; i < run->count; i++) {
@@ -318,7 +319,7 @@ static void report_difference(struct asked_node *node, const struct asked_node *
 }
 
 /* Among the nodes with the same index as `node` but a different digest, returns one that has the
- * most common digest. Stores the number of nodes with that digest in `*most`. */
+ * most common digest. Stores the number of nodes with that digest in `*group_size`. */
 static const struct asked_node *find_other(const struct verify_run *run,
                                            const struct asked_node *node, size_t *group_size)
 {

@@ -173,9 +173,9 @@ static void drop_former_members(struct nodes *nodes, size_t first)
     nodes->count = kept;
 }
 
-/* Requests the status of the newly discovered members, from position `first` on. On this machine, a
- * member's advertised address may lead to a node of another cluster. Such a node is marked as
- * unreachable. Otherwise it could be chosen for a backup, or mistaken for the leader. */
+/* Requests the status of the newly discovered members, from position `first` on. When used from
+ * this machine, a member's advertised address may lead to a node of another cluster. That node is
+ * marked as unreachable, so that it is neither chosen for a backup nor mistaken for the leader. */
 static void ask_members(struct nodes *nodes, size_t first, const char *cluster_id,
                         hf_client *client, uint32_t timeout_ms)
 {

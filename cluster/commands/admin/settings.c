@@ -104,9 +104,9 @@ static bool parse_switch(const char *name, const char *text, int64_t *value, str
     return on || off || error_set(error, "%s must be yes or no, not \"%s\"", name, text);
 }
 
-/* Parses a duration, and requires a unit unless the value is 0. Elsewhere a bare number means
- * seconds. Here the user probably means minutes or days, and the mistake would affect all
- * orders. */
+/* Parses a duration, and requires a unit unless the value is 0. In other options a bare number
+ * means seconds. For a setting the user probably means minutes or days, and reading the number as
+ * seconds would affect all orders. */
 static bool parse_duration_setting(const hf_setting *setting, const char *text, int64_t *value,
                                    struct error *error)
 {

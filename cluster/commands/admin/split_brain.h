@@ -11,8 +11,9 @@
 
 /* Reports each node whose cluster id differs from the one in nodes_authority. */
 bool split_brain_print_other_clusters(const struct nodes *nodes, const char *prefix);
-/* Reports the same nodes as split_brain_print_other_clusters. Also reports each node that is in
- * contact with a running cluster from before or after a recovery of its own cluster. */
+/* Reports the same nodes as split_brain_print_other_clusters. A recovery replaces one cluster with
+ * another, so this function also reports each node that is in contact with a running predecessor or
+ * successor of its own cluster. */
 bool split_brain_print(const struct nodes *nodes, const char *prefix);
 
 #endif

@@ -1,4 +1,4 @@
-/* count_missing.c - counts the uncounted SKUs of a count. See count_missing.h. */
+/* count_missing.c - see count_missing.h. */
 #include "count_missing.h"
 
 #include <stdio.h>

@@ -1,6 +1,7 @@
 /*
- * count_missing.h - finds how many SKUs of a count are still uncounted. The API does not return
- * that number for a count of a whole warehouse, so this pages through the uncounted lines.
+ * count_missing.h - finds how many SKUs of a count (stocktake) are still uncounted. The API does
+ * not return that number for a stocktake of a whole warehouse, so this module pages through the
+ * uncounted lines.
  */
 #ifndef CLUSTER_COUNT_MISSING_H
 #define CLUSTER_COUNT_MISSING_H
@@ -13,9 +14,9 @@ struct missing_skus {
     bool more; /* true if the scan stopped early, so `count` is a lower bound */
 };
 
-/* Counts the uncounted SKUs, up to a limited number of pages. If `must_know` is true, continues
- * past that limit until it finds at least one, or reaches the end. If a call fails, returns its
- * verdict and sets `message`. */
+/* Stores the number of uncounted SKUs in `missing`, reading a limited number of pages. If
+ * `must_know` is true, continues past that limit until it finds at least one SKU, or reaches the
+ * end. If a call fails, returns its verdict and sets `message`. */
 hf_verdict count_missing(struct cli *cli, const char *count_id, bool must_know,
                          struct missing_skus *missing, struct error *message);
 /* Formats the result into `out`, such as "1,234" or "100,000 or more", and returns `out`. */

@@ -104,8 +104,8 @@ static bool refuse_moved(struct cli *cli, const hf_line *lines, size_t count, co
 }
 
 /* Checks that --counted-at is precise enough to determine each line's expected quantity
- * (counted_time.h). Returns false after reporting an error. A count that is not open passes,
- * because the ledger will refuse the command. */
+ * (counted_time.h). Returns false after reporting an error. If the count is not open, the check is
+ * skipped, because the ledger will refuse the command anyway. */
 static bool check_counted_time(struct cli *cli)
 {
     size_t line_count = request.command.line_count;
@@ -213,8 +213,8 @@ const struct subcommand count_submit_subcommand = {
 
 /* ---- post ---- */
 
-/* Counts the uncounted SKUs if the count is open. Otherwise the ledger will refuse to post it.
- * Returns false after reporting a failed call. */
+/* Finds the number of uncounted SKUs. Skips a count that is not open, because the ledger will
+ * refuse to post it anyway. Returns false after reporting a failed call. */
 static bool find_missing(struct cli *cli, const char *id, struct missing_skus *missing)
 {
     hf_count_list *found;

@@ -39,7 +39,7 @@ bool export_can_write(const struct export *export)
 hf_stock_filter export_filter = HF_STOCK_FILTER;
 
 /* Reads one page. A node of an older release rejects the request for retired stock levels. Such a
- * node has none, so the plain list is used instead. */
+ * node has no retired levels, so the plain list is used instead. */
 static hf_verdict list_stocks(struct export *export, const char *page_token, hf_stock_list **page)
 {
     hf_client *client = export->cli->client;

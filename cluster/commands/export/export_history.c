@@ -122,8 +122,8 @@ static bool is_wanted(const struct export *export, const hf_history_row *row)
     return row->log_index > wanted->position.log_index && row->log_index <= export->first_index;
 }
 
-/* Writes the availability, condition and policy columns. The first two are empty for rows from
- * before ledger version 4. */
+/* Writes the availability, condition and policy columns. available_before and available_after are
+ * empty for rows from before ledger version 4. */
 static void write_availability(struct sheet *sheet, const hf_v1_history_row *row)
 {
     if (row->has_available_after) {

@@ -35,9 +35,13 @@ void import_policy_append(struct buffer *out, struct import_policy wanted,
 /* Copies the specified values into a SetPolicy request. */
 void import_policy_fill(struct import_policy policy, hf_request *request);
 
-/* Policies require IMPORT_POLICY_VERSION. import_ledger_version returns the highest ledger version
- * that any endpoint reports, because a lagging node may report an old one. It stops once an
- * endpoint reports at least `enough`, and returns 0 if none answers. */
+/*
+ * Policies require ledger version IMPORT_POLICY_VERSION.
+ *
+ * import_ledger_version returns the highest ledger version that any endpoint reports, because a
+ * lagging node may report an old one. The function stops once an endpoint reports at least
+ * `enough`, and returns 0 if no endpoint answers.
+ */
 #define IMPORT_POLICY_VERSION 2
 unsigned import_ledger_version(struct cli *cli, unsigned enough);
 

@@ -21,8 +21,8 @@ struct attempt {
     bool lacks_import_id;              /* private */
     const hf_v1_command_result *reply; /* passed to `handle_result` if needs_replies is set */
 };
-/* The number of tries after which a replayed refusal is final. One command is not expected to
- * collect this many refusals in a day. */
+/* The number of tries after which a replayed refusal is final. The limit is far above the number of
+ * refusals that one command is expected to get in a day. */
 #define SENDING_TRIES_MAX 100
 /* The maximum number of commands in a call. A node applies entries up to this size on its event
  * loop. */
@@ -35,16 +35,17 @@ struct sending {
     const char *import_id; /* added to SetStock and SetPolicy commands; may be NULL */
     bool needs_replies;
     bool has_final_ids; /* true if the hashes from `make` already include --request-id */
-    /* If true, only asks for the earlier result of each command. The command is dated too far back
-     * to be executed, so the result is either a replay or HF_REQUEST_EXPIRED. If the user lacks
-     * permission, probing ends without an error. */
+    /* If true, only asks for the earlier result of each command. The command is given a request
+     * time so old that the ledger will not execute it. The result is therefore either a replay or
+     * HF_REQUEST_EXPIRED. If the user lacks permission, probing ends without an error. */
     bool is_probe;
     void *user;
     /* Builds the item's command, except for the request id, and returns the hash from which the id
      * is derived. The command's strings and lines must stay valid until sending_run returns. */
     struct hash128 (*make)(void *user, struct attempt attempt, hf_request *request);
-    /* Handles the result of a command. Calls never overlap. Returns true if the item is
-     * finished, or false to send it again, with the same command or its next one. */
+    /* Handles the result of a command. This callback never runs concurrently with itself. Returns
+     * true if the item is finished. Returns false to have `make` called again for the item, to
+     * build either a retry or the item's next command. */
     bool (*handle_result)(void *user, struct attempt attempt, const hf_result *result);
 };
 

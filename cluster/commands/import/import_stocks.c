@@ -102,8 +102,8 @@ static void refuse_retired(struct stocks_import *run, size_t row)
 
 /* ---- sending ---- */
 
-/* Returns true if the row may overwrite an existing stock level. A retired row never may, because
- * SetStock would put the level back on sale. */
+/* Returns true if the row may overwrite an existing stock level. Returns false for a row that is
+ * marked as retired, because SetStock would put the level back on sale. */
 static bool overwrites(const struct stocks_import *run, size_t item)
 {
     return run->import->overwrite && !run->list.rows[item].retired;
@@ -442,8 +442,9 @@ static bool check_version(struct stocks_import *run)
                     run->import->name, first_set->line, IMPORT_POLICY_VERSION, version);
 }
 
-/* Sets `was_empty`. It stays false if the user may not list all stock levels. This is the import's
- * first call, so it also reports an unreachable cluster, and then returns false. */
+/* Sets `was_empty`, which stays false if the user may not list all stock levels. Returns false
+ * after reporting a failed call. This is the import's first call, so an unreachable cluster is
+ * detected here. */
 static bool check_empty(struct stocks_import *run)
 {
     struct cli *cli = run->import->cli;

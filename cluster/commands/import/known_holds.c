@@ -111,7 +111,8 @@ static const char *id_of(const void *user, size_t item)
     return live_order_id(search->run, item);
 }
 
-/* Returns true if the order still has to be sent. Otherwise counts it or refuses it. */
+/* Returns true if the order still has to be sent. Otherwise records the order's outcome (unchanged,
+ * held or refused) and returns false. */
 static bool must_send(struct holds_import *run, size_t item, const struct known *known)
 {
     switch (known->what) {

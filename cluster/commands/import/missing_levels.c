@@ -11,8 +11,9 @@
 #include "output/readable.h"
 #include "stock_list.h"
 
-/* If a larger share of the stock levels is missing, the file may be truncated, so --force is
- * required. Up to FEW_LEVELS may be missing regardless, provided that they are at most half. */
+/* --force is required if more than LARGE_PERCENT of the stock levels are missing, because the file
+ * may be truncated. As an exception, up to FEW_LEVELS may be missing, provided that they are at
+ * most half of all levels. */
 #define LARGE_PERCENT 20
 #define FEW_LEVELS    10
 

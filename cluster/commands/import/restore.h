@@ -1,12 +1,13 @@
 /*
- * restore.h - sends commands that the exported ledger once accepted, but that this one would
+ * restore.h - sends commands that the exported ledger once accepted, but that this ledger would
  * refuse.
  *
- * An exported hold may predate a change that would refuse it today: a safety stock, a retirement, a
- * lower count, a lower backorder limit or a disabled warehouse. The commands are therefore wrapped
- * in one atomic batch that first lifts these obstacles and then puts them back. No other client
- * sees the state in between, an interrupted import leaves nothing lifted, and the ledger needs no
- * way to bypass its rules. The history records each step with the reason IMPORT.
+ * An exported hold may have been placed before a change that would block the same hold today: a
+ * safety stock, a retirement, a lower count, a lower backorder limit or a disabled warehouse. The
+ * commands are therefore wrapped in one atomic batch, which first removes these restrictions and
+ * finally reinstates them. No other client sees the state in between, an interrupted import leaves
+ * every restriction in place, and the ledger needs no way to bypass its rules. The history records
+ * each step with the reason IMPORT.
  */
 #ifndef CLUSTER_RESTORE_H
 #define CLUSTER_RESTORE_H

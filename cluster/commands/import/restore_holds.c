@@ -4,8 +4,8 @@
  *
  * The held units of all orders are reserved first, so that no backorder takes them. Then the
  * backordered units are added in queue order. They are added one line at a time, because the lines
- * of one order may have different queue positions. Each step lists all lines that the order has by
- * then, so it is safe to repeat.
+ * of one order may have different queue positions. Each step is a Reserve that sets all of the
+ * order's lines so far, so a step is safe to repeat.
  */
 #include <stdlib.h>
 

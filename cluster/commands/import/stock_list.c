@@ -89,8 +89,8 @@ static bool take_optional(const struct table_file *file, enum stock_column colum
            table_file_number(file, column, 0, max, number, error);
 }
 
-/* Hashes a row. A row without a policy has the same hash as in releases before policies, so an
- * import that such a release started can be resumed. */
+/* Hashes a row. A row without a policy has the same hash as in releases that did not support
+ * policies, so an import that such a release started can be resumed. */
 static struct hash128 hash_of_row(const struct stock_row *row, struct bytes key)
 {
     const int64_t numbers[] = {row->on_hand, row->version, row->policy.low_stock_threshold,

@@ -1,9 +1,10 @@
 /*
- * unread_columns.h - stops an import when a column that is not read would change its result.
+ * unread_columns.h - stops an import if the file has a column that is not read, but that would
+ * change the result if it were.
  *
- * Such a column is recognized by its name and its values: a location column is harmless while all
- * rows have the same location, and a state column while no row is cancelled. The user decides with
- * --map or --ignore.
+ * Such a column is recognized by its name and its values. For example, a location column is
+ * harmless if all rows have the same location, and a state column is harmless if no row is
+ * cancelled. The user resolves the error with --map or --ignore.
  */
 #ifndef CLUSTER_UNREAD_COLUMNS_H
 #define CLUSTER_UNREAD_COLUMNS_H

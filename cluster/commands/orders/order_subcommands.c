@@ -36,7 +36,7 @@ static const char ttl_help[] =
 
 /*
  * Returns true if the order exists. Otherwise reports an error and returns false. If the order was
- * not found, the error ends with the hint `hint`.
+ * not found, `hint` is appended to the error.
  *
  * Releasing an unknown order blocks its id, so that a Reserve that arrives late is refused.
  * Programs rely on this. An interactive user has more likely mistyped the id, so the subcommands
