@@ -31,9 +31,9 @@
 #define ZERO_BYTES (1u << 16)
 /* Descriptors that nftw may hold while it removes a tree. */
 #define TREE_DESCRIPTORS 16
-/* Some disks stall while they discard freed blocks (0.6 ms per MiB on one of them). A large file is
- * therefore truncated in steps of TRUNCATE_STEP_BYTES. The pause after a step is PAUSE_FACTOR as
- * long as the step took, up to MAX_PAUSE_NS. */
+/* Some disks stall while they discard freed blocks (we measured 0.6 ms per MiB on one). A large
+ * file is therefore truncated in steps of TRUNCATE_STEP_BYTES. The pause after a step is
+ * PAUSE_FACTOR times the step's duration, up to MAX_PAUSE_NS. */
 #define TRUNCATE_STEP_BYTES (1 << 20)
 #define PAUSE_FACTOR        10
 #define MAX_PAUSE_NS        8000000

@@ -15,7 +15,8 @@
 
 #define ALIGNMENT        4096u
 #define READ_AHEAD_BYTES (512u << 10)
-/* Larger than any block or batch. It bounds what a damaged length can make us allocate. */
+/* Larger than any block or batch. This limit keeps a damaged length field from causing a huge
+ * allocation. */
 #define MAX_READ_BYTES (256u << 20)
 
 bool direct_file_damaged(struct direct_file *file, const char *format, ...)

@@ -24,7 +24,8 @@ struct direct_file {
     uint64_t window_offset;
 };
 
-/* `path` and `error` must outlive the file. Close it even if this fails. */
+/* Opens a file. `path` and `error` must outlive `file`. Call direct_file_close even if opening
+ * fails. */
 bool direct_file_open(struct direct_file *file, const char *path, struct error *error);
 void direct_file_open_copy(struct direct_file *file, const struct copied_file *copy,
                            struct error *error);

@@ -1,9 +1,9 @@
 /*
  * log_segment.c - checks a segment of the Raft log (log_batch.h has the layout).
  *
- * The first written_bytes of the file must be valid batches. If the segment is no longer being
- * appended to, the rest is checked too, because recovery reads it. The rest may hold superseded
- * batches, followed by zeros.
+ * The first written_bytes of the file must be valid batches. The remainder may hold superseded
+ * batches, followed by zeros. Recovery reads that remainder, so it is checked too, unless the
+ * segment is still being appended to.
  */
 #include <inttypes.h>
 

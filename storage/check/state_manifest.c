@@ -43,8 +43,8 @@ static bool check_block(struct direct_file *file, uint64_t offset, struct bytes 
 static bool check_blocks(struct direct_file *file, struct file_check *check, uint64_t max_bytes,
                          struct buffer *data)
 {
-    /* After a restart, a saved offset may refer to an earlier MANIFEST. It is still usable, because
-     * it is at a block boundary. */
+    /* After a restart, check->offset may have been saved for an earlier MANIFEST file. The offset
+     * is still usable, because it is at a block boundary. */
     uint64_t end = check->offset + max_bytes;
     while (check->offset < file->size && check->offset < end) {
         uint64_t left = file->size - check->offset;

@@ -590,7 +590,8 @@ static bool sync_staging(const struct data_directory *directory, struct error *e
                      : error_set(error, "%s contains no state to install", path);
 }
 
-/* Stores `next`, from next_record, with the staged state as its generation. */
+/* Makes the staged state the current generation in `next`, and stores that manifest. `next` must
+ * come from next_record. */
 static bool store_staged(struct data_directory *directory, struct manifest *next,
                          const struct lineage *lineage, struct error *error)
 {

@@ -10,8 +10,8 @@
 
 #define STATE_PREFIX      "state."
 #define CHECKPOINT_PREFIX "checkpoint."
-/* The checkpoint for backups is named after an index that no log can reach. Releases without
- * backups therefore remove it like any other checkpoint. */
+/* The checkpoint for backups is named like an ordinary checkpoint, with an index that no log can
+ * reach. Releases that predate backups therefore clean it up like any other checkpoint. */
 #define BACKUP_NUMBER INT64_MAX
 /* RocksDB's suffix for an unfinished checkpoint. */
 #define UNFINISHED_SUFFIX ".tmp"

@@ -12,7 +12,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* The one note that may exist before the manifest (empty_directory.h). */
+/* File name of the enrollment plan, the only note that may exist before the manifest
+ * (empty_directory.h). */
 #define DIRECTORY_PLAN "enrollment"
 
 struct directory_contents {

@@ -407,7 +407,7 @@ static bool refuse_empty(const struct log_store_options *options,
     return false;
 }
 
-/* Checks that the log continues the snapshot. Succeeds with *replaced set if the snapshot
+/* Checks that the log continues the snapshot. Sets `replaced` and succeeds if the snapshot
  * supersedes the log, which may then be discarded. */
 static bool check_against_snapshot(const struct recovery *recovery,
                                    const struct log_segments *segments, bool *replaced,
@@ -660,7 +660,7 @@ bool log_store_trim_damaged(const struct log_store_options *options, bool *trimm
                             struct error *error)
 {
     *trimmed = false;
-    /* A log that has not begun may be a leftover from before a snapshot install. */
+    /* If `begun` is clear, the log may be a leftover from before a snapshot install. */
     if (!options->begun || options->snapshot_index == 0) {
         return true;
     }

@@ -61,7 +61,7 @@ static void free_names(struct names *names)
     free((void *)names->list);
 }
 
-/* Sets *right if the file's size and checksum match the list. A matching file is also synced,
+/* Sets `right` if the file's size and checksum match the list. A matching file is also synced,
  * because an earlier receiver may have stopped before syncing it. */
 static bool check_file(const struct checkpoint_receiver *receiver, const char *path,
                        const struct checkpoint_file *entry, bool *right, struct error *error)

@@ -1,7 +1,7 @@
 /*
- * compaction.c - implements the pauses in a compaction filter that keeps every record, because that
- * is the only callback that RocksDB makes during compaction. If the low-priority thread cannot be
- * created, RocksDB starts its own.
+ * compaction.c - paces compaction by sleeping inside a compaction filter. The filter keeps every
+ * record, and exists only because RocksDB makes no other callback during compaction. If the
+ * low-priority thread cannot be created, RocksDB starts its own thread.
  */
 #include "compaction.h"
 
@@ -22,10 +22,10 @@
  * At the lowest priority, it would starve on a busy machine. */
 #define COMPACTION_NICE 8
 
-/* Compaction pauses for PAUSE_NS after every RECORDS_PER_PAUSE records, which take about 0.1 ms. It
- * thus uses a third of a processor. Each level-0 file beyond EASY_FILES adds another
- * RECORDS_PER_PAUSE between pauses. Tombstones do not count, because RocksDB does not pass them to
- * the filter. */
+/* Compaction pauses for PAUSE_NS after every RECORDS_PER_PAUSE records, which take about 0.1 ms to
+ * process. Compaction thus uses a third of a processor. Each level-0 file beyond EASY_FILES adds
+ * another RECORDS_PER_PAUSE records between pauses. Tombstones do not count, because RocksDB does
+ * not pass them to the filter. */
 #define RECORDS_PER_PAUSE 128u
 #define PAUSE_NS          150000
 #define EASY_FILES        14u

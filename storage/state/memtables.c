@@ -1,11 +1,13 @@
 /*
  * memtables.c - the list of memtables, guarded by one mutex.
  *
- * Only the owner's commits change the list and the contents of its first table, and they hold the
- * mutex. The owner can therefore look up keys without the mutex, while other threads must take it.
+ * The list and the contents of its first table change only in the owner thread's commits, which
+ * hold the mutex. The owner can therefore look up keys without the mutex, while other threads must
+ * take it.
  *
- * A table is retired once it has been flushed and no view holds it. Emptying it takes milliseconds,
- * so the flusher does that. The table and its memory are then reused for the next memtable.
+ * A table is retired once it has been flushed and no view holds it. Emptying a retired table takes
+ * milliseconds, so the flusher thread does that work. The table and its memory are then reused for
+ * the next memtable.
  */
 #include "memtables.h"
 

@@ -21,7 +21,7 @@ struct overlay_version {
 struct overlay_entry {
     struct overlay_version now;
     uint64_t hash;
-    uint32_t value_capacity; /* size of the buffer at now.value */
+    uint32_t value_capacity; /* size of the value buffer of `now` */
     uint32_t key_len;        /* includes the kind byte */
     uint8_t kind_and_key[];
 };

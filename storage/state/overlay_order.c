@@ -80,7 +80,7 @@ static inline bool is_below(const struct order_item *a, const struct order_item 
 
 /* ---- sorting ---- */
 
-/* Merges the sorted ranges items[0, half) and items[half, count). `scratch` is scratch space for
+/* Merges the sorted ranges items[0, half) and items[half, count). `scratch` must have space for
  * `half` items. */
 static void merge_halves(struct order_item *items, size_t half, size_t count,
                          struct order_item *scratch)

@@ -10,11 +10,12 @@
 #include "base/codec.h"
 #include "ledger/store.h"
 
-/* One for each queue of the ledger, and some for readers of the change feed. */
+/* Number of windows: one for each queue of the ledger, and some for readers of the change feed. */
 #define WINDOWS        8
 #define WINDOW_BYTES   (32u << 10)
 #define WINDOW_RECORDS 256u
-/* Most holds end before they expire, so many tombstones lie between two expiry rows. */
+/* Expiry windows are smaller, because they are costly to fill. Most holds end before they expire,
+ * so many tombstones lie between two expiry rows. */
 #define WINDOW_EXPIRY_RECORDS 32u
 
 struct read_ahead_window {
@@ -109,7 +110,8 @@ static void fill(struct read_ahead_cursor *cursor)
     rocksdb_iter_seek(iterator, (const char *)window->from.data, window->from.len);
     buffer_clear(&window->records);
     window->count = 0;
-    /* At least two records, however large: a window may begin with the last of the previous one. */
+    /* Read at least two records, however large, because the first may repeat the last record of the
+     * previous window. */
     while (rocksdb_iter_valid(iterator) && window->count < limit &&
            (window->records.len < WINDOW_BYTES || window->count < 2)) {
         copy_record(window, iterator);

@@ -46,16 +46,17 @@ struct state_db {
     char *path;
     rocksdb_t *db;
     rocksdb_options_t *options;
-    struct overlay *pending;     /* changes since the last commit */
-    struct hot_records *hot;     /* NULL if the database is read-only, as are the next three */
-    struct memtables *memtables; /* the memtables */
-    struct id_filter *ids;       /* also NULL if its thread could not be started */
+    struct overlay *pending; /* changes since the last commit */
+    struct hot_records *hot; /* NULL if read-only, like the next three members */
+    struct memtables *memtables;
+    struct id_filter *ids; /* also NULL if its thread could not be started */
     struct flusher *flusher;
     struct compaction *compaction;
     struct prefetch *prefetch;
-    uint64_t prefetch_index;       /* the applied index when the current prefetch began */
-    uint64_t recent_misses;        /* count of stock cache misses; decays with each commit */
-    _Atomic uint64_t stock_misses; /* this total and the next are readable by any thread */
+    uint64_t prefetch_index; /* the applied index when the current prefetch began */
+    uint64_t recent_misses;  /* count of stock cache misses; decays with each commit */
+    /* This counter and the next may be read from any thread. */
+    _Atomic uint64_t stock_misses;
     _Atomic uint64_t stock_prefetched;
     struct throttle throttle;
     struct state_reader reader;
@@ -214,9 +215,9 @@ void state_db_enter_thread(void)
     rocksdb_set_perf_level(rocksdb_disable);
 }
 
-/* Makes RocksDB delete its empty write-ahead logs. It creates one at each start and keeps it until
- * a later write has been flushed. We make no ordinary writes, so this function deletes a
- * nonexistent key and flushes that. */
+/* Makes RocksDB delete its empty write-ahead logs. RocksDB creates one at each start, and keeps it
+ * until a later write has been flushed. We make no ordinary writes, so this function deletes a
+ * nonexistent key and flushes the deletion. */
 static bool drop_empty_logs(const struct state_db *db, struct error *error)
 {
     const char unused_key = OWN_KIND;
@@ -328,8 +329,9 @@ const char *state_db_path(const struct state_db *db)
     return db->path;
 }
 
-/* rocksdb_livefiles omits the sequence numbers. This property has a line for each table:
- * " NUMBER:SIZE[FIRST .. LAST][KEYS]", with the keys in hexadecimal. */
+/* Parses the "rocksdb.sstables" property, because rocksdb_livefiles omits the sequence numbers. The
+ * property has a line for each table: " NUMBER:SIZE[FIRST .. LAST][KEYS]", with the keys in
+ * hexadecimal. */
 void state_db_list_tables(const struct state_db *db, state_db_table_visit visit, void *context)
 {
     char *text = rocksdb_property_value(db->db, "rocksdb.sstables");

@@ -16,12 +16,12 @@
  * limit is two to three write buffers, depending on the node id. A write buffer full of checkouts
  * gives a file of a fifth of its size, so this amounts to ten to fifteen files. */
 #define FIRST_LEVEL_BUFFERS 2
-/* Level-0 files are also compacted when there are this many, because each one costs a read another
- * lookup. With a lower trigger, RocksDB under load keeps compacting into the base level, and never
- * gets to move that data further down. */
+/* Level-0 files are also compacted when there are this many, because each file adds a lookup to
+ * every read. With a lower trigger, RocksDB under load would keep compacting into the base level,
+ * and would never get to move that data further down. */
 #define LEVEL0_TRIGGER_FILES 16
 /* At this number of level-0 files, RocksDB would make opening and checkpoints wait for a
- * compaction. Write throttling ensures that it is never reached. */
+ * compaction. Write throttling keeps the number of files below this value. */
 #define STALLING_FILES (2 * (int)THROTTLE_STOP_FILES)
 /* Size ratio between levels, for states of up to 40 GiB. In each level, a record is rewritten about
  * LEVEL_MULTIPLIER / 2 times. Obsolete records add a third to the disk usage. */
@@ -100,8 +100,8 @@ static void set_table_options(rocksdb_options_t *options, size_t block_cache_byt
     rocksdb_block_based_options_set_block_cache(table, cache);
     rocksdb_block_based_options_set_block_size(table, BLOCK_BYTES);
     /* Keep each open file's index and filter in memory, outside the block cache. They take about 5
-     * bytes per order, and STATE_OPEN_FILES bounds them. Fetching them from the cache would cost a
-     * get more than the search itself. */
+     * bytes per order, and STATE_OPEN_FILES bounds their total size. Fetching them from the cache
+     * would take longer than the key lookup itself. */
     rocksdb_block_based_options_set_cache_index_and_filter_blocks(table, 0);
     rocksdb_block_based_options_set_filter_policy(
         table, rocksdb_filterpolicy_create_bloom_full(BLOOM_BITS));

@@ -316,7 +316,7 @@ enum tls_reload_result tls_context_poll(struct tls_context *context, uint64_t no
     context->looked_ms = now_ms;
     bool found = stat_files(context, &now, why);
     if (!found) {
-        now = (struct file_stamps){0}; /* missing files must settle like any other change */
+        now = (struct file_stamps){0}; /* debounced like any other change */
     }
     bool is_settled = !context->is_server || stamps_equal(&now, &context->seen);
     context->seen = now;

@@ -21,7 +21,7 @@
 #include "verify.h"
 
 /* Maximum protocol responses, such as key updates, that a peer may trigger without sending data.
- * This bounds the work that it can cause. */
+ * This bounds the work that a peer can cause. */
 #define LIMIT_CONTROL_WRITES 16
 
 /* The content types in a record's first byte (RFC 8446, section 5.1). */
@@ -272,8 +272,9 @@ static bool continue_handshake(struct tls_session *session, struct error *error)
     return true;
 }
 
-/* Decrypts records until the input is consumed. It checks for remaining input itself, because an
- * extra read would cost as much as reading a record. */
+/* Decrypts records until the input is consumed. The loop tests for remaining input instead of
+ * reading until OpenSSL has none, because that last, empty read would cost as much as reading a
+ * record. */
 static bool read_all(struct tls_session *session, struct buffer *plain, struct error *error)
 {
     do {

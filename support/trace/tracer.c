@@ -218,7 +218,7 @@ static void on_outcome(void *context, const struct rpc_outcome *outcome)
     tracer->exporting_count = 0;
     tracer->sent += count - lost;
     tracer->dropped += lost;
-    if (outcome->status != RPC_CANCELLED) { /* we cancelled it ourselves */
+    if (outcome->status != RPC_CANCELLED) { /* RPC_CANCELLED means that we cancelled the export */
         log_collector_status(tracer, outcome);
     }
     wait_for_more(tracer);

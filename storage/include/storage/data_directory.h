@@ -121,9 +121,9 @@ bool data_directory_load_note(const struct data_directory *directory, const char
 
 /* ---- installing a state from another node ---- */
 
-/* Returns the path where the next state generation is received. The string is valid until the next
- * install. The receiver (checkpoint.h) creates the staging directory. Unless it has been installed,
- * the next data_directory_open removes it. */
+/* Returns the path of the staging directory, where the next state generation is received. The
+ * string is valid until the next install. The receiver (checkpoint.h) creates the staging
+ * directory. The next data_directory_open removes a staged state that was not installed. */
 const char *data_directory_staging_path(const struct data_directory *directory);
 /*
  * Atomically makes the staged state the current one, and records its snapshot and lineage. The

@@ -29,7 +29,8 @@ struct log_mark;
  * no slot is valid for this incarnation. */
 struct log_mark *log_mark_open(const struct file_system *files, const char *directory,
                                uint64_t incarnation, struct log_end *found, struct error *error);
-/* Only reads the mark. *found is also all zeros if the file is missing. */
+/* Reads the mark without creating or changing the file. *found is all zeros if the file is missing
+ * or has no valid slot for this incarnation. */
 bool log_mark_read(const struct file_system *files, const char *directory, uint64_t incarnation,
                    struct log_end *found, struct error *error);
 void log_mark_close(struct log_mark *mark); /* NULL is allowed */

@@ -35,12 +35,12 @@ struct state_db_options {
     /* Staggers flushes and compactions between nodes (stagger.h). 0 disables staggering. */
     uint64_t node_id;
     /*
-     * NULL for the node's own state. An error from state_db_open then advises how to replace the
-     * state.
+     * NULL when opening the node's own state. An error from state_db_open then advises how to
+     * replace the state.
      *
-     * For a state that came from elsewhere, a failed state_db_open sets *is_foreign. It is true if
-     * the files were readable but not understood, because they are damaged or come from another
-     * release. It is false if the disk failed or is full.
+     * When opening a state that came from elsewhere, point this at a flag that state_db_open sets
+     * on failure. The flag is true if the files were readable but not understood, because they are
+     * damaged or come from another release. The flag is false if the disk failed or is full.
      */
     bool *is_foreign;
     /* Opens the database without modifying its files. It may then be read only through views. */
@@ -89,7 +89,7 @@ uint64_t state_db_slowed_us(const struct state_db *db);
 /* Prefetching reads stock levels on other threads before they are needed. Add each key, begin the
  * batch, run each of its parts, and end it. The store may be used meanwhile, but a commit causes
  * the results to be discarded. Closing the database waits for the parts to finish. */
-/* Returns true if recent commits have read so many stock levels from the files that prefetching is
+/* Returns true if recent commits have missed the stock cache often enough to make prefetching
  * worthwhile. */
 bool state_db_misses_stock(const struct state_db *db);
 /* Adds a stock level's key to the batch, unless that stock level is already in memory. */

@@ -56,7 +56,7 @@ uint32_t bytes_character(struct bytes text, size_t *len);
 
 /* Returns true for invisible characters, which may alter how the surrounding text is displayed:
  * control characters, line separators, directional marks and zero-width spaces. Joiners are not
- * included, because some languages need them. All hidden characters are below U+10000. */
+ * included, because some languages need them. All of them are below U+10000. */
 bool character_is_hidden(uint32_t character);
 
 /* Returns true if the text is well-formed UTF-8 (RFC 3629), without surrogates, overlong forms or

@@ -21,9 +21,9 @@ enum first_bytes {
 
 enum first_bytes first_bytes_classify(struct bytes input);
 
-/* Appends a rejection with the message `message`, which is one line of ASCII of at most 1,000
- * bytes. An HTTP/1.1 client gets status 505, and an HTTP/2 client gets a GOAWAY that accepts no
- * streams. Nothing is appended for other protocols. The caller then closes the connection. */
+/* Appends a rejection that contains `message`, which is one line of ASCII of at most 1,000 bytes.
+ * An HTTP/1.1 client gets status 505, and an HTTP/2 client gets a GOAWAY that accepts no streams.
+ * Nothing is appended for other protocols. The caller then closes the connection. */
 void first_bytes_refuse(struct buffer *out, struct bytes input, const char *message);
 
 #endif

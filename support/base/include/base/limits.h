@@ -16,7 +16,8 @@
 #define LIMIT_TEXT_BYTES 255
 /* Maximum quantity. A double represents it exactly, so it is safe in JSON, jq and JavaScript. */
 #define LIMIT_QUANTITY ((INT64_C(1) << 53) - 1)
-/* Maximum lines in an order, or in all commands of an Execute. They take 70 ms on every node. */
+/* Maximum lines in an order, or in all commands of an Execute. Applying this many takes 70 ms on
+ * every node. */
 #define LIMIT_LINES 10000
 /* Maximum source warehouses in a command. Each line may be looked up in each source, so the product
  * of lines and sources is also limited to LIMIT_LINES. */
@@ -49,10 +50,10 @@
  * This allows at least a thousand orders of up to three lines. A single command may have more
  * lines, up to LIMIT_LINES. */
 #define LIMIT_ENTRY_LINES 4000
-/* An atomic Execute cannot be split, so it may touch this multiple of an entry's lines. Its next
- * command is then refused. This allows 10,000 commands with one order line each. Without the limit,
- * a few hundred kB of commands for one large order could exhaust every node's memory, and do so
- * again after each restart. */
+/* An atomic Execute cannot be split, so it may touch this multiple of LIMIT_ENTRY_LINES. Beyond
+ * that, its next command is refused. This allows 10,000 commands with one order line each. Without
+ * the limit, a few hundred kB of commands for one large order could exhaust every node's memory,
+ * and do so again after each restart. */
 #define LIMIT_BATCH_ENTRIES 10
 /* The event loop starts applying no further entry once an iteration has taken this long. */
 #define LOOP_APPLY_BUDGET_MS 10
@@ -447,9 +448,9 @@
 
 /* ---- state database ---- */
 
-/* Default size and maximum number of write buffers (memtables), of which one is being filled while
- * the others are flushed. Then the default sizes of the stock level cache and of RocksDB's block
- * cache. A running node derives the sizes from --memory. */
+/* Default size and maximum number of write buffers (memtables), and default sizes of the stock
+ * level cache and of RocksDB's block cache. One write buffer is being filled while the others are
+ * flushed. A running node derives the sizes from --memory. */
 #define STATE_WRITE_BUFFER_BYTES (32u << 20)
 #define STATE_WRITE_BUFFERS      3
 #define STATE_STOCK_CACHE_BYTES  (24u << 20)
@@ -491,8 +492,9 @@
 #define CHECKPOINT_SYNC_BYTES (4u << 20)
 /* Size of each read when a file's checksum is computed. */
 #define CHECKPOINT_READ_BYTES (1u << 20)
-/* Maximum bytes of a file in one message, small enough that checksumming and copying it does not
- * stall the event loop. Then the maximum number of peers whose reads are served concurrently. */
+/* Maximum bytes of a file in one message, and maximum number of peers whose reads are served
+ * concurrently. A message is small enough that checksumming and copying it does not stall the event
+ * loop. */
 #define LIMIT_CHECKPOINT_PART_BYTES (256u << 10)
 #define LIMIT_CHECKPOINT_READERS    4
 /* Default and minimum rate for sending snapshots, in bytes per second for all receivers together.
@@ -511,15 +513,15 @@
 #define RESTORED_LOG_GAP UINT64_C(1000000000000)
 /* A checkpoint is removed if it has not been requested for this long. */
 #define CHECKPOINT_KEPT_MS 60000
-/* A snapshot is taken when the log has grown by either amount since the last one. The bytes bound
- * what a restart must read, which takes about a second. At 100,000 orders per second they are
- * written in half a minute, and a snapshot costs little more than one flush. The entries bound the
- * memory needed at startup, about 150 bytes each. */
+/* A snapshot is taken when the log has grown by either amount since the last snapshot. The byte
+ * limit bounds the data that a restart must read, which takes about a second. At 100,000 orders per
+ * second, that limit is reached in half a minute, and a snapshot costs little more than one flush.
+ * The entry limit bounds the memory needed at startup, about 150 bytes per entry. */
 #define SNAPSHOT_LOG_ENTRIES 200000
 #define SNAPSHOT_LOG_BYTES   (UINT64_C(256) << 20)
 /* No snapshot is taken while another node is fetching a checkpoint, because that node needs the log
- * entries after it. The delay ends when the log reaches either size. At 100,000 orders per second,
- * that takes a minute and a half, which is enough to send 6 GiB of state. */
+ * entries after the checkpoint. The delay ends when the log reaches either size. At 100,000 orders
+ * per second, that takes a minute and a half, which is enough to send 6 GiB of state. */
 #define HELD_LOG_BYTES         (UINT64_C(1) << 30)
 #define LIMIT_HELD_LOG_ENTRIES 1000000
 /* Maximum archivers for which a node retains log entries at once, within the two limits above. */

@@ -10,13 +10,13 @@
 #ifndef BASE_QUANTITIES_H
 #define BASE_QUANTITIES_H
 
-/* The parts of on_hand that cannot be sold. If an observation finds fewer units than are marked,
- * the marks shrink in this order. */
+/* The parts of on_hand that are marked as unsellable. If a stock count finds fewer units than these
+ * quantities add up to, they are reduced in the order listed here. */
 #define STOCK_MARKS(X, argument) X(damaged, argument) X(inspection, argument)
 
-/* The quantities that postings change, and that a history row has before and after the change.
- * `confirmed` is a part of `reserved`. `backordered` is not: those units are promised but absent.
- */
+/* The quantities that postings change. A history row records each of them before and after the
+ * change. `confirmed` is a part of `reserved`. `backordered` is separate from `reserved`, because
+ * backordered units are promised but not in stock. */
 #define STOCK_QUANTITIES(X, argument)                                                              \
     X(on_hand, argument)                                                                           \
     X(reserved, argument)                                                                          \

@@ -35,9 +35,11 @@ struct audit_log {
 
 struct audit_event {
     const char *who;
-    const char *from;    /* the address of the connection */
-    const char *behalf;  /* the original caller, as reported by a forwarder; or NULL */
-    const char *via;     /* the client that named `behalf` to a forwarding follower; or NULL */
+    const char *from;   /* the address of the connection */
+    const char *behalf; /* the original caller, as reported by a forwarder; or NULL */
+    /* If a follower forwarded the call, the client that reported `behalf` to that follower. NULL
+     * otherwise. */
+    const char *via;
     const char *what;    /* the request's path */
     const char *outcome; /* a status or verdict, and a message */
 };

@@ -2,8 +2,8 @@
 #ifndef DAEMON_EXPOSURE_H
 #define DAEMON_EXPOSURE_H
 
-/* Logs the message `message` as a warning unless `address` is a loopback address. Does nothing if
- * the message is NULL. */
+/* Logs `message` as a warning unless `address` is a loopback address. Does nothing if `message` is
+ * NULL. */
 void exposure_warn(const char *address, const char *message);
 
 #endif

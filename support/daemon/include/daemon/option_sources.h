@@ -26,11 +26,12 @@ struct option_warnings {
 /* The configured value and the source of each option, indexed like list->rows. */
 struct raw_options {
     const struct option_list *list;
-    char *value[MAX_OPTION_ROWS];    /* NULL if the option is not set */
-    char *released[MAX_OPTION_ROWS]; /* as the first release parsed it (option_value.h) */
-    char *where[MAX_OPTION_ROWS];    /* source: "--data", "HOLDFAST_DATA", "node.conf:3: data" */
-    unsigned line[MAX_OPTION_ROWS];  /* line in the file; 0 for other sources */
-    bool only_check;                 /* --check-config was given */
+    char *value[MAX_OPTION_ROWS]; /* NULL if the option is not set */
+    /* Each value as the first release would have parsed it (option_value.h). */
+    char *released[MAX_OPTION_ROWS];
+    char *where[MAX_OPTION_ROWS];   /* source: "--data", "HOLDFAST_DATA", "node.conf:3: data" */
+    unsigned line[MAX_OPTION_ROWS]; /* line in the file; 0 for other sources */
+    bool only_check;                /* --check-config was given */
 };
 
 /* Reads the flags, the environment and the configuration file. */

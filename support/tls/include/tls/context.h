@@ -84,8 +84,8 @@ struct tls_validity {
 
 enum tls_file { TLS_FILE_CERTIFICATE, TLS_FILE_AUTHORITIES, TLS_FILE_OTHER_AUTHORITIES };
 
-/* Gets the validity period of the loaded certificate from this file that expires first. Returns
- * false if the context has no such file. */
+/* Finds the certificate that expires first among those loaded from `file`, and gets its validity
+ * period. Returns false if the context has no such file. */
 bool tls_context_validity(const struct tls_context *context, enum tls_file file,
                           struct tls_validity *validity);
 
