@@ -71,7 +71,8 @@ const struct archive_timeline *archive_current_timeline(const struct archive_cat
 struct loading {
     struct archive_store *store;
     struct archive_catalog *catalog;
-    const struct archive_catalog *earlier; /* the result of the first listing; NULL during it */
+    /* The result of the first listing, or NULL while the first listing is in progress. */
+    const struct archive_catalog *earlier;
     size_t object_count;
 };
 
@@ -212,8 +213,8 @@ static int compare_segment_ends(const void *left, const void *right)
 }
 
 /* Reconstructs lost step objects from the segment names. The archiver stores a step's entry in a
- * segment of its own, so the step appears as a drop in time between consecutive indexes. If the
- * time drops within a longer segment, the step's position is unknown and lost_step_index is set. */
+ * segment of its own, so a step appears as a drop in time between consecutive indexes. If the time
+ * drops within a longer segment, the step's position is unknown and lost_step_index is set. */
 static void recover_lost_steps(struct archive_timeline *timeline)
 {
     array_sort(timeline->segments, timeline->segment_count, sizeof *timeline->segments,
@@ -248,8 +249,8 @@ static void advance(const struct archive_timeline *timeline, struct archive_rang
     raise_to(&range->last_index, index);
 }
 
-/* Drops duplicate steps and steps outside the ranges. The latter occur because step objects are
- * never pruned, and because each is stored before its entry. */
+/* Drops duplicate steps and steps outside the ranges. A step can lie outside the ranges because
+ * step objects are never pruned, and because a step object is stored before its log entry. */
 static void drop_steps_outside_ranges(struct archive_timeline *timeline)
 {
     size_t kept = 0;

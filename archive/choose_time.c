@@ -1,8 +1,8 @@
 /*
  * choose_time.c - maps a time to a log entry in a timeline whose ledger time was set back.
  *
- * Each entry at which the time was set back is a step. The steps divide the log into passes, and
- * within a pass the time never decreases.
+ * Each entry at which the time was set back is a step. The steps divide the log into epochs, and
+ * within an epoch the time never decreases.
  *
  * If a step sets the time back to T, earlier entries with timestamps after T were stamped too late
  * by an unknown amount. A requested time is ambiguous if those entries could have been written
@@ -20,16 +20,16 @@ struct pass {
     uint64_t last_index;
     int64_t first_ms;
     int64_t last_ms;
-    /* The earliest time that any later step went back to, or INT64_MAX in the last pass. */
+    /* The earliest time that any later step went back to, or INT64_MAX in the last epoch. */
     int64_t returned_ms;
 };
 
-/* The last entry of a pass whose time is at or before wanted_ms. */
+/* The last entry of an epoch that has a time at or before wanted_ms. */
 struct place {
     int64_t wanted_ms;
     uint64_t index;
     int64_t time_ms;
-    int64_t next_ms; /* time of the next entry, or 0 if the pass has none */
+    int64_t next_ms; /* time of the next entry, or 0 if the epoch has none */
 };
 
 struct candidates {
@@ -58,8 +58,8 @@ static bool note_entry(void *context, const struct archive_entry *entry, struct 
     return true;
 }
 
-/* Fills in `place` for one pass. Reads only the first segment that ends after the wanted time or
- * extends beyond the pass. */
+/* Fills in `place` for one epoch. Reads only the first segment that ends after the wanted time or
+ * extends beyond the epoch. */
 static bool locate(struct archive_store *store, const struct archive_timeline *timeline,
                    const struct pass *pass, struct place *place, struct error *error)
 {
@@ -109,7 +109,8 @@ static bool find_candidates(struct archive_store *store, const struct archive_ti
         const struct pass pass = pass_of(timeline, number);
         struct place place = {.wanted_ms = time_ms};
         if (time_ms > pass.last_ms && candidates->count > 0) {
-            /* The time also matched an earlier pass, but may instead mean the end of this pass. */
+            /* The time also matched an earlier epoch, but may instead mean the end of this
+             * epoch. */
             add(candidates, pass.last_index);
         }
         if (time_ms < pass.first_ms || time_ms > pass.last_ms) {
@@ -124,8 +125,9 @@ static bool find_candidates(struct archive_store *store, const struct archive_ti
                 add(candidates, pass.last_index);
             }
         } else if (place.time_ms > pass.returned_ms) {
-            /* This entry was itself stamped too late. Otherwise the clock would have jumped over
-             * the wanted time, and this pass would have no candidate. */
+            /* The entry at this position was itself stamped too late, so it is a candidate. If it
+             * had a correct time, the clock would have jumped over the wanted time, and this epoch
+             * would have no candidate. */
             add(candidates, place.index);
         }
     }

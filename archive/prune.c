@@ -125,9 +125,9 @@ static bool may_prune(const struct pruning *pruning, const struct archive_timeli
            !archive_has_diverged(pruning->catalog) && idle >= SUPERSEDED_IDLE_MS;
 }
 
-/* Returns the point for a trial restore of `base`. It is the end of the following segment, which
- * has a digest to compare. A restore starts from the last base backup at or before the point, so
- * the result may refer to a later base backup than `base`. */
+/* Returns the point for a trial restore of `base`. The point is the end of the segment that follows
+ * `base`, because that segment has a digest to compare. A restore starts from the last base backup
+ * at or before the point, so the result may refer to a later base backup than `base`. */
 static struct archive_point trial_for(const struct archive_timeline *timeline,
                                       const struct archive_base *base)
 {
@@ -145,8 +145,8 @@ static struct archive_point trial_for(const struct archive_timeline *timeline,
     return point;
 }
 
-/* Plans the pruning of a timeline. The latest expired base backup is kept, because it is needed to
- * restore the start of the retention period. */
+/* Plans the pruning of a timeline. The latest expired base backup is kept, because a restore needs
+ * that backup to reach the start of the retention period. */
 static struct plan plan_for(const struct pruning *pruning, const struct archive_timeline *timeline)
 {
     int64_t keep_ms = pruning->retention->keep_ms;
@@ -251,8 +251,9 @@ static bool remove_base(struct pruning *pruning, uint64_t timeline, const struct
     return is_removed;
 }
 
-/* The segment with the highest last index seen so far. The segments that it contains entirely are
- * duplicates, and can be removed once it is old enough and has been verified. */
+/* The segment with the highest last index seen so far. Segments that lie entirely within it are
+ * duplicates. They can be removed once this covering segment is old enough and has been
+ * verified. */
 struct cover {
     const struct archive_segment *segment;
     bool is_checked;

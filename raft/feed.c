@@ -292,8 +292,8 @@ static bool note_commit(struct replica *replica, struct error *error)
  * followers at once. The reason is that libraft marks a follower as lost if it has not replied
  * since the last TIMEOUT (timeout.c, checkContactQuorum). With staggered heartbeats, the TIMEOUT
  * for one follower would mark the others as lost. A lost follower receives new entries only with
- * its next heartbeat, until it has acknowledged one (progress.c, progressShouldReplicate). That
- * would delay the first write after an idle period.
+ * its next heartbeat, until it has acknowledged a heartbeat (progress.c, progressShouldReplicate).
+ * That would delay the first write after an idle period.
  */
 static void arm_timer(struct replica *replica)
 {

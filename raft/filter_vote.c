@@ -5,10 +5,11 @@
  * so that a candidate does not ignore a grant from a node with a lower term. In a denial, however,
  * the echo hides the voter's higher term from the candidate.
  *
- * That can block elections forever. Suppose that two of three nodes are alive, one with the longer
- * log and the other with the higher term. The first is denied because of its term, the second
- * because of its log, and the first never learns the higher term. In the dissertation, every reply
- * carries currentTerm so that the candidate can update itself (section 9.6 and figure 3.1).
+ * Without this fix, the echo can block elections forever. Suppose that two of three nodes are
+ * alive, one with the longer log and the other with the higher term. The first is denied because of
+ * its term, the second because of its log, and the first never learns the higher term. In the
+ * dissertation, every reply carries currentTerm so that the candidate can update itself (section
+ * 9.6 and figure 3.1).
  */
 #include "base/planted.h"
 #include "filter.h"

@@ -3,19 +3,22 @@
  *
  * Such a replica neither votes nor campaigns, because its vote could elect a leader that lacks
  * committed entries. It also moves to the next term. The leader of the old term believes that the
- * replica has the entries and would never resend them, but it steps down when it sees the higher
- * term. This needs no new message type, so it also works with leaders that run earlier releases.
+ * replica has the entries and would never resend them, but that leader steps down when it sees the
+ * higher term. This needs no new message type, so it also works with leaders that run earlier
+ * releases.
  *
  * The leader of any later term was elected without this replica, and so has every entry that the
  * lost acknowledgements helped to commit. Those entries precede the leader's own. One durable entry
  * of a later term therefore proves that the log is complete again, however much was lost.
  *
- * The owner finds most losses at startup. It cannot if the whole directory was replaced by an older
- * copy. A peer may remember a later state of it (replica_note_reverted). If none does, only the
- * leader's behavior shows the loss: it ignores rejections of entries that were
- * acknowledged to it (rule 5), and repeats the same append with the same clock echo. A leader that
- * does not receive the rejections behaves alike, so each one is followed by a request for a read
- * index, whose answer shows that messages arrive.
+ * The owner finds most losses at startup. The exception is a data directory that was entirely
+ * replaced by an older copy. In that case a peer may remember a later state of the directory
+ * (replica_note_reverted).
+ *
+ * If no peer does, only the leader's behavior reveals the loss. The leader ignores rejections of
+ * entries that this replica has acknowledged (rule 5), and repeats the same append with the same
+ * clock echo. A leader would also do that if the rejections never reached it. The replica therefore
+ * requests a read index after each rejection. An answer proves that its messages reach the leader.
  */
 #include "base/planted.h"
 #include "replica_internal.h"
@@ -42,8 +45,9 @@ void replica_check_caught_up(struct replica *replica)
     }
 }
 
-/* Like leave_term, but in any state and without a leader: the request of a candidate with an empty
- * log makes a follower of this replica. The answer is not sent. */
+/* Moves to the term after lost_term and becomes a follower. Unlike leave_term, this works in any
+ * state and needs no known leader. It feeds libraft a synthetic vote request from a candidate with
+ * an empty log, and discards libraft's reply. */
 static bool step_down(struct replica *replica, uint64_t peer_id, struct error *error)
 {
     struct raft_message message = {

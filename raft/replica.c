@@ -140,7 +140,9 @@ static bool log_written(struct replica *replica, uint64_t generation, uint64_t l
     assert(last_index > replica->durable_index && last_index <= replica->last_index);
     replica_became_durable(replica, last_index);
     if (last_index <= replica->raft.last_stored) {
-        return true; /* a new node's entry 1, which START already counted as durable */
+        /* This is a new node's entry 1, which libraft has treated as durable since the START
+         * event. */
+        return true;
     }
     if (replica->state == REPLICA_CANDIDATE) {
         return error_set(error,

@@ -21,10 +21,11 @@
  * for itself first (rule 11).
  *
  * The applied state is presented to libraft as a snapshot, because it is durable and committed.
- * Otherwise libraft would learn that it is committed only from a leader or from a majority's
+ * Otherwise libraft would learn that the state is committed only from a leader or from a majority's
  * replies. That could deadlock a leader whose only follower needs a snapshot. The leader's state is
- * ahead of its last snapshot, so it must take a new one. It cannot do so until libraft knows that
- * the state is committed, which requires that follower.
+ * ahead of its last snapshot, so the leader must take a new snapshot. It cannot do so until libraft
+ * knows that the state is committed, and libraft can learn that only from the follower's
+ * acknowledgement.
  */
 #include <inttypes.h>
 #include <limits.h>

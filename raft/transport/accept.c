@@ -176,8 +176,8 @@ static void refuse(struct connection *connection, const struct hello *theirs, co
 
 /* Refuses a connection whose certificate is not for a known node host, without revealing this
  * node's identity. The refusal is marked as temporary, because this node's list of members may be
- * out of date. An older release would treat the refusal as final, so its connection is closed
- * without an answer. */
+ * out of date. An older release would treat the refusal as final, so a connection from such a
+ * release is closed without an answer. */
 static void refuse_certificate(struct connection *connection, const struct hello *theirs,
                                const char *reason)
 {
@@ -260,7 +260,7 @@ static bool admit_hello(const struct connection *connection, const struct hello 
 }
 
 /* Returns true if the hello names a removed node of this cluster. Such a node's host is no longer
- * listed, but it must get past the certificate check so that it learns of its removal. */
+ * listed, but the node must get past the certificate check so that it learns of its removal. */
 static bool was_removed(const struct transport *transport, const struct hello *theirs)
 {
     const struct transport_events *events = &transport->events;
@@ -268,11 +268,11 @@ static bool was_removed(const struct transport *transport, const struct hello *t
            events->removed_at(events->context, theirs->node_id) != 0;
 }
 
-/* Refuses a node of an ancestor cluster, which must learn which cluster runs at this address. Its
- * certificate is not checked against the node hosts, because a recovered cluster does not know its
- * ancestors' hosts. So any certificate that passes the TLS handshake can raise the alarm here, but
- * it fences nothing and is never admitted.
- */
+/* Refuses a node of an ancestor cluster, and tells it which cluster runs at this address. The
+ * node's certificate is not checked against the node hosts, because a recovered cluster does not
+ * know its ancestors' hosts. Any certificate that passes the TLS handshake can therefore trigger
+ * the met_predecessor callback. That is acceptable, because the callback fences no node and the
+ * connection is never admitted. */
 static void refuse_predecessor(struct connection *connection, const struct hello *theirs)
 {
     struct transport *transport = connection->transport;

@@ -14,9 +14,9 @@
  * refuses the hello, the transport waits with exponential backoff and then starts over with a new
  * lookup. An incoming connection from the peer shows that it is alive, and ends the wait.
  *
- * Invariants: only the transitions in `states` occur. `outgoing` is set exactly in CONNECTING,
- * GREETING and CONNECTED. The loss of an established connection is always reported. A failed
- * attempt is reported only if its reason differs from the previous one.
+ * Invariants: only the transitions in `states` occur. `outgoing` is set in DIAL_CONNECTING,
+ * DIAL_GREETING and DIAL_CONNECTED, and in no other state. The loss of an established connection is
+ * always reported. A failed attempt is reported only if its reason differs from the previous one.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -211,8 +211,8 @@ bool dial_accepts(struct peer *peer, const struct hello *theirs, struct error *w
     return transport_admits(transport, theirs, &removed_index, why);
 }
 
-/* Reports a refusal that says that this node's data directory was wiped. It is ignored unless this
- * node admits the peer, because otherwise the peer may be the one that was wiped. */
+/* Reports a refusal that says that this node's data directory was wiped. The refusal is ignored
+ * unless this node admits the peer, because otherwise the peer may be the one that was wiped. */
 static void note_wiped(struct peer *peer, const struct frame_content *answer)
 {
     const struct transport_events *events = &peer->transport->events;

@@ -53,8 +53,8 @@ struct frame *frame_of_answer(const struct hello *hello, const char *refusal);
  * is 0, the result is the same as that of frame_of_answer. */
 struct frame *frame_of_removal(const struct hello *hello, const char *refusal,
                                uint64_t removed_index);
-/* Builds a refusal that the receiver treats as an ordinary connection failure, because it may end
- * once this node learns of a membership change. */
+/* Builds a refusal that the receiver treats as an ordinary connection failure. It is used if this
+ * node may accept the receiver after learning of a membership change. */
 struct frame *frame_of_temporary_refusal(const struct hello *hello, const char *refusal);
 struct frame *frame_of_member_hosts(const struct member_hosts *members);
 struct frame *frame_of_mark(const struct peer_mark *mark);

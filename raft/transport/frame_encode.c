@@ -60,7 +60,8 @@ static Holdfast__Peer__V1__Mark mark_to_proto(const struct peer_mark *mark)
     return proto;
 }
 
-/* The result may point to `seen_mark`. */
+/* Converts a hello. The result may point to `seen_mark`, which is storage that the caller
+ * provides. */
 static Hello hello_to_proto(const struct hello *hello, Holdfast__Peer__V1__Mark *seen_mark)
 {
     Hello proto = HOLDFAST__PEER__V1__HELLO__INIT;

@@ -30,14 +30,17 @@ struct hello {
     char client_address[LIMIT_ADDRESS_BYTES + 1]; /* empty if there is none */
     char peer_address[LIMIT_ADDRESS_BYTES + 1];   /* where to dial the sender; may be empty */
     uint32_t purpose;
-    uint64_t
-        predecessor_id; /* the cluster that the sender's was recovered from; 0 if none or unknown */
-    bool checks_hosts;  /* the sender understands member_hosts and temporary refusals */
+    /* The cluster from which the sender's cluster was recovered; 0 if none or unknown. */
+    uint64_t predecessor_id;
+    bool checks_hosts;         /* the sender understands member_hosts and temporary refusals */
     bool replaces_predecessor; /* the predecessor's nodes must fence themselves */
     bool is_fenced;
-    bool succeeds_caller; /* in an answer: the caller's cluster is an ancestor of the sender's */
-    bool keeps_marks;     /* the sender understands announced marks */
-    struct peer_mark seen_mark; /* the last one that the receiver announced to the sender */
+    /* Set in an answer if the dialing node's cluster is an ancestor of the answering node's
+     * cluster. */
+    bool succeeds_caller;
+    bool keeps_marks; /* the sender understands announced marks */
+    /* The last mark that the receiver of this hello announced to its sender. */
+    struct peer_mark seen_mark;
 };
 
 #define MEMBER_HOSTS_BYTES ((size_t)LIMIT_NODES * (LIMIT_HOST_BYTES + 1))
@@ -57,9 +60,9 @@ bool hello_check(const struct hello *ours, const struct hello *theirs, struct er
  * or a forced recovery. */
 bool hello_is_successor(const struct hello *successor, const struct hello *predecessor);
 
-/* Returns true if the hello belongs to `session` and is not newer than that session's connection
- * with the number `connection`. Different sessions cannot be ordered, so a hello from another
- * session always counts as newer. */
+/* Returns true if the hello has the given session, and its connection number is at most
+ * `connection`. Different sessions cannot be ordered, so a hello from another session always counts
+ * as newer. */
 bool hello_is_older(const struct hello *hello, uint64_t session, uint64_t connection);
 
 #endif

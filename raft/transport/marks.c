@@ -1,10 +1,11 @@
 /*
- * marks.c - nodes announce their marks to each other, and each handshake returns the last one to
- * the node that announced it (rule 16 in docs/internals/replication.md).
+ * marks.c - exchanges marks (raft/peer_mark.h), which record how far a node's data directory has
+ * advanced. Each node announces its mark to its peers. In every later handshake, a peer sends back
+ * the last mark that it received from that node (rule 16 in docs/internals/replication.md).
  *
- * Both connections between two nodes begin with a handshake. So the owner learns what a peer
- * remembers before it receives any message from that peer, and before a new announcement replaces
- * that memory.
+ * Both connections between two nodes begin with a handshake. The transport's owner therefore learns
+ * which mark a peer remembers before any message from that peer arrives, and before a new
+ * announcement replaces the remembered mark.
  */
 #include "transport_private.h"
 
@@ -34,8 +35,8 @@ void marks_learn(const struct peer *peer, const struct peer_mark *mark)
     }
 }
 
-/* A full queue drops the frame. The peer then keeps an earlier mark, which raises no false alarm.
- */
+/* If the send queue is full, the announcement is dropped. That is harmless, because a peer that
+ * remembers an earlier mark cannot make this node's directory look outdated. */
 void marks_announce(struct peer *peer)
 {
     struct transport *transport = peer->transport;

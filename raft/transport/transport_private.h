@@ -73,7 +73,7 @@ struct peer {
     /* The outgoing connection (dial.c). */
     enum dial_state state;
     uint64_t deadline_ms;
-    struct connection *outgoing; /* set in CONNECTING, GREETING and CONNECTED */
+    struct connection *outgoing; /* NULL while waiting or resolving */
     struct dial_lookup *lookup;  /* set in RESOLVING */
     struct address dialled;      /* address of the current attempt or connection */
     char dialled_text[LIMIT_ADDRESS_BYTES + 1];
@@ -84,7 +84,7 @@ struct peer {
     unsigned failures;
     uint64_t connected_ms;
     bool checks_hosts;                             /* from the peer's answer to the hello */
-    bool keeps_marks;                              /* likewise */
+    bool keeps_marks;                              /* from the peer's answer to the hello */
     char last_reason[LIMIT_PEER_REASON_BYTES + 1]; /* last reported reason for a failure */
 
     /* The incoming connection (accept.c). */
@@ -112,7 +112,7 @@ struct transport {
     uv_loop_t *loop;
     struct transport_events events;
     struct hello self;     /* this node's hello, without the per-connection fields */
-    struct peer_mark mark; /* this node's, as last announced */
+    struct peer_mark mark; /* this node's last announced mark */
     size_t send_bytes;
 
     uv_tcp_t listeners[LIMIT_LISTEN_ADDRESSES];
@@ -205,7 +205,8 @@ const struct sockaddr *dial_reached(const struct peer *peer);
 
 /* marks.c */
 struct peer_mark marks_recall(const struct transport *transport, uint64_t peer_id);
-/* Reports the mark in an accepted hello or answer to the owner, if it is from an earlier run. */
+/* Passes the seen_mark of an accepted hello or answer to the owner, if this node announced that
+ * mark in an earlier run. */
 void marks_remind(const struct peer *peer, const struct hello *theirs);
 void marks_learn(const struct peer *peer, const struct peer_mark *mark);
 void marks_announce(struct peer *peer);

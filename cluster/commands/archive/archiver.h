@@ -63,15 +63,16 @@ struct archiver_state {
     uint64_t run_first_index;
     uint64_t run_last_index;
     int64_t run_last_ms; /* ledger time of the run's last entry */
-    /* A monotonic time. The run includes every entry that was committed before it. */
+    /* The monotonic time up to which the run is complete. The run includes every entry that was
+     * committed before this time. */
     int64_t run_complete_ms;
     uint64_t first_written_index; /* the first entry that this process archived, or 0 */
     /* The latest base backup. Its index is 0 if there is none, or if it is incomplete. */
     struct archive_base base;
     int64_t base_seen_ms; /* monotonic time when `base` was taken, ignoring downtime */
 
-    /* The durable_* members describe how far the archive can be restored. They track the end of the
-     * run once a base backup connects to the run. */
+    /* is_lost and the durable_* members describe how far the archive can be restored. The durable_*
+     * members follow the end of the run once a base backup connects to the run. */
     bool is_lost; /* the timeline has disappeared from the archive */
     uint64_t durable_index;
     int64_t durable_complete_ms; /* like run_complete_ms, for durable_index */
@@ -139,8 +140,8 @@ static inline bool archiver_has_base(const struct archiver_state *state)
 }
 
 /* Returns the id under which the archiver asks the nodes to retain their logs. The id is the same
- * after a restart, even on another host. It differs between separate archives that have the same
- * path. */
+ * after a restart, even on another host. Separate archives get different ids, even if they have the
+ * same path. */
 static inline uint64_t archiver_reader_id(const struct archiver *archiver,
                                           const struct identity *identity)
 {

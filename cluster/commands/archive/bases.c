@@ -24,8 +24,9 @@
 #define FIRST_RETRY_MS   500
 #define MAX_RETRY_MS     30000
 #define TRIAL_RETRY_MS   (INT64_C(60) * 60 * 1000)
-/* How long to retry the node of the previous base backup before trying other nodes. It is worth
- * waiting for, because only its files can be shared with that backup. */
+/* How long to retry the node that provided the previous base backup, before trying other nodes.
+ * That node is worth waiting for, because only a backup from the same node can share files with the
+ * previous one. */
 #define SAME_NODE_WAIT_MS 90000
 
 struct bases {
@@ -137,7 +138,7 @@ static void report_damaged_base(const struct bases *bases, const struct archive_
 }
 
 /* Loads the manifest of the latest base backup into bases->previous, and sets *base. If that backup
- * is damaged, leaves *base unchanged and still returns true. */
+ * is damaged, this function leaves *base unchanged and still returns true. */
 static bool load_latest_base(struct bases *bases, const struct archive_timeline *timeline,
                              struct archive_base *base, int64_t *age_ms, struct error *error)
 {

@@ -41,14 +41,15 @@ struct stream {
     bool has_streamed;
     int64_t attached_ms;
     char source[LIMIT_ADDRESS_BYTES + 1]; /* the last node that was up to date */
-    int64_t trimmed_since_ms; /* when a node first reported trimming the next entry, or 0 */
+    /* When a node first reported that it had trimmed the next entry, or 0. */
+    int64_t trimmed_since_ms;
 
     struct archive_batch batch; /* entries that have been read but not yet stored */
     /* True if the batch ends just before a step's entry, or consists of that entry. No more entries
      * are added to such a batch. */
     bool ends_at_step;
     struct entry_times times;
-    /* A monotonic time. Every entry that was committed before it has been read. */
+    /* A monotonic time. Every entry that was committed before this time has been read. */
     int64_t complete_ms;
     bool is_caught_up;
     struct archive_batch merged; /* the small segments stored since the last merge */
@@ -433,7 +434,8 @@ static bool copy_once(struct stream *stream, struct error *error)
 }
 
 /* Returns true if the error should end the program. A configuration error is fatal only before the
- * first successful read. After that it is retried, so that metrics and alerts keep working. */
+ * first successful read. After that the archiver keeps retrying, so that metrics and alerts keep
+ * working. */
 static bool is_fatal(const struct stream *stream, const struct error *error)
 {
     return !stream->has_streamed &&

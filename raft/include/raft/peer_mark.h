@@ -1,5 +1,7 @@
 /*
- * peer_mark.h - how far a node's data directory had advanced when the node last announced it.
+ * peer_mark.h - a mark records how far a node's data directory has advanced. A node announces its
+ * mark to its peers, which send it back after the node restarts. The node can then detect that its
+ * directory was replaced by an older copy (rule 16 in docs/internals/replication.md).
  */
 #ifndef RAFT_PEER_MARK_H
 #define RAFT_PEER_MARK_H
@@ -8,8 +10,9 @@
 
 struct peer_mark {
     uint64_t incarnation;
-    uint64_t session;  /* identifies the run of the process */
-    uint64_t sequence; /* of the log's mark (storage/log_mark.h); 0: nothing was announced */
+    uint64_t session; /* identifies the run of the process */
+    /* The sequence number from storage/log_mark.h, or 0 if no mark was announced. */
+    uint64_t sequence;
     uint64_t term;
 };
 

@@ -122,9 +122,9 @@ struct replica_env {
     /* Snapshots (rule 12; see snapshot.c). */
 
     /* Called on the leader when a peer needs entries that have been trimmed from the log. `index`
-     * is that of the latest snapshot, whether taken or found at startup. Stores in *checkpoint the
-     * id of a checkpoint of exactly that state, which the peer can fetch from this node. Returns
-     * false if there is no such checkpoint yet; the replica asks again soon. */
+     * is the index of the latest snapshot, which may be the one found at startup. Stores in
+     * *checkpoint the id of a checkpoint of exactly that state, which the peer can fetch from this
+     * node. Returns false if there is no such checkpoint yet; the replica asks again soon. */
     bool (*describe_snapshot)(void *context, uint64_t peer_id, uint64_t index,
                               struct hash128 *checkpoint);
     /* Called on a follower when its leader offers a snapshot. The owner cancels any fetch in
@@ -159,7 +159,7 @@ struct replica_limits {
     size_t append_entries;        /* LIMIT_APPEND_* */
     size_t append_bytes;
     size_t append_iteration_bytes;
-    size_t apply_iteration_entries; /* LIMIT_APPLY_TURN_* */
+    size_t apply_iteration_entries; /* LIMIT_APPLY_ITERATION_* */
     size_t apply_iteration_bytes;
     size_t trailing_entries; /* SNAPSHOT_TRAILING_ENTRIES */
 };
@@ -313,9 +313,9 @@ void replica_snapshot_fetch_failed(struct replica *replica);
  * and the log is empty and continues from there. */
 bool replica_snapshot_installed(struct replica *replica, uint64_t now_ms, struct error *error);
 
-/* A peer has shown that this node's directory is an older copy, and that the node had reached this
- * term (rule 16). Unless the log has an entry of a later term, the replica calls env.log_lost with
- * index 0, and abstains. */
+/* Reports that a peer has revealed this node's data directory to be an older copy. `term` is the
+ * term that the peer remembers this node reaching (rule 16). Unless the log has an entry of a later
+ * term, the replica calls env.log_lost with index 0, and stops voting and campaigning. */
 bool replica_note_reverted(struct replica *replica, uint64_t peer_id, uint64_t term,
                            uint64_t now_ms, struct error *error);
 

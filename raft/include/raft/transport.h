@@ -87,13 +87,15 @@ struct transport_config {
     size_t send_bytes; /* send queue limit per connection; 0 for LIMIT_PEER_SEND_BYTES */
 };
 
-/* A running node of an ancestor of this cluster, or of a cluster that descends from it. */
+/* A running node that belongs to an ancestor or a descendant of this cluster. */
 struct transport_relative {
     uint64_t cluster_id;
     uint64_t node_id;
     const char *address;
     bool is_fenced;
-    bool replaces_predecessor; /* it is the direct successor, and declared a replacement */
+    /* True if the node's cluster is this cluster's direct successor, and was declared to replace
+     * it. */
+    bool replaces_predecessor;
 };
 
 struct transport_events {
@@ -127,12 +129,13 @@ struct transport_events {
      * refused or timed out, or the other end violated the protocol. Reports are deduplicated and
      * rate-limited. May be NULL. */
     void (*connection_rejected)(void *context, const char *who, const char *reason);
-    /* A peer has announced its mark, which recall_mark returns for later handshakes. These two and
+    /* Called when a peer announces its mark (raft/peer_mark.h). The owner stores the mark, and
+     * returns it from recall_mark during later handshakes. mark_announced, recall_mark and
      * `reminded` may be NULL, and must not close the transport. */
     void (*mark_announced)(void *context, uint64_t peer_id, const struct peer_mark *mark);
     struct peer_mark (*recall_mark)(void *context, uint64_t peer_id);
-    /* A peer remembers this mark from an earlier run of this node. It is called before any message
-     * of that peer is received. */
+    /* Called when a peer's handshake contains a mark that this node announced in an earlier run.
+     * The call precedes all messages from that peer. */
     void (*reminded)(void *context, uint64_t peer_id, const struct peer_mark *mark);
     /* Returns true if this cluster descends from the given one, through any number of recoveries.
      * May be NULL if only the predecessor is known. */
@@ -158,7 +161,7 @@ struct transport *transport_open(uv_loop_t *loop, const struct transport_config 
 void transport_set_members(struct transport *transport, const struct replica_member *members,
                            size_t count);
 /* Reports that the members last given to transport_set_members were committed by the entry at
- * `index`. Their hosts are then announced to the peers. */
+ * `index`. The members' hosts are then announced to the peers. */
 void transport_members_committed(struct transport *transport, uint64_t index);
 /* Replaces transport_config.node_hosts. */
 void transport_set_node_hosts(struct transport *transport, const char *list);
@@ -204,7 +207,8 @@ uint64_t transport_learn_predecessor(struct transport *transport);
 bool transport_replaces_predecessor(const struct transport *transport);
 /* Replaces transport_config.is_fenced. */
 void transport_set_fenced(struct transport *transport, bool is_fenced);
-/* Sends this node's mark to the peers if it has changed, and to those that connect later. */
+/* Sets this node's mark (raft/peer_mark.h). If the mark has changed, sends it to the connected
+ * peers. Peers that connect later receive it too. */
 void transport_announce_mark(struct transport *transport, uint64_t sequence, uint64_t term);
 /* Returns the port that the transport listens on. */
 uint16_t transport_port(const struct transport *transport);
