@@ -171,9 +171,9 @@ static const char *behalf_of(const struct rpc_call *call)
     return on_behalf_of != NULL ? on_behalf_of : rpc_call_metadata(call, METADATA_FORWARDED);
 }
 
-/* If a follower forwarded a call that has METADATA_FOR, returns the address from which the follower
- * received it. Otherwise returns NULL. Any client can set METADATA_FOR, so that header must not
- * hide the real address in the audit log. */
+/* Returns the address from which the forwarding follower received the call, if the call was
+ * forwarded and has METADATA_FOR. Otherwise returns NULL. The audit log records this address too,
+ * because any client can set METADATA_FOR to a false one. */
 static const char *via_of(const struct rpc_call *call)
 {
     return rpc_call_metadata(call, METADATA_FOR) != NULL
@@ -201,8 +201,8 @@ static void audit_refusal(struct access *access, const struct rpc_call *call, co
  * after a start, or while the node lags behind the leader.
  *
  * The state of a healthy follower is at most two heartbeats old. A leader needs the age check too,
- * because a process that was paused may have been replaced without noticing. No other leader exists
- * if it has heard from a majority within an election timeout.
+ * because a process that was paused may have been replaced without noticing. If this leader has
+ * heard from a majority within the last election timeout, no other leader can exist.
  */
 static bool knows_latest(const struct access *access)
 {
@@ -300,9 +300,10 @@ static bool should_defer_decision(struct access *access, const struct service_me
            !core_leads(access->core);
 }
 
-/* Limits the rate of undecided calls. Legitimate ones are rare, because a new token reaches this
- * node quickly. Without the limit, an unauthenticated client could make followers accept any number
- * of requests that the leader then refuses. */
+/* Counts an undecided call, and returns false if the limit for this second is exceeded. Legitimate
+ * undecided calls are rare, because a new token reaches this node quickly. Without the limit, an
+ * unauthenticated client could make followers accept any number of requests that the leader then
+ * refuses. */
 static bool may_go_undecided(struct access *access)
 {
     uint64_t second = uv_now(access->loop) / 1000;
@@ -439,7 +440,7 @@ bool access_authorize_command(void *context, const struct ledger_command *comman
     struct access_authorization *authorization = context;
     const struct caller *caller = authorization->caller;
     if (command->kind == LEDGER_BATCH) {
-        return true; /* its commands were authorized one by one */
+        return true; /* the commands in the batch were authorized one by one */
     }
     enum access_need need = authorization->access->command_needs[command->kind];
     authorization->has_admin_command |= need == NEED_ADMIN;

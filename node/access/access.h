@@ -34,7 +34,8 @@ struct access {
     bool forwards_over_tls; /* the owner sets this before the first call */
 
     struct callers *callers; /* NULL if access control is off */
-    /* Placeholder caller for calls that a follower admits without being able to authorize them. */
+    /* Placeholder caller for "undecided" calls, which a follower admits without being able to
+     * authorize them. */
     struct caller *undecided;
     uint64_t undecided_second; /* the second that undecided_count refers to */
     unsigned undecided_count;
@@ -60,8 +61,8 @@ static inline bool access_is_on(const struct access *access)
 /* Implements rpc_server_config.admit. */
 bool access_admit(struct access *access, struct rpc_call *call,
                   const struct rpc_request_target *errand, struct rpc_denial *denial);
-/* Implements rpc_server_config.on_fallback_denial. An undecided call was refused before it could be
- * forwarded, so this node writes the refusal to the audit log. */
+/* Implements rpc_server_config.on_fallback_denial. The server calls it if an undecided call was
+ * refused before it could be forwarded. Writes that refusal to the audit log. */
 void access_audit_fallback_denial(struct access *access, const struct rpc_call *call,
                                   const struct rpc_denial *doubt);
 
@@ -86,8 +87,8 @@ struct access_authorization {
     bool has_admin_command; /* at least one command requires the admin role */
 };
 
-/* Returns true if the caller may send this command. Otherwise sets `error` and the `status` of the
- * first argument, which is a struct access_authorization. */
+/* Returns true if the caller may send this command. Otherwise sets `error` and
+ * authorization->status. `authorization` points to a struct access_authorization. */
 bool access_authorize_command(void *authorization, const struct ledger_command *command,
                               struct error *error);
 

@@ -14,7 +14,7 @@
 
 struct caller_grant {
     unsigned needs; /* bit set of the access_need values that the grant satisfies */
-    size_t prefix;  /* offset of the SKU prefix in caller.texts */
+    size_t prefix;  /* offset of the SKU prefix in the caller's `texts` */
     size_t prefix_len;
     uint32_t warehouse; /* 0 means all warehouses */
 };
@@ -22,7 +22,7 @@ struct caller_grant {
 struct caller {
     unsigned references;
     uint64_t changes; /* the change counter of callers.c when the caller was looked up */
-    int64_t until_s;  /* Unix time at which the lookup expires; 0 is always expired */
+    int64_t until_s;  /* Unix time at which the cached lookup expires; 0 counts as expired */
     char name[LIMIT_ID_BYTES + 1];
     unsigned needs;       /* bit set of the needs satisfied for at least some stock levels */
     unsigned whole_needs; /* bit set of the needs satisfied for all stock levels */

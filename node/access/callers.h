@@ -35,7 +35,8 @@ struct users {
 
 struct callers_config {
     struct users users;
-    const char *admin_token; /* this and jwt_keys are file paths; NULL if not configured */
+    /* This member and jwt_keys are file paths, or NULL if not configured. */
+    const char *admin_token;
     const char *jwt_keys;
     struct jwt_rules jwt_rules;
 };
@@ -58,7 +59,7 @@ enum callers_result {
 enum callers_result callers_find(struct callers *callers, const struct credential *credential,
                                  int64_t now_s, struct caller **found, struct error *why);
 
-/* Checks the credential against the admin token alone; this needs no ledger. */
+/* Returns true if the credential is the admin token. Does not read the ledger. */
 bool callers_is_admin_token(const struct callers *callers, const struct credential *credential);
 
 /* Returns true if the caller has not expired, and no user or credential file has changed since it

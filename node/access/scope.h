@@ -13,7 +13,7 @@
 enum scope_answer {
     SCOPE_WITHIN,
     SCOPE_OUTSIDE,
-    SCOPE_UNKNOWN_YET, /* the ledger cannot be read right now, so the check is undecided */
+    SCOPE_UNKNOWN_YET, /* the ledger cannot be read right now */
 };
 
 /* Checks access to a SKU or a SKU prefix, as caller_may_touch does. */
@@ -25,9 +25,9 @@ enum scope_answer scope_stock(const struct caller *caller, enum access_need need
 enum scope_answer scope_order(const struct caller *caller, enum access_need need,
                               struct ledger *ledger, struct bytes order_id, bool must_exist,
                               struct error *error);
-/* Checks access to the end of a transfer that `command` changes. This is the destination for a
- * receipt or a supplier delivery, and otherwise the sources. For a read, `command` is NULL and
- * either end is enough. */
+/* Checks access to the warehouses that `command` changes in a transfer. For a receipt or a supplier
+ * delivery, that is the destination warehouse. For other commands, it is the source warehouses. For
+ * a read, `command` is NULL, and access to either the source or the destination is enough. */
 enum scope_answer scope_transfer(const struct caller *caller, enum access_need need,
                                  struct ledger *ledger, struct bytes transfer_id, bool closed,
                                  const struct ledger_command *command, struct error *error);
@@ -45,7 +45,8 @@ enum scope_answer scope_read(const struct caller *caller, struct ledger *ledger,
 
 /* ---- scope_commands.c ---- */
 
-/* `ledger` is NULL if the ledger cannot be read right now. */
+/* Checks a command against the caller's scope. `ledger` is NULL if the ledger cannot be read right
+ * now. */
 enum scope_answer scope_command(const struct caller *caller, enum access_need need,
                                 struct ledger *ledger, const struct ledger_command *command,
                                 struct error *error);

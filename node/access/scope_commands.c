@@ -80,8 +80,9 @@ static enum scope_answer touch_order(const struct scope_check *scope_check, stru
 }
 
 /* Checks a command that creates an order or changes an existing one. Access to the whole order is
- * required if the command affects lines that it does not list. SET_LINES replaces those lines, a
- * TTL extends their hold, and `confirm` confirms them. */
+ * required if the command also affects lines that it does not list. That is the case for SET_LINES,
+ * which replaces them, for a TTL, which extends their hold, and for `confirm`, which confirms
+ * them. */
 static enum scope_answer authorize_new_order(const struct scope_check *scope_check)
 {
     const struct ledger_command *command = scope_check->command;

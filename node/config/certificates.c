@@ -41,7 +41,9 @@ static bool open_peer_port(struct transport_tls *peers, const struct node_option
         .certificate = options->node_cert,
         .key = options->node_key,
         .authorities = options->tls_ca,
-        .other_authorities = options->client_ca, /* refused, even if tls-ca is its root */
+        /* Certificates from the client CA are refused on this port, even if that CA was issued by
+         * --tls-ca. */
+        .other_authorities = options->client_ca,
     };
     peers->is_required = options->tls == TLS_STEP_REQUIRE;
     if (!open_context(&peers->accept, &config, error)) {
@@ -139,7 +141,8 @@ void certificates_poll(struct certificates *certificates, uint64_t now_ms)
     if (certificates->has_server_cert || certificates->has_client_ca) {
         is_renewed |=
             certificate_poll(certificates->server, now_ms, &certificates->server_warned_day);
-    } else { /* the same files, for which certificate_poll has already logged any change */
+    } else {
+        /* Both ports use the same files, so any change has already been logged above. */
         (void)tls_context_poll(certificates->server, now_ms, &ignored);
     }
     if (is_renewed) {

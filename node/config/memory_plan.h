@@ -12,8 +12,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* This limits recovery time. After a crash, a node replays the contents of up to
- * STATE_WRITE_BUFFERS write buffers. */
+/* The maximum size of a write buffer, which bounds recovery time. After a crash, a node replays the
+ * contents of up to STATE_WRITE_BUFFERS write buffers. */
 #define MAX_WRITE_BUFFER_BYTES (64u << 20)
 
 /* All sizes are in bytes. */
@@ -25,7 +25,7 @@ struct memory_plan {
     size_t log_unsynced; /* the part of the tail that is in flight or not on disk yet */
     size_t peer_queue;   /* per peer */
     size_t write_buffer; /* per buffer; there are STATE_WRITE_BUFFERS and one spare */
-    size_t id_filter;    /* needed twice while the filter is rebuilt */
+    size_t id_filter;    /* per filter; two exist during a rebuild */
     size_t stock_cache;
     size_t block_cache;
 };

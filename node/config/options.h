@@ -55,7 +55,9 @@ struct node_options {
     bool is_rehearsal;
     bool is_read_only;
     bool remote;
-    char *check_backup; /* if set, only check this backup (backup_copy.h); all else is unset */
+    /* If set, the program only checks this backup (backup_copy.h), and the other options are not
+     * parsed. */
+    char *check_backup;
     enum tls_step tls;
     char *node_cert; /* this, node_key and tls_ca are NULL only if TLS is off */
     char *node_key;

@@ -167,8 +167,8 @@ bool enrollment_commit(const char *data, const enrollment_plan *plan, struct err
     if (directory == NULL) {
         return false;
     }
-    /* The plan is removed before the node first votes, so that it can never create the same node a
-     * second time. */
+    /* The plan is removed before the node first votes, so that the plan can never be used to create
+     * the same node a second time. */
     bool committed =
         (plan->n_founders == 0 || store_first_snapshot(directory, data, plan, error)) &&
         empty_directory_remove_plan(data, error);

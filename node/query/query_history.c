@@ -27,7 +27,7 @@ static bool visit_change(void *context, struct bytes sku, uint32_t warehouse,
     struct changes *changes = context;
     struct page *page = &changes->page;
     if (changes->transfers == LIMIT_PAGE_TRANSFERS && page->rows < page->size) {
-        page->size = page->rows + 1; /* make this row the last of the page */
+        page->size = page->rows + 1; /* return no further rows after the current one */
     }
     if (!page_add_row(page, cursor)) {
         return false;

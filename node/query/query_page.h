@@ -50,8 +50,8 @@ static inline bool page_add_row(struct page *page, struct bytes cursor)
  * Encodes the response's fields other than its rows.
  *
  * If the ledger ended the list early to limit its work, `stopped` holds the cursor at which to
- * continue. Otherwise it is empty. The buffer is freed. Pass NULL for lists that the ledger never
- * ends early.
+ * continue. Otherwise that buffer is empty. The macro frees the buffer. Pass NULL for lists that
+ * the ledger never ends early.
  */
 #define PAGE_ANSWER(page, stopped, response)                                                       \
     page_answer((page), (stopped), &(response)->base, &(response)->log_index, &(response)->age,    \

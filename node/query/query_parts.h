@@ -38,8 +38,8 @@ bool query_check_fields(const ProtobufCMessage *request, const struct query_fiel
 /* Returns the minimum ledger version for the fields that are set in this request. */
 unsigned query_fields_since(const ProtobufCMessage *request, const struct query_field *rules);
 
-/* These functions do the validation that is specific to a method, such as of repeated fields and of
- * fields that depend on each other. */
+/* These functions do the validation that is specific to a method. For example, they check repeated
+ * fields, and fields that depend on each other. */
 #define X(name) bool query_check_##name(const void *decoded, struct error *error);
 CHECKED_QUERIES(X)
 #undef X

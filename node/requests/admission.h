@@ -20,7 +20,7 @@
 struct admission;
 
 /* A hook that is called for each valid command, and may set the command's trace id. `place` is the
- * command's index within the call. */
+ * command's position within the call. */
 struct command_hook {
     void (*take)(const struct command_hook *follower, uint32_t place,
                  struct ledger_command *command);

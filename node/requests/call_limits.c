@@ -26,8 +26,8 @@
 #define SETS 512
 #define WAYS 8
 
-/* The cost of one call in tokens. A token bucket counts bytes, and its minimum rate is 1,024 per
- * second. */
+/* The cost of one call in tokens. The token bucket was designed to count bytes, and its minimum
+ * rate is 1,024 tokens per second. With this cost, that minimum is one call per second. */
 #define CALL_BYTES 1024u
 _Static_assert((uint64_t)LIMIT_CALL_RATE *CALL_BYTES <= 1u << 30,
                "a bucket holds the largest burst");
@@ -77,8 +77,8 @@ static const struct caller *user_of(const struct rpc_call *call)
  * Returns the original client's address if another node forwarded the call, and otherwise NULL.
  *
  * The metadata is trusted only if it comes from a node, because a client could forge it to be
- * counted as another caller. A node is recognized by its certificate. While TLS is not required, it
- * is also recognized by calling from a host that has a connection to the peer port.
+ * counted as another caller. A node is recognized by its certificate. If TLS is not required, a
+ * caller also counts as a node if its host has a connection to this node's peer port.
  */
 static const char *forwarded_for(const struct peers *peers, const struct rpc_call *call)
 {
@@ -308,8 +308,8 @@ bool call_limits_count_in(struct call_limits *limits, struct rpc_call *call, siz
     return true;
 }
 
-/* A limit that was added after the call began has not counted the call, so `in_flight` may already
- * be 0. */
+/* Records that a call has ended. `in_flight` may already be 0, because a limit that was added after
+ * the call began has not counted the call. */
 void call_limits_count_out(void *context, size_t method)
 {
     struct account *account = context;

@@ -3,10 +3,10 @@
  * cluster.
  *
  * Replies carry the id of the node's cluster. After a restore or a forced new cluster, they also
- * carry the id of its predecessor. A request may name the cluster or node that it is meant for, and
- * clusters that it must not reach. A node that does not match refuses the request with UNAVAILABLE,
- * before authentication. Every request is checked, so the client is also protected if an address
- * leads to another node after a reconnect.
+ * carry the id of the cluster's predecessor. A request may name the cluster or node that it is
+ * meant for. It may also list clusters that it must not reach. A node that does not match refuses
+ * the request with UNAVAILABLE, before authentication. Every request is checked, so the client is
+ * also protected if an address leads to another node after a reconnect.
  *
  * A node's identity is "CLUSTER.INCARNATION". The incarnation is random, so identities differ even
  * between two clusters that were bootstrapped with the same member list and share an id.

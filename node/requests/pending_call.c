@@ -377,9 +377,9 @@ static void read_failed(struct state_read *read, enum read_failure failure)
  * Returns the time at which a read stops waiting for its log index, or 0 for no limit beyond the
  * call's deadline.
  *
- * An index that the client specified may never be reached, so the wait ends shortly before the
- * deadline, while the client can still receive the reason. Any other index is already committed,
- * and will reach this node.
+ * If the client specified `min_index`, that index may never be reached. The wait then ends shortly
+ * before the deadline, while the client can still receive the reason. Otherwise the read waits for
+ * an index that is already committed, and that this node will eventually apply.
  */
 static uint64_t index_wait_end_ms(const struct requests *requests, const struct rpc_call *call,
                                   uint64_t min_index)

@@ -20,8 +20,8 @@ enum pending_shape { PENDING_SINGLE, PENDING_BATCH };
 void pending_call_propose(struct requests *requests, struct rpc_call *call,
                           struct admitted *admitted, enum pending_shape shape);
 /* Defers a command until a newly elected leader has applied all committed entries, and then passes
- * it to `resume`. Before that, the leader's view of the users' permissions and of read-only mode
- * may be out of date. */
+ * the command to `resume`. Until then, the leader's view of the users' permissions and of read-only
+ * mode may be out of date. */
 void pending_call_wait_for_latest(struct requests *requests, struct rpc_call *call,
                                   struct bytes message, rpc_handler resume, void *context);
 void pending_call_read(struct requests *requests, struct rpc_call *call, const struct query *query,

@@ -1,10 +1,10 @@
 /*
  * read_only.h - enforces the read_only setting.
  *
- * While the setting is on, commands are rejected before they reach the log. The exceptions are
- * changes of settings, which can turn it off, and revocations of access. The ledger does not
- * enforce the setting itself, because it would store the refusal under the request id and repeat it
- * to every later retry.
+ * While the setting is on, commands are rejected before they reach the log. Two kinds of command
+ * are exempt: changes of settings (so that the mode can be turned off) and revocations of access.
+ * The check is not made in the ledger, because the ledger would store the refusal under the request
+ * id and return the same refusal to every later retry.
  *
  * Threads: event loop only.
  */

@@ -32,8 +32,8 @@ Holdfast__V1__Warehouse *reply_warehouse(struct arena *arena, uint32_t number,
 Holdfast__V1__User *reply_user(struct arena *arena, const struct user_record *user);
 Holdfast__V1__Stock *reply_stock(struct arena *arena, struct bytes sku, uint32_t warehouse,
                                  const struct stock_record *stock);
-/* Builds a SKU's totals, with one StockPlace for each warehouse. The verdict is SKU_NOT_FOUND if
- * there is no such warehouse. */
+/* Builds a SKU's totals, with one StockPlace for each warehouse that has the SKU. The verdict is
+ * SKU_NOT_FOUND if no warehouse has it. */
 Holdfast__V1__StockSum *reply_stock_sum(struct arena *arena, struct bytes sku,
                                         const struct ledger_stock_sum *sum);
 Holdfast__V1__Order *reply_order(struct arena *arena, struct bytes order_id,

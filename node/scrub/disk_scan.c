@@ -31,7 +31,8 @@ static void move_to(struct disk_scan *scan, size_t index)
 static void resume(struct disk_scan *scan, const struct scan_position *from)
 {
     move_to(scan, scan_plan_seek(&scan->plan, from->kind, from->number));
-    /* Each start writes a new state manifest, so a saved offset into that file cannot be reused. */
+    /* The node writes a new state manifest whenever it starts, so a saved offset into that file
+     * cannot be reused. */
     if (!disk_scan_is_finished(scan) && from->kind != FILE_KIND_STATE_MANIFEST &&
         scan->check.kind == from->kind && scan->plan.targets[scan->index].number == from->number) {
         scan->check.offset = from->offset;

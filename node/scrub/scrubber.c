@@ -1,8 +1,8 @@
 /*
  * scrubber.c - schedules the scrubber's passes, limits their rate and saves their progress.
  *
- * Progress is stored in the data directory's note "scrub". If the note is lost, the next pass
- * merely begins early. Its fields are little-endian:
+ * Progress is stored in a small file in the data directory, the note "scrub". If the note is lost,
+ * the next pass merely begins early. The note's fields are little-endian:
  *
  *   u32 format (1), i64 begun_ms, i64 completed_ms, u8 is_in_pass, u8 has_skipped,
  *   u64 state generation, u8 file kind, u64 file number, u64 offset
@@ -153,8 +153,8 @@ static void stepped(struct disk_scan *scan)
     }
 }
 
-/* Returns true if a pass should begin or resume. A pass is also due if the wall clock was set back,
- * which would otherwise postpone it. */
+/* Returns true if a pass should begin or resume. A pass is also due if the wall clock is earlier
+ * than the start of the last pass, so that setting the clock back does not postpone scrubbing. */
 static bool is_pass_due(const struct scrubber *scrubber, uint64_t interval_ms)
 {
     uint64_t up_ms = core_now_ms(scrubber->core) - scrubber->opened_ms;

@@ -214,8 +214,8 @@ void ledger_service_read(void *context, struct rpc_call *call, struct bytes mess
     }
 }
 
-/* Returns the caller's name. The ledger is not read, because the caller was authenticated when the
- * call was admitted. */
+/* Handles Identify, which replies with the caller's name. The ledger is not read, because the
+ * caller was authenticated when the call was admitted. */
 void ledger_service_identify(void *context, struct rpc_call *call, struct bytes message)
 {
     struct requests *requests = ((struct ledger_service *)context)->requests;

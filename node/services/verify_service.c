@@ -120,9 +120,9 @@ static void answer(const struct verify *verify)
     }
 }
 
-/* Clears a recorded damage to the state if this verification found none. The fault was then
- * temporary, or the file was restored. If no healthy member can supply a new state, nothing else
- * would clear the record, and the node would refuse backups and snapshots forever. */
+/* Clears the record of damage to the state if this verification found no damage. In that case the
+ * fault was temporary, or the file was restored. If no healthy member can supply a new state,
+ * nothing else would clear the record, and the node would refuse backups and snapshots forever. */
 static void clear_refuted_damage(const struct verify *verify)
 {
     struct core *core = verify->service->requests->core;
@@ -225,8 +225,8 @@ static void cancelled(void *context, struct rpc_call *call)
     rpc_call_fail(call, RPC_UNAVAILABLE, "the call ended before the verification");
 }
 
-/* Returns true if a new call for `at_index` can take over this verification. Its own call must have
- * ended, its index must match, and its result must not have expired. */
+/* Returns true if a new call for `at_index` can take over this verification. The call that started
+ * the verification must have ended, the index must match, and the result must not have expired. */
 static bool can_resume(const struct verify *verify, uint64_t at_index)
 {
     const struct core *core = verify->service->requests->core;

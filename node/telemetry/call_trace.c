@@ -70,7 +70,8 @@ void call_trace_answered(void *context, void *followed, const struct rpc_call_ou
     (void)context;
     trace->status = outcome->status;
     if (outcome->status != RPC_CANCELLED && outcome->status != RPC_DEADLINE_EXCEEDED) {
-        call_trace_step(trace, "reply"); /* an abandoned command continues without a reply */
+        /* The client is still waiting, so a reply will be sent. */
+        call_trace_step(trace, "reply");
     }
 }
 

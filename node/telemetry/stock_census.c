@@ -9,9 +9,9 @@
  * half of its duration, so counting uses at most 1 % of one CPU. */
 enum { PAUSE_FACTOR = 50, MINIMUM_PAUSE_MS = 1000 };
 
-/* Runs the count. Returns true even on a storage error, because a failed read would stop the node.
- * Damage that only a background scan has found must not cost availability, and the scrubber will
- * trigger its repair. */
+/* Runs the count. Returns true even on a storage error, because returning false would stop the
+ * node. Damage that only this background count has found must not cost availability, and the
+ * scrubber will trigger the repair. */
 static bool count_levels(struct view_read *read, struct ledger *ledger)
 {
     struct stock_census *census = (struct stock_census *)read;

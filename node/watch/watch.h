@@ -38,11 +38,12 @@ struct watch {
     TAILQ_ENTRY(watch) link;
 
     struct ledger_position next; /* position of the next change to examine */
-    bool change_sent;            /* `next` was sent, but not its SOLD_OUT or BACK_IN_STOCK event */
-    int64_t ahead_ms;            /* lead time of EXPIRING events; 0 if none are wanted */
-    char *expiring;              /* encoded cursor after the last hold examined; "" at first */
-    uint64_t holds_checked_ms;   /* time of the last complete check for expiring holds */
-    uint64_t sent_ms;            /* time at which the last event was sent; 0 if none was */
+    /* True if the change at `next` was sent, but its SOLD_OUT or BACK_IN_STOCK event was not. */
+    bool change_sent;
+    int64_t ahead_ms;          /* lead time of EXPIRING events; 0 if none are wanted */
+    char *expiring;            /* encoded cursor after the last hold examined; "" at first */
+    uint64_t holds_checked_ms; /* time of the last complete check for expiring holds */
+    uint64_t sent_ms;          /* time at which the last event was sent; 0 if none was */
 };
 
 struct watches {

@@ -74,8 +74,8 @@ void watch_position_write_advice(struct buffer *out, uint64_t cluster_id,
                                  const struct ledger *ledger)
 {
     const struct watch_position oldest = {cluster_id, ledger_oldest_change(ledger), "", false};
-    /* If this is set, older changes exist but are not indexed yet, and from_oldest is refused until
-     * they are. */
+    /* If `is_indexing` is true, older changes exist but are not indexed yet, and from_oldest is
+     * refused until they are. */
     bool is_indexing = ledger_has_unplaced_changes(ledger);
     buffer_printf(out, "Resume from %sposition ",
                   is_indexing ? "" : "the oldest retained change, ");

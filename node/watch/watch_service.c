@@ -5,10 +5,13 @@
  * any node has reported, so a position beyond the end of the state must be invalid. The caller is
  * authorized against the same state.
  *
- * Possible failures, each answered: a position that can't be gone on from (OUT_OF_RANGE); a request
- * that is none (INVALID_ARGUMENT); a ledger of version 1, which has no order of changes
- * (FAILED_PRECONDITION); too many streams (RESOURCE_EXHAUSTED); no leader, a node that stops, was
- * removed, is fenced or cut off, or has a damaged state (UNAVAILABLE).
+ * A call can fail with:
+ * - OUT_OF_RANGE if the feed cannot be resumed from the position
+ * - INVALID_ARGUMENT if the request is malformed
+ * - FAILED_PRECONDITION if the ledger is at version 1, which has no change feed
+ * - RESOURCE_EXHAUSTED if there are too many streams
+ * - UNAVAILABLE if no leader is known, or if this node is stopping, removed, fenced, cut off from
+ *   the cluster, or has a damaged state
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -297,7 +300,8 @@ static void feed(struct watch *watch)
     }
 }
 
-/* The state cannot be read while the thread pool is applying a large entry. */
+/* Returns false while the thread pool is applying a large entry, because the state cannot be read
+ * then. */
 bool watch_service_has_work(const struct watches *watches)
 {
     struct requests *requests = watches->requests;
