@@ -147,7 +147,9 @@ bool ledger_member_check(const struct ledger_command *command, struct error *err
         return error_set(error, "a command in a batch must not set request_id, requested_at or "
                                 "resent; set them on the batch");
     }
-    member.request_id = BYTES_LITERAL("the batch's"); /* the real id is validated with the batch */
+    /* A placeholder that satisfies the check. The batch's own request id is validated with the
+     * batch. */
+    member.request_id = BYTES_LITERAL("the batch's");
     return ledger_command_check(&member, &form, error) || form.verdict == LEDGER_OVERFLOW;
 }
 
@@ -348,8 +350,8 @@ static bool check_token_hash(const struct ledger_command *command, struct error 
 }
 
 /* Returns true if no stock level's total exceeds LIMIT_QUANTITY. Lines are grouped by stock level
- * only if the sum of all lines is too large. With sources, any lines may end up in the same
- * warehouse, so the sum of all lines must fit. */
+ * only if the sum of all lines is too large. If the command has sources, all lines could be
+ * assigned to the same warehouse, so the sum of all lines must fit. */
 static bool sums_fit(const struct ledger_command *command)
 {
     int64_t total = 0;

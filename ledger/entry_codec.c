@@ -1,24 +1,34 @@
 /*
  * entry_codec.c - the encoding of a log entry: a header, followed by commands. All integers are
- * little-endian.
+ * little-endian. A text or id is a u16 length followed by the bytes.
  *
- *   header   format u16, ledger version u16, time_ms i64, outage_credit_ms i64, count u32;
- *            in format 2 also rewound_ms i64, wall_offset_ms i64, is_confirmed u8
- *   command  kind u8, flags u8, request_id, requested_at i64, actor, reason, remark, trace_id, then
- *            the fixed fields, which its kind had in ledger version 1, whether set or not:
- *     SetStock, AdjustStock      sku, warehouse u32, quantity i64, expected_version u64
- *     Reserve, Deduct, Release   order_id, ttl_ms i64, mode u8, line count u32, then for each line
- *                                sku, warehouse u32, quantity i64
- *     RegisterNode               node_id u64, incarnation u64
- *     RaiseVersion               version u16
- *     any other                  none
- *            then, with FLAG_FIELDS, the other fields that are set (command_table.h): their total
- *            length u32, then for each in ascending order: number u8, value
- *   texts and ids: length u16, bytes
+ * The header:
  *
- * The reader skips a command with an unknown kind, field or enum value, using its length. This
- * program supports the entry's ledger version (ledger_begin_version), so that version cannot have
- * such a command. Every release therefore treats the command as malformed.
+ *   format u16, ledger version u16, time_ms i64, outage_credit_ms i64, count u32
+ *   in format 2 also: rewound_ms i64, wall_offset_ms i64, is_confirmed u8
+ *
+ * Every command starts with:
+ *
+ *   kind u8, flags u8, request_id, requested_at i64, actor, reason, remark, trace_id
+ *
+ * The fixed fields come next. They are the fields that the command had in ledger version 1, and are
+ * written whether or not they are set. Commands that are not listed here have none.
+ *
+ *   SetStock, AdjustStock     sku, warehouse u32, quantity i64, expected_version u64
+ *   Reserve, Deduct, Release  order_id, ttl_ms i64, mode u8, line count u32,
+ *                             then for each line: sku, warehouse u32, quantity i64
+ *   RegisterNode              node_id u64, incarnation u64
+ *   RaiseVersion              version u16
+ *
+ * If FLAG_FIELDS is set, the numbered fields follow. They are all other fields that are set
+ * (command_table.h):
+ *
+ *   total length u32, then for each field in ascending order: number u8, value
+ *
+ * The reader uses that length to skip a command with an unknown kind, field or enum value. The
+ * program knows everything in the entry's ledger version (ledger_begin_version checks that), so
+ * such a command must belong to a later version than its entry. Every release therefore agrees that
+ * the command is malformed.
  *
  * Reading fails with an error if the bytes are truncated, too long, invalid or in a newer format.
  * The commands themselves are validated in command.c.

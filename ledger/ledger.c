@@ -212,8 +212,9 @@ static void execute(struct ledger *ledger, const struct ledger_command *command,
 }
 
 /* Validates the command and checks that the ledger version supports it. Returns the refusal, or
- * LEDGER_VERDICT_UNSPECIFIED if the command is valid. A refusal here is not stored, because an
- * invalid command fails again on every retry, and admission stops commands of a later version. */
+ * LEDGER_VERDICT_UNSPECIFIED if the command is valid. Such a refusal need not be stored for
+ * retries: an invalid command fails again on every retry, and admission keeps commands of a later
+ * version out of the log. */
 static enum ledger_verdict validate_command(const struct ledger *ledger,
                                             const struct ledger_command *command)
 {
@@ -279,7 +280,7 @@ static bool apply_commands(struct ledger *ledger, struct ledger_entry_reader *re
     for (uint32_t position = 0; ledger_entry_next(reader, &command, &ledger->command_lines, error);
          position++) {
         if (is_bounded && position > 0 && ledger->touched - swept >= ledger->entry_lines) {
-            return true; /* the rest is not executed */
+            return true; /* the remaining commands are not executed */
         }
         ledger_prefetch(ledger, &ahead, reader->read + LEDGER_PREFETCH_COMMANDS);
         struct ledger_result result = {.log_index = ledger->index, .log_position = log_position};

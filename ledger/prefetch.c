@@ -13,7 +13,8 @@
 
 #include "state.h"
 
-/* The lines prefetched per command. More would be evicted from the CPU cache before their use. */
+/* The maximum number of lines prefetched per command. Any further records would be evicted from the
+ * CPU cache before they are used. */
 #define PREFETCH_LINES 16u
 
 static void expect(const struct ledger *ledger, enum ledger_kind kind, struct bytes key)
@@ -55,7 +56,9 @@ void ledger_prefetch(struct ledger *ledger, struct ledger_entry_reader *ahead, u
 struct stock_visitor {
     void (*visit)(void *context, struct bytes key);
     void *context;
-    uint32_t left; /* bounds the work, because each line is visited for each source */
+    /* The number of keys that may still be visited. The limit is needed because each line is
+     * visited once for each source. */
+    uint32_t left;
 };
 
 static void visit_stock(struct stock_visitor *visitor, struct bytes sku, uint32_t warehouse)

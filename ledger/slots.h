@@ -16,8 +16,9 @@ struct stock_slot {
     struct stock_key key;
     const struct ledger_key *record_key; /* in the cache */
     bool found;
-    /* The status that the history last reported. These three flags lag behind the record between
-     * the postings of a command that sets `more_follows`. */
+    /* The status that the history last reported. A command can change the stock level in several
+     * steps, by setting `more_follows` on all but the last. These three flags are updated only
+     * after the last step. */
     bool is_low;
     bool is_overcommitted;
     bool in_stock;
@@ -31,7 +32,8 @@ struct order_slot {
     struct bytes id;
     const struct ledger_key *record_key; /* in the cache */
     bool found;
-    uint32_t sub; /* the position of the next history row when it was loaded */
+    /* The value of ledger->state.sub when the order was loaded. */
+    uint32_t sub;
     struct hash128 hash;
     struct order_record record;
     struct order_line *lines; /* record.lines, writable for order_line.c */

@@ -24,11 +24,11 @@
 struct trimmed_record {
     struct ledger_position last; /* all rows up to this position are purged */
     int64_t last_ms;
-    /* The end of the rows from ledger version 1, while some are not yet in the change feed. 0 once
-     * all have been added. */
+    /* During the migration of history rows from ledger version 1 into the change feed, the position
+     * at which those rows end. 0 once all of them have been added. */
     struct ledger_position old_end;
     int64_t old_end_ms;    /* when version 1 ended */
-    int64_t old_step_ms;   /* when such rows were last added to the change feed */
+    int64_t old_step_ms;   /* when the last migration step ran */
     struct bytes old_from; /* the key of the first row that is still to be added */
 };
 
@@ -39,9 +39,11 @@ struct ledger_state {
     struct ledger_settings settings;
     struct ledger_request_floor request_floor;
     struct users_record users;
-    bool has_disabled_warehouse; /* exact, so that orders need no lookup if there is none */
-    uint32_t sub;                /* the position of the entry's next history row */
-    struct ledger_moves moves;   /* totals for the current entry */
+    /* If false, no warehouse is disabled, and orders skip the lookup. The flag is never out of
+     * date. */
+    bool has_disabled_warehouse;
+    uint32_t sub;              /* the position of the entry's next history row */
+    struct ledger_moves moves; /* totals for the current entry */
     /* The rows in ledger->changes: */
     uint32_t changes_count;
     uint32_t changes_loaded;     /* rows that were loaded when the ledger was opened */
@@ -76,8 +78,9 @@ struct ledger {
     uint32_t counts_opened;    /* by the current entry */
 
     /* Lower bounds on the times of the first expiry and purge rows, or INT64_MAX if there are none.
-     * They save each entry a scan. A sweep makes them exact, and a put lowers them. Removing the
-     * first row leaves a bound too low, which costs one needless scan. */
+     * The bounds let most entries skip the scan for due rows. A sweep makes the bounds exact, and a
+     * put lowers them. Removing the first row leaves a bound too low, which is harmless and costs
+     * one extra scan. */
     int64_t first_expiry_hold_ms;
     int64_t first_purge_ms;
     /* When the oldest open confirmed order was confirmed, in stored time, or INT64_MAX if there is
@@ -93,15 +96,17 @@ struct ledger {
     } first_before_try;
     struct key_cache disabled_keys;
     struct key_cache pending_keys; /* may include adjustments that are no longer pending */
-    /* The import record that was read last, because each row of an import needs it. */
+    /* The import record that was read last. It is cached because every command of an import needs
+     * it. */
     struct {
         int64_t tag; /* 0 if nothing is cached */
         bool found;
         struct buffer value;
     } cached_import;
-    /* has_to_cover is true if a stock level has units to cover backorders, and is exact between
-     * entries. to_cover_from is the first TO_COVER key left by earlier entries, or empty. to_cover
-     * holds the length-prefixed keys of the stock levels that gained units in this entry. */
+    /* To "cover" a backorder is to allocate free units to it. has_to_cover is true if any stock
+     * level has such units, and is exact between entries. to_cover_from is the first TO_COVER key
+     * left by earlier entries, or empty. to_cover holds the length-prefixed keys of the stock
+     * levels that gained units in this entry. */
     bool has_to_cover;
     struct ledger_key to_cover_from;
     struct buffer to_cover;
@@ -185,7 +190,8 @@ static inline int64_t ledger_time_of_retention(const struct ledger *ledger, int6
     return retention_ms + ledger_now_ms(ledger) - ledger_retention_now_ms(ledger);
 }
 
-/* Returns the command with the times that the client sent, which identify a retry. */
+/* Returns the command as the client sent it, before its times were converted. Duplicate detection
+ * needs the original times. */
 static inline const struct ledger_command *ledger_as_sent(const struct ledger *ledger,
                                                           const struct ledger_command *command)
 {

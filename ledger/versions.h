@@ -1,19 +1,20 @@
 /*
  * versions.h - what each ledger version added to the rules.
  *
- * A replica must evaluate a log entry as the release that wrote it did. A rule therefore asks
- * whether the ledger has a feature (ledger_has in state.h), and never compares version numbers.
- * Each comment says what the versions before the feature did instead.
+ * A replica must evaluate a log entry exactly as the release that wrote the entry did. A rule
+ * therefore asks whether the ledger has a feature (ledger_has in state.h), and never compares
+ * version numbers.
  *
- * Commands and fields need no entry here: proto/methods.toml gives their versions, and an older
- * ledger treats them as malformed.
+ * New commands and fields are not listed here. proto/methods.toml gives their versions, and an
+ * older ledger treats them as malformed.
  */
 #ifndef LEDGER_VERSIONS_H
 #define LEDGER_VERSIONS_H
 
 #include "ledger/record.h"
 
-/* The value is the first ledger version that has the feature. */
+/* Each value is the first ledger version that has the feature. Each comment describes the OLD
+ * behavior, in the versions that lack the feature. */
 enum ledger_feature {
     /* An entry executed all its commands, and its sweep grew with their number. */
     FEATURE_BOUNDED_ENTRIES = 2,
@@ -33,8 +34,8 @@ enum ledger_feature {
     FEATURE_ORDER_OUTCOME = 2,
     /* A closed order kept its expiry in hold time, so later outages still moved it. */
     FEATURE_FIXED_EXPIRY = 2,
-    /* A retried Reserve was compared with the units ordered, including those released since, and a
-     * conflict listed no lines. */
+    /* A retried Reserve was compared with the units originally ordered, including units that had
+     * been released in the meantime. A conflict listed no lines. */
     FEATURE_EXACT_RESERVE = 2,
     /* A Reserve never moved the expiry of an existing order. */
     FEATURE_RESERVE_PROLONGS = 2,
@@ -52,7 +53,8 @@ enum ledger_feature {
     FEATURE_PURGE_SUMMARIES = LEDGER_VERSION_SHELF,
     /* Orders could not be confirmed. */
     FEATURE_CONFIRMED_ORDERS = LEDGER_VERSION_SHELF,
-    /* A replaced order did not name its successor. It could be reacquired, like a returned one. */
+    /* A replaced order did not name its successor. Replaced orders and returned orders could be
+     * reacquired. */
     FEATURE_FINAL_ORDERS = LEDGER_VERSION_SHELF,
     /* SET_LINES without allow_backorder needed all units in stock, even those already promised. */
     FEATURE_EDITS_KEEP_BACKORDERS = LEDGER_VERSION_SHELF,

@@ -7,8 +7,8 @@
  * busy the order's SKUs are. If the order's list of times is full, all changes after the last
  * recorded time are examined too.
  *
- * A cursor is a type letter, followed by the time, index and sub of a row. A search fails on a
- * storage error or an invalid cursor.
+ * A cursor is a letter that identifies the type of list, followed by the time and the position
+ * (struct ledger_position) of a row. A search fails on a storage error or an invalid cursor.
  */
 #include "history.h"
 

@@ -205,8 +205,9 @@ static bool copy_record(void *context, struct bytes key, struct bytes value)
     return false;
 }
 
-/* Returns the position from which the index is complete. Earlier keys may be tombstones of purged
- * records, which are slow to scan, or version 1 changes that are only partly indexed. */
+/* Returns the position from which the index is complete. Scans start there, because earlier keys
+ * are either tombstones of purged records, which are slow to skip, or version 1 changes that are
+ * only partly indexed. */
 static struct ledger_position first_position(const struct ledger *ledger)
 {
     const struct trimmed_record *history = &ledger->trimmed;
@@ -398,8 +399,9 @@ struct other_end {
     bool is_over;
 };
 
-/* Looks for the other row of a transfer. For a receiving row, it is the last change before that
- * row. For a sending row, it is the next change in a different warehouse. */
+/* Looks for the other row of a transfer. If the known row is the destination's, the other row is
+ * the last change before it. If the known row is the source's, the other row is the next change in
+ * a different warehouse. */
 static bool visit_end(void *context, struct ledger_position at, struct bytes sku,
                       uint32_t warehouse)
 {

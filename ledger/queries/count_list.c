@@ -112,8 +112,9 @@ bool ledger_list_counts(struct ledger *ledger, struct bytes cursor, ledger_count
     struct count_list list = {.ledger = ledger, .visit = visit, .context = context, .error = error};
     struct buffer from = {0};
     bool read = read_cursor(cursor, COUNT_CURSOR, &from, error);
-    /* Without a cursor, the byte 1 skips all count lines, whose keys start with NUL. With a cursor,
-     * a NUL gives the smallest key after it. */
+    /* Without a cursor, the scan starts at the byte 1, which skips all count lines because their
+     * keys start with NUL. With a cursor, appending a NUL gives the smallest key after the cursor's
+     * key. */
     write_u8(&from, from.len == 0);
     read = read &&
            ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_COUNT, buffer_bytes(&from),
@@ -126,7 +127,10 @@ bool ledger_list_counts(struct ledger *ledger, struct bytes cursor, ledger_count
 
 /* ---- lines ---- */
 
-enum { PAGE_SKUS = 128, SKU_LOOKUP_COST = 5 /* the cost of reading its line and stock level */ };
+enum {
+    PAGE_SKUS = 128,
+    SKU_LOOKUP_COST = 5 /* in records, for reading a SKU's count line and stock level */
+};
 
 /* The state of a line listing. SKUs are collected in batches before their lines and stock levels
  * are loaded, because a scan callback must not call the store. */
@@ -188,8 +192,9 @@ static bool find_skus(struct line_list *list)
     buffer_append_bytes(&behind,
                         list->of_stocks ? buffer_bytes(&list->last) : ledger_key_bytes(&from));
     if (list->last.len != 0) {
-        /* Skip the last SKU. In a stock key it is followed by a NUL, so skipping it takes the byte
-         * 1. */
+        /* Start after the last SKU. In a stock key the SKU is followed by a NUL and the warehouse,
+         * so appending the byte 1 skips all of the SKU's levels. For a count line, appending a NUL
+         * is enough. */
         write_u8(&behind, list->of_stocks ? 1 : 0);
     }
     bool read = store->ops->scan(

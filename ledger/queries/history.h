@@ -23,8 +23,9 @@ struct time_place {
 };
 
 struct time_place ledger_time_place(const struct ledger *ledger, int64_t time_ms);
-/* Narrow the bounds until the undecided range contains no row of the given stock level, or no row
- * at all, respectively. Both return false on error. */
+/* These functions narrow the bounds. The first continues until the undecided range contains no row
+ * of the given stock level. The second continues until the range contains no row at all. Both
+ * return false on error. */
 bool ledger_place_in_stock(struct ledger *ledger, struct stock_key level, struct time_place *place,
                            struct error *error);
 bool ledger_place_in_changes(struct ledger *ledger, struct time_place *place, struct error *error);
@@ -69,8 +70,8 @@ struct stock_walk {
     bool ended; /* the visitor stopped the walk */
     struct error *error;
 };
-/* Visits the stock levels after `cursor`. `letter` is the type letter of the caller's cursors.
- * Returns false on error. */
+/* Visits the stock levels after `cursor`. `letter` is the first byte of the caller's cursors, which
+ * identifies the type of list. Returns false on error. */
 bool ledger_walk_stocks(struct stock_walk *walk, uint8_t letter, struct bytes cursor);
 
 #endif

@@ -230,7 +230,7 @@ static int compare_warehouse_keys(const void *a, const void *b)
 }
 
 /* Returns whether to end this scan and seek ahead. If so, sets list->seek to the SKU's level in the
- * wanted warehouse, or to the end of the SKU if that level is already behind. */
+ * wanted warehouse, or to the end of the SKU's keys if the scan has already passed that level. */
 static bool seeks(struct stock_list *list, struct stock_key level)
 {
     if (list->warehouse == 0) {

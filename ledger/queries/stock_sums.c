@@ -23,7 +23,7 @@ struct gathering {
     uint32_t *most_records;
     uint32_t count;         /* entries in ledger->places, one per warehouse */
     uint32_t at;            /* the entry whose arrivals are being read */
-    uint32_t arrival_count; /* arrivals in all warehouses */
+    uint32_t arrival_count; /* entries in ledger->arrivals, for all warehouses */
     struct error *error;
     bool failed;
 };

@@ -153,8 +153,9 @@ struct ledger_key *ledger_key_transfer(struct ledger_key *key, struct bytes tran
 struct ledger_key *ledger_key_arrivals(struct ledger_key *key, struct stock_key level,
                                        int64_t expected_ms)
 {
-    /* Reuse the history key builder. Another direct caller of its helpers would stop the compiler
-     * from inlining them in the other builders. */
+    /* The history key has the same prefix, so build that and replace the kind. Calling key_begin
+     * and add_stock from one more place would stop the compiler from inlining them in the other
+     * builders. */
     ledger_key_history_begin(key, level);
     assert(expected_ms >= 0);
     key->data[0] = LEDGER_KIND_ARRIVALS;
@@ -162,8 +163,9 @@ struct ledger_key *ledger_key_arrivals(struct ledger_key *key, struct stock_key 
     return key;
 }
 
-/* Builds a bound for a SKU's keys. In those keys the SKU is followed by a NUL, while a longer SKU
- * has a greater byte in that position. */
+/* Builds a bound for a SKU's keys by appending one byte: 0 for the lower bound, or 1 for the upper
+ * bound. In the SKU's own keys the SKU is followed by a NUL, while a longer SKU has a greater byte
+ * in that position. */
 static struct ledger_key *sku_bound(struct ledger_key *key, enum ledger_kind kind, struct bytes sku,
                                     uint8_t behind)
 {

@@ -66,7 +66,7 @@ struct ledger_key *ledger_key_stock(struct ledger_key *key, struct stock_key lev
 struct ledger_key *ledger_key_order(struct ledger_key *key, struct bytes order_id);
 struct ledger_key *ledger_key_history(struct ledger_key *key, struct stock_key level,
                                       uint64_t index, uint32_t sub);
-/* Build the lower and upper bounds of a stock level's history rows. */
+/* These functions build the lower and upper bounds of a stock level's history rows. */
 struct ledger_key *ledger_key_history_begin(struct ledger_key *key, struct stock_key level);
 struct ledger_key *ledger_key_history_end(struct ledger_key *key, struct stock_key level);
 /* Builds a key from raw bytes, such as a key read from the store. An empty key sorts before all
@@ -86,8 +86,8 @@ struct ledger_key *ledger_key_changes(struct ledger_key *key, uint64_t index, ui
 struct ledger_key *ledger_key_transfer(struct ledger_key *key, struct bytes transfer_id);
 struct ledger_key *ledger_key_arrivals(struct ledger_key *key, struct stock_key level,
                                        int64_t expected_ms);
-/* Build the lower and upper bounds of a SKU's keys across all warehouses. The keys of `kind` must
- * start with a SKU. */
+/* These functions build the lower and upper bounds of a SKU's keys across all warehouses. The keys
+ * of `kind` must start with a SKU. */
 struct ledger_key *ledger_key_sku_begin(struct ledger_key *key, enum ledger_kind kind,
                                         struct bytes sku);
 struct ledger_key *ledger_key_sku_end(struct ledger_key *key, enum ledger_kind kind,
@@ -132,7 +132,8 @@ static inline struct bytes ledger_key_bytes(const struct ledger_key *key)
     return bytes_of(key->data + 1, (size_t)key->len - 1);
 }
 
-/* The value of records that need only a key. It consists of a format version. */
+/* The placeholder value stored for records whose key holds all their information. Its single byte
+ * is the format version. */
 static const uint8_t ledger_row_mark[1] = {1};
 
 /* The ledger_key_read_ functions parse a key, and return false if it is malformed. The ids that

@@ -1,8 +1,10 @@
 /*
- * purge_row.h - the value of the purge row of an order that was last saved at ledger version 4.
+ * purge_row.h - the value stored in an order's purge row, which is the index record that schedules
+ * the order's deletion. This format is used if the order was last saved at ledger version 4 or
+ * later.
  *
- * The value summarizes the order, so that the order can be purged without being read. Months after
- * the last write, that would be a random read from disk.
+ * The value summarizes the order, so that the order can be purged without being read. Reading an
+ * order months after its last write would take a random disk read.
  *
  *   format u8 (2), hash of the order 2 x u64, size of the order record u32
  *

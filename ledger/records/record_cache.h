@@ -4,10 +4,11 @@
  * Each record has one slot (slots.h), however often it is loaded, so every step of a command sees
  * the changes of the steps before it. Slots and other memory of the cache keep their addresses
  * until the cache is cleared. The cache never writes to the store, so a step that changes a slot
- * must save it.
+ * must save the slot itself.
  *
- * The ledger clears the cache before each entry, command, sweep step, allocation to backorders, and
- * query that loads slots. The limits on a command therefore bound the size of the cache.
+ * The ledger clears the cache before each unit of work: an entry, a command, a sweep step, an
+ * allocation of stock to backorders, or a query that loads slots. The limits on a command therefore
+ * bound the size of the cache.
  */
 #ifndef LEDGER_RECORDS_RECORD_CACHE_H
 #define LEDGER_RECORDS_RECORD_CACHE_H

@@ -1,10 +1,12 @@
 /*
- * stored_times.h - the codecs of records that contain ledger times. They convert between ledger
- * time, which all rules and queries use, and stored time (time_record.h).
+ * stored_times.h - the codecs of records that contain ledger times. The codecs convert between
+ * ledger time and stored time (time_record.h). All rules and queries use ledger time.
  *
- * Not converted: purge_ms, which is retention time; times that only a client defines, such as a
- * transfer's expected_ms; order_record.changed and expires_hold_ms; and the informational times of
- * warehouses, items, nodes and settings.
+ * These times are not converted:
+ * - purge_ms, which is in retention time
+ * - times that only a client defines, such as a transfer's expected_ms
+ * - order_record.changed and order_record.expires_hold_ms
+ * - the informational times of warehouses, items, nodes and settings
  */
 #ifndef LEDGER_RECORDS_STORED_TIMES_H
 #define LEDGER_RECORDS_STORED_TIMES_H

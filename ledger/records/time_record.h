@@ -1,15 +1,15 @@
 /*
- * time_record.h - the META record "time", which lists the jumps and rewinds of ledger time. The
- * record exists from ledger version 5 on, and changes only at such a discontinuity.
+ * time_record.h - the META record "time", which lists the forward jumps and the rewinds of ledger
+ * time. The record exists from ledger version 5 on, and changes only at such a discontinuity.
  *
  * Setting ledger time back (a rewind) rewrites no record. Instead, records hold "stored time",
- * which never decreases, and the list of rewinds maps it to ledger time. The two are equal until
- * the first rewind. The mapping preserves the order of the entries' times, so the history stays
- * sorted.
+ * which never decreases, and the list of rewinds maps stored time to ledger time. The two are equal
+ * until the first rewind. The mapping preserves the order of the entries' times, so the history
+ * stays sorted.
  *
- * "Retention time" is stored time minus the jumps that no operator confirmed, and minus any purge
- * delays. Every purge_ms is in retention time, so a delay postpones the purge of all existing
- * records, but does not affect records created later.
+ * Every purge_ms is in "retention time". This is stored time minus the jumps that no operator
+ * confirmed, and minus any purge delays. A purge delay sets retention time back, which postpones
+ * the purge of all existing records. Records created later are not affected.
  */
 #ifndef LEDGER_RECORDS_TIME_RECORD_H
 #define LEDGER_RECORDS_TIME_RECORD_H
@@ -28,11 +28,12 @@ struct time_jump {
 };
 
 /*
- * A rewind, which set ledger time back by by_ms, to to_ms. Times at or after pivot_ms were wrong.
- * They move back by by_ms, but never to before pivot_ms.
+ * A rewind, which set ledger time back to to_ms. by_ms is the size of the step. Times recorded at
+ * or after pivot_ms were wrong. They are corrected by subtracting by_ms, but the result is never
+ * less than pivot_ms.
  *
- * Times in the gap [pivot_ms, gap_end_ms), which ledger time skipped, stay unchanged. Such a time
- * can only have come from a client whose clock was right.
+ * The exception is the gap [pivot_ms, gap_end_ms), which ledger time had jumped over. A time in the
+ * gap stays unchanged, because it can only have come from a client whose clock was right.
  */
 struct time_rewind {
     int64_t pivot_ms;
@@ -44,11 +45,11 @@ struct time_rewind {
 /* All 0 if the record does not exist. */
 struct time_record {
     int64_t uncounted_ms;    /* the sum of the unconfirmed jumps */
-    int64_t delayed_ms;      /* the sum of the delays */
-    int64_t delayed_at_ms;   /* the ledger time of the last delay */
+    int64_t delayed_ms;      /* the sum of the purge delays */
+    int64_t delayed_at_ms;   /* the ledger time of the last purge delay */
     int64_t delayed_from_ms; /* the highest retention time before any delay */
-    /* The time at which an empty ledger reached version 5, in retention time without delays. It is
-     * 0 if the ledger was not empty. */
+    /* When a new, empty ledger reached version 5, in retention time but without subtracting purge
+     * delays. 0 if the ledger already had data at that point. */
     int64_t born_ms;
     int64_t oldest_request_ms; /* a request from before this time may have been purged */
     /* How far ledger time may be ahead of a client whose clock is right. */
@@ -65,7 +66,8 @@ bool time_record_decode(struct bytes value, struct time_record *record, struct e
 
 /* Returns the corrected value of a ledger time that was recorded before the rewind. */
 int64_t time_after_rewind(const struct time_rewind *rewind, int64_t time_ms);
-/* Convert stored time to ledger time, and back. Both leave 0 and NEVER_OBSERVED_MS unchanged. */
+/* These functions convert stored time to ledger time, and back. Both leave 0 and NEVER_OBSERVED_MS
+ * unchanged. */
 int64_t time_from_stored(const struct time_record *record, int64_t stored_ms);
 int64_t time_to_stored(const struct time_record *record, int64_t time_ms);
 

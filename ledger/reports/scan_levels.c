@@ -3,11 +3,12 @@
  *
  * Stock levels and their history rows have the same key order. The scan copies a batch of levels,
  * then reads their history in one sequential pass, which is much cheaper than a seek for each
- * level. It seeks only to skip a run of rows that it does not need.
+ * level. The scan seeks only to skip a run of unneeded rows.
  *
- * Each row records the quantities before its change, so it closes an interval in which on_hand and
- * available were constant. The last interval is closed by the first row after the period, or by the
- * level's own record if there is no such row. No row from before the period is needed.
+ * Each row records the quantities before its change, so each row closes an interval in which
+ * on_hand and available were constant. The last interval is closed by the first row after the
+ * period, or by the level's own record if there is no such row. No row from before the period is
+ * needed.
  */
 #include <stdlib.h>
 

@@ -62,7 +62,7 @@ struct ledger_line {
     int64_t quantity;
 };
 
-/* Returns the warehouse number, or the default warehouse 1 if `named` is 0. */
+/* Returns the warehouse number unchanged, or the default warehouse 1 if the number is 0. */
 static inline uint32_t ledger_warehouse(uint32_t named)
 {
     return named != 0 ? named : 1;
@@ -88,15 +88,16 @@ struct ledger_command {
     bool resent;             /* an earlier attempt with this id may have run, or may still run */
     int64_t requested_at_ms; /* Unix time; 0 if not given */
     struct bytes actor;
-    bool authenticated; /* the actor is the authenticated user, and owns the request id (version 4)
-                         */
+    /* True if `actor` is the authenticated user, to whom the request id then belongs. From ledger
+     * version 4 on. */
+    bool authenticated;
     struct bytes reason;
     struct bytes remark;
     struct bytes trace_id;
     /* SetStock, AdjustStock, SetPolicy, RetireSku */
     struct bytes sku;
     uint32_t warehouse;
-    int64_t quantity; /* the new on_hand, or the change */
+    int64_t quantity; /* SetStock: the new on_hand; AdjustStock: the change */
     bool has_expected_version;
     uint64_t expected_version;
     /* Order commands. Transfers also use `lines`. */
@@ -108,13 +109,18 @@ struct ledger_command {
     enum ledger_reserve_mode mode;
     bool final;
     bool reacquire;
-    struct bytes replaces;         /* Reserve, DeductNow: another order's id */
-    struct ledger_sources sources; /* for lines that name no warehouse */
-    bool split;       /* if no source has all such lines, each uses the first source that has it */
+    /* Reserve, DeductNow: the id of an order that this order replaces */
+    struct bytes replaces;
+    struct ledger_sources sources; /* candidates for lines that name no warehouse */
+    /* If no single source can supply all of those lines, each line uses the first source that can
+     * supply that line. */
+    bool split;
     bool split_lines; /* a line may come from several sources */
-    bool confirm;     /* Reserve; ReturnOrder with hold_again */
-    bool allow_backorder;    /* Reserve: missing units may be backordered */
-    struct bytes hold_again; /* ReturnOrder: a new order's id */
+    /* Reserve, or ReturnOrder with hold_again: confirm the order, so that its hold never expires */
+    bool confirm;
+    bool allow_backorder; /* Reserve: missing units may be backordered */
+    /* ReturnOrder: the id of a new order that holds the returned units */
+    struct bytes hold_again;
     /* SetPolicy */
     bool has_low_stock_threshold;
     int64_t low_stock_threshold;
@@ -151,7 +157,7 @@ struct ledger_command {
     bool strict;
     int64_t counted_at_ms; /* 0 means now */
     bool add;              /* add to the quantities already counted */
-    /* SetStock: apply it even if orders hold more units */
+    /* SetStock: set the quantity even if it is below the units that orders hold */
     bool force;
     /* ApproveAdjustment, RejectAdjustment: the number of the pending adjustment */
     uint64_t adjustment;
@@ -174,7 +180,8 @@ struct ledger_command {
      * a time. An optional field also gets has_x. */
     LEDGER_GENERATED_MEMBERS
     /* Batch */
-    struct ledger_commands commands; /* these have no request_id or requested_at */
+    /* The commands in the batch. They have no request_id or requested_at of their own. */
+    struct ledger_commands commands;
     /* RegisterNode */
     uint64_t node_id;
     uint64_t incarnation;
@@ -187,7 +194,8 @@ struct ledger_command {
     struct ledger_settings settings;
 };
 
-/* Returns true for a feed row, which is a SetStock with both as_of and an import id. */
+/* Returns true for a row of an inventory feed from another system, which is a SetStock with both
+ * as_of and an import id. This is unrelated to the change feed. */
 static inline bool ledger_is_feed_row(const struct ledger_command *command)
 {
     return command->as_of_ms != 0 && command->import_id.len != 0;
@@ -196,10 +204,10 @@ static inline bool ledger_is_feed_row(const struct ledger_command *command)
 /*
  * ledger_command_check validates a command's ids, texts, quantities, line count and required
  * request id. It returns true if the command is valid, and otherwise sets an error that names the
- * field. If `form` is not NULL, it receives the details below.
+ * field. If `form` is not NULL, the function also fills in this struct.
  *
- * Admission calls it to refuse a command with INVALID_ARGUMENT. ledger_apply calls it again, and
- * gives the verdict MALFORMED_COMMAND.
+ * Admission calls the function to refuse a command with INVALID_ARGUMENT. ledger_apply repeats the
+ * check, and gives an invalid command the verdict MALFORMED_COMMAND.
  */
 struct ledger_command_form {
     enum ledger_verdict verdict; /* OK, OVERFLOW or MALFORMED_COMMAND */
@@ -210,7 +218,7 @@ bool ledger_command_check(const struct ledger_command *command, struct ledger_co
 /* Validates a command in a batch, which must not have its own request id. An overflowing sum passes
  * this check, and is refused when the command is executed. */
 bool ledger_member_check(const struct ledger_command *command, struct error *error);
-/* Apply the same validation to the ids, texts and lines of read requests. */
+/* These functions apply the same validation to the ids, texts and lines of read requests. */
 bool ledger_id_check(const char *field, struct bytes id, struct error *error);
 bool ledger_text_check(const char *field, struct bytes text, struct error *error);
 bool ledger_lines_check(const struct ledger_line *lines, uint32_t count, struct error *error);
@@ -223,14 +231,15 @@ bool ledger_command_needs_request_id(const struct ledger_command *command);
 uint32_t ledger_command_weight(const struct ledger_command *command);
 
 /* Returns the first ledger version that supports the command with all its fields and enum values.
- * `fields` is the set of fields that it has. At an earlier version, the command must not enter the
- * log, and is malformed if it does. */
+ * `fields` is the set of fields that are present in the command. At an earlier version, the command
+ * must not enter the log, and is treated as malformed if it does. */
 unsigned ledger_command_since(const struct ledger_command *command, ledger_field_set fields);
 /* Returns the subset of `among` that is set in the command. */
 ledger_field_set ledger_command_fields(const struct ledger_command *command,
                                        ledger_field_set among);
 #define LEDGER_SINCE_LATER (UINT16_MAX + 1u) /* greater than any ledger version */
-/* Returns the first ledger version with this value of a CHOICE field, or LEDGER_SINCE_LATER. */
+/* Returns the first ledger version in which a CHOICE field may have this value, or
+ * LEDGER_SINCE_LATER if the value is unknown. */
 unsigned ledger_choice_since(unsigned field_number, unsigned value);
 
 /* Entry formats, which define the layout of the header and commands. ledger_entry_begin writes
@@ -251,8 +260,8 @@ unsigned ledger_choice_since(unsigned field_number, unsigned value);
 /* What the leader knows about the clocks. All 0 below LEDGER_VERSION_CLOCKS. */
 struct ledger_entry_clocks {
     /* The total by which ledger time has been set back, according to the leader. The sum of time_ms
-     * and this value never decreases. If it exceeds the state's total, the entry sets ledger time
-     * back. */
+     * and rewound_ms never decreases. If rewound_ms exceeds the total in the ledger's state, the
+     * entry sets ledger time back. */
     int64_t rewound_ms;
     int64_t wall_offset_ms; /* the voters' clocks minus time_ms after a clock step; otherwise 0 */
     bool is_confirmed;      /* the outage credit is a clock step that an operator confirmed */
@@ -271,7 +280,7 @@ struct ledger_entry_header {
  * next, and then call ledger_entry_finish. Each command must have a known kind and texts below 64
  * KiB, which ledger_command_check guarantees and the encoder asserts. */
 void ledger_entry_begin(struct buffer *out, const struct ledger_entry_header *header);
-/* Appends commands that ledger_command_encode made earlier (on admission). */
+/* Appends commands that ledger_command_encode encoded earlier, on admission. */
 void ledger_entry_append_encoded(struct buffer *out, struct bytes encoded);
 void ledger_entry_finish(struct buffer *out, uint32_t count);
 /* Appends one command to an entry, or to a buffer for ledger_entry_append_encoded. */

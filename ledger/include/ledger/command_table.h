@@ -1,7 +1,8 @@
 /*
- * command_table.h - the ledger's commands and their fields, one row each. They determine the bytes
- * of log entries (entry_codec.c), the hash of a request (idempotency.c), validation (command.c),
- * dispatch (ledger.c) and decoding from protobuf (node/requests/command_reader.c).
+ * command_table.h - tables of the ledger's commands and fields, with one row for each. The tables
+ * determine the bytes of log entries (entry_codec.c), the hash of a request (idempotency.c),
+ * validation (command.c), dispatch (ledger.c) and decoding from protobuf
+ * (node/requests/command_reader.c).
  *
  * The rows of the commands that clients send are generated from ledger.proto and
  * proto/methods.toml. All numbers are stored in logs and never change.
@@ -15,12 +16,19 @@
 #include "ledger/command_list.h"
 
 /*
- * Each row has a command's number and name (as in the message Command), how a retry is recognized,
- * its required fields and all its fields. Then comes {version, fields} for each ledger version that
- * added fields. Below that version, admission refuses the command or field, and every node treats
- * it as malformed in the log.
+ * The columns are:
+ * - the command's number
+ * - its name as in the message Command, in upper case and in lower case
+ * - how a retry is recognized (enum ledger_identity)
+ * - its required fields
+ * - all its fields
+ * - {version, fields} for each ledger version that added fields
  *
- * BATCH is an atomic Execute. Commands from 64 on come only from the cluster itself.
+ * Below the version that added a command or field, admission refuses the command, and every node
+ * treats the command as malformed if it is in the log.
+ *
+ * BATCH is an Execute call in atomic mode. Commands numbered 64 and higher come only from the
+ * cluster itself.
  */
 #define LEDGER_COMMANDS(X)                                                                         \
     LEDGER_CLIENT_COMMANDS(X)                                                                      \
@@ -144,7 +152,8 @@ enum ledger_field_type {
     FIELD_CHOICE,    /* an enum; see LEDGER_CHOICES */
     FIELD_TIME,      /* int64_t, Unix milliseconds; a Timestamp in ledger.proto */
     FIELD_DURATION,  /* int64_t, milliseconds, at least 1; a Duration */
-    FIELD_LINES,     /* const struct ledger_line *; line_count has the number */
+    /* const struct ledger_line *, with the length in line_count */
+    FIELD_LINES,
     FIELD_SOURCES,   /* struct ledger_sources */
     FIELD_COMMANDS,  /* struct ledger_commands */
     FIELD_GRANTS,    /* struct ledger_grants */
@@ -187,8 +196,9 @@ static inline unsigned ledger_first_field(ledger_field_set set)
 enum ledger_identity {
     BY_ORDER,          /* by the order's state; a request id is optional */
     BY_REQUEST,        /* only by its request id */
-    BY_ORDER_IF_WHOLE, /* by the order if it has no lines, otherwise by request id */
-    /* By the order, but by request id with SET_LINES or reacquire, whose effects can be undone. */
+    BY_ORDER_IF_WHOLE, /* like BY_ORDER if the command has no lines, else BY_REQUEST */
+    /* Like BY_ORDER, but like BY_REQUEST if the command has SET_LINES or reacquire. A later command
+     * can undo their effects, so the order's state does not identify a retry. */
     BY_ORDER_UNLESS_SET,
 };
 

@@ -1,10 +1,11 @@
 /*
- * item.h - the name and barcode of a SKU, and the search by them (ledger version 4). Nothing on
- * the order path reads them.
+ * item.h - items and item search (ledger version 4). An item is the name and barcode of a SKU.
+ * Order processing never reads items.
  *
- * The search uses an index whose keys are a term and a SKU. An item has a term for each word of its
- * name and barcode, and one for its whole barcode. The index is part of the digest, so the rules
- * for words (commands/items.c) cannot change within a ledger version.
+ * The search uses an index in which each key consists of a term and a SKU. An item has a term for
+ * each word of its name and barcode, and one for its whole barcode. The index is part of the
+ * digest, so the rules for splitting words (commands/items.c) cannot change within a ledger
+ * version.
  */
 #ifndef LEDGER_ITEM_H
 #define LEDGER_ITEM_H
@@ -39,8 +40,8 @@ struct item_term {
 struct item_term item_word_term(const struct item_word *word);
 struct item_term item_barcode_term(struct bytes barcode);
 
-/* An item's terms, sorted and distinct. The array is large enough because each word either is
- * followed by a separator or is at least three bytes long. */
+/* An item's terms, sorted and distinct. The array is large enough because a word, together with any
+ * separator after it, takes at least two bytes of the name or barcode. */
 struct item_terms {
     size_t count;
     struct item_term items[LIMIT_TEXT_BYTES + 2];

@@ -50,7 +50,8 @@ struct ledger_result {
     uint32_t log_position;
     enum order_state order_state; /* ORDER_STATE_NONE if no order is involved */
     bool existed;
-    int64_t expires_at_ms; /* in ledger time, as of now; 0 if none */
+    /* The expiry in ledger time, or 0 if there is none. A later outage can postpone it. */
+    int64_t expires_at_ms;
     const struct ledger_failed_line *failed_lines;
     uint32_t failed_line_count;
     /* For a successful command with `sources`: the order's lines, with their warehouses. */
@@ -62,7 +63,9 @@ struct ledger_result {
     const struct ledger_line *backordered_lines;
     uint32_t backordered_line_count;
     uint64_t adjustment; /* the number of the adjustment, if it needs or needed approval */
-    bool has_stock; /* true for SetStock, AdjustStock and ApproveAdjustment (except its retry) */
+    /* True for SetStock, AdjustStock and ApproveAdjustment, but not for a retried
+     * ApproveAdjustment. */
+    bool has_stock;
     struct bytes stock_sku;
     uint32_t stock_warehouse;
     struct stock_record stock;
@@ -98,14 +101,15 @@ bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
  * touches more than `most` lines. The count includes the lines that commands name, the lines of
  * orders that are read, and one for each command.
  *
- * If it gives up, it sets *gave_up and returns false. The store's owner must then drop the changes,
- * and the ledger must be closed.
+ * On giving up, the function sets *gave_up and returns false. The store's owner must then drop the
+ * changes, and the ledger must be closed.
  */
 bool ledger_try(struct ledger *ledger, uint64_t index, struct bytes entry, uint32_t most,
                 ledger_result_visit visit, void *context, bool *gave_up, struct error *error);
 /* Returns a new ledger in the state that `given_up` had before ledger_try, or NULL on failure. The
- * store must have dropped the changes. Unlike ledger_open, this does not search for the next expiry
- * and purge, which would mean skipping the tombstones of all earlier ones. */
+ * store must have dropped the changes. Unlike ledger_open, this function does not search the store
+ * for the next expiry and purge. That search is slow, because it must skip the tombstones of all
+ * earlier expiries and purges. */
 struct ledger *ledger_reopen(const struct ledger *given_up, struct error *error);
 
 /* ---- state that the node reads between entries ---- */
@@ -114,16 +118,18 @@ struct ledger *ledger_reopen(const struct ledger *given_up, struct error *error)
 unsigned ledger_version(const struct ledger *ledger);
 /* Returns the timestamp of the last entry, or 0 before the first entry. */
 int64_t ledger_time_ms(const struct ledger *ledger);
-/* Return how far ledger time has been set back in total, and whether it can be set back again. */
+/* The first function returns how far ledger time has been set back in total. The second returns
+ * whether ledger time can be set back again. */
 int64_t ledger_rewound_ms(const struct ledger *ledger);
 bool ledger_can_rewind(const struct ledger *ledger);
-/* Returns how far ledger time is ahead of the client clocks whose requests the ledger still
- * accepts, or 0 if it is not ahead. */
+/* If ledger time is ahead of the clients' clocks, the ledger makes an allowance so that it still
+ * accepts their requests. Returns that allowance, or 0 if there is none. */
 int64_t ledger_accepted_lead_ms(const struct ledger *ledger);
-/* Returns how much longer an order is retained than a request id. */
+/* Returns order_retention minus request_retention, or 0 if that is negative. */
 int64_t ledger_order_spare_ms(const struct ledger *ledger);
-/* Returns the sum of all outage credits, minus ledger_rewound_ms. Adding this to an expiry in hold
- * time gives the expiry in ledger time. */
+/* Returns the sum of all outage credits, minus ledger_rewound_ms. Expiries are stored in hold time,
+ * a clock that stops during outages. Adding the result to such an expiry converts it to ledger
+ * time. */
 int64_t ledger_credits_ms(const struct ledger *ledger);
 /* Returns the ledger time at which there will be holds to expire, records to purge or backorders to
  * cover, or INT64_MAX if nothing is scheduled. The result may be early, but is never late. At that
@@ -169,7 +175,8 @@ bool ledger_get_warehouse(struct ledger *ledger, uint32_t warehouse,
 bool ledger_get_settings(struct ledger *ledger, struct settings_record *settings,
                          struct error *error);
 
-/* Get a user by name, or by the hash of a token. An expired token still finds its user. */
+/* These functions get a user by name and by the hash of a token, respectively. The user is found
+ * even if the token has expired. */
 bool ledger_get_user(struct ledger *ledger, struct bytes name, struct user_record *user,
                      bool *found, struct error *error);
 bool ledger_get_token_user(struct ledger *ledger, struct bytes hash, struct user_record *user,
@@ -188,17 +195,19 @@ struct ledger_arrival {
     int64_t quantity;
 };
 
-/* A SKU in one warehouse. */
+/* The stock of a SKU in one warehouse (one "place"). */
 struct ledger_stock_place {
     uint32_t warehouse;
     bool disabled; /* the warehouse accepts no new holds */
     struct stock_record stock;
-    /* The breakdown of `incoming`, set only if the caller gave a promise time: */
+    /* The next four quantities and `arrivals` are set only if the caller passed a
+     * ledger_promise_time. The first three are parts of stock.incoming. */
     int64_t arriving; /* expected between now and the promise time */
     int64_t overdue;  /* expected before now */
     int64_t undated;  /* without an expected time */
     int64_t promisable;
-    const struct ledger_arrival *arrivals; /* the first three, by time */
+    /* The arrivals that make up `arriving`, `overdue` and `undated`, sorted by time. */
+    const struct ledger_arrival *arrivals;
     uint32_t arrival_count;
 };
 
@@ -267,8 +276,9 @@ bool ledger_list_adjustments(struct ledger *ledger, struct bytes cursor,
 /* Lists the stock levels whose SKU begins with `prefix`, which may be empty. */
 bool ledger_list_stock(struct ledger *ledger, struct bytes prefix, struct bytes cursor,
                        ledger_stock_visit visit, void *context, struct error *error);
-/* Like ledger_list_stock, but may skip stock levels outside the `wanted` warehouse, to bound the
- * work for each SKU. The visitor sees every stock level that is read, and can end a page at any of
+/* Like ledger_list_stock, but for a caller that needs only the `wanted` warehouse. To bound the
+ * work for each SKU, the function may skip stock levels of other warehouses. The visitor still
+ * receives those that are not skipped, so it must filter them itself, and may end a page at any of
  * them. */
 bool ledger_list_warehouse_stock(struct ledger *ledger, struct bytes prefix, uint32_t wanted,
                                  struct bytes cursor, ledger_stock_visit visit, void *context,
@@ -280,8 +290,8 @@ bool ledger_list_history(struct ledger *ledger, struct bytes sku, uint32_t wareh
 /* Gets a count (a stocktake), whether it is open or closed. */
 bool ledger_get_count(struct ledger *ledger, struct bytes count_id, struct count_record *count,
                       bool *found, struct error *error);
-/* Sets *all if the count has 1 to LIMIT_LINES lines and `accept` returns true for each line's
- * SKU. */
+/* Sets *all to true if the count (stocktake) has 1 to LIMIT_LINES lines and `accept` returns true
+ * for the SKU of every line. */
 bool ledger_count_skus_are(struct ledger *ledger, const struct count_record *count,
                            bool (*accept)(void *context, struct bytes sku), void *context,
                            bool *all, struct error *error);
@@ -348,8 +358,7 @@ bool ledger_list_changes(struct ledger *ledger, struct ledger_position *at,
 bool ledger_list_changes_back(struct ledger *ledger, struct ledger_position *at,
                               ledger_change_visit visit, void *context, struct error *error);
 /* Gets the position of the oldest change that can be listed. Older changes were purged, or are from
- * ledger version 1 and not yet in the change feed. Once any change has been made, there is always a
- * first one. */
+ * ledger version 1 and not yet in the change feed. Purging never empties the feed completely. */
 bool ledger_first_change(struct ledger *ledger, struct ledger_position *first, bool *found,
                          struct error *error);
 
@@ -358,8 +367,8 @@ bool ledger_first_change(struct ledger *ledger, struct ledger_position *first, b
 bool ledger_trimmed_history(const struct ledger *ledger, struct ledger_position *last,
                             int64_t *last_ms);
 
-/* Returns true if history past its retention is kept because it is not yet exported
- * (settings.h). */
+/* Returns true if history is being kept past its retention period because it has not been exported
+ * yet (history_awaits_export in settings.h). */
 bool ledger_history_waits(const struct ledger *ledger);
 
 /* Returns true if the read_only setting is on. The node enforces it before commands enter the log.
@@ -407,8 +416,8 @@ struct ledger_kind_sum {
 typedef bool (*ledger_sums_visit)(void *context, struct bytes sku, uint32_t warehouse,
                                   const struct ledger_kind_sum kinds[HISTORY_KINDS],
                                   struct bytes cursor);
-/* A callback that a long read invokes every few milliseconds. It may sleep. If it returns false,
- * the read is cancelled and fails. */
+/* A callback that a long read invokes every few milliseconds. The callback may sleep. If the
+ * callback returns false, the read is cancelled and fails. */
 struct ledger_breaks {
     bool (*take)(void *context);
     void *context;
@@ -426,13 +435,16 @@ struct ledger_past_stock {
     bool found; /* the stock level existed at that time */
     int64_t on_hand;
     int64_t reserved;
-    int64_t created_ms; /* its creation time, even if that is later; 0 if it does not exist */
+    /* When the stock level was created, which may be after the requested time. 0 if it has never
+     * been created. */
+    int64_t created_ms;
 };
 typedef bool (*ledger_past_visit)(void *context, struct bytes sku, uint32_t warehouse,
                                   const struct ledger_past_stock *stock, struct bytes cursor);
-/* Visit stock levels as they were after all changes up to and including at_ms.
- * ledger_get_past_stocks visits one for each element of `keys`, and ignores the keys' quantities.
- * ledger_list_past_stock lists all stock levels that existed then, like ledger_list_stock. */
+/* These two functions visit stock levels as they were after all changes up to and including at_ms.
+ * ledger_get_past_stocks visits one stock level for each element of `keys`, and ignores the keys'
+ * quantities. ledger_list_past_stock lists all stock levels that existed then, like
+ * ledger_list_stock. */
 bool ledger_get_past_stocks(struct ledger *ledger, int64_t at_ms, const struct ledger_line *keys,
                             uint32_t count, ledger_past_visit visit, void *context,
                             struct error *error);
@@ -450,16 +462,17 @@ bool ledger_name_changes(struct ledger *ledger, struct ledger_position *at, ledg
 bool ledger_get_change(struct ledger *ledger, struct ledger_position at, struct bytes sku,
                        uint32_t warehouse, struct history_record *row, bool *found,
                        struct error *error);
-/* Finds the other warehouse of an immediate Transfer, from the position of one of its rows. A
- * Transfer writes consecutive rows at its source and destination, and neither names the other
- * warehouse. Sets *other to the source if `came` is true, and otherwise to the destination. Sets it
- * to 0 if the row is not yet in the change feed. */
+/* Finds the other warehouse of an immediate Transfer, from the position of one of its two history
+ * rows. A Transfer writes consecutive rows at its source and destination, and neither row names the
+ * other warehouse. If `came` is true, the given row is the destination's, and *other receives the
+ * source. Otherwise *other receives the destination. *other is 0 if the row is not yet in the
+ * change feed. */
 bool ledger_find_other_end(struct ledger *ledger, struct ledger_position at, struct bytes sku,
                            uint32_t warehouse, bool came, uint32_t *other, struct error *error);
 /* Returns the oldest position from which the change feed is complete. */
 struct ledger_position ledger_oldest_change(const struct ledger *ledger);
-/* Returns true if older changes exist that are not yet in the change feed. This lasts for a while
- * after an upgrade from ledger version 1. */
+/* Returns true if older changes exist that are not yet in the change feed. This is the case for a
+ * while after an upgrade from ledger version 1. */
 bool ledger_has_unplaced_changes(const struct ledger *ledger);
 
 /* ---- metrics ---- */

@@ -50,20 +50,28 @@ struct stock_quantities {
 /* Units that an observed quantity leaves out. */
 enum { NET_OF_CONFIRMED = 1, NET_OF_UNSELLABLE = 2, NET_OF_ALL = 3 };
 
-/* The newest observations of a stock level (commands/stock/observation.h). All members are 0 if the
- * newest observation is the one at counted_ms or, without one, the level's creation. */
+/*
+ * The newest observations of a stock level. An observation is a statement of how many units were
+ * there at a given time (commands/stock/observation.h). A feed row is an observation from an import
+ * (ledger_is_feed_row).
+ *
+ * All members are 0 if the newest observation is the one at stock_record.counted_ms, or if the
+ * level has not been observed since its creation.
+ */
 struct stock_observed {
     int64_t time_ms;   /* the newest observation, ignoring feed rows that made no correction */
     int64_t newest_ms; /* the newest observation of any kind, if later than time_ms */
     int64_t basis_ms;  /* the observation that on_hand is based on, if later than time_ms */
     int64_t net_of;    /* the NET_OF flags of the observation that on_hand is based on */
     int64_t import;    /* the tag of the import that made the last observation; 0 if none */
-    /* If the last observation gave a negative result: the missing units, and the booking time. */
+    /* If the last observation would have made on_hand negative: the number of units below zero, and
+     * the time at which the ledger recorded that. */
     int64_t shortfall;
     int64_t shortfall_ms;
 };
 
-/* The time_ms of a stock level that a movement created. */
+/* The value of stock_observed.time_ms for a stock level that was created by a movement of units,
+ * and not by an observation. */
 #define NEVER_OBSERVED_MS 1
 
 /* The position of a history row. Index 0 means no row. */
@@ -84,13 +92,14 @@ struct stock_record {
     int64_t safety_stock; /* units withheld from sale */
     int64_t incoming;     /* units in transit to the warehouse */
     bool retired;         /* the SKU is no longer sold, and lists omit it */
-    uint32_t waits_sub;   /* see waits_index */
-    /* The time of the last count, or SetStock of an existing stock level, and the level's version
-     * at that time. 0 if there was none. */
+    uint32_t waits_sub;   /* the second part of the position in waits_index */
+    /* The time of the last count or SetStock, and the stock level's version at that time. A
+     * SetStock that created the level is ignored. Both are 0 if there was no such command. */
     int64_t counted_ms;
     uint64_t counted_version;
     int64_t backorder_limit;
-    /* While units are backordered, a lower bound on the position of the first queued order line. */
+    /* While units are backordered, (waits_index, waits_sub) is a lower bound on the position of the
+     * first order line in the backorder queue. */
     uint64_t waits_index;
     /* From ledger version 4 on: */
     struct stock_observed observed;
@@ -197,7 +206,8 @@ struct order_line {
     int64_t returned;
     int64_t released_last; /* the part of `released` from the Release that closed the order */
     /* The open units that are promised but not yet in stock. While there are any, the line is in
-     * the backorder queue, at the position of the history row that first backordered it. */
+     * the backorder queue. Its position in the queue, (waits_index, waits_sub), is that of the
+     * history row that first backordered the line. */
     int64_t backordered;
     uint64_t waits_index;
     uint32_t waits_sub;
@@ -236,8 +246,9 @@ struct order_request {
 /* The expiry that replies show for a confirmed order: 2200-01-01. Programs that keep times in
  * nanoseconds can still represent it. */
 #define ORDER_NEVER_EXPIRES_MS INT64_C(7258118400000)
-/* The expires_hold_ms of an open confirmed order is this value plus confirmed_ms. Its expiry row is
- * therefore never due. Such rows sort after all others, oldest first. */
+/* For an open confirmed order, expires_hold_ms is this constant plus confirmed_ms. The order's
+ * expiry row is therefore never due. The expiry rows of confirmed orders sort after all other
+ * expiry rows, oldest first. */
 #define ORDER_CONFIRMED_ROWS_MS (LIMIT_DUE_MS + 1)
 
 struct order_record {
@@ -257,9 +268,9 @@ struct order_record {
     struct order_request request;
     struct bytes actor;
     struct bytes reason;
-    /* The first LIMIT_ORDER_TIMES other times at which the order's units changed, as ascending i64
-     * values. change_search.c uses them to find the order's history rows. From ledger version 2
-     * on. */
+    /* The times at which the order's units changed, other than its creation and closing, as
+     * ascending i64 values. Only the first LIMIT_ORDER_TIMES are kept. change_search.c uses them to
+     * find the order's history rows. From ledger version 2 on. */
     struct bytes changed;
     const struct order_line *lines; /* sorted by SKU, then warehouse */
     uint32_t line_count;
@@ -301,15 +312,17 @@ enum history_op {
     HISTORY_RETIRE = 27,
     HISTORY_REVIVE = 28,
     HISTORY_CREATE = 29, /* a shipment created its destination's stock level, without units */
-    /* 30 to 32 are events of Watch that have no rows. The next two are rows of WAREHOUSE_SKU. */
+    /* The values 30 to 32 are used by Watch events that have no history row. The next two
+     * operations are stored under WAREHOUSE_SKU. */
     HISTORY_WAREHOUSE_DISABLED = 33,
     HISTORY_WAREHOUSE_ENABLED = 34,
     HISTORY_LOST = 35, /* units in transit were written off */
 };
 #define HISTORY_KINDS 40 /* greater than every enum history_op value */
 
-/* A warehouse's own rows are stored under this SKU, which no command can name because it is not
- * UTF-8. That gives them a position in the change feed, and purges them with the history. */
+/* The history rows about a warehouse itself are stored under this pseudo-SKU. They thus appear in
+ * the change feed, and are purged, like any other row. No command can name the pseudo-SKU, because
+ * it is not UTF-8. */
 #define WAREHOUSE_SKU BYTES_LITERAL("\xff")
 
 static inline bool history_op_is_of_warehouse(enum history_op op)
@@ -387,9 +400,11 @@ struct history_record {
     int64_t backorder_limit;
     bool retired;
     bool warehouse_disabled;
-    bool crossed_zero; /* last row of a command that sold out or restocked the level */
-    /* When the movement occurred or the level was observed, or 0 if that is the booking time. Rows
-     * with this time are called dated, and form a chain from stock_record.last_dated. */
+    /* Set on a command's last row if the command sold out or restocked the stock level. */
+    bool crossed_zero;
+    /* When the movement occurred or the level was observed, or 0 if that time equals time_ms. A row
+     * with a nonzero occurred_ms is called dated. Dated rows form a chain that starts at
+     * stock_record.last_dated. */
     int64_t occurred_ms;
     struct row_link previous_dated;
     struct bytes import_id;
@@ -474,7 +489,8 @@ static inline int64_t history_units(const struct history_record *row)
     if (row->op >= HISTORY_RESERVE_FAILED) {
         return row->requested < 0 ? -row->requested : row->requested;
     }
-    if (row->op == HISTORY_MARK) { /* if two marks change, they do so by the same amount */
+    /* If both `damaged` and `inspection` change, they change by the same amount. */
+    if (row->op == HISTORY_MARK) {
         int64_t marked = 0;
 #define X(name, unused) marked = marked != 0 ? marked : row->name##_after - row->name##_before;
         STOCK_MARKS(X, )
@@ -571,7 +587,7 @@ struct transfer_line {
     struct bytes sku;
     uint32_t warehouse; /* the source */
     int64_t quantity;   /* in transit */
-    /* The part of `shipped` that is not in transit, received or lost was cancelled. */
+    /* The units that were cancelled are shipped - quantity - received - lost. */
     int64_t shipped;
     int64_t received;
     int64_t lost;
@@ -603,16 +619,19 @@ struct adjustment_record {
     int64_t on_hand;  /* at the time of the request */
     uint64_t version; /* the stock level's version then; 0 if it did not exist */
     int64_t asked_ms;
-    int64_t purge_ms; /* its expiry, in retention time; in ledger time in a query result */
+    /* When the adjustment expires. Stored in retention time, but queries convert it to ledger
+     * time. */
+    int64_t purge_ms;
     struct bytes request_id;
     struct bytes actor;
     struct bytes reason;
     struct bytes remark;
     struct bytes trace_id;
-    /* If it was requested at ledger version 4 or later: */
-    struct row_link from; /* the position of the next history row then; index 0 before version 4 */
-    int64_t given_ms;     /* the command's as_of or occurred_at */
-    int64_t quantity;     /* this and the next two are for a SetStock */
+    /* The members below are set only for an adjustment requested at ledger version 4 or later. */
+    /* The position of the first history row after the request. Its index is 0 before version 4. */
+    struct row_link from;
+    int64_t given_ms; /* the command's as_of or occurred_at */
+    int64_t quantity; /* this and the next two are for a SetStock */
     int64_t net_of;
     struct bytes import_id;
     bool is_superseded; /* no longer pending; kept to explain why an approval is refused */
@@ -643,8 +662,9 @@ struct import_record {
 };
 
 enum {
-    IMPORTED_STOCK = 1,  /* the import observed the stock level */
-    IMPORTED_CHANGE = 2, /* the observation was not just a feed row without a correction */
+    IMPORTED_STOCK = 1, /* the import observed the stock level */
+    /* One of the import's observations was more than a feed row that needed no correction. */
+    IMPORTED_CHANGE = 2,
     IMPORTED_REVIVAL = 4,
     IMPORTED_POLICY = 8, /* shifted left by enum stock_policy */
 };
@@ -654,7 +674,8 @@ struct imported_level {
     int64_t flags;
     int64_t as_of_ms; /* this and `quantity` are from the import's last SetStock */
     int64_t quantity;
-    struct row_link from; /* the position of the next history row before its first SetStock */
+    /* The position that the next history row had just before the import's first SetStock. */
+    struct row_link from;
     struct stock_observed before;
     int64_t policies[STOCK_POLICIES]; /* the values before the import changed them */
     int64_t policy_import[STOCK_POLICIES];
@@ -702,10 +723,12 @@ struct count_line {
     uint64_t version; /* the stock level's version then; 0 if it is no longer comparable */
     int64_t counted_ms;
     struct bytes actor;
-    /* Used if count_record.observes is set. Dated rows from this position on are not yet included
-     * in `expected`, which may be negative. */
+    /* Used only if count_record.observes is set. `expected` does not yet include the dated history
+     * rows from this position on. With `observes`, `expected` may be negative. */
     struct row_link from;
-    int64_t until_ms; /* when the last of its shelves was counted */
+    /* If the quantity was submitted in several parts, the time at which the last part was
+     * counted. */
+    int64_t until_ms;
 };
 
 /* Buffers for decoded arrays, reused across records. Zero-initialize them. They can be used again

@@ -13,7 +13,7 @@
 
 #include "ledger/ledger.h"
 
-/* As ReportKind in ledger.proto. */
+/* The values match ReportKind in ledger.proto. */
 enum report_kind {
     REPORT_BEST_SELLERS = 1,
     REPORT_TURNOVER,
@@ -26,7 +26,7 @@ enum report_kind {
 
 #define REPORT_WEEK_MS (7 * SETTING_DAY_MS)
 
-/* A member that is 0 or empty has the default of GetReportRequest. */
+/* If a member is 0 or empty, the default documented for GetReportRequest applies. */
 struct report_request {
     enum report_kind kind;
     uint32_t warehouse;

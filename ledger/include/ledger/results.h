@@ -28,8 +28,8 @@ void results_free(struct results *results);
 void results_clear(struct results *results);
 /* Appends a copy of the result. This is a ledger_result_visit whose context is a struct results. */
 void results_add(void *context, uint32_t position, const struct ledger_result *result);
-/* Finishes the list after the last results_add. The results are then readable until
- * results_clear. */
+/* Finishes the list by pointing each result at its copied lines and texts. Call this after the last
+ * results_add. The results are then readable until results_clear. */
 void results_settle(struct results *results);
 
 #endif

@@ -18,7 +18,7 @@
 #define SETTING_DAY_MS  (24 * SETTING_HOUR_MS)
 #define SETTING_YEAR_MS (LIMIT_TTL_DAYS * SETTING_DAY_MS)
 
-/* As in ledger.proto. */
+/* The kinds correspond to those in ledger.proto. */
 enum ledger_setting_kind { SETTING_NUMBER, SETTING_DURATION, SETTING_SWITCH };
 
 /*
@@ -81,7 +81,7 @@ enum ledger_setting_number {
 struct ledger_setting {
     const char *name;
     enum ledger_setting_kind kind;
-    int64_t normal; /* the default */
+    int64_t normal;
     int64_t least;
     int64_t most;
     const char *zero; /* the meaning of 0; NULL if 0 is not allowed */
@@ -104,7 +104,8 @@ bool ledger_setting_check(const char *name, int64_t value, struct error *error);
 /* How long a pending adjustment waits for approval. */
 #define LEDGER_ADJUSTMENT_LIFE_MS (7 * SETTING_DAY_MS)
 
-/* Requests made before before_ms are retained for at most retention_ms (settings.c). */
+/* A cap on the retention of old requests, set when request_retention changes. Requests made before
+ * before_ms are retained for at most retention_ms (settings.c). */
 struct ledger_request_floor {
     int64_t before_ms; /* 0 if the retention was never changed */
     int64_t retention_ms;

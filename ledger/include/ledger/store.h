@@ -35,13 +35,13 @@ enum ledger_kind {
     LEDGER_KIND_TRANSFER = 'T',   /* transfer id: a transfer in transit */
     LEDGER_KIND_ARRIVALS = 'I',   /* sku NUL warehouse time: units expected at that time */
     LEDGER_KIND_DISABLED = 'D',   /* warehouse: marks it as disabled */
-    LEDGER_KIND_CHANGES = 'C',    /* index sub: stock keys of the history rows up to there */
+    LEDGER_KIND_CHANGES = 'C',    /* index sub: a record of the change feed's index */
     LEDGER_KIND_COUNT = 'Q',      /* count id: a count; NUL index sub sku: a count line */
     LEDGER_KIND_ADJUSTMENT = 'J', /* number: a pending adjustment */
     LEDGER_KIND_PENDING = 'j',    /* sku NUL warehouse number: index of pending adjustments */
     LEDGER_KIND_IMPORT = 'F',     /* tag: an import; tag sku NUL warehouse: an imported_level */
     LEDGER_KIND_BACKORDER = 'B',  /* sku NUL warehouse index sub: a backordered order line */
-    LEDGER_KIND_TO_COVER = 'b',   /* sku NUL warehouse: has units to cover backorders */
+    LEDGER_KIND_TO_COVER = 'b',   /* sku NUL warehouse: can fill backorders */
     LEDGER_KIND_ITEM = 'G',       /* sku: its name and barcode */
     LEDGER_KIND_ITEM_INDEX = 'g', /* term sku: the search index (item.h) */
     LEDGER_KIND_USER = 'U',       /* name */

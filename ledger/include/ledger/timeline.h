@@ -1,10 +1,11 @@
 /*
- * timeline.h - the changes that a restore or a forced new cluster makes to a state before the new
- * cluster starts. No log entry makes these changes, and no running replica may make them.
+ * timeline.h - modifies a ledger's state after a restore or a forced new cluster, before the new
+ * cluster starts. These modifications do not go through the log, so a running replica must never
+ * make them.
  *
- * A timeline is the history of one cluster, and has that cluster's id. Its record is not part of
- * the digest, so older releases preserve it without understanding it. These functions leave their
- * changes in the store, for its owner to commit.
+ * A timeline is the history of one cluster, and has that cluster's id. The timeline record is not
+ * part of the digest, so older releases preserve the record without understanding it. These
+ * functions leave their changes in the store, for the store's owner to commit.
  */
 #ifndef LEDGER_TIMELINE_H
 #define LEDGER_TIMELINE_H
@@ -17,7 +18,8 @@ struct ledger;
 /* These values are stored on disk. */
 enum timeline_purpose {
     TIMELINE_SERVICE = 0,
-    TIMELINE_REHEARSAL = 1, /* does not replace its predecessor */
+    /* A trial restore, which does not replace the cluster that it was restored from. */
+    TIMELINE_REHEARSAL = 1,
     TIMELINE_READ_ONLY = 2, /* a rehearsal that accepts no commands and whose time is frozen */
 };
 
@@ -25,13 +27,17 @@ enum timeline_purpose {
 
 struct ledger_ancestor {
     uint64_t id;
-    uint64_t known_index; /* its last log index known to the recovery that branched from it */
-    int64_t left_ms;      /* Unix time of that recovery; 0 if an older release did not record it */
+    /* The ancestor's last log index, as far as the recovery that branched from the ancestor
+     * knew. */
+    uint64_t known_index;
+    int64_t left_ms; /* Unix time of that recovery; 0 if an older release did not record it */
 };
 
 /* All zero in a state that was never restored. */
 struct ledger_timeline {
-    uint64_t id; /* an earlier release that restores the state leaves the old id here */
+    /* The cluster's id. If an earlier release restored the state, this is still the id of the
+     * previous cluster. */
+    uint64_t id;
     uint64_t predecessor_id;
     uint64_t branch_index; /* the last entry of the predecessor that the state contains */
     uint64_t start_index;  /* the timeline's own entries follow this index */

@@ -21,7 +21,7 @@ enum ledger_role {
     LEDGER_ROLE_SELL = 2,   /* orders */
     LEDGER_ROLE_STOCK = 3,  /* stock levels, warehouses, transfers, counts */
     LEDGER_ROLE_ADMIN = 4,  /* everything; never limited to a warehouse or SKU prefix */
-    LEDGER_ROLE_BACKUP = 5, /* backups and archiving; never limited either */
+    LEDGER_ROLE_BACKUP = 5, /* backups and archiving; unrestricted, like ADMIN */
 };
 
 #define LEDGER_VERSION_BACKUP_ROLE 4
@@ -45,7 +45,8 @@ bool ledger_grants_check(const struct ledger_grants *grants, struct error *error
 /* Decodes all grants. Returns false if they are damaged, which cannot happen for a decoded user. */
 bool ledger_grants_read(const struct ledger_grants *grants, struct ledger_grant each[LIMIT_GRANTS]);
 
-/* Returns the ledger version that the roles need, or 0 if every version with users has them. */
+/* Returns the ledger version that the grants' roles require, or 0 if the roles have existed for as
+ * long as users have. */
 unsigned ledger_grants_since(const struct ledger_grants *grants);
 
 /* A rate and concurrency limit for a user, which each node applies separately. */

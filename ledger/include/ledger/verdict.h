@@ -11,7 +11,8 @@ enum ledger_verdict {
 #undef X
 };
 
-/* LEDGER_VERDICTS is greater than every verdict number, so it can size a table of verdicts. */
+/* This enum only counts the verdicts. LEDGER_VERDICTS is greater than every verdict number, so it
+ * can size a table of verdicts. */
 enum {
     LEDGER_PLACE_OF_UNSPECIFIED,
 #define X(name, number, http, text) LEDGER_PLACE_OF_##name,
@@ -24,8 +25,8 @@ enum {
 VERDICTS(X)
 #undef X
 
-/* Return a verdict's name, such as "INSUFFICIENT_STOCK", its message and its HTTP status. For an
- * unknown number, they return "VERDICT_UNSPECIFIED", "" and 500. */
+/* These functions return a verdict's name (such as "INSUFFICIENT_STOCK"), message and HTTP status,
+ * respectively. For an unknown number, they return "VERDICT_UNSPECIFIED", "" and 500. */
 const char *ledger_verdict_name(enum ledger_verdict verdict);
 const char *ledger_verdict_text(enum ledger_verdict verdict);
 int ledger_verdict_http_status(enum ledger_verdict verdict);
