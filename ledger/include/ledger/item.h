@@ -40,8 +40,8 @@ struct item_term {
 struct item_term item_word_term(const struct item_word *word);
 struct item_term item_barcode_term(struct bytes barcode);
 
-/* An item's terms, sorted and distinct. The array is large enough because a word, together with any
- * separator after it, takes at least two bytes of the name or barcode. */
+/* An item's terms, sorted and distinct. The array is large enough because every word but the last
+ * of a text takes at least two bytes, counting any separator after the word. */
 struct item_terms {
     size_t count;
     struct item_term items[LIMIT_TEXT_BYTES + 2];
