@@ -1,6 +1,6 @@
 /*
- * answer_first.c - see answer_first.h. Only one write is tracked at a time. Writes that are queued
- * while it is in flight defer nothing.
+ * answer_first.c - see answer_first.h. Only one write is tracked at a time. Further writes that are
+ * queued while the tracked write is in flight do not defer any entry.
  */
 #include "answer_first.h"
 

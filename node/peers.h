@@ -39,7 +39,7 @@ struct peers {
         uint64_t lost_ms; /* time of that leader's last message; 0 while it is the leader */
     } last_leader;
     uint64_t unreached_ms;  /* time since which no peer has connected to this node; 0 if one has */
-    bool is_unreached;      /* true once that has lasted long enough to be logged */
+    bool is_unreached;      /* no peer has connected for so long that an error was logged */
     uint64_t removed_index; /* log index of this node's removal, as last logged; 0 if not removed */
 };
 

@@ -33,7 +33,7 @@ uint64_t token_bucket_wait_ns(const struct token_bucket *bucket, uint64_t now_ns
     if (filling_ns == 0 || filling_ns < bucket->burst_ns) {
         return 0;
     }
-    return filling_ns - bucket->burst_ns + 1; /* + 1: the bucket must be more than empty */
+    return filling_ns - bucket->burst_ns + 1; /* + 1, because the bucket must not be empty */
 }
 
 void token_bucket_take(struct token_bucket *bucket, uint64_t now_ns, size_t bytes)

@@ -195,7 +195,8 @@ struct core {
     struct log_tail_watch log_tail;
     struct ledger_clock clock;
     struct clock_steps clock_steps;
-    int64_t leader_rewound_ms; /* rewind total in this leader's entries; see timekeeping.c */
+    int64_t leader_rewound_ms; /* total of all rewinds of ledger time, as written in this leader's
+                                  entries; see timekeeping.c */
     bool leads_from_start;     /* this leader knew no ledger time when its term began */
     struct wall_clocks wall_clocks;
     bool clock_warned; /* a clock warning is active */
@@ -310,8 +311,7 @@ bool core_transfer_leadership(struct core *core, uint64_t to, bool *accepted, st
                               struct error *error);
 
 /* Returns false and sets `why` if the target of core_transfer_leadership has reported low disk
- * space. This check is for operator requests. A leader that cannot continue transfers leadership
- * without it. */
+ * space. This check is for operator requests. A leader that cannot continue skips the check. */
 bool core_successor_has_space(const struct core *core, uint64_t to, struct error *why);
 
 bool core_leads(const struct core *core);
@@ -330,9 +330,9 @@ bool core_has_leader_contact(const struct core *core);
  * Until then, its state may be out of date. */
 bool core_is_caught_up_leader(const struct core *core);
 /* Returns true if the node can answer commands and linearizable reads without extra delay. A leader
- * can once it has applied all entries of earlier terms and knows the time. A follower can while it
- * is in contact with such a leader. After all nodes have crashed, this takes longer than the
- * election, because entries must be applied again. */
+ * is ready once it has applied all entries of earlier terms and knows the time. A follower is ready
+ * while it is in contact with a ready leader. After all nodes have crashed, becoming ready takes
+ * longer than the election, because entries must be applied again. */
 bool core_can_serve(const struct core *core);
 /* Returns true if so much of the log is unapplied that a linearizable read would wait a long
  * time. */

@@ -2,10 +2,10 @@
  * digests.c - records, reports and compares state digests. See digests.h for the invariants.
  *
  * A digest is recorded at each multiple of the interval, and the next digests_upkeep reports it.
- * The leader collects the reports for one index, including its own, in a struct point. Once a
- * majority agrees, the point is decided. It stays open so that late reports are checked too.
+ * The leader collects the reports for one index, including its own, in a struct comparison. Once a
+ * majority agrees, the comparison is decided. It stays open so that late reports are checked too.
  *
- * The recorded digests and the points are kept in two ring buffers, which cover the last
+ * The recorded digests and the comparisons are kept in two ring buffers, which cover the last
  * DIGEST_NOTES multiples of the interval. A member that lags further behind is compared after it
  * has caught up.
  *
@@ -268,7 +268,7 @@ static bool is_voter(const struct replica_member *members, size_t count, uint64_
     return false;
 }
 
-/* The voters' reports for one point, in order of arrival. */
+/* The voters' reports for one log index, in order of arrival. */
 struct ballot {
     size_t voters;
     const struct report *reports[LIMIT_NODES];
@@ -310,8 +310,8 @@ static size_t size_of_set(voter_set set)
     return size;
 }
 
-/* Returns true if all states in `set` are independent. kin[i] is the set of reports before i whose
- * states are related to the state of report i. */
+/* Returns true if all states in `set` are independent. related[i] is the set of earlier reports
+ * whose states are not independent of the state in report i. */
 static bool are_independent(voter_set set, const voter_set *related)
 {
     for (size_t i = 0; set >> i != 0; i++) {
@@ -365,8 +365,8 @@ static struct count count_reports(const struct digests *digests, const struct po
     return count;
 }
 
-/* Decides a point if a digest is accepted, or raises an alarm if the voters differ. If all voters
- * agree, their digest is accepted regardless of lineage, because no other state exists. */
+/* Acts on the reports if a digest is accepted, or raises an alarm if the voters differ. If all
+ * voters agree, their digest is accepted regardless of lineage, because no other state exists. */
 static void evaluate(struct digests *digests, struct point *point)
 {
     struct count count = count_reports(digests, point);
@@ -379,7 +379,7 @@ static void evaluate(struct digests *digests, struct point *point)
     }
 }
 
-/* Returns the point for an index, or NULL if a later index has taken its slot. */
+/* Returns the comparison for an index, or NULL if a later index has taken its slot. */
 static struct point *point_at(struct digests *digests, uint64_t index)
 {
     struct point *point = &digests->points[slot_of(digests, index)];
@@ -398,8 +398,8 @@ static void add_report(struct digests *digests, uint64_t id, uint64_t index, str
         i++;
     }
     if (point == NULL || i == LIMIT_NODES) {
-        /* The point is gone, or is full after membership changes. The member is compared at a later
-         * index. */
+        /* The comparison is gone, or is full after membership changes. The member is compared at a
+         * later index. */
         return;
     }
     if (i == point->count) {
@@ -528,8 +528,8 @@ static void report_notes(struct digests *digests)
     digests->last_reported = digests->last_noted;
 }
 
-/* Evaluates recent points again, because a DIGEST_DIFFERS notice may have been lost, and a missing
- * report may never arrive. */
+/* Evaluates recent comparisons again, because a DIGEST_DIFFERS notice may have been lost, and a
+ * missing report may never arrive. */
 static void reevaluate(struct digests *digests)
 {
     for (size_t i = 0; i < DIGEST_NOTES; i++) {

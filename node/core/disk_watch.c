@@ -109,8 +109,8 @@ static void measure(struct pool_work *work)
 
 /* ---- leadership transfer ---- */
 
-/* Lists reachable voters in circular id order, starting behind `after` and ending before this node.
- * Returns their number. */
+/* Lists reachable voters in circular id order, from the first id after `after` up to, but not
+ * including, this node. Returns their number. */
 static size_t voters_after(const struct core *core, const struct contacts_view *view,
                            uint64_t after, uint64_t *ids)
 {
@@ -161,8 +161,8 @@ static size_t successors(const struct disk_watch *watch, uint64_t *ids)
     if (has_failed) {
         return voters_after(core, &view, watch->transfer_target, ids);
     }
-    /* The followers' disk reports date from this node's previous term until its barrier is
-     * applied. */
+    /* Until this leader's barrier is applied, the followers' disk reports may date from its
+     * previous term. */
     return core_is_caught_up_leader(core) ? voters_with_space(core, &view, ids) : 0;
 }
 
@@ -178,7 +178,8 @@ static void transfer_leadership(struct disk_watch *watch)
     size_t count = successors(watch, ids);
     bool accepted = false;
     for (size_t i = 0; i < count && !accepted; i++) {
-        /* A refusal is ignored. The next candidate is tried, or this one again later. */
+        /* A refusal is ignored. The next candidate is tried, and a later upkeep may retry this
+         * one. */
         struct error why;
         struct error error;
         if (!core_transfer_leadership(core, ids[i], &accepted, &why, &error)) {

@@ -45,11 +45,12 @@ struct proposal {
     const struct proposal_ops *ops;
     /* The owner may set this at any time if it no longer wants the answer. */
     bool cancelled;
-    struct buffer data;     /* the commands, encoded for an entry; freed by the proposer */
-    uint32_t command_count; /* both counts decrease when only some commands are executed */
+    struct buffer data; /* the commands, encoded for an entry; freed by the proposer */
+    uint32_t
+        command_count; /* this and line_count decrease if an entry executes only some commands */
     uint32_t line_count;
-    /* Selects the lane for fair queuing (waiting.h). The number is the same for all of a caller's
-     * commands, at least for a while. It is 0 for the cluster's own commands. */
+    /* Identifies the caller, and selects the lane for fair queuing (waiting.h). A caller keeps its
+     * number at least for a while. The cluster's own commands use 0. */
     uint32_t caller;
     bool is_revocation; /* if set, accepted even when free space is below the disk reserve */
 

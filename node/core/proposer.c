@@ -258,8 +258,8 @@ static void take_back(struct proposal *proposal, struct ledger_entry_reader *rea
 }
 
 /* Ends the flight's completed proposals and requeues the rest. A proposal with no executed command
- * keeps its position. A partly executed one goes behind all others, so that expensive commands do
- * not delay them. */
+ * keeps its position. A partly executed proposal goes to the end of the queue, so that its
+ * expensive commands do not delay other proposals. */
 static void requeue_unexecuted(struct proposer *proposer, struct flight *flight,
                                const struct entry *entry)
 {

@@ -90,8 +90,8 @@ size_t reads_waiting(const struct reads *reads);
  * is known. The caller then keeps the read. */
 bool reads_add(struct reads *reads, struct state_read *read);
 
-/* These functions report the outcome of a round. It applies to all reads of that round and of
- * earlier ones. */
+/* These functions report the outcome of a round. The outcome applies to all reads of that round and
+ * of earlier rounds. */
 void reads_confirmed(struct reads *reads, uint64_t round, uint64_t index);
 void reads_failed(struct reads *reads, uint64_t round);
 

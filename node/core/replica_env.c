@@ -95,7 +95,7 @@ static bool prefetches(const struct core *core, const struct entry *entry)
 static enum replica_apply replica_apply(void *context, struct entry *entry, struct error *error)
 {
     struct core *core = context;
-    if (core->failed) { /* it failed earlier in this iteration, so acknowledge nothing more */
+    if (core->failed) { /* after a fatal error, nothing more may be acknowledged */
         *error = core->failure;
         return REPLICA_APPLY_FAILED;
     }

@@ -25,8 +25,8 @@ static struct waiting_lane *lane_of(struct waiting *waiting, const struct propos
     return &waiting->lanes[proposal->caller % WAITING_LANES];
 }
 
-/* Inserts a lane into `busy`, behind all lanes with no more service. Searches from the end, because
- * the lane has just been served. */
+/* Inserts a lane into `busy`, after all lanes that have received the same or less service. Searches
+ * from the end, because the lane has just been served. */
 static void queue_up(struct waiting *waiting, struct waiting_lane *lane)
 {
     struct waiting_lane *before = TAILQ_LAST(&waiting->busy, waiting_lanes);
@@ -40,8 +40,8 @@ static void queue_up(struct waiting *waiting, struct waiting_lane *lane)
     }
 }
 
-/* Inserts a lane into `busy` if it is empty and about to receive a proposal. Searches from the
- * front, because such a lane has had little service. */
+/* If the lane is empty, inserts it into `busy`. Call it before adding a proposal to the lane.
+ * Searches from the front, because an empty lane has had little service. */
 static void begin_lane(struct waiting *waiting, struct waiting_lane *lane)
 {
     if (!STAILQ_EMPTY(&lane->proposals)) {
@@ -112,8 +112,8 @@ void waiting_take_first(struct waiting *waiting)
     }
 }
 
-/* Proposals cannot simply go to the front of their lane, because an earlier entry may already have
- * returned older ones. */
+/* Proposals cannot simply go to the front of their lane, because older proposals from an earlier
+ * entry may already have been put back there. */
 void waiting_return(struct waiting *waiting, struct proposal_queue *proposals)
 {
     for (size_t i = 0; !STAILQ_EMPTY(proposals) && i < WAITING_LANES; i++) {

@@ -21,7 +21,7 @@
 STAILQ_HEAD(proposal_queue, proposal); /* FIFO */
 
 struct waiting_lane {
-    struct proposal_queue proposals; /* ordered by `turn` */
+    struct proposal_queue proposals; /* ordered by `sequence` */
     size_t commands;
     size_t bytes;
     uint64_t service;        /* total service received, in order lines; never decreases */

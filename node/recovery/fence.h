@@ -27,7 +27,7 @@
 struct fence_sighting {
     uint64_t cluster_id; /* 0 if there has been no contact */
     uint64_t node_id;
-    uint64_t seen_ms; /* monotonic */
+    uint64_t seen_ms; /* monotonic time of the contact */
     bool is_successor;
     char address[LIMIT_ADDRESS_BYTES + 1];
 };

@@ -1,8 +1,8 @@
 /*
  * peer_marks.c - see peer_marks.h.
  *
- * The note is, little-endian: format u32 (1), then for each peer its id, incarnation, session,
- * sequence and term, each u64.
+ * The file starts with the format number (u32, always 1). For each peer, it then holds the id,
+ * incarnation, session, sequence and term (u64 each). All fields are little-endian.
  */
 #include "peer_marks.h"
 
@@ -11,10 +11,11 @@
 
 #define NOTE_NAME "peer-marks"
 #define FORMAT    1
-/* A peer's restart or new term is stored at once. Its other marks change twice a second. */
+/* Minimum interval between writes, because a peer's mark can change twice a second. A mark that
+ * shows a restart or a new term is written without waiting. */
 #define STORE_INTERVAL_MS 5000
 
-/* Returns LIMIT_PEERS_KNOWN if no place has this id. */
+/* Returns the index of the slot with this id, or LIMIT_PEERS_KNOWN if there is none. */
 static size_t find(const struct peer_marks *marks, uint64_t id)
 {
     size_t place = 0;
@@ -36,7 +37,8 @@ static bool is_member(const struct core *core, uint64_t id)
     return false;
 }
 
-/* There are more places than members, so a full table has a place of a non-member. */
+/* Returns the index of the peer's slot, a free slot, or else the slot of a non-member. One always
+ * exists, because there are more slots than members. */
 static size_t find_or_make_place(const struct peer_marks *marks, uint64_t id)
 {
     size_t place = find(marks, id);
@@ -70,7 +72,7 @@ struct peer_mark peer_marks_get(const struct peer_marks *marks, uint64_t peer_id
     return place < LIMIT_PEERS_KNOWN ? marks->peers[place].mark : (struct peer_mark){0};
 }
 
-/* ---- the note ---- */
+/* ---- the file ---- */
 
 bool peer_marks_open(struct peer_marks *marks, struct core *core, struct error *error)
 {

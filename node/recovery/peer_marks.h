@@ -1,12 +1,13 @@
 /*
- * peer_marks.h - remembers the last mark that each peer has announced, so that a peer whose data
- * directory was replaced by an older copy learns of it in the handshake (rule 16 in
- * docs/internals/replication.md).
+ * peer_marks.h - remembers the last log mark (storage/log_mark.h) that each peer has announced.
  *
- * The marks are stored in the note DIR/peer-marks, in the pool. An outdated or missing note raises
- * no false alarm, so a write that fails is logged and tried again.
+ * This node sends the remembered mark back to the peer in the handshake. The peer can then detect
+ * that its data directory was replaced by an older copy (rule 16 in docs/internals/replication.md).
  *
- * Threads: the loop's.
+ * The marks are stored in the file DIR/peer-marks. An outdated or missing file cannot cause a false
+ * alarm, so a failed write is only logged and retried.
+ *
+ * Threads: event loop only, except that the file is written in the thread pool.
  */
 #ifndef NODE_PEER_MARKS_H
 #define NODE_PEER_MARKS_H
@@ -15,28 +16,28 @@
 #include "raft/peer_mark.h"
 
 struct peer_marks {
-    struct pool_work work; /* first */
+    struct pool_work work; /* must be the first member */
     struct core *core;
     struct {
-        uint64_t id; /* 0: free */
+        uint64_t id; /* 0 if the slot is free */
         struct peer_mark mark;
     } peers[LIMIT_PEERS_KNOWN];
-    bool is_changed; /* since the last write began */
-    uint64_t due_ms; /* of the next write; monotonic */
+    bool is_changed; /* a mark has changed since the last write began */
+    uint64_t due_ms; /* monotonic time at which the next write is due */
 
-    /* Of the write in the pool. */
+    /* State of the write that is running in the thread pool. */
     bool is_storing;
     struct buffer note;
     bool ok;
     struct error error;
 };
 
-/* Fails only if the disk does. */
+/* Initializes `marks` and loads the stored marks. Fails only on a disk error. */
 bool peer_marks_open(struct peer_marks *marks, struct core *core, struct error *error);
 void peer_marks_set(struct peer_marks *marks, uint64_t peer_id, const struct peer_mark *mark);
-/* Returns zeros if the peer has announced none. */
+/* Returns the peer's last mark, or a zeroed mark if the peer has announced none. */
 struct peer_mark peer_marks_get(const struct peer_marks *marks, uint64_t peer_id);
-/* Stores the marks when that is due. */
+/* Starts writing the marks to disk if they have changed and a write is due. */
 void peer_marks_upkeep(struct peer_marks *marks);
 
 #endif

@@ -17,7 +17,7 @@ struct restore_source {
     struct archive_catalog catalog;
     struct archive_point point;
     struct archive_manifest manifest;
-    size_t skipped_bases; /* by restore_source_fall_back */
+    size_t skipped_bases; /* base backups skipped by restore_source_fall_back */
 };
 
 /* Opens options->restore and chooses the restore point. The caller must close the source, even

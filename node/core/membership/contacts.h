@@ -2,8 +2,8 @@
  * contacts.h - tracks when each peer last sent a message, to estimate which members are reachable.
  *
  * The main use is to refuse a membership change that would leave no majority of reachable voters.
- * Raft's safety does not need this check. Without it, however, such a change would never commit,
- * and would block all later entries.
+ * Raft's safety does not need this check. Without the check, however, such a change would never
+ * commit, and would block all later entries.
  *
  * All functions run on the event loop. Times are in milliseconds on the core's monotonic clock. The
  * table holds LIMIT_PEERS_KNOWN peers, and evicts the one that has been silent longest.

@@ -2,9 +2,9 @@
  * registrations.c - the list of registrations in the log. See registrations.h.
  *
  * A node's first unapplied registration is the one that counts, as in the ledger
- * (ledger/commands/admin/register_node.c). Later ones are recorded too, because an entry that
- * reaches its work limit skips its remaining commands (ledger_apply). The leader then repeats them
- * in a later entry.
+ * (ledger/commands/admin/register_node.c). Later registrations are recorded too, because the first
+ * may never be executed: an entry that reaches its work limit skips its remaining commands
+ * (ledger_apply). The leader then repeats the skipped commands in a later entry.
  */
 #include "registrations.h"
 

@@ -154,8 +154,8 @@ static void find_file(const char *directory, const char *message, char file[DAMA
     snprintf(file, DAMAGE_FILE_BYTES, "%s", directory);
 }
 
-/* Removes the advice at the end of a storage error, even if the advice is truncated. It is meant
- * for a node that has to stop, not for one that repairs itself. */
+/* Removes the advice at the end of a storage error, even if the advice is truncated. The advice is
+ * meant for a node that has to stop, not for one that repairs itself. */
 static void cut_advice(char *message)
 {
     static const char *const advices[] = {"; " ADVICE_STATE_LOST, "; " ADVICE_NODE_LOST,

@@ -1,5 +1,6 @@
 /*
- * log_tail.c - keeps the log's mark up to date, and reports a log that ends before it (log_tail.h).
+ * log_tail.c - keeps the log mark up to date, and reports a log that ends before the marked
+ * position. See log_tail.h.
  */
 #include "log_tail.h"
 
@@ -101,7 +102,7 @@ bool log_tail_inspect(const struct core *core, struct error *finding, struct err
 }
 
 /* Applies --accept-log-loss. The option names a term, so it cannot hide a later loss if the
- * operator forgets to remove it. */
+ * operator leaves the option set. */
 static void apply_override(struct core *core)
 {
     const struct damage *damage = damage_find(core, DAMAGE_LOG_TAIL);

@@ -28,12 +28,12 @@ struct log_tail_watch {
     struct log_mark *mark;
     struct log_end marked; /* log position that is stored, or being stored, in the mark */
     uint64_t marked_ms;
-    uint64_t found_sequence;  /* of the mark that the node started with */
-    uint64_t stored_sequence; /* of the latest durable mark */
+    uint64_t found_sequence;  /* sequence number of the mark that was found at startup */
+    uint64_t stored_sequence; /* sequence number of the latest durable mark */
     bool is_marking;
     bool ok; /* whether the last write of the mark succeeded */
     struct error error;
-    struct error status; /* for damage_repair_status */
+    struct error status; /* message that damage_repair_status returns */
 };
 
 /* Compares the log with its mark before the replica starts. Stores the value for
@@ -43,10 +43,11 @@ bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error)
  * `finding` to a description of an unrepaired loss, or leaves it empty. Returns false if the mark
  * cannot be read. */
 bool log_tail_inspect(const struct core *core, struct error *finding, struct error *error);
-/* Implements replica_env's log_lost. */
+/* Records the loss of acknowledged log entries as damage. Implements replica_env.log_lost. */
 bool log_tail_report(struct core *core, uint64_t term, uint64_t index, struct error *error);
-/* A peer remembers this mark sequence and term from an earlier run of this node. If the node did
- * not start with at least that sequence, its directory is an older copy, and it abstains. */
+/* Handles a peer's report of the last mark (`sequence` and `term`) that it saw from an earlier run
+ * of this node. If this node started with a lower sequence number, its data directory is an older
+ * copy, and the node abstains from elections. Returns false on a fatal error. */
 bool log_tail_remind(struct core *core, uint64_t peer_id, uint64_t sequence, uint64_t term,
                      struct error *error);
 /* Updates the mark, and clears the damage when the replica has caught up. */

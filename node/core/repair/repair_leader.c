@@ -14,9 +14,12 @@
 #include "repair_internal.h"
 
 /* These durations are in election timeouts. */
-#define SWITCH_TIMEOUT    4  /* maximum time that a staged copy waits for the transfer */
-#define SNAPSHOT_INTEREST 8  /* a follower that needs a snapshot shows this at least this often */
-#define SNAPSHOT_PAUSE    10 /* gap between transfers for a snapshot, as each delays commands */
+#define SWITCH_TIMEOUT 4 /* maximum time that a staged copy waits for the transfer */
+/* A follower that needs a snapshot causes a new request at least this often. */
+#define SNAPSHOT_INTEREST 8
+/* Minimum gap between leadership transfers made for a follower that needs a snapshot. Each transfer
+ * delays commands. */
+#define SNAPSHOT_PAUSE 10
 
 _Static_assert(SNAPSHOT_INTEREST > REPLICA_OFFER_ELECTION_TIMEOUTS, "or the need is forgotten");
 

@@ -2,8 +2,9 @@
  * repair_log.c - removes a damaged log segment by taking a snapshot that covers it.
  *
  * Nothing is removed before the state has applied and flushed every entry of the segment. The
- * segment that holds the last entry cannot be removed, so it is sealed, and on an idle cluster the
- * leader is asked for empty entries.
+ * segment that holds the last entry cannot be removed. If that segment is the damaged one, it is
+ * sealed, so that new entries go to a new segment. On an idle cluster, the leader is asked to
+ * append empty entries.
  */
 #include "base/planted.h"
 #include "repair_internal.h"

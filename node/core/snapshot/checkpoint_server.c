@@ -2,11 +2,11 @@
  * checkpoint_server.c - answers requests for parts of a checkpoint. See checkpoint_server.h.
  *
  * A request is served if it names the offered checkpoint and a valid range, and no other read is
- * running for that peer. The peer's reader reads the range in the thread pool, and the part is sent
- * with core_env.send_bulk. The file list is in memory, so it is sent immediately.
+ * running for that peer. The range is read in the thread pool, and the part is sent with
+ * core_env.send_bulk. The file list is in memory, so it is sent immediately.
  *
- * A busy reading uses the offered checkpoint, which therefore must not be withdrawn until the
- * reading ends.
+ * Each peer has a slot with its read state. A busy slot uses the offered checkpoint, so the
+ * checkpoint must not be withdrawn until the slot's job has finished.
  */
 #include "checkpoint_server.h"
 
@@ -107,7 +107,7 @@ static bool check_sum(struct checkpoint_reading *reading)
         reading->sum = 0;
     }
     if (reading->sum_file != reading->file || reading->sum_offset != reading->offset) {
-        return true; /* a repeated part, or another reading began this file */
+        return true; /* a repeated part, or the file was begun in another slot */
     }
     reading->sum = crc32c(reading->sum, reading->data.data, reading->data.len);
     reading->sum_offset += reading->data.len;
@@ -152,8 +152,8 @@ static void read_part_done(struct pool_work *work)
     core_work_ended(core);
 }
 
-/* Returns the peer's reading, or else reassigns the least recently used idle one. Returns NULL if
- * the peer's reading is busy, or if all are. */
+/* Returns the peer's slot, or else reassigns the least recently used idle slot. Returns NULL if the
+ * peer's slot is busy, or if all slots are. */
 static struct checkpoint_reading *find_reading(struct checkpoint_server *server, uint64_t peer_id)
 {
     struct checkpoint_reading *oldest = NULL;

@@ -24,10 +24,10 @@ struct log_holds {
 };
 
 /* Retains the entries from `first_index` on, in place of this holder's earlier hold. If all slots
- * are taken, it replaces the hold that was renewed least recently. */
+ * are taken, the new hold replaces the one that was renewed least recently. */
 void log_holds_set(struct core *core, uint64_t holder, uint64_t first_index);
-/* Returns the highest index, at most `up_to`, up to which a snapshot may trim the log. Drops holds
- * that would endanger the node. */
+/* Returns the last log index that a snapshot may trim, which is at most `up_to`. Drops holds that
+ * would endanger the node. */
 uint64_t log_holds_limit_trim(struct core *core, uint64_t up_to);
 
 #endif

@@ -179,8 +179,8 @@ static void trim_done(struct pool_work *work)
     struct snapshots *snapshots = (struct snapshots *)work;
     struct core *core = snapshots->core;
     if (can_continue(snapshots) && snapshots->is_kept) {
-        /* Restart the idle timeout only if a peer has asked for this checkpoint. Otherwise it
-         * expires when the one that it replaces would have. */
+        /* Restart the idle timeout only if a peer has asked for this checkpoint. Otherwise the
+         * checkpoint inherits the expiry time of the previous one. */
         if (snapshots->is_wanted) {
             snapshots->server.asked_ms = core_now_ms(core);
         }
@@ -246,8 +246,8 @@ static void take(struct pool_work *work)
     }
 }
 
-/* Removes the checkpoint directory. Creates it first, because a failed `take` may not have done so,
- * and removing a missing directory is an error. */
+/* Removes the checkpoint directory. Creates the directory first, because a failed checkpoint may
+ * have left none, and removing a missing directory is an error. */
 static void remove_taken(struct pool_work *work)
 {
     struct snapshots *snapshots = (struct snapshots *)work;
@@ -374,8 +374,8 @@ static bool is_due(const struct snapshots *snapshots)
            entries >= core->config.snapshot_log_entries;
 }
 
-/* Returns true if a peer needs a checkpoint, and one taken now would match a new or existing
- * snapshot. */
+/* Returns true if a peer needs a checkpoint, and a checkpoint taken now would match a new or
+ * existing snapshot. */
 static bool is_wanted(struct snapshots *snapshots)
 {
     const struct core *core = snapshots->core;

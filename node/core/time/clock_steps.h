@@ -36,8 +36,8 @@ int64_t clock_steps_time(const struct clock_steps *steps, uint64_t monotonic_ms)
  * step during the wait restarts it. */
 void clock_steps_observe(struct clock_steps *steps, uint64_t monotonic_ms,
                          const struct wall_time *wall);
-/* Returns the remaining wait for the pending step, or 0 if there is no step or it may be
- * followed. */
+/* Returns the remaining wait for the pending step. Returns 0 if there is no step, or if ledger time
+ * may already follow the step. */
 uint64_t clock_steps_wait_ms(const struct clock_steps *steps, uint64_t monotonic_ms);
 /*
  * Returns the time that a leader should follow. This is `wall`, with `ms` replaced by ledger time

@@ -1,7 +1,7 @@
 /*
  * ledger_clock.c - the arithmetic of the leader's clock. See ledger_clock.h.
  *
- * Before each timestamp, `settle` steps or slews the base. No function can fail, whatever values
+ * Before each timestamp, adjust_base steps or slews the base. No function can fail, whatever values
  * the clocks have.
  */
 #include "ledger_clock.h"

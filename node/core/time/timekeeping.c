@@ -114,7 +114,8 @@ static struct wall_time observe_clocks(struct core *core)
 }
 
 /* Returns the wall time to compare with ledger time. If the clocks disagree, any of them may be
- * correct. This returns the one furthest ahead, because ledger time cannot follow that one. */
+ * correct. The clock that is furthest ahead is then used, because ledger time cannot follow that
+ * clock. */
 static int64_t candidate_ms(const struct wall_time *wall)
 {
     return wall->is_agreed ? wall->ms : wall->latest_ms;
@@ -174,9 +175,9 @@ void core_clocks_applied(struct core *core)
 {
     ledger_clock_begun(&core->clock);
     ledger_clock_applied(&core->clock, applied_time_ms(core));
-    /* The log held a rewind that was not yet applied when the term began, so the leader converted
-     * the wall clocks with the wrong offset. Take the trusted time again. Otherwise the outage
-     * before this leader started would count as a step. */
+    /* If the log held a rewind that was not yet applied when the term began, the leader has
+     * converted the wall clocks with the wrong offset. In that case, take the trusted time again.
+     * Otherwise the outage before this leader started would count as a step. */
     if (core->leads_from_start && core->applier.facts.rewound_ms > core->leader_rewound_ms) {
         core->clock.is_settled = false;
         core->clock_steps = (struct clock_steps){0};
@@ -344,8 +345,8 @@ void core_clocks_receive(struct core *core, uint64_t peer_id, const struct peer_
                                  message->pong.ledger_time_ms);
         }
         /* Send an unsolicited PONG, because a peer that has just started needs this node's ledger
-         * time before it is elected. The echo lies in the future, so the peer does not use this
-         * message as a wall clock reading. */
+         * time before that peer can become the leader. The message's echo_ms lies in the future, so
+         * the peer does not use the message as a wall clock reading. */
         if (!took_time && takes_time(core, peer_id) && core->clock_steps.knows_time) {
             pong(core, peer_id, UINT64_MAX);
         }
