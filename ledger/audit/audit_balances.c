@@ -8,9 +8,9 @@
  * other subtracts it, so all balances end at 0 in a consistent state. Otherwise the audit runs
  * again, and checks the records of the unbalanced buckets individually to identify the wrong ones.
  *
- * A Bloom filter tests whether a stock level exists. It misses about 1 in 200 references to a
- * missing level, and more beyond 16 million levels. A lost level is also detected through its
- * history, its open orders and the digest.
+ * A Bloom filter tests whether a stock level exists. Its false positives let about 1 in 200
+ * references to a nonexistent level go unreported, and more if there are over 16 million levels. A
+ * lost level is also detected through its history, its open orders and the digest.
  */
 #include <inttypes.h>
 #include <stdlib.h>

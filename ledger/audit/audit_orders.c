@@ -81,8 +81,8 @@ static int64_t check_order_lines(struct audit_run *run, struct bytes id,
     return open_lines;
 }
 
-/* Returns the line's units that were deducted, released or expired, according to the order's state
- * `act`. Returns 1 for any other state, so that an active order passes the check. */
+/* Returns the line's deducted, released or expired units, whichever matches the given order state.
+ * Returns 1 for any other state, so that an active order passes the check. */
 static int64_t moved_by(enum order_state act, const struct order_line *line)
 {
     switch (act) {
@@ -126,7 +126,8 @@ static void check_past(struct audit_run *run, struct bytes id, const struct orde
                         "order %.*s: is confirmed and expired, or has fields of a later version",
                         (int)id.len, (const char *)id.data);
     }
-    /* A rewind may have moved different times of an earlier order to the same millisecond. */
+    /* A rewind of ledger time can map an older order's distinct timestamps to the same millisecond,
+     * so the comparison below skips orders created before the last rewind. */
     const struct time_record *times = &run->times;
     bool is_rewound = times->rewind_count != 0 && time_from_stored(times, order->created_ms) <=
                                                       times->rewinds[times->rewind_count - 1].to_ms;

@@ -49,10 +49,10 @@ struct stock_total {
     struct row_link last_dated;
     bool begun;
     /* The number of units by which the stock level may be overcommitted during the log entry
-     * `index`, which is the entry of the last row checked. */
+     * `index`. That entry wrote the last row checked. */
     int64_t overcommitted;
     uint64_t index;
-    bool is_cut; /* its first rows may have been purged */
+    bool is_cut; /* the level's oldest rows may have been purged */
     struct alarm low;
     struct alarm overcommitted_alarm; /* the overcommitted alert */
     /* True if the last row is from ledger version 4 or later. The members below are then the values
@@ -136,12 +136,12 @@ bool audit_is_id(struct bytes id);
 
 /* ---- audit_summaries.c ---- */
 
-/* Add the current record to the history's summary check. The first function takes a change-feed
- * record, and the second a history row. */
+/* These two functions add the current record to the history's summary check. The first takes a
+ * change-feed record, and the second a history row. */
 void audit_change_summary(struct audit_run *run, struct bytes record);
 void audit_summarized_row(struct audit_run *run, struct ledger_position at, struct bytes value);
-/* Add the current record to the orders' summary check. The first function takes a closed order, and
- * the second a purge row. */
+/* These two functions add the current record to the orders' summary check. The first takes a closed
+ * order, and the second a purge row. */
 void audit_closed_order(struct audit_run *run, const struct ledger_key *row, struct bytes value);
 bool audit_order_summary(struct audit_run *run, struct bytes key, struct bytes value,
                          struct error *error);
@@ -152,7 +152,8 @@ void audit_summary_sums(struct audit_run *run);
 
 /* ---- audit_balances.c ---- */
 
-/* Like audit_row, for the expiry and purge rows, which are too many to look up. */
+/* Checks that an expiry or purge row exists. These rows are too many to look up one by one, so the
+ * row is added to a balance. Only rows in suspect buckets are looked up with audit_row. */
 bool audit_due_row(struct audit_run *run, const struct ledger_key *row, const char *what,
                    struct bytes id, struct error *error);
 /* Adds the current record, an expiry or purge row, to the balances. */

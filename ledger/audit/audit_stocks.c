@@ -304,8 +304,8 @@ static void check_history_row(struct audit_run *run, struct stock_total *total,
     total->confirmed = row->confirmed_after;
 }
 
-/* Checks that a dated row links to the previous one. The chain restarts after a plain observation
- * of the present. */
+/* Checks that a dated row (past.h) links to the previous dated row. An undated correction restarts
+ * the chain. */
 static void check_dated(struct audit_run *run, struct stock_total *total, struct stock_key level,
                         struct ledger_position at, const struct history_record *row)
 {

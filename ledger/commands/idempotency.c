@@ -344,7 +344,8 @@ bool ledger_should_store_request(const struct ledger *ledger, const struct ledge
         return true;
     }
     if (ledger_is_feed_row(command) && result->verdict == LEDGER_OK && result->correction == 0) {
-        /* This covers most rows of a feed. The import's record detects their retries. */
+        /* Most rows of a stock feed correct nothing. They need no request record, because the
+         * import's record detects their retries. */
         return false;
     }
     if (PLANTED(LATE_ATTEMPT_COUNTS) && command->order_id.len != 0) {
@@ -356,9 +357,9 @@ bool ledger_should_store_request(const struct ledger *ledger, const struct ledge
 }
 
 /* Returns how many failed lines to store in the request record. The record must stay proportional
- * to the command's size in the log (due.c). A Deduct of a whole order lists no lines, but all lines
- * of the order can fail, so only one is stored. A successful PostCount may store more, because each
- * line that it reports was in the log when it was submitted. */
+ * to the command's size in the log (due.c). A Deduct of a whole order lists no lines, although
+ * every line of the order can fail, so only one failed line is stored. A successful PostCount may
+ * store more, because an earlier SubmitCount wrote each reported line to the log. */
 static uint32_t kept_line_count(struct ledger *ledger, const struct ledger_command *command,
                                 const struct ledger_result *result)
 {
@@ -380,7 +381,8 @@ void ledger_store_request(struct ledger *ledger, const struct ledger_command *co
         .verdict = result->verdict,
         .order_state = result->order_state,
         .existed = result->existed,
-        /* The record omits the SKU, so a replay must be able to take it from the request. */
+        /* The record omits the SKU, so the stock level is stored only if a retry will name the
+         * SKU. */
         .has_stock = result->has_stock && command->sku.len != 0,
         .stock = result->stock,
         .failed_lines = result->failed_lines,

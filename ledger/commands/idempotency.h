@@ -23,8 +23,8 @@ void ledger_explain_untimely(struct ledger *ledger, const struct ledger_command 
  * version 1. */
 struct order_request ledger_order_request(const struct order_context *context);
 /* If the request has the same id as the one that created the order, sets the result to a replay or
- * to IDEMPOTENCY_MISMATCH, and returns true. Returns false for a new request, including a different
- * command that another authenticated user sends under that id. */
+ * to IDEMPOTENCY_MISMATCH, and returns true. Returns false for a new request. A different command
+ * that another authenticated user sends under the same id counts as new. */
 bool ledger_replay_creating_request(const struct order_context *context,
                                     struct order_request request);
 

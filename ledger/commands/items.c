@@ -141,7 +141,7 @@ struct item_term item_word_term(const struct item_word *word)
 
 struct item_term item_barcode_term(struct bytes barcode)
 {
-    struct item_term term = {{'='}}; /* a separator, so no word begins with it */
+    struct item_term term = {{'='}}; /* '=' is a separator, so no word begins with it */
     uint64_t hash = hash128_of(barcode).low;
     for (size_t i = 0; i < sizeof hash; i++) {
         term.data[1 + i] = (uint8_t)(hash >> 8 * i);

@@ -25,7 +25,7 @@ void shared_id_result_key(struct ledger_key *key, struct bytes request_id, uint6
 /* The functions below take a key without its kind prefix. */
 bool shared_id_is_result(struct bytes key);
 bool shared_id_is_alias(struct bytes key);
-/* Builds the alias key from a result's key and record, or the result key from an alias's. */
+/* Given the key and record of a result, builds the key of its alias, and vice versa. */
 void shared_id_other_key(struct ledger_key *other, struct bytes key,
                          const struct request_record *record);
 

@@ -131,7 +131,8 @@ static struct time_gap explain_lead(const struct ledger *ledger, int64_t lead_ms
         const struct time_jump *jump = &ledger->times.jumps[i];
         if (jump->to_ms - jump->from_ms >= lead_ms - LIMIT_CLOCK_STEP_MS &&
             ledger_elapsed_ms(ledger, jump->to_ms) <= SUSPECT_JUMP_MS) {
-            /* A merged jump covers times that were not skipped. */
+            /* A merged jump also spans times that were not skipped, so the end of the gap is
+             * unknown. */
             bool is_merged = i == 0 && ledger->times.jump_count == LIMIT_TIME_JUMPS;
             return (struct time_gap){jump->from_ms + 1, is_merged ? 0 : jump->to_ms};
         }
@@ -178,8 +179,9 @@ bool ledger_accepts_request_time(const struct ledger *ledger, int64_t requested_
             requested_at_ms <= latest_ms - accepted_lead_ms(ledger));
 }
 
-/* Returns how far the request is ahead of ledger time or the accepted clocks, whichever is earlier.
- * The request stays valid for that much longer. */
+/* Returns how far the request's timestamp is ahead of the present. The present is ledger time, or
+ * the voters' time if that is earlier and accepted. The request stays valid longer by the same
+ * amount. */
 static int64_t request_lead_ms(const struct ledger *ledger, const struct ledger_command *command)
 {
     int64_t lead_ms = accepted_lead_ms(ledger);
@@ -225,9 +227,9 @@ static void refuse_requests_before(struct ledger *ledger, int64_t time_ms)
     ledger->times.oldest_request_ms = larger(ledger->times.oldest_request_ms, time_ms);
 }
 
-/* Stores the offset of the voters' clocks from ledger time. Clocks that are behind ledger time are
- * accepted only if no request with their time can have been purged. Once they are accepted, the
- * records of such requests are kept for as long as the requests are valid. */
+/* Stores the offset of the voters' clocks from ledger time. If the clocks are behind, timestamps
+ * taken from them are accepted only if no request with such a timestamp can have been purged.
+ * Request records are then kept for as long as those requests are valid. */
 static void set_wall_offset(struct ledger *ledger, int64_t offset_ms, bool is_known)
 {
     ledger->wall_offset_ms = offset_ms;
@@ -314,9 +316,9 @@ void ledger_convert_command_times(const struct ledger *ledger, struct ledger_com
 
 /* ---- jumps ---- */
 
-/* Merges the two oldest jumps by moving the older one forward. Events between them then appear more
- * recent. That is safe for the history but not for requests, so requests from that period are
- * refused. */
+/* Merges the two oldest jumps by moving the older one forward. Events between the two jumps then
+ * appear more recent than they are. This only delays the purging of history. It could, however,
+ * make a request whose record was purged look new, so requests from that period are refused. */
 static void merge_oldest_jumps(struct ledger *ledger)
 {
     struct time_jump *jumps = ledger->times.jumps;
@@ -339,8 +341,9 @@ static void note_jump(struct ledger *ledger, int64_t size_ms, bool is_confirmed)
         ledger_extend_tokens(ledger, size_ms);
     } else if (size_ms + ledger->state.settings.request_retention >
                ledger->state.settings.order_retention) {
-        /* Orders that were closed while the jump awaited confirmation are purged before their
-         * requests expire, so those requests must be refused. */
+        /* An order that was closed while the jump awaited confirmation could be purged while a
+         * retry of its request is still valid. Refuse all earlier requests, so that no retry runs
+         * twice. */
         refuse_requests_before(ledger, now_ms);
     }
     save_times(ledger);

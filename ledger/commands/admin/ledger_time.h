@@ -36,15 +36,15 @@ bool ledger_accepts_request_time(const struct ledger *ledger, int64_t requested_
                                  int64_t life_ms);
 /* Returns the retention time after which the command's request id may be purged. */
 int64_t ledger_request_purge_ms(const struct ledger *ledger, const struct ledger_command *command);
-/* Returns whether the request's timestamp is so far ahead that the request stays valid for longer
- * than an order is kept. */
+/* Returns whether the request's timestamp is so far in the future that retries would still be
+ * accepted after the order has been purged. */
 bool ledger_request_outlasts_order(const struct ledger *ledger,
                                    const struct ledger_command *command);
 /* Returns the retention time after which an order that is closed now may be purged. */
 int64_t ledger_order_purge_ms(const struct ledger *ledger, int64_t created_ms);
 
-/* Converts as_of, counted_at and occurred_at to ledger time if the sender's clock agrees with the
- * voters' clocks, and those differ from ledger time. */
+/* Converts as_of, counted_at and occurred_at to ledger time. Does nothing unless the voters' clocks
+ * differ from ledger time and the sender's clock agrees with the voters. */
 void ledger_convert_command_times(const struct ledger *ledger, struct ledger_command *command);
 
 #endif

@@ -3,8 +3,9 @@
  *
  * Raising the ledger version records that such rows exist. Later entries then scan the history one
  * stock level at a time, with one batch of rows every OLD_CHANGES_PAUSE_MS. Each old row gets a
- * change-feed record that lists only that row. If the row belongs to an order, its time is also
- * stored in the order, unless the order has another source for it (order.c).
+ * change-feed record that lists only that row. If the row belongs to an order, the row's time is
+ * also added to the order's change times, unless it is the order's creation or closing time
+ * (order.c).
  *
  * Until the backfill is complete, the change feed starts where the version was raised
  * (ledger_oldest_change), and no history is purged.

@@ -272,7 +272,8 @@ static void apply(struct ledger *ledger, const struct ledger_command *command,
     if (!ledger_get_settings(ledger, &record, &ledger->error)) {
         return;
     }
-    if (record.settings.read_only == 0) { /* if already read-only, keep who enabled it */
+    /* If the ledger is already read-only, keep the original time, actor and reason. */
+    if (record.settings.read_only == 0) {
         record.read_only.since_ms = ledger_now_ms(ledger);
         record.read_only.actor = command->actor;
         record.read_only.reason = command->reason;

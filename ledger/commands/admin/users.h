@@ -12,7 +12,7 @@ bool ledger_load_users(struct ledger *ledger, struct error *error);
 void ledger_note_token_times(struct ledger *ledger);
 /* Extends the tokens that were valid before a jump of ledger time by the size of the jump. */
 void ledger_extend_tokens(struct ledger *ledger, int64_t jump_ms);
-/* Returns the slot in the record cache. */
+/* Loads a user, and returns the user's slot in the record cache. */
 struct user_slot *ledger_load_user(struct ledger *ledger, struct bytes name);
 
 #endif

@@ -47,7 +47,7 @@ const char *ledger_review_count_line(struct ledger *ledger, const struct count_r
 uint64_t legacy_count_later_index(struct ledger *ledger, const struct count_record *count,
                                   int64_t counted_ms);
 /* Fills in the expected quantity and version of a submitted line. `earlier` is the stored line that
- * it adds to, or a zeroed line. */
+ * the submission adds to, or a zeroed line if there is none. */
 void legacy_count_complete_line(const struct count_command *submit, const struct stock_slot *level,
                                 uint64_t later_index, const struct count_line *earlier,
                                 struct count_line *line);

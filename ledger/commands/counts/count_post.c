@@ -2,12 +2,12 @@
  * count_post.c - PostCount: applies counted lines to the stock levels, all of them or none.
  *
  * Each line is an observation at the time when it was counted (observation.h), so sales and
- * transfers can continue during a count. A count that was opened before ledger version 4 adds the
- * differences that it found on submission. If the command names no lines, it posts up to
- * LIMIT_LINES unposted lines, and closes the count when none are left.
+ * transfers can continue during a count. For a count that was opened before ledger version 4, each
+ * line instead applies the difference computed when the line was submitted. If the command names no
+ * lines, it posts up to LIMIT_LINES unposted lines, and closes the count when none are left.
  *
- * A count may leave fewer units than orders hold. The result lists such stock levels as failed
- * lines.
+ * Posting may leave fewer units than orders hold. The command still succeeds, and reports each such
+ * stock level in the result's failed lines as a warning.
  */
 #include <assert.h>
 #include <stdio.h>

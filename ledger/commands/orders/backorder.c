@@ -8,11 +8,12 @@
  *
  * Each stock level has a queue of backordered lines. A queue entry's key contains the position of
  * the history row that created the backorder. If a line's backorder grows, the whole line moves to
- * the end of the queue. Otherwise one unit could keep a place for a hundred. A line whose backorder
- * shrinks keeps its position, and an order inherits the position of the order that it replaces.
+ * the end of the queue. Otherwise a client could secure an early position with one unit, and later
+ * raise the quantity to a hundred. A line whose backorder shrinks keeps its position, and an order
+ * inherits the position of the order that it replaces.
  *
  * cover.c allocates arriving units to the queue. Invariant: a stock level's `backordered` is the
- * sum over its backordered lines. Only the store can fail.
+ * sum over its backordered lines. These functions fail only on a storage error.
  */
 #include "commands/orders/backorder.h"
 
@@ -103,7 +104,7 @@ static void promise_at(const struct order_context *context, struct order_line *l
     assert(units > 0 && context->command->allow_backorder);
     line->waits_index = place.index;
     line->waits_sub = place.sub;
-    if (stock->record.backordered == 0) { /* otherwise an older backorder is first */
+    if (stock->record.backordered == 0) { /* otherwise an older backorder heads the queue */
         stock->record.waits_index = place.index;
         stock->record.waits_sub = place.sub;
     }

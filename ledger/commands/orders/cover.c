@@ -1,22 +1,23 @@
 /*
- * cover.c - allocates free units to backorders, oldest first. A backorder may be covered in part.
- * The allocated units become ordinary held units.
+ * cover.c - allocates free units to backorders, oldest first. This is called covering them. A
+ * backorder may be covered in part. The allocated units become ordinary held units.
  *
  * Units become free in many ways: receipts, releases, expiry, returns, or a lower safety stock.
  * None of these handles backorders itself. Instead, a stock level gets a TO_COVER row when it is
  * saved with both backorders and free units, and loses the row when that is no longer true. The
- * marked stock levels are processed at the end of each entry. `available` excludes backordered
- * units, so a new order cannot take them in the meantime.
+ * marked stock levels are processed at the end of each log entry. `available` excludes backordered
+ * units, so a new order cannot take the free units in the meantime.
  *
- * The order with the oldest backorder is served on all lines for which it is first in the queue. It
- * is thus read and written once for many lines, however long the queues are.
+ * The order with the oldest backorder is served on all lines for which it is first in the queue.
+ * The order is thus read and written once for many lines, however long the queues are.
  *
- * The work per entry is limited. Any remainder is due immediately, so the leader proposes another
- * entry.
+ * The work per log entry is limited. Any remainder is due immediately, so the leader proposes
+ * another entry.
  *
- * Scans avoid starting before deleted keys, which the database must skip one by one. Stock levels
- * marked by this entry are listed in memory, the first one left by earlier entries is remembered,
- * and each stock level stores a lower bound of its queue's head.
+ * The database must skip deleted keys one by one, so three hints let scans start after them:
+ * - The stock levels that the current log entry marked are listed in memory.
+ * - The key of the first stock level left over from earlier log entries is remembered.
+ * - Each stock level stores a lower bound for the position of its queue's head.
  *
  * These functions fail on a storage error, or if a row or queue entry contradicts the records. The
  * invariants here and in backorder.c rule out the latter.
@@ -32,9 +33,9 @@
 #include "commands/stock/stock.h"
 #include "records/store_access.h"
 
-/* Costs, in the unit of the entry's work limit (lines touched). Covering a line costs 4, because it
- * searches all queue entries that the entry has changed. Reading and writing an order costs 1 for
- * every 16 lines. */
+/* Costs, measured in lines touched, like the work limit of a log entry. Covering a line costs 4,
+ * because finding the queue's head searches all queue entries that the current log entry has
+ * changed. Reading and writing an order costs 1 for every 16 lines. */
 enum { COVERED_LINE_COST = 4, ORDER_LINES_PER_COST_UNIT = 16 };
 
 struct covering {
@@ -168,7 +169,8 @@ static bool take_first(void *context, struct bytes key, struct bytes value)
     return false;
 }
 
-/* Advances the stock level's lower bound of its queue's head to the exact position. */
+/* Finds the exact position of the queue's head, and stores it in place of the stock level's lower
+ * bound. */
 static void find_first(const struct covering *covering, struct stock_slot *stock)
 {
     const struct stock_key level = stock->key;
@@ -282,8 +284,8 @@ void ledger_cover(struct ledger *ledger)
 {
     struct covering covering = {.ledger = ledger};
     record_cache_clear(&ledger->cache);
-    /* Each stock level covers at least one line, which bounds how many this entry can process. Load
-     * one more to detect whether any remain. */
+    /* Each stock level covers at least one line, so the work limit bounds the number of levels that
+     * this log entry can process. Load one extra level to detect whether any remain. */
     find_stocks(&covering, ledger->entry_lines / COVERED_LINE_COST + 2);
     while (covering.worked < ledger->entry_lines && !ledger_failed(ledger)) {
         const struct stock_slot *oldest = find_oldest(&covering);

@@ -44,7 +44,8 @@ static void check_stock_levels(struct order_context *deduct, bool reacquires)
         int64_t held = order_line_held(line->selected);
         int64_t present = ledger_shippable(deduct->order, &stock->record);
         ledger_check_line_available(line, held < present ? held : present);
-        /* An observation that excludes confirmed units cannot already reflect their shipment. */
+        /* If the last observation did not count confirmed units, it cannot reflect their
+         * shipment. */
         bool was_left_out = deduct->order->record.confirmed_ms != 0 &&
                             (stock->record.observed.net_of & NET_OF_CONFIRMED) != 0;
         if (line->quantity <= held && !was_left_out) {

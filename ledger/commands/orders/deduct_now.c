@@ -62,8 +62,8 @@ static void check_line(const struct order_context *sale, struct summed_line *lin
     if (replaced != NULL && line->reason == LEDGER_VERDICT_UNSPECIFIED) {
         ledger_check_line_available(line, ledger_shippable(sale->replaced, stock));
     }
-    /* An observation cannot already reflect the sale of units that it excluded, so those units must
-     * be present. */
+    /* If the last observation did not count confirmed units, it cannot reflect their sale, so those
+     * units must be in stock. */
     if ((stock->observed.net_of & NET_OF_CONFIRMED) == 0 ||
         line->confirmed <= stock_sellable(stock)) {
         ledger_allow_observed_departure(sale->ledger, sale->command, line);

@@ -171,7 +171,7 @@ bool ledger_is_prolonged(const struct order_context *context)
 
 /* ---- changes ---- */
 
-/* Both lists are sorted, and so is the result. */
+/* Merges the order's sorted lines with the command's sorted lines, so the result is sorted too. */
 void ledger_merge_lines(const struct order_context *context)
 {
     struct order_slot *order = context->order;

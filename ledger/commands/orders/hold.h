@@ -10,8 +10,10 @@
 /* ---- hold.c ---- */
 
 /* Returns the confirmation time that the order will have after the command, or 0 if it stays
- * unconfirmed. In order of precedence, this is the order's own time, that of the open order that it
- * replaces, or the current time if the command confirms it. */
+ * unconfirmed. The first of these that applies is used:
+ * - the order's own confirmation time
+ * - the confirmation time of the open order that it replaces
+ * - the current time, if the command confirms the order */
 int64_t ledger_confirmation(const struct order_context *context);
 /* Loads the stock levels, and sets a refusal reason on each line that is not available. Units of
  * the replaced order count as available, and so do those of `edited`, which may be NULL. `may_wait`
@@ -22,10 +24,10 @@ void ledger_check_availability(struct order_context *context, struct order_slot 
 /* Refuses to confirm an existing order if any of its held units are missing. Overwrites
  * context->lines. */
 enum ledger_verdict ledger_check_confirmable(struct order_context *context);
-/* Returns true if the command's lines have the same quantities as in the order. With `whole`, both
- * must have the same set of lines. Without it, lines that only one of them has are ignored. A line
- * that asks for more than the order has gets the reason ORDER_CONFLICT. Backordered units count
- * only if the command allows backorders. */
+/* Returns true if the command's lines have the same quantities as in the order. With `whole`, the
+ * command and the order must have the same set of lines. Otherwise lines that appear in only one of
+ * the two are ignored. A line that asks for more than the order has gets the reason ORDER_CONFLICT.
+ * Backordered units count only if the command allows backorders. */
 bool ledger_order_has_lines(const struct order_context *context, bool whole);
 /* Removes from context->lines the lines that the order already has. */
 void ledger_drop_known_lines(const struct order_context *context);

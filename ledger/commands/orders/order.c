@@ -136,7 +136,8 @@ static void remove_purge_row(struct ledger *ledger, const struct order_slot *ord
 /* Writes the order's record and returns its size in bytes. */
 static uint32_t store_order(struct ledger *ledger, struct order_slot *order)
 {
-    /* The creation and closing times are always searched, so they need not be added. */
+    /* A search by time always tests the creation and closing times, so those two need not be added
+     * to the change times. */
     int64_t now_ms = ledger_now_ms(ledger);
     if (now_ms != order->record.created_ms && now_ms != order->record.closed_ms &&
         ledger->state.sub != order->sub && ledger_has(ledger, FEATURE_ORDER_TIMES)) {
@@ -315,7 +316,7 @@ static void close_order(struct ledger *ledger, struct order_slot *order, enum or
         record->expires_hold_ms = 0;
     }
     if (record->closed_ms != 0 && ledger_has(ledger, FEATURE_ORDER_TIMES)) {
-        note_time(ledger, order, record->closed_ms); /* overwritten below */
+        note_time(ledger, order, record->closed_ms); /* closed_ms is overwritten below */
     }
     assert(order->found && !ledger_order_has_units(record, order_line_open));
     record->state = act;
@@ -362,9 +363,10 @@ enum order_state ledger_shown_state(const struct ledger *ledger, const struct or
     return ledger_has(ledger, FEATURE_ORDER_OUTCOME) ? order_outcome(order) : order->state;
 }
 
-/* An order that was closed under ledger version 1 has its expiry only in hold time, and the outage
- * credits at that moment are unknown. The hold time is returned as is. It is a lower bound of the
- * true expiry, and does not change between reads. */
+/* An order that was closed under ledger version 1 stores its expiry only in hold time. Converting
+ * that to ledger time would need the outage credits at closing, which are unknown. The hold time is
+ * therefore returned unchanged. It is a lower bound of the true expiry, and does not change between
+ * reads. */
 int64_t ledger_shown_expiry_ms(const struct ledger *ledger, const struct order_record *order)
 {
     if (order->confirmed_ms != 0) {

@@ -43,7 +43,8 @@ void ledger_settle_order(struct ledger *ledger, struct order_slot *order, enum o
 /* Saves an unknown order as released, so that a Reserve that arrives late holds nothing. */
 void ledger_leave_tombstone(struct ledger *ledger, struct order_slot *order,
                             const struct ledger_command *command);
-/* Records that a line of the order, if it exists, changed at that time (change_search.c). */
+/* Adds time_ms to the order's change times, which change_search.c uses. Does nothing if the order
+ * does not exist. */
 void ledger_note_order_time(struct ledger *ledger, struct bytes id, int64_t time_ms);
 
 /* ---- changes; the caller saves the order ---- */
@@ -96,9 +97,9 @@ void ledger_select_all_units(struct order_context *context, line_units units);
 
 /* ---- replies ---- */
 
-/* Return an order's state and expiry as replies report them. The expiry is in ledger time, and is 0
- * for a tombstone. Ledger version 1 reports the step that closed the order as its state, and keeps
- * adding outage credits to the expiry of a closed order. */
+/* These two functions return an order's state and expiry as replies report them. The expiry is in
+ * ledger time, and is 0 for a tombstone. At ledger version 1, the reported state is the step that
+ * closed the order, and later outage credits are still added to the expiry of a closed order. */
 enum order_state ledger_shown_state(const struct ledger *ledger, const struct order_record *order);
 int64_t ledger_shown_expiry_ms(const struct ledger *ledger, const struct order_record *order);
 /* Stores the order's state and expiry in the result. On success, also stores the placed lines if

@@ -125,7 +125,7 @@ enum share {
     SHARE_OWN,      /* units that the existing order already has there */
     SHARE_IN_STOCK, /* available units */
     SHARE_PROMISED, /* units that can be backordered */
-    SHARE_REST,     /* all remaining units, if the source sells the SKU; refused there */
+    SHARE_REST,     /* the rest, to be refused at a source that sells the SKU */
 };
 
 /* Checks the unplaced lines together with those already placed at the source. Sets each summed

@@ -29,8 +29,8 @@ static bool has_rest(const struct order_context *context)
     return ledger_order_has_units(order, order_line_regainable);
 }
 
-/* Returns true if the order must never be reacquired. A replaced order would be sold twice, and a
- * RETURNED order would be sold only in part. */
+/* Returns true if the order must never be reacquired. Reacquiring a replaced order would sell its
+ * goods twice, and reacquiring a RETURNED order would sell only part of it. */
 static bool is_final(const struct order_context *context)
 {
     const struct order_record *order = &context->order->record;

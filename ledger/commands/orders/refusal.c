@@ -3,10 +3,9 @@
  * written only if the setting reserve_failed_events is on.
  *
  * A refused command writes one row, for the first line that lacked stock, with the same numbers as
- * the result. A refusal therefore writes less than the order would have. The refusal is also stored
- * under its request id (idempotency.c), so a retry gets the same result and writes no second row.
- *
- * Only the store can fail.
+ * the result. A refusal therefore writes less data than a successful order would. The refusal is
+ * also stored under its request id (idempotency.c), so a retry gets the same result and writes no
+ * second row. These functions fail only on a storage error.
  */
 #include "commands/orders/refusal.h"
 

@@ -37,8 +37,8 @@ enum ledger_verdict ledger_check_replaced(const struct order_context *context)
     return LEDGER_OK;
 }
 
-/* Returns true if the replaced order's `replaced_by` must still be set. This also applies to a
- * closed order, which a late payment could otherwise reacquire. */
+/* Returns true if the replaced order's `replaced_by` must still be set. It is set even on a closed
+ * order, so that a late payment cannot reacquire that order. */
 static bool needs_successor(const struct order_context *context)
 {
     return ledger_has(context->ledger, FEATURE_FINAL_ORDERS) &&

@@ -123,7 +123,7 @@ static void apply(struct order_context *reserve, struct order_request request)
     ledger_hold(reserve);
 }
 
-/* A planted bug: a retry holds the units again. */
+/* A deliberate bug for testing the tests (see PLANTED): a retry holds the units again. */
 static void leak_hold(const struct order_context *reserve)
 {
     struct line_set *lines = ledger_command_lines(reserve->ledger, reserve->command);

@@ -19,9 +19,9 @@ enum ledger_verdict ledger_check_pending(struct ledger *ledger,
 void ledger_add_pending(struct ledger *ledger, const struct ledger_command *command,
                         const struct stock_record *stock, int64_t change,
                         struct ledger_result *result);
-/* Ends the stock level's pending adjustments up to time_ms, the time of the command's observation.
- * With only_feed_rows, which is for a feed row that made no correction, only pending feed rows are
- * ended. */
+/* Ends the stock level's pending adjustments that are dated no later than time_ms, the time of the
+ * command's observation. If only_feed_rows is set, only adjustments that came from a feed are
+ * ended. Set it if the command is a feed row that made no correction. */
 void ledger_supersede_pending(struct ledger *ledger, const struct stock_slot *level,
                               int64_t time_ms, bool only_feed_rows,
                               const struct ledger_command *command);

@@ -35,8 +35,9 @@ void ledger_allow_observed_departure(const struct ledger *ledger,
     }
 }
 
-/* Reduces the shortfall by units that arrived before the shortfall was recorded, because their late
- * booking is what caused it. Returns the number of units subtracted. */
+/* Subtracts late-booked units from the shortfall if they arrived before the shortfall was recorded.
+ * The shortfall arose only because those units had not been booked yet. Returns the number of units
+ * subtracted. */
 static int64_t repay_shortfall(struct stock_observed *observed, int64_t occurred_ms, int64_t net)
 {
     if (net <= 0 || occurred_ms > observed->shortfall_ms) {
@@ -56,8 +57,8 @@ static bool contradicts_feed(const struct stock_observed *observed, int64_t occu
     return net != 0 && occurred_ms > observed->time_ms && occurred_ms <= observed->basis_ms;
 }
 
-/* Resolves a contradicted feed row. If feed_wins, the row becomes a full observation. Otherwise it
- * stops being the basis of on_hand. */
+/* Resolves a conflict between a feed row and a late movement. If feed_wins is set, the row becomes
+ * a full observation. Otherwise the row stops being the basis of on_hand. */
 static void settle_feed(struct stock_observed *observed, bool feed_wins)
 {
     assert(observed->basis_ms > observed->time_ms);

@@ -56,7 +56,7 @@ void correction_fit_marks(struct posting *correction)
     assert(missing == 0);
 }
 
-/* Returns the stock level's new `observed` state. is_weak means that the observation is a feed row
+/* Returns the stock level's new `observed` state. is_weak is true if the observation is a feed row
  * that made no correction. */
 static struct stock_observed next_observed_state(const struct ledger *ledger,
                                                  const struct stock_record *stock,
@@ -66,7 +66,7 @@ static struct stock_observed next_observed_state(const struct ledger *ledger,
     int64_t time_ms = observation->time_ms;
     int64_t correction = observation_correction(observation, stock);
     struct stock_observed observed = stock->observed;
-    /* A count that agrees with a later feed leaves that feed as the basis. */
+    /* If a count agrees with a later feed row, that row remains the basis of on_hand. */
     if (correction != 0 || time_ms >= observed.basis_ms) {
         observed.basis_ms = time_ms;
         observed.net_of = observation->net_of;

@@ -49,8 +49,8 @@ static inline int64_t ledger_time_or_now(const struct ledger *ledger, int64_t ti
 
 /* Returns whether the stock level has a newer observation that supersedes this one. */
 bool observation_is_stale(const struct observation *observation, const struct stock_record *stock);
-/* Returns the change of on_hand: the observation's difference, limited so that on_hand does not
- * become negative. */
+/* Returns the change of on_hand. This is the observation's difference, limited so that on_hand does
+ * not become negative. */
 int64_t observation_correction(const struct observation *observation,
                                const struct stock_record *stock);
 bool observation_overflows(const struct observation *observation, const struct stock_record *stock);

@@ -46,9 +46,9 @@ static inline void begin_row(struct history_record *row, const struct ledger *le
         row->safety_stock = stock->safety_stock;
     }
     if (command != NULL) {
+        /* Commands that need no request id are identified by their order id. */
         if (ledger_command_needs_request_id(command)) {
-            row->request_id =
-                command->request_id; /* otherwise the order id identifies the command */
+            row->request_id = command->request_id;
         }
         row->actor = command->actor;
         row->reason = command->reason;

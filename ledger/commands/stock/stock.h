@@ -22,16 +22,16 @@ void ledger_save_stock(struct ledger *ledger, struct stock_slot *slot);
 /* Saves internal bookkeeping. Unlike ledger_save_stock, leaves updated_ms and last_index
  * unchanged. */
 void ledger_store_stock(struct ledger *ledger, struct stock_slot *slot);
-/* Records that the stock level was counted now. The caller saves it. Set `changes` if the count is
- * about to change on_hand, which makes earlier counts stale. */
+/* Records that the stock level was counted now. The caller saves the stock level. Set `changes` if
+ * the count is about to change on_hand, so that earlier counts become stale. */
 void ledger_note_counted(const struct ledger *ledger, struct stock_slot *slot, bool changes);
 void ledger_result_stock(struct ledger_result *result, const struct ledger_command *command,
                          const struct stock_slot *slot);
 
 /* ---- checks of a line whose `stock` is loaded ---- */
 
-/* Checks the line against `available`. Stores that number in the line, and a refusal reason if it
- * is too small or the stock level does not exist. */
+/* Checks the line against `available`, and stores that number in the line. Sets a refusal reason if
+ * too few units are available or the stock level does not exist. */
 void ledger_check_line_available(struct summed_line *line, int64_t available);
 
 /* Units that an order already has in a stock level, and that its new hold replaces. */

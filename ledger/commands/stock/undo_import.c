@@ -11,8 +11,8 @@
 #include "commands/command_lines.h"
 #include "commands/stock/imports.h"
 
-/* If an import is undone after a later import has overwritten its values, those values are
- * withdrawn when the later import is undone. This limits the length of such a chain. */
+/* Suppose that import B overwrote the values of import A, and A is undone first. Undoing B must
+ * then withdraw the values of A as well. This constant limits the length of such a chain. */
 enum { MAX_COVERED_IMPORTS = 16 };
 
 struct undo {
