@@ -3,8 +3,9 @@
  * be removed without a search. Deadlines usually arrive in increasing order, so adding one usually
  * takes constant time.
  *
- * Invariants: heap[i] is due no later than heap[2i + 1] and heap[2i + 2], and heap[i]->place == i +
- * 1.
+ * Invariants:
+ * - heap[i] is due no later than heap[2i + 1] and heap[2i + 2].
+ * - The entry heap[i] stores i + 1 as its position.
  */
 #include "deadline_queue.h"
 

@@ -3,8 +3,9 @@
  * iteration produces for a connection is sent with one write.
  *
  * An item added in any phase of the loop runs before the loop blocks again: after this iteration's
- * I/O events (uv_check), or before polling (uv_prepare). A uv_idle handle keeps the loop from
- * blocking while items are queued. An item added by a running item runs in the next pass.
+ * I/O events (uv_check), or before polling (uv_prepare). Each of these runs through the queue is
+ * called a pass. An item added by a running item runs in the next pass. A uv_idle handle keeps the
+ * loop from blocking while items are queued.
  */
 #ifndef RPC_DEFERRED_QUEUE_H
 #define RPC_DEFERRED_QUEUE_H

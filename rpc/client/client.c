@@ -27,8 +27,8 @@
 #define READ_BUFFER_BYTES          (64u << 10)
 #define DEFAULT_CONNECT_TIMEOUT_MS 3000
 #define DEFAULT_KEEPALIVE_MS       5000
-/* The maximum length of the free list, and the capacity that each buffer of a free request may
- * keep. */
+/* The maximum length of the free list, and the maximum capacity of each buffer of a request in that
+ * list. */
 #define FREE_REQUESTS_KEPT 1024
 #define FREE_BYTES_KEPT    4096
 /* The fixed memory charge of a request, so that empty requests count too. */
@@ -41,8 +41,9 @@ struct rpc_client {
     bool current_ready;
     enum rpc_client_state state;
     struct request_list waiting;
-    struct request_list refused;  /* over a limit; failed at the end of the loop iteration */
-    struct request_list answered; /* finished streams with undelivered messages */
+    struct request_list refused; /* over a limit; failed at the end of the loop iteration */
+    /* Streams that the server has finished, but whose messages are not all delivered. */
+    struct request_list answered;
     struct deferred_item refuse_item;
     struct deadline_queue deadlines;
     uv_timer_t timer;
@@ -51,7 +52,8 @@ struct rpc_client {
     size_t held_bytes;
     struct rpc_request *free_requests;
     size_t free_count;
-    size_t open_parts; /* the timer and the deferred-work queue, while open */
+    /* How many of the timer and the deferred-work queue are still open. */
+    size_t open_parts;
     bool closing;
     void (*closed)(void *context);
     void *closed_context;

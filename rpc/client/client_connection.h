@@ -13,8 +13,9 @@
 
 struct client_connection;
 
-/* State shared by a client's connections, and their callbacks into the client. No callback runs
- * from within client_connection_open. */
+/* The part of the client that hosts its connections: the state that they share, and their callbacks
+ * into the client. A variable named `host` refers to this struct, not to a network host. No
+ * callback runs from within client_connection_open. */
 struct client_connection_host {
     uv_loop_t *loop;
     struct deferred_queue turn;

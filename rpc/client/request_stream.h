@@ -31,7 +31,8 @@ struct request_stream *request_stream_new(struct rpc_request *request,
                                           struct request_list *answered);
 void request_stream_free(struct request_stream *stream); /* may be NULL */
 
-/* Consumes response data from the session. This function and the next may free the request. */
+/* Consumes response data from the session. This function and request_stream_finish may free the
+ * request. */
 void request_stream_take(struct rpc_request *request, struct bytes data);
 /* Marks the stream as finished, after the request has left its session. The request ends once the
  * last complete message has been delivered. */

@@ -190,9 +190,9 @@ static size_t read_part(struct http1_server_session *session, struct buffer *out
 }
 
 /* Returns whether to keep the response open while it has no data. After a half-close, the server
- * cannot tell whether the client still reads, so an idle stream ends. It stays open only if more
- * output is imminent: its handler is about to resume, or is still working through a fully received
- * client stream. */
+ * cannot tell whether the client still reads, so an idle stream ends. The stream stays open only if
+ * more output is imminent, because the handler is about to resume or is still working through a
+ * fully received client stream. */
 static bool should_keep_open(const struct http1_server_session *session)
 {
     const struct rpc_call *call = session->call;

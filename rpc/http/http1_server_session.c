@@ -104,9 +104,9 @@ static void take_header(struct http1_server_session *session, struct bytes name,
     }
 }
 
-/* Passes the request target on as pseudo-headers. Clients send an absolute URL to a proxy, and
- * every server must accept that form (RFC 9112, section 3.2.2). Its host overrides the Host
- * header. */
+/* Passes the request target to the call as pseudo-headers. The target may be an absolute URL, which
+ * clients send to proxies and every server must accept (RFC 9112, section 3.2.2). The host in an
+ * absolute URL overrides the Host header. */
 static void take_url(struct http1_server_session *session, struct bytes url)
 {
     static const char scheme[] = "http://";
@@ -349,9 +349,9 @@ void http1_server_next(struct http1_server_session *session)
     }
 }
 
-/* Handles a half-close. Each later call probes a waiting client with "100 Continue", which a client
- * must tolerate even if it did not ask for it (RFC 9110, section 15.2). If the client has closed
- * completely, the probe causes a TCP error. */
+/* Handles a half-close. When this function is called again, it probes a waiting client with "100
+ * Continue", which clients must tolerate even if they did not ask for one (RFC 9110, section 15.2).
+ * If the client has closed completely, the probe causes a TCP error. */
 static void half_close(struct server_session *base)
 {
     struct http1_server_session *session = http1_server_of(base);

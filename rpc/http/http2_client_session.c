@@ -128,9 +128,9 @@ bool http2_client_session_submit(struct http2_client_session *session, struct rp
     if (timeout_ms != UINT64_MAX) {
         grpc_timeout_format(timeout_ms, timeout);
         fields[count] = http2_header_named("grpc-timeout", bytes_of_string(timeout));
-        /* A round timeout was probably configured, and will repeat. Any other value is a remaining
-         * time that differs for each call. Indexing it would only evict useful headers from the
-         * HPACK table. */
+        /* A timeout that is a multiple of 100 ms was probably configured, and will repeat. Any
+         * other value is a remaining time that differs for each call. Indexing such a value would
+         * only evict useful headers from the HPACK table. */
         if (timeout_ms % 100 != 0) {
             fields[count].flags |= NGHTTP2_NV_FLAG_NO_INDEX;
         }

@@ -100,8 +100,8 @@ static void append_character(struct buffer *out, uint32_t code)
     out->len = (size_t)(at - out->data);
 }
 
-/* Consumes one escape and appends its character to `decoded`. A character above U+FFFF is written
- * as two escapes, which form a surrogate pair. */
+/* Consumes one escape and appends its character to `decoded`. In JSON, a character above U+FFFF is
+ * a surrogate pair of two escapes, and this function consumes both. */
 static bool take_escape(struct json_input *input)
 {
     static const char letters[] = "\"\"\\\\//b\bf\fn\nr\rt\t"; /* pairs: escape letter, character */

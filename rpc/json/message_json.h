@@ -34,10 +34,14 @@
 bool message_from_json(const ProtobufCMessageDescriptor *type, struct bytes json,
                        struct buffer *out, struct error *error);
 
-/* A field that needs an extra check in hand-written JSON. It is either a number that must be
- * present, because 0 is a meaningful value, or a list that must not be empty, because omitting it
- * means "all". `field` is a field of `type`. If `list` is set, `field` instead belongs to the
- * messages in that repeated field of `type`. */
+/*
+ * A field that needs an extra check in hand-written JSON. There are two kinds:
+ * - A number must be present, because 0 is a meaningful value.
+ * - A list must not be empty, because protobuf treats an empty list as omitted, which means "all".
+ *
+ * `field` names a field of `type`. If `list` is set, `field` instead names a field of the elements
+ * of the repeated field `list` of `type`.
+ */
 struct message_need {
     const ProtobufCMessageDescriptor *type;
     const char *list; /* may be NULL */

@@ -25,7 +25,8 @@ bool grpc_take_message(struct rpc_call *call, struct bytes data, struct call_ref
     switch (grpc_message_reader_feed(&call->message, data, limit)) {
     case GRPC_MESSAGE_INCOMPLETE:
     case GRPC_MESSAGE_COMPLETE:
-        call_unhold(call, data.len - (call->message.body.len - before)); /* prefixes are free */
+        /* The length prefix is not stored, so it is not charged to the memory limit. */
+        call_unhold(call, data.len - (call->message.body.len - before));
         return true;
     case GRPC_MESSAGE_COMPRESSED:
         call_refuse(why, RPC_INTERNAL,

@@ -18,14 +18,17 @@ struct route {
     const char *verb;
     const char *path; /* pattern with field names in braces */
     const struct call_target *target;
-    uint32_t fields; /* bit mask of field segments; the first is the highest bit */
+    /* One bit per path segment, starting at the highest bit. A bit is set if its segment is a
+     * field. */
+    uint32_t fields;
 };
 
 /* The size of the longest Allow header value. */
 #define ROUTE_ALLOW_BYTES sizeof "GET, HEAD, POST, PUT, PATCH, DELETE"
 
 struct route_table {
-    struct route *routes; /* sorted by `fields`, so that the first match wins */
+    /* Sorted by `fields`, so that the first match is the most specific one. */
+    struct route *routes;
     size_t count;
     char allowed[ROUTE_ALLOW_BYTES]; /* storage for the result of route_allowed_methods */
 };

@@ -134,8 +134,8 @@ struct call_work {
 };
 
 /* Charges the input to the memory limit until the job is done, even if the call ends first. A
- * request's charge moves from the call to the job, and back afterwards. A reply has not been
- * charged before. */
+ * request's charge moves from the call to the job, and back afterwards. A reply is charged here for
+ * the first time. */
 static void hold_for_work(struct call_work *work, struct rpc_call *call)
 {
     work->registry = call->registry;

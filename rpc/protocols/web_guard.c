@@ -181,7 +181,7 @@ static bool check_origin(const struct rpc_call *call, struct call_refusal *why)
 
 /* Returns whether the browser runs on this machine. A loopback connection is not proof, because it
  * may come from a local proxy with a remote client. A proxy may also omit the forwarding headers,
- * so the Host must be a loopback name too. A remote browser would not send one. */
+ * so the Host must be a loopback name too. A remote browser would not send a loopback name. */
 static bool is_local(const struct rpc_call *call)
 {
     return call->session->is_local && is_loopback(host_of(authority_of(call))) &&

@@ -269,7 +269,7 @@ static void conclude(const struct rpc_call *call, struct buffer *out)
     }
 }
 
-/* Sends the error through a second call, because the handler may still own this one. */
+/* Sends the error through a second rpc_call object, because the handler may still own `call`. */
 static void fail(struct rpc_call *call, enum rpc_status status, int http_status,
                  const char *status_message, const struct header_list *metadata)
 {

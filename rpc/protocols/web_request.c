@@ -140,8 +140,8 @@ static bool refuse_type(const struct rpc_call *call, const char *type, struct ca
                                               : "application/json, application/proto");
 }
 
-/* Selects common JSON for a route. A program may omit the content type. A browser may not, because
- * a page could omit it to avoid the CORS preflight. */
+/* Selects common JSON for a route. A program may omit the content type. A browser must send one,
+ * because a web page could otherwise omit it to avoid the CORS preflight. */
 static bool choose_routed(struct rpc_call *call, struct call_refusal *why)
 {
     const char *type = header_of(call, "content-type");

@@ -22,8 +22,8 @@
 #include "protocols/grpc_protocol.h"
 #include "server_stream.h"
 
-/* The maximum length of the free list, and the capacity that each buffer of a free call may
- * keep. */
+/* The maximum length of the free list, and the maximum capacity of each buffer of a call in that
+ * list. */
 #define FREE_CALLS_KEPT 1024
 #define FREE_BYTES_KEPT 4096
 /* The fixed memory charge of a call. It covers our structs and nghttp2's, so that empty calls count

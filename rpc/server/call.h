@@ -133,9 +133,9 @@ bool call_become_stream(struct rpc_call *call, struct call_refusal *why);
 void call_update_timeout(struct rpc_call *call);
 /* Reports the outcome to on_outcome and the tracing hooks, at most once per call. */
 void call_report_outcome(struct rpc_call *call, enum rpc_status status, struct bytes reply);
-/* Detaches the call from its stream, which is closed or has been answered without the handler. If a
- * handler owns the call, it is notified; otherwise the call ends. The call may be freed on
- * return. */
+/* Detaches the call from its HTTP stream, after the stream has closed or has been answered without
+ * the handler. If a handler owns the call, that handler is notified; otherwise the call ends. The
+ * call may be freed on return. */
 void call_abandon(struct rpc_call *call);
 
 /* ---- the response (call_answer.c) ---- */
@@ -150,8 +150,8 @@ void call_add_field(struct header_list *list, const char *name, const char *valu
 void call_finish_reply(struct rpc_call *call);
 /* Sends headers and a body. The call must be in SENDING, and may be freed on return. */
 void call_send(struct rpc_call *call, const struct answer_fields *head, struct bytes body);
-/* Copies up to `length` bytes of the response body to `out`, for the session. Returns their number,
- * which is 0 if none are available yet or the body has ended. */
+/* Copies up to `length` bytes of the response body to `out`, for the session. Returns the number of
+ * bytes copied, which is 0 if none are available yet or the body has ended. */
 size_t call_answer_read(struct rpc_call *call, uint8_t *out, size_t length);
 /* Returns whether the whole response body has been read. */
 bool call_answer_is_over(struct rpc_call *call);

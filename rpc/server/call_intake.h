@@ -38,8 +38,8 @@ bool call_intake_open(struct rpc_call *call, struct call_refusal *why);
 
 void call_intake_take(struct rpc_call *call, struct bytes data);
 void call_intake_end(struct rpc_call *call);
-/* Returns whether so much input is buffered that a session without flow-control windows should stop
- * reading. */
+/* Returns whether the buffered input has reached LIMIT_STREAM_BYTES. A session without flow-control
+ * windows should then stop reading. */
 bool call_intake_is_full(const struct rpc_call *call);
 
 /* ---- internal to the call modules ---- */

@@ -11,7 +11,8 @@
 /* Adds a request header. Names are lower-case. HTTP/1.1's request line is passed as the HTTP/2
  * pseudo-headers ":method" and ":path". */
 void call_take_header(struct rpc_call *call, struct bytes name, struct bytes value);
-/* Validates and admits the request. This function and the next two may answer or free the call. */
+/* Validates and admits the request. This function, call_take_body and call_end_request may answer
+ * or free the call. */
 void call_end_headers(struct rpc_call *call);
 /* Adds body data to a call in RECEIVING. Returns false if the call was refused, in which case the
  * rest of the body must be discarded. */

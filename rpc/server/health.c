@@ -23,7 +23,9 @@ struct health_watcher {
     struct rpc_call *call;
     struct health_watcher *next;
     struct health_watcher *previous;
-    size_t service;           /* index in `entries`; `count` if unknown, which never changes */
+    /* The index in health->entries. For an unknown service it is health->count, which is constant
+     * once requests arrive. */
+    size_t service;
     serving_status last_sent; /* the last status sent; UNKNOWN before the first */
 };
 

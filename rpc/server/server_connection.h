@@ -14,7 +14,7 @@ struct server_connection;
 struct tls_shared {
     struct buffer plain_in;  /* decrypted input; used by one connection at a time */
     struct buffer plain_out; /* output before encryption; likewise shared */
-    uint64_t pass;           /* the loop pass to which spent_ns (handshake time) applies */
+    uint64_t pass;           /* the deferred-work pass to which spent_ns applies */
     uint64_t spent_ns;
     size_t returned; /* number of half-finished handshakes with input pending */
 };

@@ -39,8 +39,9 @@ struct server_connection {
     uint64_t linger_ms;
     uint64_t progress; /* output byte count, last seen to change at progress_ms */
     uint64_t progress_ms;
-    uint64_t last_input_ms; /* when input last arrived, or none was expected */
-    uint64_t ping_sent_ms;  /* when the unanswered PING was sent; 0 if there is none */
+    /* When input last arrived, or when the connection was last seen not to need any. */
+    uint64_t last_input_ms;
+    uint64_t ping_sent_ms; /* when the unanswered PING was sent; 0 if there is none */
 };
 
 static inline uint64_t server_connection_now_ms(const struct server_connection *connection)

@@ -33,8 +33,8 @@ struct answer_field {
 
 #define ANSWER_OWN_FIELDS 14
 
-/* A block of response headers or trailers. Initialize it with answer_begin, which saves zeroing the
- * whole struct twice per call. */
+/* A block of response headers or trailers. Initialize it with answer_begin, which is cheaper than
+ * zeroing the whole struct. */
 struct answer_fields {
     int http_status; /* 0 for trailers */
     size_t count;
@@ -139,7 +139,8 @@ static inline bool server_session_receive(struct server_session *session, struct
 }
 
 /* Handles a half-close by the client. The session answers the pending requests, and then finishes.
- * Call this again about once a second, to detect a client that has disconnected completely. */
+ * Call this function again about once a second, to detect a client that has disconnected
+ * completely. */
 static inline void server_session_half_close(struct server_session *session)
 {
     session->type->half_close(session);
@@ -191,8 +192,8 @@ static inline void server_session_finish_shutdown(struct server_session *session
     session->type->finish_shutdown(session);
 }
 
-/* Abandons all of the session's calls, and stops all input and output. It is safe to call from
- * anywhere, including a handler. */
+/* Abandons all of the session's calls, and stops all input and output. This function is safe to
+ * call from anywhere, including a handler. */
 void server_session_disconnect(struct server_session *session);
 /* Disconnects and frees the session. Must not be called from a handler. */
 void server_session_free(struct server_session *session);

@@ -54,8 +54,8 @@ uint64_t server_stream_stall_deadline_ms(const struct rpc_call *call)
 
 /* ---- ending a stream ---- */
 
-/* Accounts for newly buffered data. `held` is the number of bytes buffered before. If it is 0, the
- * stall timeout starts. */
+/* Accounts for newly buffered data. `held` is the number of bytes that were buffered before. If
+ * `held` is 0, the stall timeout starts. */
 static void account_buffered(struct rpc_call *call, size_t held)
 {
     struct server_stream *stream = call->stream;
@@ -289,8 +289,9 @@ static void compact_buffer(struct server_stream *stream, size_t len)
     }
 }
 
-/* Charges the part of a message that exceeds the stream's buffer limit to the memory limit for
- * calls, until the message has been sent. Returns false if that limit is reached. */
+/* Accounts for an oversized message. The `bytes` by which the message exceeds the stream's buffer
+ * count against the server's memory limit for calls until the message has been sent. Returns false
+ * if they do not fit within that limit. */
 static bool hold_excess(struct rpc_call *call, size_t bytes)
 {
     if (!call_hold(call, bytes)) {

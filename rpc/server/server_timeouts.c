@@ -13,8 +13,9 @@
 #define SHUTDOWN_NOTICE_MS 1000
 #define LINGER_MS          1000
 
-/* Pings a silent client that has calls in flight, and closes the connection if it does not respond.
- * A client without calls is never pinged, because some clients read only while they have calls. */
+/* Pings a silent client that has calls in flight, and closes the connection if the client does not
+ * respond. A client without calls is never pinged, because some clients read only while they have
+ * calls. */
 static void check_liveness(struct server_connection *connection, uint64_t now)
 {
     uint64_t silence_ms = connection->host->registry->limits.silence_ms;

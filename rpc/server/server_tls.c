@@ -15,7 +15,7 @@
 
 struct server_tls {
     struct tls_session *session;
-    struct buffer waiting; /* handshake input that waits for loop time */
+    struct buffer waiting; /* handshake input that waits for its time budget */
     bool is_answered;      /* the server has processed the first handshake step */
     bool has_next_step;    /* input for a later handshake step is waiting */
 };

@@ -24,7 +24,7 @@ void stream_task_add(struct call_registry *registry, struct stream_task *task);
 void stream_task_remove(struct call_registry *registry, struct stream_task *task);
 
 /* Runs the first queued task. Returns false if the queue is empty. The server calls this after
- * registry->on_turns has signalled work. */
+ * registry->on_task_queued has signalled work. */
 bool stream_task_run_next(struct call_registry *registry);
 
 #endif

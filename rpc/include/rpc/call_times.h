@@ -7,8 +7,8 @@
  * on the loop's clock, in milliseconds, and excludes network transfer. Streaming calls are not
  * recorded.
  *
- * A reply may have a verdict, numbered from 1. The verdict is reported as a label next to the
- * status.
+ * A reply may have a verdict, which is the application's own result code, numbered from 1. The
+ * verdict is reported as a label next to the gRPC status.
  *
  * Threads: use only on the loop thread.
  */

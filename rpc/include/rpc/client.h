@@ -54,8 +54,9 @@ struct rpc_client_config {
     /* If calls are in flight and the server is silent for this long, the client sends a PING. It
      * drops the connection if the silence lasts for the same time again. 0 selects 5,000. */
     uint64_t keepalive_ms;
-    /* Optional. Reports a state change, before the callbacks of the calls that the change ends.
-     * `reason` explains a disconnect, and is NULL otherwise. It must not close the client. */
+    /* Optional. Reports a state change. If the change ends calls, their callbacks run afterwards.
+     * `reason` explains a disconnect, and is NULL otherwise. This callback must not close the
+     * client. */
     void (*on_state)(void *context, enum rpc_client_state state, const char *reason);
     void *context;
 };
@@ -69,10 +70,10 @@ struct rpc_outcome {
     enum rpc_status status;
     const char *message; /* human-readable; "" if there is none, never NULL */
     struct bytes body;   /* the reply; empty unless OK */
-    /* True if the server certainly did not execute the call, so it is safe to send elsewhere, even
-     * with a new request id. This holds if connecting failed, the call was still queued in the
-     * client, the stream was refused (REFUSED_STREAM), or the server sent GOAWAY without accepting
-     * the call. */
+    /* True if the server certainly did not execute the call, so the call is safe to send elsewhere,
+     * even with a new request id. That is the case if connecting failed, the call was still queued
+     * in the client, the stream was refused (REFUSED_STREAM), or the server sent GOAWAY without
+     * accepting the call. */
     bool never_sent;
     /*
      * True if the status and message come from the server itself. If neither this nor never_sent is

@@ -129,8 +129,8 @@ struct rpc_server_limits {
     size_t connections;            /* excess connections are closed right after accept */
     size_t streams_per_connection; /* advertised as SETTINGS_MAX_CONCURRENT_STREAMS */
     size_t calls;                  /* unanswered calls on all connections */
-    /* Memory for requests and replies on all connections. Once half of it is in use, a single
-     * connection cannot take all the rest. */
+    /* Memory for requests and replies on all connections. Once half of this memory is in use, each
+     * connection is limited to a share of the remainder. */
     size_t call_bytes;
     size_t streams;      /* streaming calls on all connections; not counted in `calls` */
     size_t stream_bytes; /* unsent bytes of one stream, including message prefixes */
@@ -203,15 +203,16 @@ struct rpc_server_config {
      * reaching its handler. */
     void (*on_fallback_denial)(void *context, const struct rpc_call *call,
                                const struct rpc_denial *fallback_denial);
-    /* Returns whether a client's certificate belongs to a node. If NULL, none does. */
+    /* Returns whether a client's certificate belongs to a cluster node. If this hook is NULL, no
+     * client counts as a node. */
     bool (*is_node)(void *context, struct tls_session *session);
     /* Releases a caller that was set with rpc_call_set_caller, when its call is freed. It can run
      * after the server has closed. */
     void (*let_go)(void *caller);
-    /* Optional per-caller concurrency limit. Runs for an admitted call with valid headers, and
-     * returns false if the caller may not start another call. The account that it sets with
-     * rpc_call_set_account is passed to `count_out` when the call is freed, which can be after the
-     * server has closed. */
+    /* Optional per-caller concurrency limit. The first hook runs for an admitted call with valid
+     * headers, and returns false if the caller may not start another call. It may set an account
+     * with rpc_call_set_account. The second hook receives that account when the call is freed,
+     * which can be after the server has closed. */
     bool (*count_in)(void *context, struct rpc_call *call, size_t method,
                      struct rpc_denial *denial);
     void (*count_out)(void *account, size_t method);
@@ -315,12 +316,13 @@ void *rpc_call_caller(const struct rpc_call *call);
 void rpc_call_set_account(struct rpc_call *call, void *account);
 void *rpc_call_account(const struct rpc_call *call); /* NULL if no account is set */
 /*
- * For the `admit` hook, when it admits a call whose caller will be authenticated later. If the
- * request message turns out to be invalid, the client gets `denial` instead of the validation
- * error, and so learns nothing about the message. The denial is copied, and its page is ignored.
+ * Sets a denial that hides validation errors. The `admit` hook calls this when it admits a call
+ * whose caller will be authenticated later. If the request message turns out to be invalid, the
+ * client gets `denial` instead of the validation error, and so learns nothing about the message.
+ * The denial is copied, and its page is ignored.
  *
  * If the denial's status is RPC_OK, an invalid request makes the server call `admit` again instead.
- * The hook can then decide, or defer the call until it can.
+ * The hook can then admit, deny or defer the call.
  */
 void rpc_call_set_fallback_denial(struct rpc_call *call, const struct rpc_denial *denial);
 /* Admits a call that the `admit` hook deferred, and sends its response. */
@@ -367,12 +369,12 @@ void rpc_call_set_not_overload(struct rpc_call *call);
 /* Like rpc_call_set_metadata, but adds a trailer, which is sent with the final status. */
 void rpc_call_set_trailer(struct rpc_call *call, const char *name, const char *value);
 
-/* Sets the HTTP status (200 to 599) of the coming reply, for clients that use plain or common
- * JSON. */
+/* Sets the HTTP status (200 to 599) of the reply, for clients that use plain or common JSON. Call
+ * it before answering. */
 void rpc_call_set_http_status(struct rpc_call *call, int http_status);
 
-/* Adds a machine-readable detail to the coming error. `type` has the form "package.Name". All
- * details together must fit in LIMIT_STATUS_DETAILS_BYTES (asserted). */
+/* Adds a machine-readable detail to the error. Call it before rpc_call_fail. `type` has the form
+ * "package.Name". All details together must fit in LIMIT_STATUS_DETAILS_BYTES (asserted). */
 void rpc_call_add_detail(struct rpc_call *call, const char *type, struct bytes message);
 
 /* Answers with OK and a message. rpc_call_reply copies the message. rpc_call_reply_take takes over

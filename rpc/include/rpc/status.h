@@ -14,14 +14,17 @@
 /* Set in the response to a call that was counted against a per-caller limit. */
 #define RPC_LIMITED_MARK "holdfast-limited"
 
-/* Metadata that keeps a client in its cluster. In replies: */
-#define RPC_CLUSTER     "holdfast-cluster"     /* the id of the answering node's cluster */
-#define RPC_PREDECESSOR "holdfast-predecessor" /* the id of the cluster that it replaces */
-#define RPC_LEADER      "holdfast-leader"      /* the leader hint: the leader's client address */
-#define RPC_LEADER_ID   "holdfast-leader-id"   /* the leader's identity, "CLUSTER.INCARNATION" */
-/* In requests: */
-#define RPC_EXPECT  "holdfast-expect"  /* the expected cluster id or identity; other nodes refuse */
-#define RPC_RETIRED "holdfast-retired" /* comma-separated ids of clusters that must refuse */
+/* Headers that keep a client from talking to the wrong cluster. These are sent in replies: */
+#define RPC_CLUSTER "holdfast-cluster" /* the id of the answering node's cluster */
+/* The id of the cluster that the answering node's cluster replaces. */
+#define RPC_PREDECESSOR "holdfast-predecessor"
+#define RPC_LEADER      "holdfast-leader"    /* the leader hint: the leader's client address */
+#define RPC_LEADER_ID   "holdfast-leader-id" /* the leader's identity, "CLUSTER.INCARNATION" */
+/* These are sent in requests: */
+/* The expected cluster id or node identity. A node that does not match refuses the request. */
+#define RPC_EXPECT "holdfast-expect"
+/* Comma-separated ids of retired clusters. Their nodes must refuse the request. */
+#define RPC_RETIRED "holdfast-retired"
 
 /* The number of earlier attempts, which a gRPC library sends with a retry (gRFC A6). */
 #define RPC_PREVIOUS_ATTEMPTS "grpc-previous-rpc-attempts"
