@@ -17,24 +17,26 @@
 #include "base/limits.h"
 
 enum option_kind {
-    OPTION_END = 0,   /* terminates a table of options */
-    OPTION_FLAG,      /* bool *: takes no value, such as --final */
-    OPTION_TEXT,      /* const char **: 1 to `max` bytes of UTF-8 */
-    OPTION_ANY_TEXT,  /* const char **: like OPTION_TEXT, but may be empty */
-    OPTION_NUMBER,    /* int64_t *: a number from `min` to `max` */
-    OPTION_TIME,      /* int64_t *: a duration in milliseconds, from `min` to `max` */
-    OPTION_CHOICE,    /* int *: an index into `choices` */
-    OPTION_PAST,      /* int64_t *: a time in the past (see moment.h) */
-    OPTION_AHEAD,     /* int64_t *: a time in the future */
-    OPTION_WAREHOUSE, /* uint32_t *: a number of at least `min`, or a name; see struct arguments */
+    OPTION_END = 0,  /* terminates a table of options */
+    OPTION_FLAG,     /* bool *: takes no value, such as --final */
+    OPTION_TEXT,     /* const char **: 1 to `max` bytes of UTF-8 */
+    OPTION_ANY_TEXT, /* const char **: like OPTION_TEXT, but may be empty */
+    OPTION_NUMBER,   /* int64_t *: a number from `min` to `max` */
+    OPTION_TIME,     /* int64_t *: a duration in milliseconds, from `min` to `max` */
+    OPTION_CHOICE,   /* int *: an index into `choices` */
+    OPTION_PAST,     /* int64_t *: a time in the past (see moment.h) */
+    OPTION_AHEAD,    /* int64_t *: a time in the future */
+    /* uint32_t *: a warehouse, given as a number of at least `min` or as a name. The caller
+     * resolves it (see struct arguments). */
+    OPTION_WAREHOUSE,
 };
 
 /* One option. If the option is not given, `target` is not changed, so its initial value is the
  * default. */
 struct command_option {
     enum option_kind kind;
-    const char *name; /* "timeout": --timeout T, --timeout=T */
-    char letter;      /* 'o': -o json, -ojson; 0 if there is no short form */
+    const char *name; /* the long name; "timeout" gives --timeout T and --timeout=T */
+    char letter;      /* the short name; 'o' gives -o json and -ojson; 0 if none */
     void *target;
     const char *value_name; /* the placeholder in the help, such as "N"; NULL for a flag */
     const char *help;       /* a short description; the help appends the default */

@@ -206,7 +206,8 @@ static void append_advice(struct buffer *line, const hf_request *request, const 
         {HF_REMOVE_TOKEN, HF_USER_NOT_FOUND, "to list the users, run: holdfast user list"},
         {HF_REMOVE_USER, HF_USER_NOT_FOUND, "to list the users, run: holdfast user list"},
     };
-    /* Do not suggest --reacquire for a returned or replaced order, as it would be refused too. */
+    /* Do not suggest --reacquire for a returned or replaced order, because the ledger would refuse
+     * that too. */
     bool is_final = (command->kind == HF_DEDUCT || command->kind == HF_CONFIRM) &&
                     (result->order_state == HF_STATE_RETURNED ||
                      strstr(result->message, "was replaced by") != NULL);
@@ -220,7 +221,9 @@ static void append_advice(struct buffer *line, const hf_request *request, const 
         buffer_printf(line, "; to change existing lines, use --set-lines");
     }
     if (result->verdict == HF_COUNT_STALE && request->counted_at_ms != 0) {
-        char time[READABLE_BYTES]; /* at 21:07, "21:10" is read as yesterday's */
+        /* Show the date, because a time such as "21:10" that is entered at 21:07 means
+         * yesterday. */
+        char time[READABLE_BYTES];
         buffer_printf(line, "; --counted-at was read as %s",
                       readable_time(request->counted_at_ms, time));
     }
@@ -483,7 +486,7 @@ bool change_run_request(struct cli *cli, hf_request *request)
         return false;
     }
     request->command.request_id = cli->request_id;
-    hf_result *result; /* the library sets it even on failure */
+    hf_result *result; /* the library sets `result` even on failure */
     hf_verdict verdict = CLI_CALL(cli, hf_call_request(cli->client, request, NULL, &result));
     if (verdict < 0) {
         cli_fail_call(cli, verdict, result->message, result);

@@ -55,14 +55,16 @@ struct cli {
     bool endpoints_given;
     int leader_hints; /* 0: on, 1: off */
     bool leader_hints_given;
-    hf_tls tls;              /* all NULL for a plaintext connection */
-    bool token_given;        /* true if --token-file was given */
-    const char *token_file;  /* if NULL, the token comes from HOLDFAST_TOKEN, or there is none */
-    bool token_is_malformed; /* such a token is still sent, as an admin token may have any form */
-    const char *request_id;  /* NULL if none was given */
-    int output;              /* enum output_form */
-    bool wide;               /* true if tables show all their columns */
-    hf_client *client;       /* NULL until the client is opened */
+    hf_tls tls;             /* all NULL for a plaintext connection */
+    bool token_given;       /* true if --token-file was given */
+    const char *token_file; /* if NULL, the token comes from HOLDFAST_TOKEN, or there is none */
+    /* True if the token is not in a standard format. The token is still sent, because an admin
+     * token may have any format. */
+    bool token_is_malformed;
+    const char *request_id; /* NULL if none was given */
+    int output;             /* enum output_form */
+    bool wide;              /* true if tables show all their columns */
+    hf_client *client;      /* NULL until the client is opened */
     struct ticker waiting;
     bool has_warned_unreachable; /* true once the warning that no node is reachable has been printed
                                   */

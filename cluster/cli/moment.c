@@ -8,8 +8,8 @@
 
 #include "files/cell_time.h"
 
-/* The allowed clock skew. A past time may be this far in the future, because it may come from a
- * machine whose clock is ahead. */
+/* The allowed clock skew. A time that should be in the past may be this far in the future, because
+ * it may come from a machine whose clock is ahead. */
 #define MAX_CLOCK_SKEW_MS INT64_C(3600000)
 
 #define DAY_BEGINS "00:00"

@@ -34,7 +34,7 @@ struct pages {
     struct cli *cli;
     FILE *out;         /* the iteration stops if writing to this stream fails; may be NULL */
     const char *token; /* the token of the next page */
-    bool more;         /* true if another page follows; the caller may change it */
+    bool more;         /* true if another page follows; the caller may override this */
     bool are_kept;     /* if true, the caller frees all pages after the iteration */
     void *last;        /* private */
 };

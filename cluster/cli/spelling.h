@@ -1,13 +1,12 @@
 /*
  * spelling.h - finds the known word that is closest to a mistyped one, for "did you mean" hints.
  *
- *     struct spelling spelling = spelling_of("endpoint");
- *     for each known word:
- *         if (spelling_nearer(&spelling, word)) best = word;
+ *   struct spelling spelling = spelling_of("endpoint");
+ *   for each known word: if (spelling_nearer(&spelling, word)) best = word;
  *
- * A word matches if its edit distance from the text is small, or if the text is a prefix of the
- * word. An edit inserts, deletes or replaces a letter, or swaps two adjacent letters. A longer text
- * allows more edits.
+ * spelling_nearer returns true if the word is the best match so far. A word matches if its edit
+ * distance from the text is small, or if the text is a prefix of the word. An edit inserts, deletes
+ * or replaces a letter, or swaps two adjacent letters. A longer text allows more edits.
  */
 #ifndef CLUSTER_SPELLING_H
 #define CLUSTER_SPELLING_H

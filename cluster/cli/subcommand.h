@@ -26,11 +26,13 @@
 #include "pages.h"
 
 struct subcommand {
-    const char *name;     /* "stock set" */
-    const char *title;    /* one line for the overview */
-    const char *operands; /* such as "SKU [N]...", which sets the number accepted; may be NULL */
-    int operands_max;     /* the maximum number of operands with "..."; 0 for no limit */
-    const char *summary;  /* see struct command_syntax, also for `details` and `examples` */
+    const char *name;  /* "stock set" */
+    const char *title; /* one line for the overview */
+    /* The operands as shown in the usage line, such as "SKU [N]...". This text also determines how
+     * many operands are accepted. May be NULL. */
+    const char *operands;
+    int operands_max;    /* the maximum number of operands with "..."; 0 for no limit */
+    const char *summary; /* see struct command_syntax, also for `details` and `examples` */
     const char *details;
     const char *examples;
     const struct command_option *options; /* may be NULL */
@@ -50,11 +52,11 @@ struct subcommand {
     /* Performs any further validation. Returns false after reporting a problem. */
     bool (*check)(struct cli *cli);
     /* If true, the subcommand accepts --stale and --min-index, which set `cli->reading.options`.
-     * It is also connected to the cluster before it runs. */
+     * The client is also connected before the subcommand runs. */
     bool reads;
-    /* The command kind of `request`. If it is set, the subcommand accepts --actor, --reason,
-     * --remark and --trace-id, and is allowed in a batch. If `run` is NULL, the request is sent and
-     * its result is printed. */
+    /* The command kind of `request`. If `sends` is set, the subcommand accepts --actor, --reason,
+     * --remark and --trace-id, and is allowed in a batch. If `run` and `list` are NULL, the request
+     * is sent and its result is printed. */
     hf_command_kind sends;
     const struct listing *list;
     void (*run)(struct cli *cli);

@@ -117,8 +117,8 @@ static bool all_zeros(struct bytes digits)
     return true;
 }
 
-/* Applies the exponent by moving that number of digits from the fraction to *moved, which continues
- * the whole part. */
+/* Applies an exponent of N by moving the first N digits of the fraction to *moved. Those digits
+ * then follow the digits of the whole part. */
 static bool apply_exponent(struct parts *parts, struct bytes *moved, struct error *error)
 {
     int64_t places = 0;

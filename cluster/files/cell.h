@@ -42,9 +42,9 @@ bool cell_is_set(struct bytes cell);
 bool cell_is_total(struct bytes cell);
 
 /* A guard is an apostrophe that an export puts in front of a text in CSV. A text needs a guard if a
- * spreadsheet program would treat it as a formula (=1+1, -A, @A), or if an import would alter or
- * reject it. Such a text also needs a guard if it already has leading apostrophes, so that removing
- * the guard always restores the original. */
+ * spreadsheet program would treat the text as a formula (=1+1, -A, @A), or if an import would alter
+ * or reject the text. Leading apostrophes are skipped in this test: '=1+1 gets a guard too.
+ * Removing one guard therefore always restores the original text. */
 bool cell_needs_guard(struct bytes text);
 bool cell_is_guarded(struct bytes cell);
 

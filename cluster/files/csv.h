@@ -18,7 +18,7 @@
 #include "base/text_reader.h"
 
 #define CSV_FIELDS 1024
-#define CSV_LINES  (1u << 26) /* including empty ones */
+#define CSV_LINES  (1u << 26) /* the maximum number of lines, including empty ones */
 
 enum csv_outcome { CSV_RECORD, CSV_END, CSV_FAILED };
 

@@ -1,8 +1,8 @@
 /*
- * id_table.h - numbers distinct ids 0, 1, 2, ... in order of first appearance.
+ * id_table.h - assigns the numbers 0, 1, 2, ... to distinct ids, in order of first appearance. The
+ * table keeps a NUL-terminated copy of each id.
  *
- * The table keeps a NUL-terminated copy of each id. The numbers have 32 bits, and callers must
- * limit the number of ids to far fewer than that allows.
+ * The numbers have 32 bits. Callers must keep the number of ids far below 2^32.
  */
 #ifndef CLUSTER_ID_TABLE_H
 #define CLUSTER_ID_TABLE_H

@@ -1,5 +1,6 @@
 /*
- * stock_keys.h - numbers stock levels, which are pairs of a SKU and a warehouse, using an id_table.
+ * stock_keys.h - assigns a sequential number to each stock level, using an id_table. A stock level
+ * is identified by a SKU and a warehouse.
  */
 #ifndef CLUSTER_STOCK_KEYS_H
 #define CLUSTER_STOCK_KEYS_H
@@ -8,7 +9,8 @@
 
 #include "id_table.h"
 
-/* Returns the number of a stock level, and adds it if it is new. Warehouse 0 means warehouse 1. */
+/* Returns the number assigned to a stock level, after adding the stock level if it is new.
+ * Warehouse 0 means warehouse 1. */
 uint32_t stock_keys_add(struct id_table *keys, struct bytes sku, uint32_t warehouse);
 bool stock_keys_find(const struct id_table *keys, const char *sku, uint32_t warehouse,
                      uint32_t *number);

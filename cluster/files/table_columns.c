@@ -1,10 +1,12 @@
 /*
  * table_columns.c - see table_columns.h.
  *
- * If several layouts fit, a layout with `marks` is preferred. Otherwise the first layout of each
- * kind is a candidate, and the chosen one must read every cell that the other candidates require.
- * For example, the header order,sku,quantity selects a file of holds, because a stock list does not
- * read the order column. If no candidate qualifies, the file is ambiguous.
+ * If several layouts fit a header, a layout with `marks` is preferred. Otherwise the first layout
+ * of each kind is a candidate. The chosen candidate must read every cell that the other candidates
+ * require. If no candidate does, the file is ambiguous.
+ *
+ * For example, the header order,sku,quantity fits both a file of holds and a stock list. The file
+ * of holds is chosen, because a stock list does not read the order column.
  */
 #include "table_columns.h"
 

@@ -57,9 +57,11 @@ struct column_names {
 };
 
 struct column_places {
-    size_t at[TABLE_FILE_COLUMNS_MAX];        /* each column's position, or TABLE_NO_CELL */
-    const char *name[TABLE_FILE_COLUMNS_MAX]; /* the name or alias that matched; `name` if mapped */
-    size_t named;                             /* the number of columns found */
+    size_t at[TABLE_FILE_COLUMNS_MAX]; /* each column's position, or TABLE_NO_CELL */
+    /* For each column, the name or alias that matched. For a column given in --map, this is
+     * table_column.name. */
+    const char *name[TABLE_FILE_COLUMNS_MAX];
+    size_t named;      /* the number of columns found */
     size_t lacking;    /* the number of required or mapped columns not found */
     size_t needed;     /* the number of cells up to the last required column */
     const char *twice; /* a column that matches two cells, or NULL */

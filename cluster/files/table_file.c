@@ -25,8 +25,8 @@
 #include "json_lines.h"
 #include "xlsx.h"
 
-/* The size of the first block of text, which must contain the header. It fits the longest allowed
- * line. */
+/* The size of the first block of text, which must contain the header. The block is large enough for
+ * the longest allowed line. */
 #define HEAD_BYTES ((size_t)2 * LIMIT_CSV_RECORD_BYTES)
 
 /* The maximum lengths of a path, a value and a row in an error message. A long path is shortened at
@@ -497,8 +497,8 @@ static bool refuse_row(const struct table_file *file, struct error *error, const
 }
 
 /* Returns true if each line of a multi-line record would be a complete row if quotes were ordinary
- * text. A complete row has as many cells as the record. Unless the separator is a tab, it must also
- * have a number in every cell in which the record has one. */
+ * text. A line is a complete row if it has as many cells as the record. Unless the separator is a
+ * tab, the line must also have a number wherever the record has one. */
 static bool lines_are_rows(const struct table_file *file)
 {
     const struct csv_reader *csv = &file->csv;

@@ -9,8 +9,9 @@
 
 struct xlsx_cells {
     bool counts_from_1904; /* true if the workbook uses the 1904 date system */
-    bool is_uncalculated;  /* true if the writer stored 0 in place of the results of formulas */
-    struct buffer csv;     /* the output, which the caller consumes and clears */
+    /* True if the program that wrote the workbook stored 0 in place of each formula's result. */
+    bool is_uncalculated;
+    struct buffer csv; /* the output, which the caller consumes and clears */
 
     /* private */
     struct buffer strings;     /* the shared strings, concatenated */

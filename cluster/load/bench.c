@@ -42,7 +42,8 @@
 #define SKU_BYTES       32
 #define ORDER_ID_BYTES  64
 
-/* Checkouts that are neither paid nor cancelled are abandoned, and their holds expire. */
+/* The shape of the checkout workload. Checkouts that are neither paid nor cancelled are abandoned,
+ * and their holds expire. */
 #define CHECKOUT_LINES             3
 #define CHECKOUT_PAID_PERCENT      80
 #define CHECKOUT_CANCELLED_PERCENT 10
@@ -83,7 +84,7 @@ struct bench {
     struct caller **waiting_end;
 };
 
-/* Sends one call at a time, and reuses its buffers for each call. */
+/* A sequence of calls. A caller sends one call at a time, and reuses its buffers for each call. */
 struct caller {
     struct bench *bench;
     uint32_t number;
@@ -487,7 +488,8 @@ static void run(struct bench *bench)
     print_summary(bench, seconds);
 }
 
-/* Checks the limits on products of options. The parser has already checked each single option. */
+/* Checks the limits on --clients, --inflight and --batch multiplied together. The parser has
+ * already checked each option on its own. */
 static bool check_load(const struct bench *bench, struct error *error)
 {
     int64_t calls = bench->clients * bench->inflight;

@@ -252,8 +252,8 @@ static bool exists_already(const hf_result *result)
 {
     switch (result->verdict) {
     case HF_OK:
-        /* A duplicate on the first attempt means that another client reserved the order. After a
-         * retry, the original may have been this worker's own earlier attempt. */
+        /* If the first attempt returns a stored result, another client has reserved the order.
+         * After a retry, a stored result may come from this worker's own earlier attempt. */
         return result->replayed && result->attempts == 1;
     case HF_ORDER_CONFLICT:
     case HF_ORDER_EXPIRED:

@@ -164,8 +164,8 @@ void tabulate_order_line(struct table *table, const hf_v1_order_line *line)
 
 enum { NOTE_BYTES = 2 * READABLE_BYTES + 32 };
 
-/* Each change is followed by the resulting quantity. The log index is omitted, because only
- * programs need it. */
+/* In these tables, each column with a change is followed by a column with the resulting quantity.
+ * The log index is omitted, because only programs need it. */
 const char *const history_headings[] = {
     "TIME", "OP", ">CHANGE", ">ON HAND", ">HELD", ">RESERVED", "+?ACTOR", "?~ORDER, REASON", NULL};
 const char *const change_headings[] = {
@@ -222,7 +222,8 @@ static void append_edit(struct buffer *out, const char *name, int64_t before, in
     }
 }
 
-/* Appends the marks and policies that the row changed, followed by a NUL. */
+/* Appends the row's changes to the damaged and inspection quantities and to the stock policy,
+ * followed by a NUL. */
 static void append_edits(struct buffer *out, const hf_v1_history_row *row)
 {
     append_edit(out, "damaged", row->damaged_after - row->damaged_change, row->damaged_after);

@@ -32,8 +32,9 @@
 #define START_TIMEOUT_MS 30000
 #define PROBE_TIMEOUT_MS 500
 #define PROBE_PAUSE_MS   50
-/* This is longer than a node's default, because a development machine can stall, for example during
- * a build. A stall would cause a needless election, during which requests fail. */
+/* The nodes' election timeout. It is longer than a node's default, because a development machine
+ * can stall, for example during a build. With the default, a stall would cause a needless election,
+ * during which requests fail. */
 #define ELECTION_TIMEOUT_MS 1000
 
 struct playground {
@@ -93,7 +94,8 @@ static bool start_nodes(struct playground *playground, const char *program, stru
     return done;
 }
 
-/* If a process has exited, reports it with the end of its log and returns true. */
+/* If a process has exited, reports the exit and the last lines of the process's log, and returns
+ * true. */
 static bool some_process_died(struct playground *playground)
 {
     struct buffer text = {0};

@@ -12,7 +12,7 @@
 
 struct playground_gateway {
     char address[32];
-    struct playground_process process; /* process.mark is the configuration file's path */
+    struct playground_process process; /* identified by the configuration file's path */
 };
 
 void playground_gateway_init(struct playground_gateway *gateway, const char *directory, int port);

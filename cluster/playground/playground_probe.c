@@ -83,7 +83,8 @@ bool playground_probe_is_ready(struct playground_probe *probe, bool is_new, uint
         error_set(&probe->problem, "no node has won an election");
         ready = false;
     }
-    /* A node that was removed from the cluster in an earlier run never serves again. */
+    /* Skip nodes that are not members. A node that was removed from the cluster in an earlier run
+     * never serves again. */
     for (int i = 0; ready && i < probe->count; i++) {
         ready =
             !is_member(leader, probe->nodes[i].id) || node_serves(probe, i, statuses[i], &options);

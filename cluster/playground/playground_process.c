@@ -83,7 +83,9 @@ static void append_script(struct buffer *out, const struct playground_process *p
                   "echo $$ >",
                   process->title);
     shell_append_quoted(out, process->pid_file);
-    if (process->memory_bytes != 0) { /* set by a variable, as older versions reject the option */
+    /* Use an environment variable, because older versions of holdfastd reject the equivalent
+     * option. */
+    if (process->memory_bytes != 0) {
         buffer_printf(out, "\nexport HOLDFAST_MEMORY=\"${HOLDFAST_MEMORY:-%uMiB}\"",
                       (unsigned)(process->memory_bytes >> 20));
     }
@@ -190,8 +192,8 @@ void playground_process_append_log_tail(const struct playground_process *process
     }
 }
 
-/* Returns true if the command line of `pid` contains the process's mark. This guards against a pid
- * that has been reused. */
+/* Returns true if the command line of `pid` contains the identifying argument of `process`. This
+ * guards against a pid that has been reused. */
 static bool pid_has_mark(pid_t pid, const struct playground_process *process)
 {
     char path[64];

@@ -20,7 +20,7 @@ struct playground_process {
     char *pid_file;
     char *mark;                   /* a unique command-line argument that identifies the process */
     uint64_t memory_bytes;        /* a node's default memory budget; 0 for the gateway */
-    unsigned election_timeout_ms; /* a node's default; 0 for the gateway */
+    unsigned election_timeout_ms; /* a node's default election timeout; 0 for the gateway */
     pid_t pid;                    /* the pid of the child process; 0 if no child is running */
 };
 

@@ -8,8 +8,9 @@
 
 #include "base/bytes.h"
 
-/* The paths to try, relative to the running program's directory: first the installed location, then
- * the build tree. The first path is also the name of the option that overrides the search. */
+/* For each program, the paths to try, relative to the running executable's directory: first the
+ * installed location, then the build tree. The first path is the program's bare name, which is also
+ * the name of the option that overrides the search. */
 static const char *const places[][2] = {
     [PLAYGROUND_HOLDFASTD] = {"holdfastd", "../node/holdfastd"},
     [PLAYGROUND_GATEWAY] = {"holdfast-gateway", "../gateway/holdfast-gateway"},
