@@ -34,7 +34,7 @@ static void add_reason(struct check *check, enum check_verdict verdict, struct c
     char text[REASON_TEXT];
     struct buffer whole = {0};
     if (verdict < check->verdict) {
-        return; /* a reason for unknown adds nothing once the verdict is invalid */
+        return; /* an "unknown" reason adds nothing once the verdict is "invalid" */
     }
     if (verdict > check->verdict) {
         clear_reasons(check);

@@ -131,7 +131,7 @@ static struct request *find_requests(const struct conservation *conservation)
 }
 
 /* Accounts for an adjustment whose request certainly took effect between the last SetStock and the
- * last read. The quantity is added only once, for the call request->told. Returns false if the
+ * last read. The quantity is added only once, for the call request->success. Returns false if the
  * request's position is uncertain, and the caller must then account for `adjust` separately. */
 static bool take_request(struct conservation *conservation, const struct request *request,
                          const struct operation *adjust)

@@ -33,8 +33,9 @@ struct holder {
     int64_t held;
     int64_t waiting;
     uint64_t since; /* queue position: the row, counted from 1, at which it joined the queue */
-    /* The log index at which its backorder last shrank, and (in `left`) the units that were waiting
-     * before that. An order that replaces it in the same entry inherits its queue position. */
+    /* `left_index` is the log index at which the order's backorder last shrank. `left` is the
+     * number of units that were waiting before then. An order that replaces this one in the same
+     * log entry inherits its queue position. */
     uint64_t left_index;
     int64_t left;
 };
@@ -165,8 +166,8 @@ static void compare_order(struct record *record, const struct read_result *read_
     }
 }
 
-/* Checks the reads of the current stock level that precede `log_index`, starting with sights[at].
- * Returns the index of the first read that remains unchecked. */
+/* Checks the reads of the current stock level that precede `log_index`, starting with
+ * read_results[at]. Returns the index of the first read that remains unchecked. */
 static uint32_t compare_before(struct record *record, uint32_t at, uint64_t log_index)
 {
     while (at < record->read_result_count && record->read_results[at].stock == record->stock &&
@@ -301,7 +302,7 @@ static void take_row(struct record *record, const struct history_row *row, uint6
     }
 }
 
-/* Replays the current stock level. `at` is the index of its first entry in record->sights. */
+/* Replays the current stock level. `at` is the index of its first entry in record->read_results. */
 static void replay(struct record *record, uint32_t at)
 {
     const struct operation *reading = operation_at(record, record->reading);

@@ -23,7 +23,9 @@ struct rows {
     const uint32_t *sorted; /* the operations with a response, sorted by key */
     uint32_t sorted_count;
     struct stock_facts *stocks;
-    bool *unsure; /* stock level -> a command without an order id is hidden (operation_is_hidden) */
+    /* For each stock level: whether an indeterminate command without an order id names it (see
+     * operation_is_hidden). */
+    bool *unsure;
     int64_t compared;
 };
 

@@ -216,8 +216,8 @@ void check_settings(struct check *check, const struct history *history,
     }
     for (uint32_t i = 0; i < count && changes > 0; i++) {
         const struct operation *command = operation_at(&settings, sorted[i]);
-        /* A replay was evaluated at its original position. An order that allows backorders may be
-         * held for longer. */
+        /* Replays are skipped because they were evaluated at their original position. Orders that
+         * allow backorders are skipped because they may be held for longer than the TTL. */
         if (!operation_is_command(command) || command->replayed || command->allow_backorder) {
             continue;
         }

@@ -74,10 +74,11 @@ enum event_function {
     FUNCTION_CANCEL_COUNT,
     FUNCTION_PUT_WAREHOUSE,   /* enables or disables new holds in a warehouse */
     FUNCTION_CHANGE_SETTINGS, /* changes one setting */
-    FUNCTION_CONFIRM,         /* only check_shelf.c checks this and the next three */
+    /* Only check_shelf.c checks this function and the next three. */
+    FUNCTION_CONFIRM,
     FUNCTION_MARK_STOCK,
     FUNCTION_UNDO_IMPORT,
-    FUNCTION_PUT_ITEM,    /* its request id is the item's new name */
+    FUNCTION_PUT_ITEM,    /* its request id is also used as the item's new name */
     FUNCTION_READ_STOCK,  /* reads one or more stock levels at one log index */
     FUNCTION_CHECK_STOCK, /* checks whether quantities are available */
     FUNCTION_READ_ORDER,

@@ -23,7 +23,7 @@ static const char *function_name(int number)
 static bool read_line(struct reading *reading, uint32_t node, bool bare, struct event_line *line)
 {
     const struct edn *edn = reading->edn;
-    /* Only a count may report 0 units. */
+    /* Only a stock count may report 0 units. */
     bool counts = reading->event->function == FUNCTION_SUBMIT_COUNT;
     if (bare) {
         return reading_stock_name(reading, node, &line->sku, &line->warehouse);

@@ -68,7 +68,9 @@ struct operation {
     uint8_t verdict;  /* hf_verdict of the response, or 0 if there is none */
     uint8_t state;    /* hf_order_state in the response */
     uint8_t attempts; /* number of times it was sent, capped at 255 */
-    uint8_t places;   /* number of source or destination warehouses; see operation_stock_at */
+    /* The number of "places", which are the command's source or destination warehouses (see
+     * operation_stock_at). */
+    uint8_t places;
     bool replayed : 1;
     bool existed : 1;
     bool stale : 1;
@@ -102,9 +104,9 @@ static inline bool operation_is_command(const struct operation *operation)
 {
     return function_is_command((enum event_function)operation->function);
 }
-/* Returns whether the operation is "hidden": a command that may have taken effect at a log position
- * that no response reports. This applies if its outcome is unknown, or if it was sent more than
- * once. */
+/* Returns whether the operation is "indeterminate": a command that may have taken effect at a log
+ * position that no response reports. This applies if its outcome is unknown, or if it was sent more
+ * than once. */
 static inline bool operation_is_hidden(const struct operation *operation)
 {
     return operation_is_command(operation) &&
@@ -216,8 +218,9 @@ static inline uint32_t history_stock_count(const struct history *history)
  * SetStock or the change of an AdjustStock. */
 int64_t operation_quantity(const struct history *history, const struct operation *operation);
 uint32_t operation_stock(const struct history *history, const struct operation *operation);
-/* Returns the stock level for the SKU of line `line` in the command's warehouse number `place`. For
- * a transfer or return, place 0 is the destination. For an order, the places are its sources. */
+/* Returns the stock level for the SKU of line `line` in one of the command's warehouses. `place` is
+ * an index into those warehouses. A transfer or return has one, its destination. The warehouses of
+ * an order are its sources. */
 uint32_t operation_stock_at(const struct history *history, const struct operation *operation,
                             uint32_t place, uint32_t line);
 /* Returns whether the ledger chooses the source warehouses of the command's lines. Unless a

@@ -15,7 +15,8 @@ struct names {
     struct bytes *items;
     uint32_t count;
     uint32_t capacity;
-    uint32_t *table; /* open-addressing hash table of string number + 1; 0 is an empty slot */
+    /* Open-addressing hash table. A slot holds a string's number + 1, or 0 if it is empty. */
+    uint32_t *table;
     uint32_t table_size;
     uint8_t **blocks; /* storage for the strings */
     uint32_t block_count;

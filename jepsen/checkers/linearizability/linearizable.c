@@ -34,7 +34,9 @@ struct part {
 struct partition {
     const struct history *history;
     const struct check_options *options;
-    struct part *parts; /* one per stock level, then one per order id for orders without one */
+    /* One part per stock level, followed by one per order id. The latter are for orders that have
+     * no stock level. */
+    struct part *parts;
     uint32_t *stock_of; /* order -> its stock level, or NAME_NONE */
 };
 
@@ -145,7 +147,7 @@ static uint32_t expiry_event(const struct partition *partition, const struct ope
         uint32_t middle = low + (high - low) / 2;
         uint32_t at = history->event_operations.items[middle];
         const struct operation *operation = at != NAME_NONE ? &history->operations.items[at] : NULL;
-        int64_t event_ns = operation == NULL ? time_ns /* a fault: assume the earlier half */
+        int64_t event_ns = operation == NULL ? time_ns /* a fault: search the earlier half */
                            : operation->invoked == middle ? operation->invoked_ns
                                                           : operation->completed_ns;
         if (event_ns < time_ns) {
@@ -180,7 +182,7 @@ static void add_command(struct partition *partition, uint32_t at, uint32_t stock
         return;
     }
     if (command->function == FUNCTION_EXTEND && command->outcome == OUTCOME_UNKNOWN) {
-        return; /* no response depends on it, because the search never requires a hold to expire */
+        return; /* no response depends on the Extend, because holds are never required to expire */
     }
     if (command->function == FUNCTION_RESERVE &&
         expiry_event(partition, command) != HISTORY_NEVER) {

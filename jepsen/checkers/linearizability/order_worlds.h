@@ -1,9 +1,9 @@
 /*
  * order_worlds.h - the possible states of one order during the witness checker's replay.
  *
- * A "world" is one possible past of the order: its state, the hidden operations (see
- * operation_is_hidden) that have taken effect, and its effects on stock levels. witness_orders.c
- * explains the replay.
+ * A "world" is one possible past of the order. It consists of the order's state, the indeterminate
+ * operations (see operation_is_hidden) that have taken effect, and the order's effects on stock
+ * levels. witness_orders.c explains the replay.
  *
  * The number of worlds is limited. Discarding a world sets `dropped`, because the replay then
  * proves nothing. This header is internal to the witness checker, and its functions are not
@@ -15,13 +15,14 @@
 #include "witness/witness.h"
 
 #define ORDER_WORLDS 128 /* maximum worlds per order */
-#define ORDER_HIDDEN 60  /* maximum hidden operations, and maximum request ids, per order */
+/* The maximum number of indeterminate operations per order, and also of request ids. */
+#define ORDER_HIDDEN 60
 #define NO_NODE      UINT32_MAX
 
 struct world {
     struct order_state order;
-    uint64_t used;      /* bit set of the hidden operations that have been executed */
-    uint64_t kept;      /* bit set of the hidden operations that have a stored refusal */
+    uint64_t used;      /* bit set of the indeterminate operations that have been executed */
+    uint64_t kept;      /* bit set of the indeterminate operations that have a stored refusal */
     uint64_t done;      /* bit set of the request ids that were granted */
     uint64_t refused;   /* bit set of the request ids that were refused */
     int64_t expires_ns; /* earliest time at which the hold can expire */

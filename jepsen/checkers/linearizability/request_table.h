@@ -14,11 +14,11 @@
 #include "log_order.h"
 
 struct request_span {
-    uint32_t first;          /* first call that may have been executed, or NAME_NONE */
-    uint32_t first_response; /* call whose response has the lowest key, or NAME_NONE if none has a
-                                response */
-    uint64_t from;           /* the request took effect after this key */
-    uint64_t until; /* it took effect at or before this key; KEY_NEVER if it may never have */
+    uint32_t first; /* first call that may have been executed, or NAME_NONE */
+    /* The call whose response has the lowest key, or NAME_NONE if no call has a response. */
+    uint32_t first_response;
+    uint64_t from;  /* the request took effect after this key */
+    uint64_t until; /* it took effect at or before this key; KEY_NEVER if there is no response */
 };
 
 /* Returns an array that is indexed like history.texts. For a string that is not a request id,
@@ -34,9 +34,9 @@ static inline bool request_may_have_succeeded(const struct history *history,
             history->operations.items[request_span->first_response].verdict == HF_OK);
 }
 
-/* Computes a cutoff for requests that overwrite the same value. A request that took effect at or
- * before the cutoff has certainly been overwritten by `key`. Start with a `since` of 0, and call
- * this once for each request, passing in the previous result. */
+/* Computes a cutoff for requests that overwrite the same value. At position `key`, every request
+ * that took effect at or before the cutoff has certainly been overwritten. Start with a `since` of
+ * 0, and call this once for each request, passing in the previous result. */
 static inline uint64_t
 request_overwrite_cutoff(uint64_t since, const struct request_span *request_span, uint64_t key)
 {

@@ -15,7 +15,7 @@
 
 enum search_kind {
     SEARCH_COMMAND,    /* the operation is a command */
-    SEARCH_EXPIRE,     /* expiry of the order that the operation, a Reserve, holds */
+    SEARCH_EXPIRE,     /* expiry of the hold that the operation created */
     SEARCH_READ_STOCK, /* a read that returned history.stocks.items[number] */
     SEARCH_ORDER,      /* a read of an order */
     SEARCH_NEED,       /* at least `number` units were available */
@@ -40,7 +40,7 @@ enum search_outcome { SEARCH_FOUND, SEARCH_IMPOSSIBLE, SEARCH_GAVE_UP };
 
 struct search_report {
     uint64_t configurations; /* number of configurations examined */
-    uint32_t furthest;       /* most required items that were linearized */
+    uint32_t furthest;       /* largest number of required items that were linearized */
     uint32_t stuck;          /* the operation that could not be linearized at that point */
 };
 

@@ -10,7 +10,8 @@
 struct stock_facts {
     /* The linearizable read of its history rows with the highest log index, or NAME_NONE. */
     uint32_t reading;
-    /* An order may backorder it, so the units that one order holds depend on other orders. */
+    /* An order may backorder this stock level, so the units that one order holds depend on other
+     * orders. */
     bool promised;
     /* It is part of a stock count, so it may have fewer units on hand than are reserved. */
     bool counted;

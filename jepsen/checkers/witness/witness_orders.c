@@ -1,15 +1,16 @@
 /*
  * witness_orders.c - replays one order or transfer, and checks its responses against the model.
  *
- * A "world" is one possible past of the order: its state, the hidden operations (see
- * operation_is_hidden) that have been executed, and its effects so far. The replay starts with a
- * single world, in which the order does not exist, and processes the responses in key order. Before
- * each response, it adds a world for every hidden operation or expiry that may have happened by
- * then. It then discards the worlds that would have produced a different response. If none remains,
- * the history is invalid. At the end, an effect is certain only if all remaining worlds have it.
+ * A "world" is one possible past of the order. It consists of the order's state, the indeterminate
+ * operations (see operation_is_hidden) that have been executed, and the order's effects so far. The
+ * replay starts with a single world, in which the order does not exist, and processes the responses
+ * in key order. Before each response, it adds a world for every indeterminate operation or expiry
+ * that may have happened by then. It then discards the worlds that would have produced a different
+ * response. If none remains, the history is invalid. At the end, an effect is certain only if all
+ * remaining worlds have it.
  *
- * An order without hidden operations or possible expiries has one world throughout. If the limit
- * ORDER_WORLDS forces a world to be dropped, the verdict is unknown.
+ * An order without indeterminate operations or possible expiries has one world throughout. If the
+ * limit ORDER_WORLDS forces a world to be dropped, the verdict is unknown.
  */
 #include <stdlib.h>
 
@@ -129,10 +130,10 @@ static bool refusal_matches(const struct operation *command, const struct order_
            order_answer_matches_existed(expected, command);
 }
 
-/* ---- hidden operations and expiries ---- */
+/* ---- indeterminate operations and expiries ---- */
 
-/* Adds the worlds in which the hidden operation `which` was executed between the keys `before` and
- * `key`. `way` selects its source warehouses. */
+/* Adds the worlds in which the indeterminate operation `which` was executed between the keys
+ * `before` and `key`. `way` selects its source warehouses. */
 static void try_way(struct orders *orders, const struct world *world, uint32_t which, uint32_t way,
                     uint64_t before, uint64_t key)
 {
@@ -250,7 +251,8 @@ static void grow(struct orders *orders, uint64_t before, uint64_t key)
 
 /* ---- responses ---- */
 
-/* Returns whether the operation `at` is in `these`, a bit set over orders->hidden. */
+/* Returns whether the operation `at` is in `these`, which has one bit for each of the order's
+ * indeterminate operations. */
 static bool is_among(const struct orders *orders, uint64_t these, uint32_t at)
 {
     for (uint32_t which = 0; which < orders->hidden_count; which++) {

@@ -3,9 +3,9 @@
  *
  * The first command in the log with a given request id is the original. Each later one must replay
  * the original's verdict, or be refused because its content differs. If the first response is
- * itself a replay, the original must be a hidden attempt (see operation_is_hidden). An edit, an
- * Extend or a Cancel is an exception, because it is also reported as replayed if there was nothing
- * left to do. The replay of its order checks that case.
+ * itself a replay, the original must be an indeterminate attempt (see operation_is_hidden). An
+ * edit, an Extend or a Cancel is an exception, because it is also reported as replayed if there was
+ * nothing left to do. witness_orders.c checks that case.
  *
  * This file also records the effects of stock and warehouse commands. The effects of order commands
  * come from witness_orders.c.
@@ -16,7 +16,7 @@
 
 struct attempt {
     uint32_t request;
-    bool hidden; /* hidden attempts sort after those with a response */
+    bool hidden; /* indeterminate attempts sort after those with a response */
     uint64_t key;
     uint32_t operation;
 };

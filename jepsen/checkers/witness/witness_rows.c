@@ -1,5 +1,6 @@
 /*
- * witness_rows.c - uses history rows to position the effects that no response positions.
+ * witness_rows.c - uses history rows to find the log position of effects for which no response
+ * reports one.
  *
  * An expiry has no response, and the response to a Deduct with `reacquire` does not show whether
  * the order had expired. Both write history rows, which are available if a client read the stock
