@@ -12,7 +12,8 @@
 #include "faults.h"
 #include "history.h"
 
-#define PLOT_LANES 10 /* maximum number of lanes; further kinds of faults share the last */
+/* Maximum number of lanes. Any further kinds of fault share the last lane. */
+#define PLOT_LANES 10
 
 struct plot {
     struct buffer *out;

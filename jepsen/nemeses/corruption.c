@@ -132,8 +132,8 @@ static bool restart(struct nemesis_context *context, struct corruption *corrupti
     return id == 0 || nodes_start(context->nodes, id, error);
 }
 
-/* Randomly kills or restarts a node. Any node may be killed, even the only one with an intact
- * state. */
+/* Randomly kills or restarts a node. Any node may be killed, even if it is the only one whose state
+ * is intact. */
 static bool tick(struct nemesis_context *context, void *state, struct error *error)
 {
     struct corruption *corruption = state;

@@ -128,7 +128,8 @@ static bool flip(struct nemesis_context *context, uint32_t id, const char *part,
     uint64_t bytes = 0;
     char *path = draw_file(context, data, part, &bytes);
     if (path == NULL) {
-        buffer_printf(value, "{:node \"n%u\" :file nil}", id); /* a new node may have none yet */
+        /* A new node may not have a matching file yet. */
+        buffer_printf(value, "{:node \"n%u\" :file nil}", id);
         return true;
     }
     uint32_t count = 1 + nemesis_draw(context, FLIPS_MAX);
@@ -164,8 +165,9 @@ static struct flipped *draw_node(struct nemesis_context *context, struct buffer 
     return flipped;
 }
 
-/* Stops a node, flips bits in one of its files, and restarts it. Before the flip it waits for the
- * other nodes to have a leader. They hold all committed entries and bring the victim up to date. */
+/* Stops a node, flips bits in one of its files, and restarts it. Before the flip, waits for the
+ * other nodes to have a leader. Those nodes hold all committed entries and will bring the victim up
+ * to date. */
 static bool start_down(struct nemesis_context *context, const char *part, void **state,
                        struct buffer *value, struct error *error)
 {

@@ -40,8 +40,7 @@ void member_plan_leave(struct member_plan *plan, uint32_t id);
  * an error. */
 bool member_plan_advance(struct nemesis_context *context, struct member_plan *plan, uint32_t until,
                          uint32_t timeout_ms, struct error *error);
-/* member_plan_finish completes the plan after all faults have stopped, and fails if that takes
- * longer than this. */
+/* Time limit of member_plan_finish, which completes the plan after all faults have stopped. */
 #define MEMBER_PLAN_FINISH_MS 120000
 bool member_plan_finish(struct nemesis_context *context, struct member_plan *plan,
                         struct error *error);

@@ -42,7 +42,9 @@ struct nemesis {
     /* True if affected nodes may exit on their own, for example after a disk error or after removal
      * from the cluster. */
     bool nodes_may_exit;
-    bool needs_disk_faults; /* this flag and the next request the preloaded libraries */
+    /* True if the nemesis needs the disk fault library, or libfaketime, preloaded into the
+     * nodes. */
+    bool needs_disk_faults;
     bool needs_clock_faults;
     uint32_t min_nodes; /* minimum cluster size for the fault to have an effect */
     /* `start` and `stop` write an EDN description of what they did to `value`. They return false on
@@ -54,8 +56,8 @@ struct nemesis {
     /* Called about every NEMESIS_TICK_MS (one tick) while the fault is active. May be NULL. */
     bool (*tick)(struct nemesis_context *context, void *state, struct error *error);
     /* Called after all faults have stopped and before the health check, to complete work that the
-     * cluster may have refused during other faults. May be NULL. If it is set, it frees the state
-     * instead of `stop`. */
+     * cluster may have refused during other faults. May be NULL. If `finish` is set, `finish` frees
+     * the state and `stop` does not. */
     bool (*finish)(struct nemesis_context *context, void *state, struct buffer *value,
                    struct error *error);
 };

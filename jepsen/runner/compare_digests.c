@@ -14,8 +14,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Distance to the target index, in log entries. A leader appends up to 1,024 empty entries to reach
- * it. */
+/* Distance from the highest applied index to the target index, in log entries. A leader appends up
+ * to 1,024 empty entries to reach the target. */
 #define AHEAD 200
 
 struct query {

@@ -34,12 +34,14 @@
 #include "stage.h"
 #include "storm.h"
 
-#define HEALTHY_LIMIT_MS  90000 /* after a fault; installing a snapshot can be slow */
+/* Time allowed for recovery after a fault. Installing a snapshot can be slow. */
+#define HEALTHY_LIMIT_MS  90000
 #define DIGEST_TIMEOUT_MS 30000
-#define DIGEST_PROCESSES  1000000000u /* first process number, far above the load's */
-#define DIGEST_TRIES      5
-#define POLL_INTERVAL_MS  20
-#define ROUND_MS          10000 /* length of an extension round; enough for at least one storm */
+/* First process number of the digest clients, far above the numbers that the load uses. */
+#define DIGEST_PROCESSES 1000000000u
+#define DIGEST_TRIES     5
+#define POLL_INTERVAL_MS 20
+#define ROUND_MS         10000 /* length of an extension round; enough for at least one storm */
 
 struct run {
     const struct run_options *options;
@@ -111,9 +113,9 @@ static bool write_test(struct run *run, struct error *error)
     return fine;
 }
 
-/* Sets the checker options. A run needs 100 operations plus a fifth of the requested number. If it
- * has nemeses, it also needs at least one fault. The linearizability search keeps its default limit
- * of one minute. */
+/* Sets the checker options. A conclusive run needs at least 100 operations plus a fifth of the
+ * planned number (--time multiplied by --rate). If the run has nemeses, it also needs at least one
+ * fault. The linearizability search keeps its default limit of one minute. */
 static void set_check_options(struct run *run)
 {
     run->check = check_options_default();
@@ -197,7 +199,8 @@ static bool open_stage(struct run *run, struct error *error)
 /* ---- the run ---- */
 
 /* Reads the digests of all nodes at one log index. Retries if a node fails to return one, for
- * example because it had already passed the index. The run fails without this final comparison. */
+ * example because it had already passed the index. Returns false, which fails the run, if no
+ * attempt gets every node's digest. */
 static bool read_digests(struct run *run, struct error *error)
 {
     uint32_t responded = 0;
@@ -237,8 +240,8 @@ static enum storm_end run_round(struct run *run, const struct schedule_choice *c
     return end == STORM_OVER || end == STORM_INTERRUPTED ? heal(run, error) : end;
 }
 
-/* Adds rounds until the history is large enough for a verdict, or the limit has passed. A round
- * only adds to the history, so it cannot hide a violation. */
+/* Adds rounds until the history is large enough for a verdict, or the --extend time has passed. A
+ * round only adds to the history, so it cannot hide a violation. */
 static enum storm_end extend(struct run *run, struct error *error)
 {
     int64_t until_ms = clock_now_ms() + run->chaos.extend_ms;

@@ -126,8 +126,8 @@ static enum storm_end report_exited(struct storm *storm, struct error *error)
     return not_healthy(storm, error);
 }
 
-/* Checks for a node that has exited without cause, and returns STORM_NOT_HEALTHY once ENDED_MS has
- * passed since then. The node's id is saved because a later fault may restart it. */
+/* Checks for a node that has exited unexpectedly, and returns STORM_NOT_HEALTHY once ENDED_MS has
+ * passed since then. The node's id is saved because a later fault may restart the node. */
 static enum storm_end check_for_exited(struct storm *storm, struct error *error)
 {
     struct nodes *nodes = storm->context.nodes;

@@ -1,13 +1,13 @@
 /*
  * storm.h - injects the faults of a schedule, records them in the history, and checks that the
- * cluster recovers.
+ * cluster recovers. A storm is a period with one or more faults (schedule.h).
  *
  * The events :start-X and :stop-X are each recorded twice, before and after the action. The second
  * event describes what was done.
  *
  * A :not-healthy event is recorded, with a reason, in two cases:
  * - The cluster does not become healthy in time after all faults have stopped.
- * - A node exits on its own while no fault with `ends_nodes` is active.
+ * - A node exits on its own while no fault with `nodes_may_exit` is active.
  *
  * The run must then end, and the `recovery` checker reports it as invalid.
  *

@@ -23,7 +23,7 @@
 #include "base/error.h"
 
 /* Enters the sandbox. On success, returns true in the inner process and never returns in the outer
- * one. Returns false, with nothing changed, if the caller is not root or the setup fails. */
+ * process. Returns false, with nothing changed, if the caller is not root or the setup fails. */
 bool sandbox_enter(struct error *error);
 
 #endif

@@ -79,8 +79,8 @@ static void edit(struct shop *shop, struct client *client, uint32_t client_numbe
     shop_request(shop, client, client_number, &order, edit);
 }
 
-/* Takes the next step with one of the client's open orders: pays, edits, replaces, cancels or
- * releases it. An order whose payment is refused keeps waiting. */
+/* Takes the next step with one of the client's open orders: pays for, edits, replaces, cancels or
+ * releases it. If the ledger refuses the Deduct, the order stays open. */
 static void continue_order(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);

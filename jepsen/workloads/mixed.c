@@ -12,8 +12,8 @@ extern const struct workload workload_events;
 extern const struct workload workload_orders;
 extern const struct workload workload_settings;
 
-/* The settings workload comes last. Its settings restrict all other workloads, so their stock must
- * be set first. */
+/* The settings workload comes last, because its limits would otherwise apply while the other
+ * workloads set their initial stock. */
 static const struct part {
     const struct workload *workload;
     const char *name; /* tag in the names of the workload's SKUs and orders */

@@ -80,7 +80,8 @@ static struct received take(struct client *client, uint32_t wait_ms)
         }
         const hf_v1_watch_event *message = hf_event_message(event);
         more = message != NULL && (message->change != NULL || message->warehouse_change != NULL);
-        /* Keep only events that have a history row, because the checkers compare the two. */
+        /* Keep only events that have a history row, because the checkers compare the events with
+         * the stock history. */
         if (more && event->change != NULL && event->op != HF_OP_SOLD_OUT &&
             event->op != HF_OP_BACK_IN_STOCK) {
             add_row(client, event);

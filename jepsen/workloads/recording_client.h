@@ -62,9 +62,9 @@ enum client_outcome { CLIENT_OK, CLIENT_REFUSED, CLIENT_FAILED, CLIENT_UNKNOWN }
  * if there was no response. */
 enum client_outcome client_command(struct client *client, const hf_command *command,
                                    const hf_result **answer);
-/* Like client_command, but for requests with fields beyond hf_command. For a policy, the history
- * records only the safety stock. For a warehouse, it records only whether it is enabled. Such
- * requests should set that field, because the checkers see no others. */
+/* Like client_command, but for requests with fields beyond hf_command. A SetPolicy request should
+ * set the safety stock, and a PutWarehouse request should set `enabled`, because the history
+ * records none of their other settings. */
 enum client_outcome client_request(struct client *client, const hf_request *request,
                                    const hf_result **answer);
 /* client_batch sends up to CLIENT_BATCH commands as one atomic Execute. It records one operation

@@ -1,15 +1,15 @@
 /*
  * shop.h - the basis of all workloads: a set of SKUs, generated orders, and commands on both.
  *
- * Orders are numbered from 1. The lines of an order derive from the seed and its number, so any
- * client can reproduce any order. All names include the seed, so that two runs on one cluster do
- * not collide.
+ * Orders are numbered from 1. The lines of an order derive from the seed and the order's number, so
+ * any client can reproduce any order. All names include the seed, so that two runs on one cluster
+ * do not collide.
  *
- * A command with an unknown outcome is "in doubt". Its client resolves the doubt before it does
- * anything else, and keeps trying until it gets a response. For a command on an order, it reads or
- * releases the order. Commands on stock levels, transfers and batches are retried with the same
- * request id. Most unknown outcomes are therefore resolved quickly, and the final reads resolve the
- * rest (docs/internals/chaos.md).
+ * A command with an unknown outcome is "in doubt". Its client resolves the command before it does
+ * anything else, and keeps trying until it gets a response. For a command on an order, the client
+ * reads or releases the order. Commands on stock levels, transfers and batches are retried with the
+ * same request id. Most unknown outcomes are therefore resolved quickly, and the final reads
+ * resolve the rest (docs/internals/chaos.md).
  *
  * A function that takes a client number must be called from that client's thread. State shared
  * between clients is constant or atomic. The shop owns all strings that it returns.
@@ -115,7 +115,7 @@ enum client_outcome shop_sell(struct shop *shop, struct client *client, uint32_t
 enum client_outcome shop_send_requests(struct shop *shop, struct client *client,
                                        uint32_t client_number, const hf_request *requests,
                                        uint32_t count, const char *request_id);
-/* Adjusts the stock of a SKU by `change`. If `request` is NULL, a new request id is generated. */
+/* Adjusts the stock of a SKU by `change`. If the request id is NULL, a new one is generated. */
 enum client_outcome shop_adjust(struct shop *shop, struct client *client, uint32_t client_number,
                                 uint32_t sku, int64_t change, const char *request);
 /* Makes one attempt to resolve a command of this client that is in doubt. Returns true if there was

@@ -1,8 +1,8 @@
 /*
  * shop_commands.c - sends a shop's commands, and tracks those with an unknown outcome.
  *
- * A command that gets a response needs no tracking. A command with an unknown outcome is saved as a
- * `struct doubt`, which its client resolves before it continues.
+ * A command that gets a response needs no tracking. A command with an unknown outcome is "in
+ * doubt". The client saves it in a list, and resolves it before sending anything else.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -18,8 +18,8 @@ static struct shop_client *shop_client_of(struct shop *shop, uint32_t client_num
     return &shop->clients[client_number];
 }
 
-/* Appends an empty doubt. The list cannot overflow, because a client resolves its doubts before it
- * sends new commands. */
+/* Appends an empty entry to the client's commands in doubt. The list cannot overflow, because a
+ * client resolves these commands before it sends new ones. */
 static struct doubt *add_doubt(struct shop *shop, uint32_t client_number)
 {
     struct shop_client *shop_client = shop_client_of(shop, client_number);
@@ -57,10 +57,12 @@ static bool is_answer(enum client_outcome outcome)
 }
 
 /*
- * Tries to resolve a doubt by releasing or reading the order. Returns true if there was a response.
+ * Tries to resolve a command in doubt by releasing or reading its order. Returns true if there was
+ * a response.
  *
- * For a Reserve, a Release is preferred. A read that does not find the order proves nothing,
- * because the Reserve may still arrive. A Release leaves a record that blocks the late Reserve.
+ * If the command was a Reserve, a Release is preferred. A read that does not find the order proves
+ * nothing, because the Reserve may still arrive. A Release leaves a record that blocks the late
+ * Reserve.
  */
 static bool settle_order(struct shop *shop, struct client *client, struct doubt *doubt)
 {

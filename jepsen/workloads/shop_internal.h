@@ -26,9 +26,9 @@ struct saved_request {
 struct doubt {
     uint64_t order; /* number of the order in doubt, or 0 if `saved_request` must be retried */
     bool may_exist; /* true if the command creates the order, so a read alone cannot resolve it */
-    /* True if the command sent to resolve the doubt has an unknown outcome too. The client then
-     * only reads until it gets a response. Otherwise a long outage would pile up unknown commands
-     * on one order. */
+    /* True if the attempt to resolve this command also had an unknown outcome. The client then only
+     * reads until it gets a response. Otherwise a long outage would pile up unknown commands on one
+     * order. */
     bool must_read_first;
     struct saved_request saved_request;
 };

@@ -5,9 +5,9 @@
  * Other clients resend these commands at arbitrary later times, to imitate attempts that the
  * network has delayed. Such a duplicate must get the original response and change nothing.
  *
- * The commands of an order are called acts. They derive from the order's number, and each has its
- * own request id. If an act gets no response, the client either retries it or continues with the
- * next act.
+ * Each order goes through the same sequence of actions. An action's contents derive from the
+ * order's number, and each action has its own request id. If an action gets no response, the client
+ * either retries it or continues with the next action.
  */
 #include <inttypes.h>
 #include <stdatomic.h>
@@ -24,7 +24,7 @@ struct undone {
     struct shop *shop;
     uint64_t seed;
     /* Indexed by order number modulo RECENT. Each entry encodes the order number and the number of
-     * acts sent so far. */
+     * actions sent so far. */
     atomic_uint_fast64_t progress[RECENT];
 };
 
@@ -75,7 +75,7 @@ static uint32_t progress_of(struct undone *undone, uint64_t number)
     return noted / (ACTS + 1) == number ? (uint32_t)(noted % (ACTS + 1)) : 0;
 }
 
-/* ---- acts ---- */
+/* ---- actions ---- */
 
 /* Prepares an edit that adds two units to the first line, or restores its quantity if `back` is
  * true. */
@@ -122,7 +122,7 @@ static enum client_outcome send_act(struct undone *undone, struct client *client
         return_one(&request, &desired);
         break;
     default:
-        break; /* the last act is the Cancel */
+        break; /* the last action is the Cancel */
     }
     snprintf(id, sizeof id, "u%" PRIx64 "-%" PRIu64 "-%" PRIu32, undone->seed, order->number, act);
     request.command.request_id = id;
@@ -141,7 +141,7 @@ static void begin_order(struct undone *undone, struct client *client, uint32_t c
     }
 }
 
-/* Sends the order's next act. Before the first return, it also deducts the order. */
+/* Sends the order's next action. Before the first ReturnOrder, also deducts the order. */
 static enum client_outcome next_act(struct undone *undone, struct client *client,
                                     uint32_t client_number, const struct shop_order *order)
 {
@@ -177,7 +177,7 @@ static void continue_order(struct undone *undone, struct client *client, uint32_
     }
 }
 
-/* Resends an earlier act of any client's recent order. */
+/* Resends an earlier action of any client's recent order. */
 static void arrive_late(struct undone *undone, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);
