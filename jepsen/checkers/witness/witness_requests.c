@@ -106,10 +106,10 @@ static void add_fact(const struct requests *requests, uint32_t at)
     }
 }
 
-/* Finds a hidden attempt that may have used the request id before the key `before`. `equal` selects
- * whether its content must equal or differ from that of `retry`. Returns the candidate with
+/* Finds an indeterminate attempt that may have used the request id before the key `before`. `equal`
+ * selects whether its content must equal or differ from that of `retry`. Returns the candidate with
  * the lowest floor (see log_floors) and stores that floor, or returns NAME_NONE. A call that was
- * refused with HF_IDEMPOTENCY_MISMATCH is no candidate, because none of its attempts was
+ * refused with HF_IDEMPOTENCY_MISMATCH is not a candidate, because none of its attempts was
  * executed. */
 static uint32_t find_original(const struct requests *requests, const struct operation *retry,
                               bool equal, uint64_t before, uint64_t *floor)
