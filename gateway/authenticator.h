@@ -34,7 +34,7 @@ struct authenticator_config {
     const char *tokens;
     const char *audit_log; /* path of the audit log; NULL to use the main log */
     /* Called for each authenticated call. `message` is valid only during the callback. `client`
-     * acts as the caller, and is valid for the lifetime of the call. */
+     * acts as the caller, and is valid until the call ends. */
     void (*enter)(void *context, struct rpc_call *call, hf_client *client, struct bytes message);
     void (*changed)(void *context); /* called when authenticator_is_idle may have become true */
     void *context;

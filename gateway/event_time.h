@@ -13,8 +13,8 @@
  * identifies the header or field in the error message. */
 bool event_time_parse(const char *name, const char *text, int64_t *time_ms, struct error *error);
 
-/* Stores the time in the request: as as_of for an observation, or as occurred_at for a movement.
- * Returns false if the command takes neither. */
+/* Stores the time in the request: in as_of_ms if the command sets a stock level, or in
+ * occurred_at_ms if it moves stock. Returns false if the command takes neither. */
 bool event_time_set(hf_request *request, int64_t time_ms);
 
 #endif

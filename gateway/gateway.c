@@ -287,7 +287,8 @@ static void finish_stop_if_idle(void *context)
         gateway->handles++;
         authenticator_close(gateway->authenticator, free_when_closed, gateway);
     }
-    hf_client_close(gateway->client); /* at most a health probe is still in flight */
+    /* The only request that can still be in flight is a health probe. */
+    hf_client_close(gateway->client);
     uv_close((uv_handle_t *)&gateway->timer, on_handle_closed);
     uv_close((uv_handle_t *)&gateway->probed, on_handle_closed);
     jobs_close(&gateway->jobs, on_jobs_closed);

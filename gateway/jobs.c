@@ -2,8 +2,8 @@
  * jobs.c - implements job.h and jobs.h.
  *
  * jobs_begin decodes the request and runs the handler, either directly or in the thread pool. The
- * thread that completes the job also encodes the reply. On the event-loop thread, on_wake then
- * passes the reply to the server; for a blocking job, end_blocking does.
+ * thread that completes the job also encodes the reply. The event-loop thread then passes the reply
+ * to the server, in on_wake for a non-blocking job and in end_blocking for a blocking job.
  *
  * jobs_begin rejects a call if its request is malformed, or if there are too many blocking jobs.
  */

@@ -4,9 +4,9 @@
 
 #include "jobs.h"
 
-/* Returns the table of all methods, each with `handler` as its RPC handler. Stores a parallel array
- * in *about, which holds the method paths and so must outlive the server. The caller frees both
- * arrays. */
+/* Returns the table of all methods, each with `handler` as its RPC handler. Also allocates a
+ * parallel array and stores it through `about`. That array holds the method paths, so it must
+ * outlive the server. The caller frees both arrays. */
 struct rpc_method *methods_make(rpc_handler handler, struct job_method **about, size_t *count);
 /* Returns the additional HTTP routes of all services. The caller frees the array. */
 struct rpc_route *methods_make_routes(size_t *count);

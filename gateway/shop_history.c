@@ -9,7 +9,8 @@
 
 #define SUB_PER_ENTRY 100000 /* greater than the number of changes in any log entry */
 
-/* Returns false for alerts, confirmations and marks, which change neither on_hand nor reserved. */
+/* Returns false for history rows that change neither on_hand nor reserved: alerts, order
+ * confirmations and changes of condition (marks). */
 static bool is_change(hf_history_op op)
 {
     return op != HF_OP_CONFIRM && op != HF_OP_MARK && op < HF_OP_LOW_STOCK;

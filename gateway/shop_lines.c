@@ -43,10 +43,10 @@ bool shop_line_check(struct job *job, const struct shop_line *line)
 
 /* ---- deduct or release ---- */
 
-/* The ledger remembers a refusal for a day, and replays it for the same request id. A later call
- * may still deserve to succeed, because the line may have been reserved or its stock corrected
- * since. shop_line_close therefore retries a replayed refusal under a new request id. This is the
- * maximum number of ids that it tries. */
+/* The maximum number of request ids that shop_line_close tries. The ledger remembers a refusal for
+ * a day, and replays it for the same request id. A later call may be valid nevertheless, because
+ * the line may have been reserved or its stock corrected in the meantime. shop_line_close therefore
+ * retries a replayed refusal under a new request id. */
 #define MAX_ATTEMPTS 16
 
 static bool is_replayed_refusal(const hf_result *result)

@@ -1,9 +1,9 @@
 /*
  * amqp.c - implements broker.h for RabbitMQ (AMQP 0-9-1), using librabbitmq.
  *
- * All messages use a single channel, which the broker processes in order. Once the broker has
- * dropped a connection and redelivers its messages to another consumer, the dropped connection can
- * therefore no longer publish anything.
+ * Consuming and publishing share a single channel, which the broker processes in order. So by the
+ * time the broker has dropped a connection and redelivers its messages to another consumer, the
+ * dropped connection can no longer publish anything.
  *
  * take_frame handles every incoming frame, no matter which operation is waiting. It queues
  * deliveries, counts publisher confirms, and treats any other unsolicited frame as a lost

@@ -57,7 +57,9 @@ struct broker_binding {
  * they are missing. Those that belong to the shop are never created. */
 struct broker_use {
     const char *exchange; /* the gateway's exchange to publish to, or NULL */
-    const char *stream;   /* the only stream of `exchange` that must exist; NULL for both */
+    /* The one stream of `exchange` that the connection needs (BROKER_ANSWERS or BROKER_CHANGES), or
+     * NULL if it needs both. */
+    const char *stream;
     /* The gateway's queue to consume from, or NULL. One connection consumes at a time, and the
      * others wait until that connection ends. Kafka applies this rule to each partition. */
     const char *queue;
@@ -89,9 +91,9 @@ bool broker_expires_deliveries(const struct broker *broker);
  * publishes changes. */
 bool broker_has_published(struct broker *broker, const struct broker_use *use, bool *has_published,
                           struct error *error);
-/* Creates the marker for broker_has_published, unless the published changes themselves serve as the
- * marker. If the user lacks permission, the error's kind is ERROR_PRECONDITION and the connection
- * remains usable. */
+/* Creates the marker for broker_has_published. Does nothing on brokers where the published changes
+ * themselves serve as the marker. If the user lacks permission, the error's kind is
+ * ERROR_PRECONDITION and the connection remains usable. */
 bool broker_note_published(struct broker *broker, const struct broker_use *use,
                            struct error *error);
 
@@ -146,8 +148,8 @@ enum broker_outcome broker_confirm(struct broker *broker, int timeout_ms, struct
 /* Acknowledges the message with this number and all earlier ones. */
 bool broker_acknowledge(struct broker *broker, uint64_t number, struct error *error);
 
-/* Keeps the connection alive. Call this during periods of several seconds without a call to
- * broker_receive or broker_confirm. */
+/* Keeps the connection alive. Call this regularly whenever several seconds may pass without a call
+ * to broker_receive or broker_confirm. */
 bool broker_keep_alive(struct broker *broker, struct error *error);
 
 #endif

@@ -135,7 +135,8 @@ static bool take_quantity(const struct event *event, const json_t *value, int64_
         return error_set(error, "%s of a line is missing or not an integer",
                          name_of(event, EVENT_QUANTITY));
     }
-    hf_command_kind kind = event->row->action->kind; /* the node validates set and adjust */
+    /* For the actions "set" and "adjust", the node validates the quantity. */
+    hf_command_kind kind = event->row->action->kind;
     return *quantity > 0 || kind == HF_SET_STOCK || kind == HF_ADJUST_STOCK ||
            error_set(error, "%s is %" PRId64 "; it must be at least 1",
                      name_of(event, EVENT_QUANTITY), *quantity);

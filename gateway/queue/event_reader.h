@@ -1,9 +1,9 @@
 /*
  * event_reader.h - converts a shop's event message to a ledger request.
  *
- * A message is a JSON object. It is either the event itself, or an envelope like that of
- * CloudEvents, with the event's name and with the event in `data`. Keys are matched regardless of
- * case, underscores and hyphens.
+ * A message is a JSON object. It is either the event itself or an envelope, as in CloudEvents. An
+ * envelope carries the event's name, and holds the event in its `data` member. Keys are matched
+ * regardless of case, underscores and hyphens.
  */
 #ifndef GATEWAY_QUEUE_EVENT_READER_H
 #define GATEWAY_QUEUE_EVENT_READER_H

@@ -44,8 +44,9 @@ struct feed {
     struct broker_use use;
     struct broker *broker;
     hf_watch *watch;
-    char *position;        /* the last confirmed position; "" if there is none yet */
-    char *awaited;         /* a confirmed position that was not delivered back yet, or NULL */
+    char *position; /* the last confirmed position; "" if there is none yet */
+    /* A confirmed position that the broker has not delivered back yet, or NULL. */
+    char *awaited;
     struct buffer reached; /* position of the last change published but not yet confirmed */
     uint64_t published;    /* number of changes published but not yet confirmed */
     uint64_t stored_ms;    /* when a position was last confirmed */
@@ -94,8 +95,8 @@ static void set_position(struct feed *feed, const char *position)
  * the position.
  *
  * Consumers are not notified if the broker drops the position. A waiting gateway therefore
- * publishes empty positions as probes. If another gateway is active, it discards them. Otherwise a
- * probe is delivered here and ends the wait.
+ * publishes empty positions as probes. If another gateway is active, that gateway discards the
+ * probes. Otherwise a probe is delivered here and ends the wait.
  */
 static bool wait_for_position(struct feed *feed, struct error *error)
 {
@@ -158,9 +159,9 @@ static bool read_to_end(struct feed *feed, uint64_t *number, struct error *error
     return true;
 }
 
-/* Reports a gap in the log, in the metrics and to the feed's consumers, which may have to reconcile
- * their data. The gap message is confirmed before the position is replaced, so after a crash the
- * gap is reported again. */
+/* Reports a gap in the feed. The report goes to the gateway's log, to the metrics and to the feed's
+ * consumers, which may have to reconcile their data. The gap message is confirmed before the
+ * position is replaced, so after a crash the gap is reported again. */
 static bool report_gap(struct feed *feed, const char *why, struct error *error)
 {
     const struct queue_options *options = feed->worker->options;
@@ -235,8 +236,9 @@ static bool is_position(const struct broker_message *message, const char *positi
 }
 
 /* Acknowledges old positions. Once a confirmed position has been delivered back, all messages
- * before it are obsolete. Checking only the newest position is not enough: under steady load, it
- * has always been superseded by the time it is delivered. So `awaited` is checked as well. */
+ * before it are obsolete. Comparing a delivery with the newest position alone is not enough,
+ * because under steady load a newer position is always stored before the delivery arrives. So each
+ * delivery is also compared with `awaited`. */
 static bool acknowledge_old_positions(struct feed *feed, struct error *error)
 {
     struct broker_message *message;
@@ -291,8 +293,8 @@ static bool take_event(struct feed *feed, const hf_event *event, struct error *e
     return broker_publish(feed->broker, &post, error);
 }
 
-/* Reopens the watch after its stream has ended. Reports a gap if the stream cannot resume from the
- * position, and pauses first after any other error. */
+/* Reopens the watch after its stream has ended. If the stream cannot resume from the position,
+ * reports a gap first. After any other error, pauses first. */
 static bool restart_watch(struct feed *feed, const hf_event *event, struct error *error)
 {
     bool is_useless = event->verdict == HF_OUT_OF_RANGE || event->verdict == HF_INVALID_ARGUMENT;

@@ -130,9 +130,9 @@ static void on_stored(rd_kafka_t *handle, const rd_kafka_message_t *message, voi
     }
 }
 
-/* Starts each newly assigned partition after its last unacknowledged message. Those messages must
- * not be delivered twice on this connection, because acknowledging the first copy would commit an
- * offset beyond the second. */
+/* Makes each newly assigned partition resume after the last message that was received but not yet
+ * acknowledged. Unacknowledged messages must not be delivered twice on this connection, because
+ * acknowledging the first copy would commit an offset beyond the second. */
 static void seek_past_received(const struct kafka *kafka, rd_kafka_topic_partition_list_t *given)
 {
     const struct pending_offset *pending_offsets =
@@ -231,9 +231,9 @@ static struct broker_message *take(struct kafka *kafka, rd_kafka_message_t *mess
 }
 
 /* Records that access to a topic was denied. With ACLs, Kafka gives the same error for a topic that
- * does not exist, and most shops have only some of the default event topics. So this returns false
- * only if the topic is the group's own (the first in the list), or if none of the shop's topics
- * remains readable. */
+ * does not exist, and most shops have only some of the default event topics. A denial is therefore
+ * usually tolerated. Returns false only if the topic is the one named after the consumer group (the
+ * first in the list), or if none of the shop's topics remains readable. */
 static bool take_denial(struct kafka *kafka, const char *topic, struct error *error)
 {
     int readable = 0;
@@ -535,7 +535,8 @@ static rd_kafka_t *new_handle(struct kafka *kafka, const struct broker_address *
 static bool open_producer(struct kafka *kafka, const struct broker_address *address,
                           const struct broker_use *use, struct error *error)
 {
-    const struct property properties[] = {{"enable.idempotence", "true"}, /* ordered, once */
+    /* Idempotence keeps messages in order and prevents duplicates. */
+    const struct property properties[] = {{"enable.idempotence", "true"},
                                           {"enable.gapless.guarantee", "true"},
                                           {"message.timeout.ms", "0"},       /* no timeout */
                                           {"linger.ms", "60000"},            /* until flushed */
@@ -545,9 +546,9 @@ static bool open_producer(struct kafka *kafka, const struct broker_address *addr
     return kafka->producer != NULL && kafka_topics_create(kafka->producer, use, error);
 }
 
-/* Checks access to each topic, before the group is initialized. A topic that becomes readable later
- * is read from its beginning. Without this check, forgetting the ACLs at the first start would
- * later replay all of the shop's old orders. */
+/* Checks access to each topic before the group is initialized. The check guards against missing
+ * ACLs at the first start: a topic that becomes readable only later is read from its beginning,
+ * which would replay all of the shop's old orders. */
 static bool check_access(struct kafka *kafka, struct error *error)
 {
     for (int i = 0; i < kafka->topics->cnt; i++) {

@@ -329,9 +329,10 @@ static bool commit_start(rd_kafka_t *consumer, const rd_kafka_topic_partition_li
     return status == 0 || has_other_member(status);
 }
 
-/* Initializes the group at the current end of its topics. Another gateway may do so concurrently
- * and report that it is ready. End offsets fetched after that moment would skip new events, so the
- * group is checked again before they are committed. */
+/* Initializes the group at the current end of its topics. Another gateway may initialize the group
+ * concurrently and start accepting events. Committing end offsets that were fetched after that
+ * moment would skip those events. So this checks again that the group is uninitialized before it
+ * commits the offsets. */
 static bool init_at_end(rd_kafka_t *consumer, const struct broker_use *use, struct error *error)
 {
     const rd_kafka_metadata_t *present;

@@ -12,15 +12,16 @@
 /* Writes the name of the topic for one stream of an exchange, such as "holdfast.changes". */
 void kafka_stream_name(struct buffer *name, const char *exchange, const char *stream);
 
-/* Returns true if use->queue has no bindings and no additional queues. Such a queue is a compacted
- * topic with one partition. Any other queue is a consumer group that reads several topics. */
+/* Returns true if the `queue` of `use` has no bindings and no additional queues. Such a queue is a
+ * compacted topic with one partition. Any other queue is a consumer group that reads several
+ * topics. */
 bool kafka_queue_is_topic(const struct broker_use *use);
 
 /* Creates those of the gateway's own topics that are missing. */
 bool kafka_topics_create(rd_kafka_t *handle, const struct broker_use *use, struct error *error);
 
 /* Returns the topics that the consumer group subscribes to. The first is the group's own topic,
- * which is named use->queue. */
+ * which has the same name as the `queue` of `use`. */
 rd_kafka_topic_partition_list_t *kafka_subscribed_topics(const struct broker_use *use);
 
 /* Sets *is_denied if the user may not describe the topic, whether or not the topic exists. */

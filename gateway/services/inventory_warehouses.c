@@ -3,8 +3,9 @@
  *
  * A new warehouse gets the next free number. The ledger accepts any warehouse number, so two
  * concurrent calls could choose the same one. To prevent that, the atomic batch that creates the
- * warehouse also creates an empty placeholder stock level in it, which only one of the calls can
- * do. The same batch retires the placeholder, so users never see it.
+ * warehouse also creates an empty placeholder stock level in the warehouse. Creating the
+ * placeholder succeeds for only one of the calls. The same batch retires the placeholder, so users
+ * never see it.
  */
 #include <string.h>
 

@@ -1,15 +1,16 @@
 /*
  * stock_rollback.c - RollbackStock of inventory.StockService, which returns an order's items to
- * stock. Each SKU of an order can be returned once, or once per idempotency key.
+ * stock. Without an idempotency key, each SKU of an order can be returned only once. With keys, it
+ * can be returned once per key.
  *
  * The handler closes the order, reads how much of it was sold, and then returns each item under a
  * separate request id.
  *
- * It is possible that nothing was sold, because the order lacked stock or because its DeductStock
- * call is still in flight. The rollback then succeeds without changing stock. Closing the order
- * ensures that a late DeductStock is refused.
+ * It is possible that nothing was sold, because there was not enough stock or because the order's
+ * DeductStock call is still in flight. The rollback then succeeds without changing stock. Closing
+ * the order ensures that a late DeductStock is refused.
  *
- * If any item exceeds the quantity sold, nothing is returned.
+ * If any item exceeds the quantity sold, no item is returned to stock.
  */
 #include <stdlib.h>
 #include <string.h>

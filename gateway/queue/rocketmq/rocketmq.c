@@ -137,9 +137,9 @@ static bool connect_name_server(struct rocketmq *mq, struct error *error)
     return mq->names != NULL;
 }
 
-/* Looks up or creates a stream's topic, but only if this connection publishes to it. A topic is
- * created one broker at a time. Another connection that looked it up meanwhile would see only some
- * of its queues until it reconnected. */
+/* Looks up or creates a stream's topic, but only if this connection publishes to it. Other
+ * connections leave the topic alone because it is created one broker at a time. A connection that
+ * looked it up during creation would see only some of its queues until the next reconnect. */
 static bool open_stream(struct rocketmq *mq, const struct broker_use *use, const char *stream,
                         struct error *error)
 {
@@ -161,8 +161,9 @@ static bool open_written(struct rocketmq *mq, const struct broker_use *use, stru
             rocketmq_find_own_topic(mq, rocketmq_add_topic(mq, use->publish_queue, false), error));
 }
 
-/* Publishes the ROCKETMQ_INIT_MARKER marker to every queue of the group's own topic, because any
- * one of its brokers may later be the only one running. */
+/* Publishes a message tagged ROCKETMQ_INIT_MARKER to every queue of the topic that is named after
+ * the group. Every queue needs one, because any of the topic's brokers may later be the only one
+ * running. */
 static bool publish_init_marker(struct rocketmq *mq, size_t own, struct error *error)
 {
     struct buffer properties = {0};
@@ -178,9 +179,9 @@ static bool publish_init_marker(struct rocketmq *mq, size_t own, struct error *e
 }
 
 /* Initializes a new consumer group at the current end of its topics, because the shop has already
- * processed the older events. Another gateway may do so concurrently and report that it is ready.
- * End offsets fetched after that moment would skip new events, so the marker is checked again
- * before they are committed. */
+ * processed the older events. Another gateway may initialize the group concurrently and start
+ * accepting events. Committing end offsets that were fetched after that moment would skip those
+ * events. So this checks again for the marker before it commits the offsets. */
 static bool init_group(struct rocketmq *mq, size_t own, struct error *error)
 {
     int64_t markers = 0;

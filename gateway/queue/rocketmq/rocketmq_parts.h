@@ -49,8 +49,10 @@ struct topic {
     char *name;
     char *key; /* the name used in broker.h, before rocketmq_name is applied */
     bool is_read;
-    bool is_readable;      /* the user is known to have read access */
-    bool is_changes_topic; /* the changes topic, whose messages show that the feed has begun */
+    bool is_readable; /* the user is known to have read access */
+    /* This topic carries the ledger's changes. Any message in it shows that the feed has published
+     * before. */
+    bool is_changes_topic;
 };
 
 /* The location of a message that was received but not yet acknowledged. */

@@ -171,9 +171,10 @@ bool rocketmq_has_published(struct rocketmq *mq, bool *has_published, struct err
     return true;
 }
 
-/* Returns false if changes were published before, in which case the position topic must not be
- * created. The name server omits that topic while its only broker is down. Recreating it on another
- * broker would yield an empty topic, as if nothing had ever been published. */
+/* Checks that the position topic may be created. Returns false if changes were published before. In
+ * that case the topic probably still exists, because the name server omits a topic while its only
+ * broker is down. Recreating the topic on another broker would yield an empty one, as if nothing
+ * had ever been published. */
 static bool check_is_first_start(struct rocketmq *mq, size_t topic, struct error *error)
 {
     bool has_published = false;
