@@ -93,7 +93,7 @@ struct rocketmq {
     struct broker_message *first; /* messages pulled but not yet returned to the caller */
     struct broker_message *last;
     uint64_t taken;       /* number of messages pulled */
-    struct buffer places; /* array of struct place, in order of receipt */
+    struct buffer places; /* array of struct `place`, in order of receipt */
 };
 
 /* ---- rocketmq_topics.c: brokers, topics and their queues ---- */
