@@ -4,13 +4,13 @@
  *
  *     application thread                       loop thread
  *     request_begin, encode
- *     request_wait -> hand_over  --queue-->    on_wake -> dispatch_begin ... -> on_call_ended
+ *     request_wait -> post_call  --queue-->    on_wake -> dispatch_begin ... -> on_call_ended
  *          wait              <--semaphore--    wake_waiter
  *
  * Invariants:
  * - A call is queued only while the client is not closing. One lock protects `closing` and the
  *   queue, and uv_async_send is called with that lock held. The loop therefore never receives a
- *   call after it has begun to close.
+ *   call after the loop has begun to close.
  * - hf_client_close waits for all threads that have called request_begin and have not yet queued
  *   their call. `preparing` counts these threads.
  * - A thread that waits for a reply touches only its own memory, so the client may be freed
@@ -37,8 +37,8 @@ struct task {
  * is not run. */
 bool background_send(struct background *client, struct task *task);
 
-/* An open stream of a client, used only on the loop thread. When the client closes, it calls
- * `close`, which must remove the stream from the list. */
+/* An open stream of a client, used only on the loop thread. A closing client calls `close`, which
+ * must remove the stream from the client's list. */
 struct background_stream {
     TAILQ_ENTRY(background_stream) link;
     void (*close)(void *context);
@@ -84,8 +84,8 @@ bool request_begin(struct request *request, hf_client *client, enum request_mode
                    const struct reply_shape *shape, size_t arena_bytes);
 /* Returns the defaults for fields that a command omits. request_begin must have succeeded. */
 struct encode_defaults request_defaults(const struct request *request);
-/* Refuses the request with HF_INVALID_ARGUMENT if `good` is false. The caller must then have stored
- * the message in request->error. */
+/* Refuses the request with HF_INVALID_ARGUMENT if `good` is false. In that case, the caller must
+ * already have stored the message in request->error. */
 void request_check(struct request *request, bool good);
 /* Directs the call to this endpoint only, with a single attempt. Refuses the request if `endpoint`
  * is NULL. The address is validated later, on the loop thread. */

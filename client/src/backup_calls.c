@@ -79,7 +79,8 @@ static void fail_backup(void *object, const struct reply_failure *failure)
     backup->attempts = failure->attempts;
 }
 
-/* Beginning a backup counts as a read, because the node discards a backup that is never read. */
+/* Beginning a backup is classed as a read because it has no lasting effect: the node discards an
+ * unused backup. */
 static const struct reply_shape REPLY_BACKUP = {sizeof(hf_incremental_backup), true, decode_backup,
                                                 fail_backup, .marks_resent = false};
 

@@ -142,9 +142,9 @@ static void on_timer(uv_timer_t *timer)
     }
 }
 
-/* Decides from a reply whether reads may be batched. They are not batched if the user has rate
- * limits, because a node would count a batch as one call of a different method. Delegated calls are
- * ignored, because each delegated caller has its own limits. */
+/* Decides from a reply whether reads may be batched. Reads are not batched if the user has rate
+ * limits, because a node would count a batch as one call of a different method. Replies to
+ * delegated calls are ignored, because each delegated caller has its own limits. */
 static void learn_limits(const struct call *call, const struct rpc_outcome *outcome)
 {
     if (call->gathered_as != GATHERED_NEVER && call->guest == NULL) {
@@ -203,8 +203,8 @@ static void retry_or_end(struct call *call, struct attempt_end last, const char 
     end_after_attempt(call, last, where, what);
 }
 
-/* Returns true if the attempt timed out without a specific reason. This includes a node whose
- * deadline passed just before ours, and whose message only repeats the status. */
+/* Returns true if the attempt timed out without a specific reason. That includes a
+ * DEADLINE_EXCEEDED reply from the node whose message is empty or only repeats the status. */
 static bool ran_out_of_time(const struct rpc_outcome *outcome)
 {
     return outcome->status == RPC_DEADLINE_EXCEEDED &&
@@ -246,8 +246,8 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
     }
     call->last_class = last.class;
     call->may_have_executed |= last.class == ATTEMPT_UNKNOWN;
-    /* Only reads fall back to an earlier error. For a command, the timeout is itself the reason why
-     * the outcome is unknown, so it must be reported. */
+    /* If a read times out, it reports the error of an earlier attempt. A command reports the
+     * timeout itself, because the timeout is the reason why its outcome is unknown. */
     last.ran_out_of_time = call->shape->is_read && ran_out_of_time(outcome);
     if (!last.ran_out_of_time && last.class != ATTEMPT_ANSWERED) {
         save_attempt_error(call, endpoint->address, what);

@@ -2,8 +2,8 @@
  * gather.c - encodes batch requests and splits their responses. See gather.h.
  *
  * The calls' requests are not encoded again, because protobuf messages can be nested by prefixing a
- * field number and a length. That turns a command's request into a member of Command. A
- * GetStockRequest that has only a SKU and a warehouse is already a valid StockKey.
+ * field number and a length. With this prefix, a command's request becomes a field of the Command
+ * message. A GetStockRequest that has only a SKU and a warehouse is already a valid StockKey.
  */
 #include "gather.h"
 

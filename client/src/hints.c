@@ -37,8 +37,9 @@ static const char *read_id(const struct rpc_outcome *outcome, const char *name, 
     return len >= CLUSTER_ID_DIGITS && len <= max_len && text[len] == '\0' ? text : "";
 }
 
-/* Reads the cluster id from a Status reply, and returns false if there is none. Only older nodes
- * are asked for it, and they always encode it first, as field 1 with 16 digits. */
+/* Reads the cluster id from a Status reply, and returns false if there is none. A probe requests
+ * Status only from nodes of older releases, which always encode the id first, as field 1 with 16
+ * digits. */
 static bool read_status(const struct rpc_outcome *outcome, char cluster[CLUSTER_ID_DIGITS + 1])
 {
     if (outcome->body.len < 2 + CLUSTER_ID_DIGITS ||

@@ -37,7 +37,8 @@ bool pager_take(struct pager *pager, void *page, hf_verdict verdict, const char 
     if (verdict != HF_OK) {
         return error_set(background_last_error(), "%s", message);
     }
-    /* Another node may serve the next stale page, and must not be behind this one. */
+    /* With HF_STALE, another node may serve the next page. That node must have applied at least
+     * this page's log index. */
     if (pager->options.consistency == HF_STALE) {
         pager->options.min_log_index = log_index;
     }

@@ -18,7 +18,8 @@ bool read_encode(struct request *request, const struct read_method *method, cons
 hf_verdict read_call(hf_client *client, const struct read_method *method, const void *message,
                      const struct reply_shape *shape, const hf_call_options *options, void *out);
 /* Like read_call, for a request that the application supplied. The request begins with its size,
- * which may differ from this library's. `copy` is a zeroed struct into which it is copied. */
+ * which may differ from the struct's size in this library. The request is first copied into `copy`,
+ * which must be zeroed. */
 hf_verdict read_call_sized(hf_client *client, const struct read_method *method, const void *given,
                            void *copy, const struct reply_shape *shape,
                            const hf_call_options *options, void *out);

@@ -47,8 +47,8 @@ struct retry_backoff {
     uint32_t max_ms;
 };
 
-/* The minimum time left for the last attempt of a call. A shorter attempt would probably time out,
- * and so turn a definite failure into an unknown outcome. */
+/* The time that is reserved for the last attempt of a call. With less time, the attempt would
+ * probably time out, and so turn a definite failure into an unknown outcome. */
 #define RETRY_LAST_ATTEMPT_MS 50
 
 /*

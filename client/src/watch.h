@@ -73,8 +73,8 @@ struct hf_watch {
     struct buffer position; /* position of the last event received, NUL-terminated */
 };
 
-/* The watch's task on the loop thread. Starts the stream, requests more events, or ends the stream,
- * depending on its state. */
+/* Runs the watch's task on the loop thread. Depending on the stream's state, starts the stream,
+ * requests more events, or ends the stream. */
 void watch_stream_run(struct task *task);
 
 /* Releases a reference. Frees the watch if it was the last one. */

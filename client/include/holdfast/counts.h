@@ -1,6 +1,7 @@
 /*
- * counts.h - reads of counts. Reads are linearizable unless options->consistency says otherwise.
- * Include holdfast.h instead; its rules for values, ownership and errors apply here too.
+ * counts.h - reads of stock counts (physical inventories). Reads are linearizable unless
+ * options->consistency says otherwise. Include holdfast.h instead; its rules for values, ownership
+ * and errors apply here too.
  */
 #ifndef HF_COUNTS_H
 #define HF_COUNTS_H

@@ -19,7 +19,8 @@
 extern "C" {
 #endif
 
-/* Returns whether the verdict is HF_OK. No verdict is 0, so `if (verdict)` is always true. */
+/* Returns whether the verdict is HF_OK. Use this instead of `if (verdict)`, which is always true
+ * because every verdict is nonzero. */
 HF_API HF_MUST_CHECK bool hf_ok(hf_verdict verdict);
 
 /* These functions return HF_OK only if the read succeeded and every item was found. Otherwise they

@@ -37,7 +37,7 @@ typedef struct hf_member {
     hf_member_role role;
     const char *peer_address;
     const char *client_address; /* "" if unknown */
-    bool connected;             /* to the responding node */
+    bool connected;             /* true if connected to the responding node */
     uint64_t match_index;       /* leader only: the last entry known to be replicated */
     bool heard; /* leader only: true if the member has been in contact since startup */
     uint64_t last_contact_ms; /* if `heard`: time since the last contact; 0 for the leader */
@@ -86,11 +86,13 @@ typedef struct hf_status {
     const hf_member *members;
     uint64_t disk_free_bytes;
     uint64_t disk_reserve_bytes; /* a leader with less free space refuses commands; 0: none */
-    const char *refuses;      /* why the node refuses commands, or would as leader; otherwise "" */
-    uint64_t log_first_index; /* the first index in its log files */
-    uint64_t log_bytes;       /* total size of the log files */
-    uint64_t snapshot_index;  /* the last entry in its latest snapshot; 0: none */
-    int64_t snapshot_time_ms; /* 0: none taken or installed since the node started */
+    /* The reason why the node refuses commands, or would refuse them if it were the leader.
+     * Otherwise "". */
+    const char *refuses;
+    uint64_t log_first_index;    /* the first index in its log files */
+    uint64_t log_bytes;          /* total size of the log files */
+    uint64_t snapshot_index;     /* the last entry in its latest snapshot; 0: none */
+    int64_t snapshot_time_ms;    /* 0: none taken or installed since the node started */
     const hf_fetching *fetching; /* NULL unless it is receiving a snapshot */
     /* Leader only: the result of the last comparison of the members' digests. The index is 0 if
      * there has been no comparison. digest_alarm is "" unless the digests differ and none of them

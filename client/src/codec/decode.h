@@ -52,10 +52,10 @@ struct reply_shape {
     /* True for ledger commands, whose retries set `resent` if an earlier attempt may have been
      * executed. See encode_resent. */
     bool marks_resent;
-    /* Reads of the ledger use the following members instead of `decode` and `set_failure`. */
+    /* Ledger reads use the following members instead of `decode` and `set_failure`. */
     const struct response_type *response;
     converter fill; /* fills the object from the response; NULL if the object is the response */
-    /* Returns false if the response is malformed. May be NULL. */
+    /* Returns false if the response is malformed. This function pointer may be NULL. */
     bool (*check)(const void *object, const void *response, struct error *error);
 };
 

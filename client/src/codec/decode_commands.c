@@ -189,8 +189,8 @@ static struct extra *mutable_extra(hf_results *results, size_t at)
     return &((struct results_object *)(void *)results)->extra[at];
 }
 
-/* Returns the items for writing. decode_prepare_results allocated them, and they are const only for
- * the application. */
+/* Returns a writable pointer to the items. decode_prepare_results allocated them, and they are
+ * const only for the application. */
 static hf_result *items_of(hf_results *results)
 {
     return (hf_result *)results->items;

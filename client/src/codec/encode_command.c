@@ -28,16 +28,18 @@ enum value_type {
     VALUE_ANY_TEXT, /* const char *; sent even if it is empty */
     VALUE_LINES,    /* const hf_line *, with line_count */
     VALUE_DURATION, /* int64_t in milliseconds: a duration or a timestamp */
-    VALUE_FLAG,     /* bool, sent as 1; in an enum field, that is the second value */
+    VALUE_FLAG,     /* bool, sent as 1 if true; may stand for an enum's value 1 */
     VALUE_U32,
     VALUE_U64,
     VALUE_I64,
     VALUE_OPTIONAL, /* a has_* flag; optional_value returns the value */
-    VALUE_THIRD,    /* bool, sent as 2: the third value of an enum field */
+    VALUE_THIRD,    /* bool that stands for an enum's value 2, sent as 2 if true */
     VALUE_SOURCES,  /* const uint32_t *, with source_count */
-    VALUE_SETTINGS, /* hf_setting_value array, with setting_count; each names its own field */
-    VALUE_GRANTS,   /* const hf_grant *, with grant_count */
-    VALUE_LIMITS,   /* const hf_call_limit *, with limit_count */
+    /* hf_setting_value array, with setting_count; each element names the protobuf field that it
+     * sets */
+    VALUE_SETTINGS,
+    VALUE_GRANTS, /* const hf_grant *, with grant_count */
+    VALUE_LIMITS, /* const hf_call_limit *, with limit_count */
 };
 
 /* The columns are: the name used in C and in error messages, the name in ledger.proto, an

@@ -2,9 +2,9 @@
  * request_id.c - generates request ids. Each thread caches the random bytes for several ids,
  * because one getrandom call per id would take a fifth of a busy caller's time.
  *
- * A copy of the process must not reuse the cached bytes. The child of a fork therefore discards
- * them. They also expire after one millisecond, which is less time than a snapshot of the machine
- * takes.
+ * A copy of the process must not reuse the cached bytes, or both copies would generate the same
+ * ids. The child of a fork therefore discards the cache. The cache also expires after one
+ * millisecond, so it does not survive a virtual machine snapshot, which takes longer than that.
  */
 #include "request_id.h"
 
@@ -14,7 +14,8 @@
 #include <stddef.h>
 #include <sys/random.h>
 
-/* The number of ids per getrandom call. Requests of up to 256 bytes never fail or return short. */
+/* The number of ids per getrandom call. For up to 256 bytes, getrandom never fails or returns fewer
+ * bytes than requested. */
 #define CACHED_IDS 12
 
 struct id_cache {
