@@ -12,7 +12,7 @@
 #include "faults.h"
 #include "plot.h"
 
-#define ROW     19 /* ROW, COLUMN and NEMESIS are sizes in pixels */
+#define ROW     19 /* this size and the next two are in pixels */
 #define COLUMN  190
 #define NEMESIS 150
 #define LINKS   200 /* maximum number of links to faults */
@@ -47,8 +47,8 @@ static void show_around(struct timeline *timeline, uint32_t operation, uint32_t 
     }
 }
 
-/* Selects the operations around each fault event. *left is the number of operations that may still
- * be selected. */
+/* Selects the operations around each fault event. `left` points to the number of operations that
+ * may still be selected. */
 static void show_faults(struct timeline *timeline, uint32_t *left)
 {
     const struct history *history = timeline->history;

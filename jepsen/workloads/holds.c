@@ -3,8 +3,8 @@
  * SKU, and the stock never runs out. Clients repeatedly read the SKUs' histories. Every granted
  * hold must appear exactly once in each later read.
  *
- * The histories keep growing, so the reads become less frequent. A client reads at most about ROWS
- * history rows per operation, averaged over the run.
+ * The histories keep growing, so the reads become less frequent. A client reads at most about
+ * `ROWS` history rows per operation, averaged over the run.
  */
 #include "shop.h"
 
