@@ -9,7 +9,7 @@ from holdfast.v1.ledger_pb2 import Command, ExecuteRequest, ExtendRequest, Order
 LINES = 2000
 DEDUCTS = 200
 ORDERS = 10 if not harness.SANITIZED else 3  # they take some seconds
-TURN_MOST_MS = 50  # node/node.c
+ITERATION_MAX_CPU_MS = 50  # node/node.c
 
 
 class Heavy(harness.TestCase):
@@ -29,7 +29,7 @@ class Heavy(harness.TestCase):
     def assertShortTurns(self):
         """By the processor's time. A busy machine may stretch one turn; a loop that does heavy work has a long one each second, on every node."""
         turns = [(node.id, turn) for node in self.cluster.nodes for turn in node.log_events("slow-turn")]
-        long = [(number, turn) for number, turn in turns if turn["cpu_ms"] >= TURN_MOST_MS * harness.TIME_FACTOR]
+        long = [(number, turn) for number, turn in turns if turn["cpu_ms"] >= ITERATION_MAX_CPU_MS * harness.TIME_FACTOR]
         self.assertLess(len(long), 3, long)
 
     def test_late_payments_of_a_long_order(self):
