@@ -45,7 +45,7 @@ OMITTED_UNLESS = {
     **{f"StockPlace.{name}": "render_options.promise" for name in (*PROMISE, "arrivals")},
 }
 
-# Structs of holdfast.h that are printed as render_hf_NAME: their message, and its fields that render.c adds.
+# Structs of the C headers that are printed as render_hf_NAME: their message, and its fields that render.c adds.
 RELEASED: dict[str, tuple[str, tuple[str, ...]]] = {
     "count": ("Count", ("totals",)),
     "count_totals": ("CountTotals", ()),

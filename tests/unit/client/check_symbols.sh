@@ -1,5 +1,6 @@
 #!/bin/sh
-# check_symbols.sh HEADER SHARED STATIC - both libraries show exactly the functions that the header declares.
+# check_symbols.sh HEADER SHARED STATIC - both libraries export exactly the functions that the headers in HEADER's
+# folder declare.
 set -eu
 declared=$(cat "$(dirname "$1")"/*.h | grep -o '\bhf_[a-z0-9_]*(' | tr -d '(' | sort -u)
 shown_by() {
