@@ -25,7 +25,7 @@ bool load_short_settings(struct ledger *ledger, struct error *error)
     if (!load_stored_settings(ledger, error)) {
         return false;
     }
-    ledger->settings.order_retention = seconds * 1000;
-    ledger->settings.history_retention = seconds * 1000;
+    ledger->state.settings.order_retention = seconds * 1000;
+    ledger->state.settings.history_retention = seconds * 1000;
     return true;
 }
