@@ -331,7 +331,8 @@ static void build_backorder(struct fixture *fixture, struct ledger_key *key)
                          "policy A backorders=9 => OK 1/0 v1 backordered=0/9\n"
                          "reserve o A=3 backorder => OK ACTIVE waits A=2\n");
     assert_true(ledger_get_order(fixture->ledger, TEXT("o"), &order, &found, &error));
-    *key = KEY(pending, LEVEL(TEXT("A"), 1), order.lines[0].waits_index, order.lines[0].waits_sub);
+    *key =
+        KEY(backorder, LEVEL(TEXT("A"), 1), order.lines[0].waits_index, order.lines[0].waits_sub);
 }
 
 static void backorders_that_are_wrong(void **state)
@@ -347,7 +348,7 @@ static void backorders_that_are_wrong(void **state)
     expect(&fixture, "order o has a backorder for A but is not in the backorder queue");
     build_backorder(&fixture, &key);
     get(&fixture, key, &value);
-    put(&fixture, KEY(pending, LEVEL(TEXT("A"), 1), 99, 0), &value);
+    put(&fixture, KEY(backorder, LEVEL(TEXT("A"), 1), 99, 0), &value);
     expect(&fixture, "2 backorder records for 1 backordered lines and stock levels");
     build_backorder(&fixture, &key);
     get(&fixture, KEY(stock, LEVEL(TEXT("A"), 1)), &value);
