@@ -19,6 +19,11 @@ foreach name, fixture : {'model': [], 'shrink': ledger_fixture, 'side_by_side': 
     suite: 'model', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 120)
 endforeach
 
+model_interrupted = executable('test_interrupted', 'test_interrupted.c', include_directories: test_support, dependencies: [model_run_dep, cmocka])
+test('model_interrupted_short', model_interrupted, suite: 'model', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 120)
+test('model_interrupted', model_interrupted, args: ['5001', sanitized ? '15' : '150'],
+  suite: ['model', 'full'], protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 300)
+
 # About half a minute of fixed seeds; a build with sanitizers runs some ten times slower and takes fewer. They begin where a hundred meet every verdict of
 # every command, which the test asks for. Seed 799 is a wide world, of orders with thousands of lines.
 model_seeds = sanitized ? '100' : '400'

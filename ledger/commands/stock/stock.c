@@ -17,6 +17,9 @@ static void read_stock(struct ledger *ledger, const struct ledger_key *key, stru
         ledger->state.has_disabled_warehouse && ledger_is_disabled(ledger, slot->key.warehouse);
     slot->found = ledger_get(ledger, key, &value) &&
                   stored_stock_decode(&ledger->times, value, &slot->record, &ledger->error);
+    if (!slot->found) { /* a record that failed to decode leaves some of its fields */
+        slot->record = (struct stock_record){0};
+    }
     slot->record.disabled = disabled;
     if (slot->found) {
         slot->hash = ledger_record_hash(key, value);
@@ -92,7 +95,7 @@ void ledger_result_stock(struct ledger_result *result, const struct ledger_comma
 void ledger_check_line_available(struct summed_line *line, int64_t available)
 {
     assert(line->stock != NULL);
-    line->available = available > 0 ? available : 0;
+    line->available = line->stock->found && available > 0 ? available : 0;
     if (!line->stock->found) {
         line->reason = LEDGER_SKU_NOT_FOUND;
     } else if (line->quantity > available) {
