@@ -10,6 +10,7 @@ import contextlib
 import os
 import pathlib
 import random
+import re
 import signal
 
 import harness  # first: it finds grpcio and the stubs
@@ -123,6 +124,12 @@ class PowerCut(harness.TestCase):
         for node, disk in zip(cluster.nodes, disks, strict=True):
             disk.mend()
             node.start()
+        for node in cluster.nodes:  # A node whose log mark shows the loss abstains until it is accepted.
+            status = wait_until(node.status, f"node {node.id} does not answer", 60)
+            if override := re.search(r"(--accept-log-loss) (\d+)", status.repair):
+                self.assertEqual(node.terminate(), 0)
+                node.told += override.groups()
+                node.start()
         cluster.wait_ready()
         # An order, or what was deducted of one.
         with self.assertRaisesRegex(AssertionError, "was acknowledged and is gone|Lists differ"):
