@@ -121,6 +121,9 @@ static bool store_hard_state(struct replica *replica, struct error *error)
     }
     replica->stored_term = term;
     replica->stored_vote = vote;
+    if (vote != 0) {
+        replica_note_vote(replica);
+    }
     return true;
 }
 

@@ -39,6 +39,15 @@ void replica_check_caught_up(struct replica *replica)
 {
     if (replica->lost_term != 0 && durable_term(replica) > replica->lost_term) {
         replica->lost_term = 0;
+        replica->has_voted = false;
+    }
+}
+
+void replica_note_vote(struct replica *replica)
+{
+    if (!replica->has_voted) {
+        replica->has_voted = true;
+        replica->term_before_vote = durable_term(replica);
     }
 }
 
@@ -62,7 +71,9 @@ static bool step_down(struct replica *replica, uint64_t peer_id, struct error *e
 bool replica_note_reverted(struct replica *replica, uint64_t peer_id, uint64_t term,
                            uint64_t now_ms, struct error *error)
 {
-    if (term <= replica->lost_term || term < durable_term(replica) || term >= LIMIT_RAFT_NUMBER) {
+    /* An entry of a later term proves nothing if this replica helped to elect its leader. */
+    uint64_t proven_term = replica->has_voted ? replica->term_before_vote : durable_term(replica);
+    if (term <= replica->lost_term || term < proven_term || term >= LIMIT_RAFT_NUMBER) {
         return true;
     }
     if (!replica_call_begin(replica, now_ms, error)) {

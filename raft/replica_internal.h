@@ -199,6 +199,8 @@ struct replica {
 
     /* State of lost_log.c. */
     uint64_t lost_term;
+    bool has_voted;            /* or campaigned, since the start or the last repair */
+    uint64_t term_before_vote; /* of the last durable entry at the first such vote */
     struct replica_repeated_append repeated;
 
     uint64_t timer_ms;
@@ -321,6 +323,7 @@ bool replica_postpones_campaign(const struct replica *replica);
 void replica_end_halt(struct replica *replica);
 
 /* lost_log.c */
+void replica_note_vote(struct replica *replica);
 /* Detects a leader that relies on entries that this log has lost. Call it after feeding the
  * leader's append. */
 bool replica_check_repeated_append(struct replica *replica, const struct peer_message *append,

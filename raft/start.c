@@ -402,6 +402,7 @@ static bool start_log(struct replica *replica, const struct replica_disk *disk, 
     if (lone && !replica_has_lost_entries(replica) && !PLANTED(LONE_VOTER_KEEPS_TERM)) {
         term++;
         vote = replica->id;
+        replica->has_voted = true; /* in every term of its log, so term_before_vote stays 0 */
     }
     if (term != replica->stored_term || vote != replica->stored_vote) {
         if (!replica->env.store_hard_state(replica->env.context, term, vote, error)) {

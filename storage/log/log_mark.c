@@ -21,6 +21,7 @@ struct log_mark {
     struct file *file;
     uint64_t incarnation;
     uint64_t sequence; /* sequence of the latest record, which is in slot sequence % SLOTS */
+    unsigned valid_slots;
 };
 
 static bool read_slot(struct log_mark *mark, uint64_t slot, struct log_end *found,
@@ -40,8 +41,11 @@ static bool read_slot(struct log_mark *mark, uint64_t slot, struct log_end *foun
     end.index = read_u64(&in);
     end.term = read_u64(&in);
     end.batch = read_u64(&in);
-    if (!in.failed && crc == crc32c(0, record + sizeof crc, sizeof record - sizeof crc) &&
-        format == FORMAT && incarnation == mark->incarnation && sequence > mark->sequence) {
+    bool is_valid = !in.failed &&
+                    crc == crc32c(0, record + sizeof crc, sizeof record - sizeof crc) &&
+                    format == FORMAT && incarnation == mark->incarnation;
+    mark->valid_slots += is_valid;
+    if (is_valid && sequence > mark->sequence) {
         mark->sequence = sequence;
         *found = end;
     }
@@ -136,6 +140,11 @@ bool log_mark_store(struct log_mark *mark, struct log_end end, struct error *err
 uint64_t log_mark_sequence(const struct log_mark *mark)
 {
     return mark->sequence;
+}
+
+unsigned log_mark_valid_slots(const struct log_mark *mark)
+{
+    return mark->valid_slots;
 }
 
 /*

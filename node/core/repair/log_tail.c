@@ -112,6 +112,22 @@ static void apply_override(struct core *core)
     }
 }
 
+/* Makes the mark name the end of the log with as few stores as possible. Each store raises the
+ * sequence, which must stay below the one that peers know if the directory is an older copy. */
+static bool align_mark(struct log_tail_watch *watch, struct log_end found, struct error *error)
+{
+    const struct log_end end = watch->marked;
+    bool is_whole = log_mark_valid_slots(watch->mark) == 2;
+    if (is_whole && end.batch == found.batch && end.index == found.index &&
+        end.term == found.term) {
+        return true;
+    }
+    /* Unless the mark only lags, overwrite both slots, so that the old value cannot come back. */
+    bool lags = is_whole && end.batch > found.batch;
+    return log_mark_store(watch->mark, end, error) &&
+           (lags || log_mark_store(watch->mark, end, error));
+}
+
 bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error)
 {
     struct log_tail_watch *watch = &core->log_tail;
@@ -123,11 +139,11 @@ bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error)
     if (watch->mark == NULL) {
         return false;
     }
-    watch->found_sequence = log_mark_sequence(watch->mark);
-    /* Record any damage before lowering the mark. The mark is stored twice to overwrite both of its
-     * slots, so that the old value cannot come back. */
-    if (!compare(core, found, error) || !log_mark_store(watch->mark, watch->marked, error) ||
-        !log_mark_store(watch->mark, watch->marked, error)) {
+    /* An invalid slot may have held the next sequence, which peers then know. */
+    watch->found_sequence =
+        log_mark_sequence(watch->mark) + (log_mark_valid_slots(watch->mark) == 1);
+    /* Record any damage before lowering the mark. */
+    if (!compare(core, found, error) || !align_mark(watch, found, error)) {
         return false;
     }
     watch->ok = true;
@@ -168,7 +184,10 @@ static void update_mark(struct core *core)
     const struct log_end stored = watch->marked;
     const struct log_end end = log_store_end(core->log);
     struct error refusal;
-    if (watch->is_marking || end.batch == stored.batch ||
+    /* Each run that finds a leader stores a mark, so that peers can recognize an earlier copy. */
+    bool is_first_due =
+        watch->stored_sequence == watch->found_sequence && core_has_leader_contact(core);
+    if (watch->is_marking || (end.batch == stored.batch && !is_first_due) ||
         core_now_ms(core) - watch->marked_ms < LOG_MARK_INTERVAL_MS) {
         return;
     }

@@ -314,8 +314,8 @@ void replica_snapshot_fetch_failed(struct replica *replica);
 bool replica_snapshot_installed(struct replica *replica, uint64_t now_ms, struct error *error);
 
 /* A peer has shown that this node's directory is an older copy, and that the node had reached this
- * term (rule 16). Unless the log has an entry of a later term, the replica calls env.log_lost with
- * index 0, and abstains. */
+ * term (rule 16). Unless the log had an entry of a later term before the replica first voted or
+ * campaigned in this run, it calls env.log_lost with index 0, and abstains. */
 bool replica_note_reverted(struct replica *replica, uint64_t peer_id, uint64_t term,
                            uint64_t now_ms, struct error *error);
 

@@ -39,6 +39,8 @@ bool log_mark_store(struct log_mark *mark, struct log_end end, struct error *err
 
 /* Counts the marks that this incarnation has stored; 0 if no slot was valid. */
 uint64_t log_mark_sequence(const struct log_mark *mark);
+/* The number of slots that were valid when the mark was opened: 0, 1 or 2. */
+unsigned log_mark_valid_slots(const struct log_mark *mark);
 
 /* True if a log that ends at `end` has lost entries since it reached `marked`. */
 bool log_mark_shows_loss(struct log_end marked, struct log_end end);

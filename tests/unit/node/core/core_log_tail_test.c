@@ -226,7 +226,110 @@ static void an_older_copy_of_the_directory_is_found_out(void **state)
     world_free(world);
 }
 
+static void remind(struct world *world, uint64_t id, uint64_t sequence, uint64_t term)
+{
+    struct error error;
+    assert_true(log_tail_remind(&world->nodes[id].core, id % 3 + 1, sequence, term, &error));
+}
+
+static void remind_of_a_later_mark(struct world *world, uint64_t id, uint64_t term)
+{
+    remind(world, id, world->nodes[id].core.log_tail.found_sequence + 1, term);
+}
+
+static void a_lone_voters_own_terms_do_not_hide_an_older_copy(void **state)
+{
+    (void)state;
+    struct world *world = world_started(1);
+    uint64_t term = world_status(world, 1).term;
+    for (int run = 0; run < 2; run++) {
+        world_stop(world, 1);
+        assert_true(world_start(world, 1));
+        world_write(world, 1);
+    }
+    remind_of_a_later_mark(world, 1, term);
+    assert_non_null(loss_of(world, 1));
+    assert_no_leader(world);
+    world_free(world);
+}
+
+static void only_a_leader_elected_without_the_node_makes_up_for_an_older_copy(void **state)
+{
+    (void)state;
+    struct world *world = world_started(3);
+    uint64_t absent = world_leader(world);
+    uint64_t voter = absent % 3 + 1;
+    uint64_t term = world_status(world, absent).term;
+    world_stop(world, absent);
+    world_stop(world, voter);
+    assert_true(world_start(world, voter));
+    world_write(world, 1);
+    assert_true(world_start(world, absent));
+    wait_repaired(world, absent);
+    remind_of_a_later_mark(world, absent, term);
+    assert_null(loss_of(world, absent));
+    remind_of_a_later_mark(world, voter, term);
+    assert_non_null(loss_of(world, voter));
+
+    /* After the repair, the same reminder from another peer is outdated. */
+    wait_repaired(world, voter);
+    remind_of_a_later_mark(world, voter, term);
+    assert_null(loss_of(world, voter));
+    world_free(world);
+}
+
+static void restarts_without_a_leader_do_not_hide_an_older_copy(void **state)
+{
+    (void)state;
+    struct world *world = world_started(3);
+    const struct log_tail_watch *watch = &world->nodes[1].core.log_tail;
+    uint64_t sequence = watch->stored_sequence;
+    uint64_t term = world_status(world, 1).term;
+    for (uint64_t id = 1; id <= 3; id++) {
+        world_stop(world, id);
+    }
+    for (int run = 0; run < 3; run++) {
+        assert_true(world_start(world, 1));
+        world_go(world, MARK_LAG_MS);
+        world_stop(world, 1);
+    }
+    assert_true(world_start(world, 1));
+    remind(world, 1, sequence + 1, term);
+    assert_non_null(loss_of(world, 1));
+    world_free(world);
+}
+
+static void a_run_that_finds_a_leader_stores_a_mark(void **state)
+{
+    (void)state;
+    struct world *world = world_started(3);
+    uint64_t follower = world_leader(world) % 3 + 1;
+    const struct log_tail_watch *watch = &world->nodes[follower].core.log_tail;
+    uint64_t sequence = watch->stored_sequence;
+    world_stop(world, follower);
+    assert_true(world_start(world, follower));
+    WORLD_UNTIL(world, ELECTIONS_MS, watch->stored_sequence > sequence);
+    world_free(world);
+}
+
 /* ---- no false alarms ---- */
+
+static void a_damaged_slot_of_the_mark_is_no_older_copy(void **state)
+{
+    (void)state;
+    struct world *world = world_started(3);
+    uint64_t victim = world_leader(world) % 3 + 1;
+    uint64_t sequence = world->nodes[victim].core.log_tail.stored_sequence;
+    uint64_t term = world_status(world, victim).term;
+    world_stop(world, victim);
+    sim_disk_flip(world->nodes[victim].disk, MARK_PATH, sequence % 2 * 4096, 1);
+    assert_true(world_start(world, victim));
+    remind(world, victim, sequence, term);
+    assert_null(loss_of(world, victim));
+    remind(world, victim, sequence + 1, term);
+    assert_non_null(loss_of(world, victim));
+    world_free(world);
+}
 
 /* Messages that echo an old term are ignored. */
 static void silence_all_but_appends(struct peer_message *message)
@@ -331,6 +434,11 @@ int main(void)
         cmocka_unit_test(a_snapshot_also_ends_the_abstention),
         cmocka_unit_test(a_lone_voter_needs_the_override_that_status_names),
         cmocka_unit_test(an_older_copy_of_the_directory_is_found_out),
+        cmocka_unit_test(a_lone_voters_own_terms_do_not_hide_an_older_copy),
+        cmocka_unit_test(only_a_leader_elected_without_the_node_makes_up_for_an_older_copy),
+        cmocka_unit_test(restarts_without_a_leader_do_not_hide_an_older_copy),
+        cmocka_unit_test(a_run_that_finds_a_leader_stores_a_mark),
+        cmocka_unit_test(a_damaged_slot_of_the_mark_is_no_older_copy),
         cmocka_unit_test(a_follower_that_the_leader_does_not_hear_has_lost_nothing),
         cmocka_unit_test(a_power_cut_after_a_truncation_is_no_loss),
         cmocka_unit_test(commits_do_not_wait_for_the_mark),
