@@ -171,7 +171,8 @@ static void on_met_successor(void *context, const struct transport_relative *nod
 {
     struct peers *peers = context;
     const struct fence_sighting sighting = sighting_of(peers, node, true);
-    fence_saw_successor(&peers->fence, &sighting, node->replaces_predecessor);
+    fence_saw_successor(&peers->fence, &sighting, node->replaces_predecessor,
+                        peers->core->env.wall_ms(peers->core->env.context));
     follow_fence(peers);
 }
 

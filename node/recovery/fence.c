@@ -2,8 +2,8 @@
  * fence.c - see fence.h.
  *
  * The note "replacement" is an empty file. The note "fence" has these little-endian fields: format
- * u32 (1), the successor's cluster id u64, lifted u8. If that note is lost, the next handshake
- * fences the node again.
+ * u32 (1), the successor's cluster id u64, lifted u8, the time of fencing u64. If that note is
+ * lost, the next handshake fences the node again.
  */
 #include "fence.h"
 
@@ -32,6 +32,7 @@ static void store(const struct fence *fence)
     write_u32(&note, FENCE_FORMAT);
     write_u64(&note, fence->successor_id);
     write_u8(&note, fence->is_lifted);
+    write_u64(&note, (uint64_t)fence->fenced_ms);
     node_must("fence",
               data_directory_store_note(fence->directory, FENCE_NOTE, buffer_bytes(&note), &error),
               &error);
@@ -47,9 +48,11 @@ static bool load(struct fence *fence, struct error *error)
     uint32_t format = read_u32(&in);
     uint64_t successor_id = read_u64(&in);
     bool is_lifted = read_u8(&in) != 0;
+    int64_t fenced_ms = (int64_t)read_u64(&in);
     if (is_found && format == FENCE_FORMAT && reader_finished(&in)) {
         fence->successor_id = successor_id;
         fence->is_lifted = is_lifted;
+        fence->fenced_ms = fenced_ms;
     }
     buffer_free(&note);
     return loaded;
@@ -107,10 +110,11 @@ void fence_saw_predecessor(struct fence *fence, const struct fence_sighting *nod
 }
 
 void fence_saw_successor(struct fence *fence, const struct fence_sighting *node,
-                         bool is_replacement)
+                         bool is_replacement, int64_t wall_ms)
 {
     if (is_replacement && !fence_is_set(fence) && node->cluster_id != fence->successor_id) {
         fence->successor_id = node->cluster_id;
+        fence->fenced_ms = wall_ms;
         fence->is_lifted = false;
         store(fence);
         log_fence(fence);

@@ -36,6 +36,7 @@ struct fence {
     const struct data_directory *directory;
     bool is_replacement;   /* this cluster fences its predecessor */
     uint64_t successor_id; /* the cluster that fenced this node; 0 if none has */
+    int64_t fenced_ms;     /* when it did, by the wall clock */
     bool is_lifted;
     struct fence_sighting sighting;
 };
@@ -57,7 +58,7 @@ void fence_saw_predecessor(struct fence *fence, const struct fence_sighting *nod
 /* Records that a node of a successor has answered at a member's address. Fences this node if the
  * successor is a replacement. */
 void fence_saw_successor(struct fence *fence, const struct fence_sighting *node,
-                         bool is_replacement);
+                         bool is_replacement, int64_t wall_ms);
 /* Lifts the fence. Returns false if the node was not fenced. */
 bool fence_lift(struct fence *fence);
 

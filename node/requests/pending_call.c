@@ -288,15 +288,19 @@ static void step_of_read(const struct pending_read *pending, const char *name)
 }
 
 /* Computes the age of the state for a stale read. Returns false if it is unknown. A fenced node has
- * no contact with a leader, so it reports the time since its last applied entry. */
-static bool find_stale_age(const struct core *core, uint64_t *age_ms)
+ * no contact with a leader, so it reports the time since its last applied entry. That is at least
+ * the time since it was fenced, although a lone voter applies a new barrier at each start. */
+static bool find_stale_age(const struct requests *requests, uint64_t *age_ms)
 {
+    const struct core *core = requests->core;
     if (!core->is_fenced) {
         return core_state_age(core, age_ms);
     }
     int64_t applied_ms = core->applier.facts.time_ms;
     int64_t now_ms = core->env.wall_ms(core->env.context);
-    *age_ms = now_ms > applied_ms ? (uint64_t)(now_ms - applied_ms) : 0;
+    int64_t fenced_ms = requests->peers->fence.fenced_ms;
+    int64_t since_ms = applied_ms < fenced_ms ? applied_ms : fenced_ms;
+    *age_ms = now_ms > since_ms ? (uint64_t)(now_ms - since_ms) : 0;
     return applied_ms != 0;
 }
 
@@ -307,7 +311,7 @@ static bool read_answer(struct state_read *read, struct error *error)
     bool stale = read->consistency == READ_STALE;
     step_of_read(pending, "read");
     uint64_t age_ms = 0;
-    if (stale && !find_stale_age(requests->core, &age_ms)) {
+    if (stale && !find_stale_age(requests, &age_ms)) {
         rpc_call_fail(pending->call, RPC_UNAVAILABLE,
                       "this node has had no contact with a leader since it started, so the age of "
                       "its state is unknown; try again later or use another node");

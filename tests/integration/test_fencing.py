@@ -15,7 +15,7 @@ from holdfast.v1 import cluster_pb2, ledger_pb2
 from recovery import RecoveryCase, run
 from test_node_identity import IdentityCase, host_of
 
-from cluster import Cluster, Node
+from cluster import Cluster, Node, get_stock
 
 REPLACE = ("--fence-predecessor", "on")
 
@@ -162,6 +162,7 @@ class Fencing(FencingCase):
         overdue = time.monotonic() + 7
         self.holdfast(old, "cluster", "add", 2, new.nodes[0].peer_address)
         self.wait_fenced(old.nodes)
+        fenced = time.time()
         last_index = status(node).last_index
 
         self.assert_fence_refuses(lambda: list(stream))
@@ -171,6 +172,16 @@ class Fencing(FencingCase):
         self.assert_fence_refuses(lambda: admin.ConfirmTime(cluster_pb2.ConfirmTimeRequest(), **limit))
         wait_until(lambda: time.monotonic() > overdue, "the hold is not overdue", 60)
         self.assertEqual(status(node).last_index, last_index)
+
+        # A restart writes a barrier, which must not make the state look fresh.
+        node.kill()
+        node.start()
+        wait_until(lambda: status(node).applied_index > last_index, "no barrier is applied", 60)
+        asked = time.time()
+        read = get_stock("MUG")
+        read.consistency = ledger_pb2.STALE
+        age = node.stubs.ledger.GetStock(read, **limit).age.ToMilliseconds() / 1000
+        self.assertGreaterEqual(age, asked - fenced - 0.002)
 
         new.nodes[0].kill()
         self.holdfast(old, "cluster", "unfence")
