@@ -66,6 +66,7 @@ archive:
   caSecret: "" # key `ca.crt`: the CA of the bucket's server, if it is a private one
   tokenSecret: "" # key `token`: of a user with the role backup. Required with access control.
   extraArgs: [] # such as [--keep, 30d]
+  scratchVolume: {} # for trial restores, such as {persistentVolumeClaim: {claimName: NAME}}; default: an emptyDir
   resources:
     requests: {cpu: 100m, memory: 128Mi}
     limits: {memory: 2Gi}

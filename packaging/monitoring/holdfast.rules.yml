@@ -382,7 +382,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot prune its archive"
-          description: "The archive may be damaged, and it keeps growing. Run holdfast archive check."
+          description: "The archive keeps growing. It may be damaged, or --scratch may lack space. Read the archiver's log, and run holdfast archive check."
 
       - alert: HoldfastBaseBackupOverdue
         expr: >-

@@ -29,8 +29,13 @@ class Clock:
 
 def unreadable(path: pathlib.Path) -> dict[str, str]:
     """The environment of a process for which the file lies on a bad sector."""
+    return disk_fault(f"read {path.name} EIO")
+
+
+def disk_fault(rule: str) -> dict[str, str]:
+    """The environment of a process with this rule of tests/lib/disk_faults.c."""
     control = harness.WORK.new("faults") / "control"
-    control.write_text(f"read {path.name} EIO\n")
+    control.write_text(f"{rule}\n")
     return {"LD_PRELOAD": str(DISK_FAULTS), "DISK_FAULTS": str(control), "ASAN_OPTIONS": "verify_asan_link_order=0"}
 
 

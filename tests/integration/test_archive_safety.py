@@ -14,7 +14,7 @@ import harness  # first: it finds grpcio and the stubs
 
 # isort: split
 import grpc
-from archive_faults import Clock, damage_before_archiving, flip, unreadable
+from archive_faults import Clock, damage_before_archiving, disk_fault, flip, unreadable
 from archives import Archiver, read_archive, timelines
 from harness import HOLDFASTD_NEXT, WORK, seconds, wait_until
 from holdfast.v1 import cluster_pb2
@@ -242,6 +242,20 @@ class Copies(SafetyCase):
         archiver.stop()
         self.assertTrue(first.exists())
         archiver = self.archiver(cluster, *PRUNING, *missing, "--no-restore")
+        wait_until(lambda: not first.exists(), archiver.log, 60)
+
+    def test_a_trial_restore_needs_headroom(self) -> None:
+        cluster = self.open_cluster(1)
+        self.archive_mugs(cluster, 1)
+        first = self.bases()[0]
+        scratch = WORK.new("scratch")
+        options = (*PRUNING, "--scratch", scratch)
+        archiver = self.archiver(cluster, *options, env=disk_fault(f"free holdfast-trial- {1 << 30}"))
+        archiver.wait_log("has 1024 MiB free, but needs")
+        self.assertIn("pruning failed and will be retried", archiver.log())
+        archiver.stop()
+        self.assertEqual((first.exists(), list(scratch.iterdir())), (True, []))
+        archiver = self.archiver(cluster, *options)
         wait_until(lambda: not first.exists(), archiver.log, 60)
 
     def test_a_trial_restore_does_not_delay_a_stop(self) -> None:

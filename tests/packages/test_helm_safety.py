@@ -34,6 +34,13 @@ class Rendering(harness.TestCase):
         self.assertEqual(chart.render("holdfast", earlier), chart.render("holdfast", current))
         self.assertEqual(chart.hook("holdfast", earlier)["spec"], chart.hook("holdfast", current)["spec"])
 
+    def test_trial_restores_can_have_a_volume(self) -> None:
+        claim = {"persistentVolumeClaim": {"claimName": "trials"}}
+        for given, source in (({}, {"emptyDir": {}}), (None, {"emptyDir": {}}), (claim, claim)):
+            rendered = chart.render("holdfast", {"archive": ARCHIVE | {"scratchVolume": given}})
+            pod = rendered["Deployment", "holdfast-archive"]["spec"]["template"]["spec"]
+            self.assertIn({"name": "scratch"} | source, pod["volumes"])
+
     def test_the_archiver_and_the_restore_get_the_files_for_a_bucket(self) -> None:
         values = {"archive": ARCHIVE | {"caSecret": "bucket-ca", "credentialsSecret": "bucket-key"}}
         archiver = chart.render("holdfast", values)["Deployment", "holdfast-archive"]

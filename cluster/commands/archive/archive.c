@@ -131,6 +131,7 @@ static void run_archive(struct cli *cli)
     struct listening listening = {0};
     struct error error;
     archiver.cli = archiver.trial.cli = cli;
+    archiver.trial.needs_headroom = true;
     archiver.trial.cancelled = &archiver.is_stopping;
     int signals = catch_signals(&error);
     if (signals < 0 || !open_stores(cli->arguments.operands[0], &error) ||

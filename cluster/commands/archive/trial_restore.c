@@ -15,11 +15,17 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/file.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "base/limits.h"
 #include "playground/playground_program.h"
 
 #define DIRECTORY_PREFIX "holdfast-trial-"
+/* An unattended trial leaves this much free, for the reserve of a node on the same file system. It
+ * also leaves a sixth of the usable space, because Kubernetes may evict pods below 15%. */
+#define HEADROOM_BYTES   (2 * DISK_RESERVE_BYTES)
+#define HEADROOM_DIVISOR 6
 
 /* ---- the directory ---- */
 
@@ -100,6 +106,39 @@ static int make_directory(const struct trial_restore *trial, char path[PATH_MAX]
     return fd;
 }
 
+/* Estimates the peak size of a restore. Compaction can briefly double what was loaded. */
+static uint64_t restore_bytes(const struct archive_point *point)
+{
+    uint64_t bytes = point->base->bytes;
+    for (size_t i = 0; i < point->timeline->segment_count; i++) {
+        const struct archive_segment *segment = &point->timeline->segments[i];
+        if (segment->last_index > point->base->index && segment->first_index <= point->last_index) {
+            bytes += segment->bytes;
+        }
+    }
+    return 2 * bytes;
+}
+
+static bool check_headroom(const struct archive_point *point, const char *directory,
+                           struct error *error)
+{
+    struct statvfs disk;
+    if (statvfs(directory, &disk) != 0) {
+        return error_refuse(error, ERROR_ARGUMENT, "cannot measure the free space in %s: %s",
+                            directory, strerror(errno));
+    }
+    uint64_t free_bytes = (uint64_t)disk.f_bavail * disk.f_frsize;
+    uint64_t used_bytes = (uint64_t)(disk.f_blocks - disk.f_bfree) * disk.f_frsize;
+    uint64_t share = (used_bytes + free_bytes) / HEADROOM_DIVISOR;
+    uint64_t needed = restore_bytes(point) + (share > HEADROOM_BYTES ? share : HEADROOM_BYTES);
+    return free_bytes >= needed ||
+           error_refuse(error, ERROR_ARGUMENT,
+                        "%s has %" PRIu64 " MiB free, but needs %" PRIu64
+                        " MiB including headroom; free some space, or choose another directory "
+                        "with --scratch",
+                        directory, free_bytes >> 20, needed >> 20);
+}
+
 /* ---- the restore ---- */
 
 static bool find_program(const struct trial_restore *trial, char program[PATH_MAX],
@@ -151,7 +190,8 @@ bool trial_restore_run(struct trial_restore *trial, const struct archive_point *
     if (lock < 0) {
         return false;
     }
-    bool restored = restore_into(trial, point, program, directory, error);
+    bool restored = (!trial->needs_headroom || check_headroom(point, directory, error)) &&
+                    restore_into(trial, point, program, directory, error);
     remove_directory(trial, directory);
     close(lock);
     return restored || error_wrap(error, "the trial restore failed");

@@ -18,6 +18,7 @@ struct trial_restore {
     const char *scratch;
     bool is_skipped;
 
+    bool needs_headroom;           /* refuse a trial that could nearly fill the file system */
     struct cli *cli;               /* the subcommand, whose first operand is the archive */
     const atomic_bool *cancelled;  /* may be NULL */
     struct backup_summary summary; /* the result of the last restore */
@@ -33,8 +34,8 @@ struct trial_restore {
 /* Fails with ERROR_ARGUMENT if holdfastd is needed and cannot be found. */
 bool trial_restore_is_possible(const struct trial_restore *trial, struct error *error);
 /* Restores the point, and then deletes the temporary directory. Succeeds even if holdfastd had to
- * fall back to an earlier base backup. Fails with ERROR_ARGUMENT if holdfastd cannot be found or
- * the directory cannot be created. */
+ * fall back to an earlier base backup. Fails with ERROR_ARGUMENT if holdfastd cannot be found,
+ * the directory cannot be created, or the headroom is missing. */
 bool trial_restore_run(struct trial_restore *trial, const struct archive_point *point,
                        struct error *error);
 /* Fails with ERROR_DAMAGED if the last trial_restore_run fell back to an earlier base backup. */

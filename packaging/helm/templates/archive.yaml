@@ -40,7 +40,7 @@ spec:
           env:
             {{- include "holdfast.clientVariables" (list . "archive" "HOLDFAST_") | nindent 12 }}
             {{- include "holdfast.bucketVariables" . | indent 12 }}
-            - {name: TMPDIR, value: /tmp} # for `holdfast archive check`; the root file system is read-only
+            - {name: TMPDIR, value: /tmp} # for trial restores; the root file system is read-only
           ports:
             - {name: metrics, containerPort: 7075}
           livenessProbe:
@@ -56,7 +56,8 @@ spec:
             - {name: archive, mountPath: /archive}
             {{- end }}
       volumes:
-        - {name: scratch, emptyDir: {}}
+        - name: scratch
+          {{- toYaml ($archive.scratchVolume | default (dict "emptyDir" dict)) | nindent 10 }}
         {{- include "holdfast.bucketVolumes" . | indent 8 }}
         {{- include "holdfast.clientVolumes" (list . "archive") | indent 8 }}
         {{- with $archive.claimName }}
