@@ -370,10 +370,10 @@ static bool take_all(struct gateway_options *options, struct raw_options *raw_op
     options->endpoints =
         memory_strdup(raw_options->value[OPTION_ENDPOINTS]); /* libholdfast checks it */
     options->leader_hints = true;
-    return log_options_take(raw_options, OPTION_LOG_LEVEL, OPTION_LOG_FILE, &options->log_level,
-                            &options->log_file, error) &&
-           trace_options_take(raw_options, OPTION_TRACE_TO, OPTION_TRACE_SAMPLE, &options->trace_to,
-                              &options->trace_sample, error) &&
+    return log_options_parse(raw_options, OPTION_LOG_LEVEL, OPTION_LOG_FILE, &options->log_level,
+                             &options->log_file, error) &&
+           trace_options_parse(raw_options, OPTION_TRACE_TO, OPTION_TRACE_SAMPLE,
+                               &options->trace_to, &options->trace_sample, error) &&
            take_address(options, raw_options, error) && take_own_tls(options, raw_options, error) &&
            take_access(options, raw_options, error) && take_tls(options, raw_options, error) &&
            take_choice(raw_options, OPTION_LEADER_HINTS, "on", "off", &options->leader_hints,

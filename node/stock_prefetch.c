@@ -37,7 +37,7 @@ bool stock_prefetch_delays(struct stock_prefetch *prefetch, struct core *core,
         state_db_prefetch_end(db);
     }
     if (entry->index == prefetch->index || entry->type != ENTRY_COMMAND ||
-        !state_db_misses_stock(db)) {
+        !state_db_should_prefetch(db)) {
         return false;
     }
     *prefetch = (struct stock_prefetch){.core = core, .db = db, .index = entry->index};

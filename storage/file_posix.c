@@ -43,7 +43,7 @@ struct file {
     char path[];
 };
 
-static bool failed(struct error *error, const char *what, const char *path, int code)
+static bool fail_with_errno(struct error *error, const char *what, const char *path, int code)
 {
     char message[128];
     return error_set(
@@ -53,12 +53,12 @@ static bool failed(struct error *error, const char *what, const char *path, int 
 }
 
 /* Sets an error that includes the file offset. */
-static bool failed_at(struct error *error, const char *what, const struct file *file,
-                      uint64_t offset, int code)
+static bool fail_at_offset(struct error *error, const char *what, const struct file *file,
+                           uint64_t offset, int code)
 {
     char message[64];
     snprintf(message, sizeof message, "%s at offset %" PRIu64, what, offset);
-    return failed(error, message, file->path, code);
+    return fail_with_errno(error, message, file->path, code);
 }
 
 static struct file *open_with(const char *path, int flags, const char *what, struct error *error)
@@ -68,7 +68,7 @@ static struct file *open_with(const char *path, int flags, const char *what, str
         fd = open(path, flags | O_CLOEXEC, FILE_MODE);
     } while (fd < 0 && errno == EINTR);
     if (fd < 0) {
-        failed(error, what, path, errno);
+        fail_with_errno(error, what, path, errno);
         return NULL;
     }
     size_t len = strlen(path) + 1;
@@ -129,7 +129,7 @@ static bool posix_size(struct file *file, uint64_t *size, struct error *error)
 {
     struct stat status;
     if (fstat(file->fd, &status) != 0) {
-        return failed(error, "get the file size", file->path, errno);
+        return fail_with_errno(error, "get the file size", file->path, errno);
     }
     *size = (uint64_t)status.st_size;
     return true;
@@ -145,7 +145,7 @@ static bool posix_write(struct file *file, uint64_t offset, const void *data, si
             if (errno == EINTR) {
                 continue;
             }
-            return failed_at(error, "write", file, offset, errno);
+            return fail_at_offset(error, "write", file, offset, errno);
         }
         next += written;
         offset += (uint64_t)written;
@@ -165,7 +165,7 @@ static bool posix_read(struct file *file, uint64_t offset, void *data, size_t le
             if (errno == EINTR) {
                 continue;
             }
-            return failed_at(error, "read", file, offset + *got, errno);
+            return fail_at_offset(error, "read", file, offset + *got, errno);
         }
         if (count == 0) {
             break;
@@ -206,18 +206,19 @@ static bool posix_allocate(struct file *file, uint64_t size, struct error *error
         return true;
     }
     if (errno != EOPNOTSUPP && errno != ENOSYS) {
-        return failed(error, "allocate disk space", file->path, errno);
+        return fail_with_errno(error, "allocate disk space", file->path, errno);
     }
     return write_zeros(file, now, size, error);
 }
 
 static bool posix_sync(struct file *file, struct error *error)
 {
-    return fdatasync(file->fd) == 0 || failed(error, "sync the file to disk", file->path, errno);
+    return fdatasync(file->fd) == 0 ||
+           fail_with_errno(error, "sync the file to disk", file->path, errno);
 }
 
 /* Returns the process id that the lock's holder wrote to the file, or 0. */
-static long holder_of(struct file *file)
+static long lock_holder_pid(struct file *file)
 {
     char text[24] = "";
     size_t got = 0;
@@ -231,13 +232,13 @@ static long holder_of(struct file *file)
     return end != text && *end == '\n' && pid > 0 ? pid : 0;
 }
 
-static bool make_empty(struct file *file, struct error *error)
+static bool truncate_to_zero(struct file *file, struct error *error)
 {
     int result;
     do {
         result = ftruncate(file->fd, 0);
     } while (result != 0 && errno == EINTR);
-    return result == 0 || failed(error, "truncate the file", file->path, errno);
+    return result == 0 || fail_with_errno(error, "truncate the file", file->path, errno);
 }
 
 static bool posix_lock(struct file *file, struct error *error)
@@ -248,9 +249,9 @@ static bool posix_lock(struct file *file, struct error *error)
     } while (result != 0 && errno == EINTR);
     if (result != 0) {
         if (errno != EWOULDBLOCK) {
-            return failed(error, "lock the file", file->path, errno);
+            return fail_with_errno(error, "lock the file", file->path, errno);
         }
-        long pid = holder_of(file);
+        long pid = lock_holder_pid(file);
         if (pid != 0) {
             return error_set(error, "%s is in use by another node, process %ld", file->path, pid);
         }
@@ -258,7 +259,7 @@ static bool posix_lock(struct file *file, struct error *error)
     }
     char text[24];
     int len = snprintf(text, sizeof text, "%ld\n", (long)getpid());
-    return make_empty(file, error) && posix_write(file, 0, text, (size_t)len, error);
+    return truncate_to_zero(file, error) && posix_write(file, 0, text, (size_t)len, error);
 }
 
 static bool posix_list(void *context, const char *directory,
@@ -268,7 +269,7 @@ static bool posix_list(void *context, const char *directory,
     (void)context;
     DIR *stream = opendir(directory);
     if (stream == NULL) {
-        return failed(error, "open the directory", directory, errno);
+        return fail_with_errno(error, "open the directory", directory, errno);
     }
     for (;;) {
         errno = 0;
@@ -276,7 +277,7 @@ static bool posix_list(void *context, const char *directory,
         if (entry == NULL) {
             int code = errno;
             closedir(stream);
-            return code == 0 || failed(error, "read the directory", directory, code);
+            return code == 0 || fail_with_errno(error, "read the directory", directory, code);
         }
         if (strcmp(entry->d_name, ".") == 0 || strcmp(entry->d_name, "..") == 0) {
             continue;
@@ -291,7 +292,7 @@ static bool posix_list(void *context, const char *directory,
 static bool posix_remove(void *context, const char *path, struct error *error)
 {
     (void)context;
-    return unlink(path) == 0 || failed(error, "remove the file", path, errno);
+    return unlink(path) == 0 || fail_with_errno(error, "remove the file", path, errno);
 }
 
 static int remove_visited(const char *path, const struct stat *status, int type, struct FTW *walk)
@@ -307,13 +308,13 @@ static bool posix_remove_tree(void *context, const char *path, struct error *err
     (void)context;
     /* Symbolic links are not followed, so nothing outside the tree is touched. */
     return nftw(path, remove_visited, TREE_DESCRIPTORS, FTW_DEPTH | FTW_PHYS) == 0 ||
-           failed(error, "remove the directory and its contents", path, errno);
+           fail_with_errno(error, "remove the directory and its contents", path, errno);
 }
 
 static bool posix_rename(void *context, const char *from, const char *to, struct error *error)
 {
     (void)context;
-    return rename(from, to) == 0 || failed(error, "rename", from, errno);
+    return rename(from, to) == 0 || fail_with_errno(error, "rename", from, errno);
 }
 
 static bool posix_make_directory(void *context, const char *path, struct error *error)
@@ -327,7 +328,7 @@ static bool posix_make_directory(void *context, const char *path, struct error *
     if (code == EEXIST && stat(path, &status) == 0) {
         return S_ISDIR(status.st_mode) || error_set(error, "%s is not a directory", path);
     }
-    return failed(error, "create the directory", path, code);
+    return fail_with_errno(error, "create the directory", path, code);
 }
 
 static bool posix_sync_directory(void *context, const char *directory, struct error *error)
@@ -338,12 +339,12 @@ static bool posix_sync_directory(void *context, const char *directory, struct er
         fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     } while (fd < 0 && errno == EINTR);
     if (fd < 0) {
-        return failed(error, "open the directory", directory, errno);
+        return fail_with_errno(error, "open the directory", directory, errno);
     }
     bool synced = fsync(fd) == 0;
     int code = errno;
     close(fd);
-    return synced || failed(error, "sync the directory to disk", directory, code);
+    return synced || fail_with_errno(error, "sync the directory to disk", directory, code);
 }
 
 static bool posix_free_bytes(void *context, const char *directory, uint64_t *bytes,
@@ -356,7 +357,7 @@ static bool posix_free_bytes(void *context, const char *directory, uint64_t *byt
         result = statvfs(directory, &status);
     } while (result != 0 && errno == EINTR);
     if (result != 0) {
-        return failed(error, "get the free disk space", directory, errno);
+        return fail_with_errno(error, "get the free disk space", directory, errno);
     }
     *bytes = (uint64_t)status.f_bavail * status.f_frsize; /* excludes blocks reserved for root */
     return true;

@@ -66,7 +66,7 @@ static bool take_admin_token(struct callers *callers, struct buffer *text, struc
     }
     buffer_clear(&callers->admin_token);
     buffer_append_bytes(&callers->admin_token, token);
-    warn_if_world_readable(callers->admin_file.path, &callers->admin_file.used);
+    warn_if_world_readable(callers->admin_file.path, &callers->admin_file.last_read);
     return true;
 }
 

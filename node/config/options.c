@@ -202,7 +202,7 @@ static char *take_path(struct node_options *options, const struct raw_options *r
 {
     struct error doubt;
     struct error why;
-    char *path = data_path_find(raw_options->value[option], raw_options->released[option],
+    char *path = data_path_find(raw_options->value[option], raw_options->legacy_value[option],
                                 options->id, &doubt, &why);
     if (path == NULL) {
         error_set(error, "%s: %s", raw_options->where[option], why.text);
@@ -452,10 +452,10 @@ static bool take_all(struct node_options *options, struct raw_options *raw_optio
            take_join(options, raw_options, error) && take_timing(options, raw_options, error) &&
            take_memory(options, raw_options, error) &&
            take_number(raw_options, OPTION_DISK_RESERVE, &options->disk_reserve_bytes, error) &&
-           log_options_take(raw_options, OPTION_LOG_LEVEL, OPTION_LOG_FILE, &options->log_level,
-                            &options->log_file, error) &&
-           trace_options_take(raw_options, OPTION_TRACE_TO, OPTION_TRACE_SAMPLE, &options->trace_to,
-                              &options->trace_sample, error) &&
+           log_options_parse(raw_options, OPTION_LOG_LEVEL, OPTION_LOG_FILE, &options->log_level,
+                             &options->log_file, error) &&
+           trace_options_parse(raw_options, OPTION_TRACE_TO, OPTION_TRACE_SAMPLE,
+                               &options->trace_to, &options->trace_sample, error) &&
            take_snapshots(options, raw_options, error) &&
            take_client_addresses(options, raw_options, error) &&
            take_tls(options, raw_options, error) &&

@@ -92,7 +92,7 @@ static void on_reload_signal(void *context)
     if (!log_file_open(waiting->options->log_file, &error)) {
         log_error("reload", LOG_TEXT("message", error.text));
     }
-    log_answer("reload", LOG_TEXT("changed", "nothing"),
+    log_always("reload", LOG_TEXT("changed", "nothing"),
                LOG_TEXT("message", "an empty node does not reload its options; restart it"));
 }
 

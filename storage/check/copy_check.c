@@ -54,7 +54,7 @@ static const char *layout_of(uint64_t tag)
     }
 }
 
-static void skip(struct reader *in, const char *layout)
+static void skip_values(struct reader *in, const char *layout)
 {
     for (; *layout != '\0'; layout++) {
         uint64_t number = rocksdb_read_varint(in);
@@ -67,12 +67,12 @@ static void skip(struct reader *in, const char *layout)
 static struct listed_table read_new_table(struct reader *in)
 {
     struct listed_table table;
-    skip(in, "n"); /* the level */
+    skip_values(in, "n"); /* the level */
     table.number = rocksdb_read_varint(in);
-    skip(in, "nssn"); /* the size, the first and last keys, the first sequence number */
+    skip_values(in, "nssn"); /* the size, the first and last keys, the first sequence number */
     table.last_sequence = rocksdb_read_varint(in);
     while (!in->failed && rocksdb_read_varint(in) != TABLE_FIELD_END) {
-        skip(in, "s");
+        skip_values(in, "s");
     }
     return table;
 }
@@ -91,7 +91,7 @@ static void list_tables(struct bytes fields, struct buffer *tables)
                 buffer_append(tables, &table, sizeof table);
             }
         } else if (layout != NULL) {
-            skip(&in, layout);
+            skip_values(&in, layout);
         } else {
             break;
         }

@@ -19,7 +19,7 @@
  * allocation. */
 #define MAX_READ_BYTES (256u << 20)
 
-bool direct_file_damaged(struct direct_file *file, const char *format, ...)
+bool direct_file_fail_damaged(struct direct_file *file, const char *format, ...)
 {
     char detail[256];
     va_list arguments;
@@ -30,7 +30,7 @@ bool direct_file_damaged(struct direct_file *file, const char *format, ...)
     return error_set(file->error, "%s is damaged: %s", file->path, detail);
 }
 
-bool direct_file_unchecked(struct direct_file *file, const char *reason)
+bool direct_file_fail_uncheckable(struct direct_file *file, const char *reason)
 {
     file->failure = CHECK_FAILED;
     return error_set(file->error, "%s cannot be checked: %s", file->path, reason);
@@ -42,7 +42,8 @@ static bool fail_with_errno(struct direct_file *file, int code)
     char buffer[128];
     const char *text = strerror_r(code, buffer, sizeof buffer);
     bool is_damage = code == EIO || code == ENOENT || code == EBADMSG || code == EUCLEAN;
-    return is_damage ? direct_file_damaged(file, "%s", text) : direct_file_unchecked(file, text);
+    return is_damage ? direct_file_fail_damaged(file, "%s", text)
+                     : direct_file_fail_uncheckable(file, text);
 }
 
 bool direct_file_open(struct direct_file *file, const char *path, struct error *error)
@@ -76,7 +77,7 @@ void direct_file_close(struct direct_file *file)
     free(file->window);
 }
 
-bool direct_file_has_grown(const struct direct_file *file)
+bool direct_file_size_has_changed(const struct direct_file *file)
 {
     struct stat status;
     return file->copy == NULL && fstat(file->fd, &status) == 0 &&
@@ -146,10 +147,10 @@ bool direct_file_read(struct direct_file *file, uint64_t offset, uint64_t len, s
         }
     }
     if (!is_in_file || !is_in_window(file, offset, len)) {
-        return direct_file_damaged(file,
-                                   "%" PRIu64 " bytes are expected at offset %" PRIu64
-                                   ", but the file has %" PRIu64 " bytes",
-                                   len, offset, file->size);
+        return direct_file_fail_damaged(file,
+                                        "%" PRIu64 " bytes are expected at offset %" PRIu64
+                                        ", but the file has %" PRIu64 " bytes",
+                                        len, offset, file->size);
     }
     *data = bytes_of(file->window + (offset - file->window_offset), (size_t)len);
     return true;

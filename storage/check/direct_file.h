@@ -33,11 +33,11 @@ void direct_file_close(struct direct_file *file);
 /* Returns a view of exactly `len` bytes, valid until the next read. Reads ahead. */
 bool direct_file_read(struct direct_file *file, uint64_t offset, uint64_t len, struct bytes *data);
 /* Returns true if the file's size has changed since it was opened. */
-bool direct_file_has_grown(const struct direct_file *file);
+bool direct_file_size_has_changed(const struct direct_file *file);
 
 /* These record that the file is damaged, or that it cannot be checked. Both return false. */
-bool direct_file_damaged(struct direct_file *file, const char *format, ...)
+bool direct_file_fail_damaged(struct direct_file *file, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-bool direct_file_unchecked(struct direct_file *file, const char *reason);
+bool direct_file_fail_uncheckable(struct direct_file *file, const char *reason);
 
 #endif

@@ -28,15 +28,16 @@ static bool check_manifest(struct direct_file *file, struct file_check *check, u
         }
         if (!manifest_slot_is_valid(slot)) {
             check->offset = i * MANIFEST_SLOT_BYTES;
-            return direct_file_damaged(file, "checksum mismatch in slot %zu", i);
+            return direct_file_fail_damaged(file, "checksum mismatch in slot %zu", i);
         }
     }
     check->offset = file->size;
     return true;
 }
 
-static enum check_result run(format_check function, const char *path, struct file_check *check,
-                             uint64_t max_bytes, struct error *error)
+static enum check_result run_check(format_check function, const char *path,
+                                   struct file_check *check, uint64_t max_bytes,
+                                   struct error *error)
 {
     struct direct_file file;
     bool is_sound = direct_file_open(&file, path, error) && function(&file, check, max_bytes);
@@ -53,7 +54,7 @@ static bool read_current(struct direct_file *file, char name[MAX_CURRENT_BYTES +
 {
     struct bytes data;
     if (file->size == 0 || file->size > MAX_CURRENT_BYTES) {
-        return direct_file_damaged(file, "invalid file size: %" PRIu64 " bytes", file->size);
+        return direct_file_fail_damaged(file, "invalid file size: %" PRIu64 " bytes", file->size);
     }
     if (!direct_file_read(file, 0, file->size, &data)) {
         return false;
@@ -63,11 +64,11 @@ static bool read_current(struct direct_file *file, char name[MAX_CURRENT_BYTES +
     size_t prefix = strlen(MANIFEST_PREFIX);
     return (data.data[data.len - 1] == '\n' && strncmp(name, MANIFEST_PREFIX, prefix) == 0 &&
             prefix + strspn(name + prefix, "0123456789") == data.len - 1) ||
-           direct_file_damaged(file, "it does not name a MANIFEST file");
+           direct_file_fail_damaged(file, "it does not name a MANIFEST file");
 }
 
-static enum check_result run_state_manifest(struct file_check *check, uint64_t max_bytes,
-                                            struct error *error)
+static enum check_result run_state_manifest_check(struct file_check *check, uint64_t max_bytes,
+                                                  struct error *error)
 {
     char path[PATH_MAX];
     char name[MAX_CURRENT_BYTES + 1];
@@ -79,22 +80,22 @@ static enum check_result run_state_manifest(struct file_check *check, uint64_t m
         return current.failure;
     }
     snprintf(path, sizeof path, "%s/%s", check->path, name);
-    return run(check_state_manifest, path, check, max_bytes, error);
+    return run_check(check_state_manifest, path, check, max_bytes, error);
 }
 
 enum check_result file_check_step(struct file_check *check, uint64_t max_bytes, struct error *error)
 {
     switch (check->kind) {
     case FILE_KIND_MANIFEST:
-        return run(check_manifest, check->path, check, max_bytes, error);
+        return run_check(check_manifest, check->path, check, max_bytes, error);
     case FILE_KIND_LOG_SEGMENT:
-        return run(check_log_segment, check->path, check, max_bytes, error);
+        return run_check(check_log_segment, check->path, check, max_bytes, error);
     case FILE_KIND_STATE_MANIFEST:
-        return run_state_manifest(check, max_bytes, error);
+        return run_state_manifest_check(check, max_bytes, error);
     case FILE_KIND_STATE_TABLE:
         break;
     }
-    return run(check_table, check->path, check, max_bytes, error);
+    return run_check(check_table, check->path, check, max_bytes, error);
 }
 
 /* ---- a whole state ---- */

@@ -10,7 +10,7 @@
 #include "formats.h"
 #include "log/log_batch.h"
 
-static bool check_next(struct direct_file *file, struct file_check *check)
+static bool check_next_batch(struct direct_file *file, struct file_check *check)
 {
     static const uint8_t zeros[LOG_BATCH_ALIGNMENT];
     struct log_batch_header header;
@@ -25,13 +25,13 @@ static bool check_next(struct direct_file *file, struct file_check *check)
         return true;
     }
     if (log_batch_read_header(data, &header) != LOG_BATCH_VALID) {
-        return direct_file_damaged(file, "invalid batch header at offset %" PRIu64, offset);
+        return direct_file_fail_damaged(file, "invalid batch header at offset %" PRIu64, offset);
     }
     if (!direct_file_read(file, offset, header.length, &data)) {
         return false;
     }
     if (log_batch_read(data, offset, &header) != LOG_BATCH_VALID) {
-        return direct_file_damaged(
+        return direct_file_fail_damaged(
             file, "batch checksum mismatch at offset %" PRIu64 ", entries %" PRIu64 " to %" PRIu64,
             offset, header.first_index, header.first_index + header.count - 1);
     }
@@ -42,14 +42,14 @@ static bool check_next(struct direct_file *file, struct file_check *check)
 bool check_log_segment(struct direct_file *file, struct file_check *check, uint64_t max_bytes)
 {
     if (file->size < check->written_bytes) {
-        return direct_file_damaged(file,
-                                   "the file has %" PRIu64 " bytes, but %" PRIu64 " were written",
-                                   file->size, check->written_bytes);
+        return direct_file_fail_damaged(
+            file, "the file has %" PRIu64 " bytes, but %" PRIu64 " were written", file->size,
+            check->written_bytes);
     }
     uint64_t end = check->is_growing ? check->written_bytes : file->size;
     uint64_t step_end = check->offset + max_bytes;
     while (check->offset < end && check->offset < step_end) {
-        if (!check_next(file, check)) {
+        if (!check_next_batch(file, check)) {
             return false;
         }
     }

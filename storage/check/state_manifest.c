@@ -26,12 +26,13 @@ static bool check_block(struct direct_file *file, uint64_t offset, struct bytes 
         struct bytes record = read_raw(&in, 1 + len);
         if (in.failed) {
             /* RocksDB may still be appending this record. */
-            return (block.len < BLOCK_BYTES && direct_file_has_grown(file)) ||
-                   direct_file_damaged(file, "truncated record at offset %" PRIu64, record_offset);
+            return (block.len < BLOCK_BYTES && direct_file_size_has_changed(file)) ||
+                   direct_file_fail_damaged(file, "truncated record at offset %" PRIu64,
+                                            record_offset);
         }
         if (stored != rocksdb_masked_crc(crc32c(0, record.data, record.len))) {
-            return direct_file_damaged(file, "record checksum mismatch at offset %" PRIu64,
-                                       record_offset);
+            return direct_file_fail_damaged(file, "record checksum mismatch at offset %" PRIu64,
+                                            record_offset);
         }
         if (data != NULL) {
             buffer_append(data, record.data + 1, len);
@@ -56,7 +57,7 @@ static bool check_blocks(struct direct_file *file, struct file_check *check, uin
         }
         check->offset += block.len;
     }
-    return file->size > 0 || direct_file_damaged(file, "the file is empty");
+    return file->size > 0 || direct_file_fail_damaged(file, "the file is empty");
 }
 
 bool check_state_manifest(struct direct_file *file, struct file_check *check, uint64_t max_bytes)

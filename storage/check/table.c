@@ -75,11 +75,11 @@ static bool read_footer(struct table *table)
     struct reader handles = reader_of(read_raw(&in, HANDLES_BYTES));
     uint32_t version = read_u32(&in);
     if (read_u64(&in) != MAGIC) {
-        return direct_file_damaged(file, "bad table magic number");
+        return direct_file_fail_damaged(file, "bad table magic number");
     }
     if (version != FORMAT_VERSION) {
-        return direct_file_damaged(file, "the footer has table format %" PRIu32 " instead of %u",
-                                   version, FORMAT_VERSION);
+        return direct_file_fail_damaged(
+            file, "the footer has table format %" PRIu32 " instead of %u", version, FORMAT_VERSION);
     }
     table->metaindex = read_handle(&handles);
     table->index = read_handle(&handles);
@@ -88,7 +88,7 @@ static bool read_footer(struct table *table)
     while (reader_left(&handles) > 0) {
         is_valid = read_u8(&handles) == 0 && is_valid;
     }
-    return is_valid || direct_file_damaged(file, "invalid footer at offset %" PRIu64, offset);
+    return is_valid || direct_file_fail_damaged(file, "invalid footer at offset %" PRIu64, offset);
 }
 
 /* ---- blocks ---- */
@@ -113,10 +113,10 @@ static bool verify_checksum(const struct table *table, struct handle handle, str
                             ? (uint32_t)hash64_of(contents) ^ (compression_of(block) * 0x6b9083d9U)
                             : rocksdb_masked_crc(crc32c(0, contents.data, contents.len + 1));
     return stored == computed ||
-           direct_file_damaged(table->file,
-                               "block checksum mismatch: stored = %" PRIu32 ", computed = %" PRIu32
-                               ", offset %" PRIu64 ", size %" PRIu64,
-                               stored, computed, handle.offset, handle.size);
+           direct_file_fail_damaged(table->file,
+                                    "block checksum mismatch: stored = %" PRIu32
+                                    ", computed = %" PRIu32 ", offset %" PRIu64 ", size %" PRIu64,
+                                    stored, computed, handle.offset, handle.size);
 }
 
 static bool read_block(const struct table *table, struct handle handle, struct bytes *block)
@@ -134,7 +134,8 @@ static bool check_block(const struct table *table, struct handle handle, struct 
  * wrote it, so a layout that we cannot parse does not indicate damage. */
 static bool fail_layout(const struct table *table)
 {
-    return direct_file_unchecked(table->file, "a block has a layout that this release cannot read");
+    return direct_file_fail_uncheckable(table->file,
+                                        "a block has a layout that this release cannot read");
 }
 
 /* Checks a block and copies its uncompressed contents. */
@@ -162,15 +163,15 @@ static bool load_block(const struct table *table, struct handle handle, struct b
 /* Returns a reader over a block's entries, which precede the restart array and its length. */
 static struct reader entries_of(struct bytes contents)
 {
-    struct reader none = {.failed = true};
+    struct reader failed_reader = {.failed = true};
     if (contents.len < 4) {
-        return none;
+        return failed_reader;
     }
     struct reader count = reader_of(bytes_of(contents.data + contents.len - 4, 4));
     uint64_t restarts_bytes = 4 * ((uint64_t)read_u32(&count) + 1);
     return restarts_bytes <= contents.len
                ? reader_of(bytes_of(contents.data, contents.len - (size_t)restarts_bytes))
-               : none;
+               : failed_reader;
 }
 
 /* Reads an entry of a meta block. `key` holds the previous key, whose prefix it may share. */
@@ -270,9 +271,9 @@ static bool check_properties(struct table *table, struct handle handle)
     free(copy);
     if (is_sound && sequence != 0 && table->last_sequence != NULL &&
         sequence != *table->last_sequence) {
-        return direct_file_damaged(table->file,
-                                   "its sequence number is %" PRIu64 " instead of %" PRIu64,
-                                   sequence, *table->last_sequence);
+        return direct_file_fail_damaged(table->file,
+                                        "its sequence number is %" PRIu64 " instead of %" PRIu64,
+                                        sequence, *table->last_sequence);
     }
     return is_sound;
 }

@@ -56,7 +56,7 @@ struct data_directory {
 
 /* Fails if the directory contains foreign files and no node data. This runs before the lock file is
  * created, so that such a directory is left untouched. lost+found does not count as foreign. */
-static bool refuse_foreign(const struct data_directory *directory, struct error *error)
+static bool check_not_foreign(const struct data_directory *directory, struct error *error)
 {
     const struct file_system *files = &directory->files;
     struct directory_contents contents = {0};
@@ -77,7 +77,7 @@ static bool take_lock(struct data_directory *directory, struct error *error)
 {
     const struct file_system *files = &directory->files;
     if (!files->make_directory(files->context, directory->path, error) ||
-        !refuse_foreign(directory, error)) {
+        !check_not_foreign(directory, error)) {
         return false;
     }
     char *path = directory_join(directory->path, "lock");
@@ -342,7 +342,7 @@ bool data_directory_has_state(const struct data_directory *directory)
 }
 
 /* Reads a manifest field under the mutex. */
-static uint64_t get_locked(const struct data_directory *directory, const uint64_t *number)
+static uint64_t read_under_mutex(const struct data_directory *directory, const uint64_t *number)
 {
     pthread_mutex_lock(directory->mutex);
     uint64_t value = *number;
@@ -362,17 +362,17 @@ uint64_t data_directory_incarnation(const struct data_directory *directory)
 
 uint64_t data_directory_term(const struct data_directory *directory)
 {
-    return get_locked(directory, &directory->manifest.term);
+    return read_under_mutex(directory, &directory->manifest.term);
 }
 
 uint64_t data_directory_voted_for(const struct data_directory *directory)
 {
-    return get_locked(directory, &directory->manifest.voted_for);
+    return read_under_mutex(directory, &directory->manifest.voted_for);
 }
 
 uint64_t data_directory_generation(const struct data_directory *directory)
 {
-    return get_locked(directory, &directory->manifest.state_generation);
+    return read_under_mutex(directory, &directory->manifest.state_generation);
 }
 
 void data_directory_snapshot(const struct data_directory *directory, struct snapshot *snapshot)
@@ -430,36 +430,37 @@ char *data_directory_backup_path(const struct data_directory *directory)
 
 /* ---- notes ---- */
 
-static struct note_place note_place_of(const struct data_directory *directory, const char *name)
+static struct note_location note_location_of(const struct data_directory *directory,
+                                             const char *name)
 {
-    return (struct note_place){
+    return (struct note_location){
         .files = &directory->files,
         .directory = directory->path,
         .name = name,
-        .cluster_id = get_locked(directory, &directory->manifest.cluster_id),
-        .incarnation = get_locked(directory, &directory->manifest.incarnation),
+        .cluster_id = read_under_mutex(directory, &directory->manifest.cluster_id),
+        .incarnation = read_under_mutex(directory, &directory->manifest.incarnation),
     };
 }
 
 bool data_directory_store_note(const struct data_directory *directory, const char *name,
                                struct bytes content, struct error *error)
 {
-    const struct note_place place = note_place_of(directory, name);
-    return note_store(&place, content, error);
+    const struct note_location location = note_location_of(directory, name);
+    return note_store(&location, content, error);
 }
 
 bool data_directory_load_note(const struct data_directory *directory, const char *name,
                               struct buffer *content, bool *found, struct error *error)
 {
-    const struct note_place place = note_place_of(directory, name);
-    return note_load(&place, content, found, error);
+    const struct note_location location = note_location_of(directory, name);
+    return note_load(&location, content, found, error);
 }
 
 /* ---- storing ---- */
 
 /* Locks the mutex and returns a copy of the manifest with the next sequence number. The caller
- * modifies the copy and passes it to store_record, which unlocks the mutex. */
-static struct manifest next_record(struct data_directory *directory)
+ * modifies the copy and passes it to commit_manifest_update, which unlocks the mutex. */
+static struct manifest begin_manifest_update(struct data_directory *directory)
 {
     pthread_mutex_lock(directory->mutex);
     struct manifest next = directory->manifest;
@@ -467,8 +468,8 @@ static struct manifest next_record(struct data_directory *directory)
     return next;
 }
 
-static bool store_record(struct data_directory *directory, const struct manifest *next,
-                         struct error *error)
+static bool commit_manifest_update(struct data_directory *directory, const struct manifest *next,
+                                   struct error *error)
 {
     bool stored;
     if (directory->failed) {
@@ -493,20 +494,20 @@ static bool store_record(struct data_directory *directory, const struct manifest
 bool data_directory_store_hard_state(struct data_directory *directory, uint64_t term,
                                      uint64_t voted_for, struct error *error)
 {
-    struct manifest next = next_record(directory);
+    struct manifest next = begin_manifest_update(directory);
     assert(term >= next.term); /* the term never decreases */
     next.term = term;
     next.voted_for = voted_for;
-    return store_record(directory, &next, error);
+    return commit_manifest_update(directory, &next, error);
 }
 
 bool data_directory_store_snapshot(struct data_directory *directory,
                                    const struct snapshot *snapshot, struct error *error)
 {
-    struct manifest next = next_record(directory);
+    struct manifest next = begin_manifest_update(directory);
     assert(snapshot->index > next.snapshot.index); /* trimmed entries cannot be restored */
     next.snapshot = *snapshot;
-    return store_record(directory, &next, error);
+    return commit_manifest_update(directory, &next, error);
 }
 
 uint64_t data_directory_predecessor(const struct data_directory *directory)
@@ -520,9 +521,9 @@ uint64_t data_directory_predecessor(const struct data_directory *directory)
 bool data_directory_store_predecessor(struct data_directory *directory, uint64_t cluster_id,
                                       struct error *error)
 {
-    struct manifest next = next_record(directory);
+    struct manifest next = begin_manifest_update(directory);
     next.predecessor_id = cluster_id;
-    return store_record(directory, &next, error);
+    return commit_manifest_update(directory, &next, error);
 }
 
 bool data_directory_begin_log(struct data_directory *directory, struct error *error)
@@ -530,21 +531,21 @@ bool data_directory_begin_log(struct data_directory *directory, struct error *er
     if (data_directory_log_begun(directory)) {
         return true;
     }
-    struct manifest next = next_record(directory);
+    struct manifest next = begin_manifest_update(directory);
     next.log_begun = true;
-    return store_record(directory, &next, error);
+    return commit_manifest_update(directory, &next, error);
 }
 
 bool data_directory_clear_lineage(struct data_directory *directory, uint64_t generation,
                                   struct error *error)
 {
-    struct manifest next = next_record(directory);
+    struct manifest next = begin_manifest_update(directory);
     if (next.state_generation != generation || next.lineage.count == 0) {
         pthread_mutex_unlock(directory->mutex);
         return true;
     }
     next.lineage = (struct lineage){0};
-    return store_record(directory, &next, error);
+    return commit_manifest_update(directory, &next, error);
 }
 
 bool data_directory_repair_manifest(struct data_directory *directory, uint64_t damaged_slot,
@@ -591,7 +592,7 @@ static bool sync_staging(const struct data_directory *directory, struct error *e
 }
 
 /* Makes the staged state the current generation in `next`, and stores that manifest. `next` must
- * come from next_record. */
+ * come from begin_manifest_update. */
 static bool store_staged(struct data_directory *directory, struct manifest *next,
                          const struct lineage *lineage, struct error *error)
 {
@@ -602,13 +603,13 @@ static bool store_staged(struct data_directory *directory, struct manifest *next
     }
     next->lineage = *lineage;
     next->state_generation++;
-    return store_record(directory, next, error);
+    return commit_manifest_update(directory, next, error);
 }
 
 bool data_directory_install(struct data_directory *directory, const struct snapshot *snapshot,
                             const struct lineage *lineage, struct error *error)
 {
-    struct manifest next = next_record(directory);
+    struct manifest next = begin_manifest_update(directory);
     assert(snapshot->index > next.snapshot.index); /* only a newer snapshot is installed */
     next.snapshot = *snapshot;
     next.log_begun = false;
@@ -618,7 +619,7 @@ bool data_directory_install(struct data_directory *directory, const struct snaps
 bool data_directory_replace_state(struct data_directory *directory, const struct lineage *lineage,
                                   struct error *error)
 {
-    struct manifest next = next_record(directory);
+    struct manifest next = begin_manifest_update(directory);
     return store_staged(directory, &next, lineage, error);
 }
 

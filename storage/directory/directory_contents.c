@@ -49,8 +49,8 @@ char *directory_backup_path(const char *directory)
 
 /* Parses the number after `prefix`, and sets *rest to the text after it. Accepts only numbers as a
  * node writes them: decimal digits without a leading zero. */
-static bool number_of_name(const char *name, const char *prefix, uint64_t *number,
-                           const char **rest)
+static bool parse_numbered_name(const char *name, const char *prefix, uint64_t *number,
+                                const char **rest)
 {
     size_t len = strlen(prefix);
     if (strncmp(name, prefix, len) != 0) {
@@ -74,19 +74,20 @@ bool directory_contents_add(void *context, const char *name)
         contents->manifest = true;
     } else if (strcmp(name, "log") == 0) {
         contents->log = true;
-    } else if (number_of_name(name, STATE_PREFIX, &number, &rest) && *rest == '\0') {
+    } else if (parse_numbered_name(name, STATE_PREFIX, &number, &rest) && *rest == '\0') {
         size_t count = contents->generation_count++;
         contents->generations =
             memory_realloc(contents->generations, (count + 1) * sizeof *contents->generations);
         contents->generations[count] = number;
-    } else if (number_of_name(name, CHECKPOINT_PREFIX, &number, &rest) &&
+    } else if (parse_numbered_name(name, CHECKPOINT_PREFIX, &number, &rest) &&
                (*rest == '\0' || strcmp(rest, UNFINISHED_SUFFIX) == 0)) {
         size_t count = contents->checkpoint_count++;
         contents->checkpoints = memory_realloc((void *)contents->checkpoints,
                                                (count + 1) * sizeof *contents->checkpoints);
         contents->checkpoints[count] = memory_strdup(name);
     } else if (contents->foreign == NULL && strcmp(name, "lock") != 0 &&
-               strcmp(name, DIRECTORY_PLAN) != 0 && strcmp(name, DIRECTORY_PLAN ".new") != 0 &&
+               strcmp(name, ENROLLMENT_PLAN_NAME) != 0 &&
+               strcmp(name, ENROLLMENT_PLAN_NAME ".new") != 0 &&
                strcmp(name, "manifest.new") != 0 && strcmp(name, "lost+found") != 0 &&
                strcmp(name, DATA_RESTORE_MARKER) != 0) {
         contents->foreign = memory_strdup(name);

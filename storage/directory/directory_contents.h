@@ -14,7 +14,7 @@
 
 /* File name of the enrollment plan, the only note that may exist before the manifest
  * (empty_directory.h). */
-#define DIRECTORY_PLAN "enrollment"
+#define ENROLLMENT_PLAN_NAME "enrollment"
 
 struct directory_contents {
     bool manifest;

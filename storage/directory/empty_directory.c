@@ -38,11 +38,12 @@ bool empty_directory_check(const char *path, struct error *error)
 
 bool empty_directory_store_plan(const char *path, struct bytes plan, struct error *error)
 {
-    const struct note_place place = {.files = files, .directory = path, .name = DIRECTORY_PLAN};
+    const struct note_location location = {
+        .files = files, .directory = path, .name = ENROLLMENT_PLAN_NAME};
     char *copy = memory_strdup(path);
     bool stored = files->make_directory(files->context, path, error) &&
                   files->sync_directory(files->context, dirname(copy), error) &&
-                  note_store(&place, plan, error);
+                  note_store(&location, plan, error);
     free(copy);
     return stored;
 }
@@ -50,18 +51,19 @@ bool empty_directory_store_plan(const char *path, struct bytes plan, struct erro
 bool empty_directory_load_plan(const char *path, struct buffer *plan, bool *found,
                                struct error *error)
 {
-    const struct note_place place = {.files = files, .directory = path, .name = DIRECTORY_PLAN};
-    char *name = directory_join(path, DIRECTORY_PLAN);
+    const struct note_location location = {
+        .files = files, .directory = path, .name = ENROLLMENT_PLAN_NAME};
+    char *name = directory_join(path, ENROLLMENT_PLAN_NAME);
     /* If the directory itself is unusable, data_directory_open later gives a clearer error. */
     bool exists = access(name, F_OK) == 0;
     free(name);
     *found = false;
-    return !exists || note_load(&place, plan, found, error);
+    return !exists || note_load(&location, plan, found, error);
 }
 
 bool empty_directory_remove_plan(const char *path, struct error *error)
 {
-    char *name = directory_join(path, DIRECTORY_PLAN);
+    char *name = directory_join(path, ENROLLMENT_PLAN_NAME);
     bool removed = is_absent(name) || (files->remove(files->context, name, error) &&
                                        files->sync_directory(files->context, path, error));
     free(name);

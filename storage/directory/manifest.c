@@ -10,19 +10,19 @@
 #include "base/codec.h"
 #include "base/hash.h"
 
-#define MAGIC     0x464d4648u /* "HFMF" */
-#define CRC_AT    8u
-#define CRC_BYTES 4u
+#define MAGIC      0x464d4648u /* "HFMF" */
+#define CRC_OFFSET 8u
+#define CRC_BYTES  4u
 
-#define PREDECESSOR_AT (MANIFEST_SLOT_BYTES - 8)
+#define PREDECESSOR_OFFSET (MANIFEST_SLOT_BYTES - 8)
 
-_Static_assert(LIMIT_CONFIGURATION_BYTES + 104 + 8 * LIMIT_LINEAGE <= PREDECESSOR_AT,
+_Static_assert(LIMIT_CONFIGURATION_BYTES + 104 + 8 * LIMIT_LINEAGE <= PREDECESSOR_OFFSET,
                "it must fit a slot");
 
 static uint32_t slot_crc(const uint8_t *slot)
 {
-    uint32_t crc = crc32c(0, slot, CRC_AT);
-    return crc32c(crc, slot + CRC_AT + CRC_BYTES, MANIFEST_SLOT_BYTES - CRC_AT - CRC_BYTES);
+    uint32_t crc = crc32c(0, slot, CRC_OFFSET);
+    return crc32c(crc, slot + CRC_OFFSET + CRC_BYTES, MANIFEST_SLOT_BYTES - CRC_OFFSET - CRC_BYTES);
 }
 
 void manifest_encode(const struct manifest *manifest, struct buffer *slot)
@@ -49,15 +49,15 @@ void manifest_encode(const struct manifest *manifest, struct buffer *slot)
     for (uint32_t i = 0; i < manifest->lineage.count; i++) {
         write_u64(slot, manifest->lineage.ids[i]);
     }
-    size_t rest = PREDECESSOR_AT - slot->len;
+    size_t rest = PREDECESSOR_OFFSET - slot->len;
     memset(buffer_reserve(slot, rest), 0, rest);
     slot->len += rest;
     write_u64(slot, manifest->predecessor_id);
-    struct buffer crc_place = {.data = slot->data + CRC_AT, .len = 0, .capacity = CRC_BYTES};
-    write_u32(&crc_place, slot_crc(slot->data));
+    struct buffer crc_field = {.data = slot->data + CRC_OFFSET, .len = 0, .capacity = CRC_BYTES};
+    write_u32(&crc_field, slot_crc(slot->data));
 }
 
-enum slot_finding { SLOT_VALID, SLOT_BROKEN, SLOT_OTHER_FORMAT };
+enum slot_status { SLOT_VALID, SLOT_BROKEN, SLOT_OTHER_FORMAT };
 
 /* Decodes the snapshot fields, which are zeros in format 1. Returns false if the configuration's
  * length is invalid. */
@@ -88,7 +88,7 @@ static bool decode_lineage(struct reader *in, struct lineage *lineage)
     return true;
 }
 
-static enum slot_finding decode_slot(struct bytes slot, struct manifest *manifest, uint32_t *format)
+static enum slot_status decode_slot(struct bytes slot, struct manifest *manifest, uint32_t *format)
 {
     *manifest = (struct manifest){0};
     if (slot.len < MANIFEST_SLOT_BYTES) {
@@ -112,7 +112,7 @@ static enum slot_finding decode_slot(struct bytes slot, struct manifest *manifes
     manifest->term = read_u64(&in);
     manifest->voted_for = read_u64(&in);
     manifest->state_generation = read_u64(&in);
-    struct reader tail = reader_of(bytes_of(slot.data + PREDECESSOR_AT, 8));
+    struct reader tail = reader_of(bytes_of(slot.data + PREDECESSOR_OFFSET, 8));
     manifest->predecessor_id = read_u64(&tail);
     return decode_snapshot(&in, &manifest->snapshot) && decode_lineage(&in, &manifest->lineage)
                ? SLOT_VALID
@@ -153,28 +153,28 @@ bool manifest_choose(struct bytes content, const char *path, struct manifest *ma
                      struct error *error)
 {
     struct manifest slots[2];
-    enum slot_finding findings[2];
+    enum slot_status statuses[2];
     for (size_t i = 0; i < 2; i++) {
         size_t offset = i * MANIFEST_SLOT_BYTES;
         size_t left = content.len > offset ? content.len - offset : 0;
         size_t len = left < MANIFEST_SLOT_BYTES ? left : MANIFEST_SLOT_BYTES;
         uint32_t format;
-        findings[i] =
+        statuses[i] =
             decode_slot(bytes_of(left > 0 ? content.data + offset : NULL, len), &slots[i], &format);
-        if (findings[i] == SLOT_OTHER_FORMAT) {
+        if (statuses[i] == SLOT_OTHER_FORMAT) {
             return error_set(error,
                              "%s has format %u, but this program supports formats up to %u; use "
                              "the release that wrote it or a later one",
                              path, format, MANIFEST_FORMAT);
         }
     }
-    if (findings[0] == SLOT_BROKEN && findings[1] == SLOT_BROKEN) {
+    if (statuses[0] == SLOT_BROKEN && statuses[1] == SLOT_BROKEN) {
         return error_set(error,
                          "%s is damaged: both of its records are unreadable, so the node's vote is "
                          "lost; " ADVICE_NODE_LOST,
                          path);
     }
-    if (findings[0] == SLOT_VALID && findings[1] == SLOT_VALID) {
+    if (statuses[0] == SLOT_VALID && statuses[1] == SLOT_VALID) {
         bool contradict =
             !same_node(&slots[0], &slots[1]) ||
             (slots[0].sequence == slots[1].sequence && !same_record(&slots[0], &slots[1]));
@@ -187,6 +187,6 @@ bool manifest_choose(struct bytes content, const char *path, struct manifest *ma
         *manifest = slots[0].sequence >= slots[1].sequence ? slots[0] : slots[1];
         return true;
     }
-    *manifest = findings[0] == SLOT_VALID ? slots[0] : slots[1];
+    *manifest = statuses[0] == SLOT_VALID ? slots[0] : slots[1];
     return true;
 }

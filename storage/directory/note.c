@@ -14,12 +14,12 @@
 #define NOTE_FORMAT       1u
 #define NOTE_HEADER_BYTES 28u
 
-static void encode(const struct note_place *place, struct bytes content, struct buffer *out)
+static void encode(const struct note_location *location, struct bytes content, struct buffer *out)
 {
     struct buffer body = {0};
     write_u32(&body, NOTE_FORMAT);
-    write_u64(&body, place->cluster_id);
-    write_u64(&body, place->incarnation);
+    write_u64(&body, location->cluster_id);
+    write_u64(&body, location->incarnation);
     write_bytes32(&body, content);
     write_u32(out, crc32c(0, body.data, body.len));
     buffer_append_bytes(out, buffer_bytes(&body));
@@ -27,7 +27,7 @@ static void encode(const struct note_place *place, struct bytes content, struct 
 }
 
 /* Bytes may follow the content: a crash can leave a longer temporary file, which is then reused. */
-static bool decode(const struct note_place *place, struct bytes stored, struct bytes *content)
+static bool decode(const struct note_location *location, struct bytes stored, struct bytes *content)
 {
     struct reader in = reader_of(stored);
     uint32_t crc = read_u32(&in);
@@ -38,18 +38,18 @@ static bool decode(const struct note_place *place, struct bytes stored, struct b
     return !in.failed &&
            crc ==
                crc32c(0, stored.data + sizeof crc, NOTE_HEADER_BYTES - sizeof crc + content->len) &&
-           format == NOTE_FORMAT && cluster_id == place->cluster_id &&
-           incarnation == place->incarnation;
+           format == NOTE_FORMAT && cluster_id == location->cluster_id &&
+           incarnation == location->incarnation;
 }
 
-bool note_store(const struct note_place *place, struct bytes content, struct error *error)
+bool note_store(const struct note_location *location, struct bytes content, struct error *error)
 {
-    const struct file_system *files = place->files;
+    const struct file_system *files = location->files;
     struct buffer encoded = {0};
     struct buffer name = {0};
     assert(content.len <= DATA_NOTE_MAX_BYTES);
-    encode(place, content, &encoded);
-    char *path = directory_join(place->directory, place->name);
+    encode(location, content, &encoded);
+    char *path = directory_join(location->directory, location->name);
     buffer_printf(&name, "%s.new", path);
     buffer_append(&name, "", 1);
     const char *temporary = (const char *)name.data;
@@ -60,7 +60,7 @@ bool note_store(const struct note_place *place, struct bytes content, struct err
         files->close(file);
     }
     stored = stored && files->rename(files->context, temporary, path, error) &&
-             files->sync_directory(files->context, place->directory, error);
+             files->sync_directory(files->context, location->directory, error);
     free(path);
     buffer_free(&name);
     buffer_free(&encoded);
@@ -79,10 +79,10 @@ static bool match_name(void *context, const char *name)
     return true;
 }
 
-static bool read_file(const struct note_place *place, struct buffer *out, struct error *error)
+static bool read_file(const struct note_location *location, struct buffer *out, struct error *error)
 {
-    const struct file_system *files = place->files;
-    char *path = directory_join(place->directory, place->name);
+    const struct file_system *files = location->files;
+    char *path = directory_join(location->directory, location->name);
     struct file *file = files->open(files->context, path, false, error);
     free(path);
     if (file == NULL) {
@@ -99,16 +99,16 @@ static bool read_file(const struct note_place *place, struct buffer *out, struct
     return read;
 }
 
-bool note_load(const struct note_place *place, struct buffer *content, bool *found,
+bool note_load(const struct note_location *location, struct buffer *content, bool *found,
                struct error *error)
 {
-    const struct file_system *files = place->files;
-    struct search search = {.name = place->name};
+    const struct file_system *files = location->files;
+    struct search search = {.name = location->name};
     struct buffer stored = {0};
     struct bytes decoded;
-    bool read = files->list(files->context, place->directory, match_name, &search, error) &&
-                (!search.found || read_file(place, &stored, error));
-    *found = read && stored.len > 0 && decode(place, buffer_bytes(&stored), &decoded);
+    bool read = files->list(files->context, location->directory, match_name, &search, error) &&
+                (!search.found || read_file(location, &stored, error));
+    *found = read && stored.len > 0 && decode(location, buffer_bytes(&stored), &decoded);
     if (*found) {
         buffer_append_bytes(content, decoded);
     }

@@ -11,7 +11,7 @@
 
 #include "storage/file.h"
 
-struct note_place {
+struct note_location {
     const struct file_system *files;
     const char *directory;
     const char *name;
@@ -19,8 +19,8 @@ struct note_place {
     uint64_t incarnation;
 };
 
-bool note_store(const struct note_place *place, struct bytes content, struct error *error);
-bool note_load(const struct note_place *place, struct buffer *content, bool *found,
+bool note_store(const struct note_location *location, struct bytes content, struct error *error);
+bool note_load(const struct note_location *location, struct buffer *content, bool *found,
                struct error *error);
 
 #endif

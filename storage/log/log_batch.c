@@ -10,12 +10,12 @@
 #include "base/hash.h"
 #include "base/limits.h"
 
-#define MAGIC           0x424c4648u /* "HFLB" */
-#define HEADER_MARK     0xa5c3965au /* contains no zero byte */
-#define END_MARK        0xa5u
-#define CHAINED_BYTES   52u
-#define HEADER_SUMMED   56u
-#define MAX_BATCH_BYTES (LIMIT_LOG_BATCH_BYTES)
+#define MAGIC                    0x424c4648u /* "HFLB" */
+#define HEADER_MARK              0xa5c3965au /* contains no zero byte */
+#define END_MARK                 0xa5u
+#define CHAINED_BYTES            52u
+#define HEADER_CRC_COVERED_BYTES 56u
+#define MAX_BATCH_BYTES          (LIMIT_LOG_BATCH_BYTES)
 
 static const uint8_t zeros[LOG_SECTOR_BYTES];
 
@@ -71,26 +71,26 @@ void log_batch_seal(struct buffer *out, struct log_batch_header *header)
     header->length = (uint32_t)length;
     /* Write the header into the space that log_batch_begin reserved. The temporary buffer covers
      * exactly that space, and must not grow. */
-    struct buffer place = {.data = out->data, .len = 0, .capacity = LOG_BATCH_HEADER_BYTES};
-    write_u32(&place, MAGIC);
-    write_u16(&place, header->format);
-    write_u16(&place, 0);
-    write_u64(&place, header->cluster_id);
-    write_u64(&place, header->segment);
-    write_u64(&place, header->number);
-    write_u64(&place, header->first_index);
-    write_u32(&place, header->count);
-    write_u32(&place, header->length);
-    write_u32(&place, header->previous_crc);
-    assert(place.len == CHAINED_BYTES);
+    struct buffer header_out = {.data = out->data, .len = 0, .capacity = LOG_BATCH_HEADER_BYTES};
+    write_u32(&header_out, MAGIC);
+    write_u16(&header_out, header->format);
+    write_u16(&header_out, 0);
+    write_u64(&header_out, header->cluster_id);
+    write_u64(&header_out, header->segment);
+    write_u64(&header_out, header->number);
+    write_u64(&header_out, header->first_index);
+    write_u32(&header_out, header->count);
+    write_u32(&header_out, header->length);
+    write_u32(&header_out, header->previous_crc);
+    assert(header_out.len == CHAINED_BYTES);
     header->crc = chained_crc(buffer_bytes(out), header->previous_crc);
-    write_u32(&place, header->crc);
-    write_u32(&place, crc32c(0, out->data, HEADER_SUMMED));
-    write_u32(&place, HEADER_MARK);
-    assert(place.len == LOG_BATCH_HEADER_BYTES && place.data == out->data);
+    write_u32(&header_out, header->crc);
+    write_u32(&header_out, crc32c(0, out->data, HEADER_CRC_COVERED_BYTES));
+    write_u32(&header_out, HEADER_MARK);
+    assert(header_out.len == LOG_BATCH_HEADER_BYTES && header_out.data == out->data);
 }
 
-enum log_batch_finding log_batch_read_header(struct bytes input, struct log_batch_header *header)
+enum log_batch_status log_batch_read_header(struct bytes input, struct log_batch_header *header)
 {
     *header = (struct log_batch_header){0};
     /* An interrupted write leaves the header's last byte zero. If recovery was interrupted while it
@@ -114,7 +114,7 @@ enum log_batch_finding log_batch_read_header(struct bytes input, struct log_batc
     uint32_t header_crc = read_u32(&in);
     uint32_t mark = read_u32(&in);
     if (mark != HEADER_MARK || magic != MAGIC ||
-        header_crc != crc32c(0, input.data, HEADER_SUMMED)) {
+        header_crc != crc32c(0, input.data, HEADER_CRC_COVERED_BYTES)) {
         return LOG_BATCH_DAMAGED;
     }
     if (header->format != LOG_BATCH_FORMAT) {
@@ -145,12 +145,12 @@ static bool looks_torn(struct bytes batch, size_t length, uint64_t offset)
     return false;
 }
 
-enum log_batch_finding log_batch_read(struct bytes input, uint64_t offset,
-                                      struct log_batch_header *header)
+enum log_batch_status log_batch_read(struct bytes input, uint64_t offset,
+                                     struct log_batch_header *header)
 {
-    enum log_batch_finding finding = log_batch_read_header(input, header);
-    if (finding != LOG_BATCH_VALID) {
-        return finding;
+    enum log_batch_status status = log_batch_read_header(input, header);
+    if (status != LOG_BATCH_VALID) {
+        return status;
     }
     if (input.len >= header->length &&
         chained_crc(bytes_of(input.data, header->length), header->previous_crc) == header->crc) {

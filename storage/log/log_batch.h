@@ -64,7 +64,7 @@ void log_batch_seal(struct buffer *out, struct log_batch_header *header);
 size_t log_batch_length(const struct buffer *out);
 size_t log_batch_length_with(const struct buffer *out, size_t data_bytes);
 
-enum log_batch_finding {
+enum log_batch_status {
     LOG_BATCH_VALID,
     LOG_BATCH_TORN,         /* never written, or the write was interrupted */
     LOG_BATCH_DAMAGED,      /* written completely, but changed afterwards */
@@ -72,12 +72,12 @@ enum log_batch_finding {
 };
 
 /* Decodes and verifies only the header, the first LOG_BATCH_HEADER_BYTES of `input`. */
-enum log_batch_finding log_batch_read_header(struct bytes input, struct log_batch_header *header);
+enum log_batch_status log_batch_read_header(struct bytes input, struct log_batch_header *header);
 /* Verifies a whole batch. `input` may be longer than the batch. If it is shorter, the missing bytes
  * count as zeros. `offset` is the batch's position in its file, which determines the sector
  * boundaries. */
-enum log_batch_finding log_batch_read(struct bytes input, uint64_t offset,
-                                      struct log_batch_header *header);
+enum log_batch_status log_batch_read(struct bytes input, uint64_t offset,
+                                     struct log_batch_header *header);
 
 /* An iterator over the entries of a valid batch. The records point into the batch. log_batch_next
  * returns false at the end. It also returns false, and sets `failed`, if an entry is malformed,

@@ -25,7 +25,7 @@ uint64_t log_index_last(const struct log_index *index)
 }
 
 /* Returns the number of batches that begin before entry_index. */
-static size_t places_before(const struct log_index *index, uint64_t entry_index)
+static size_t count_batches_before(const struct log_index *index, uint64_t entry_index)
 {
     size_t low = 0;
     size_t high = index->count;
@@ -51,7 +51,7 @@ void log_index_put(struct log_index *index, const struct log_place *place)
 {
     assert(place->count > 0 && place->first_index > 0);
     assert(place->first_index <= log_index_last(index) + 1);
-    index->count = places_before(index, place->first_index);
+    index->count = count_batches_before(index, place->first_index);
     if (index->count > 0) {
         struct log_place *last = &index->places[index->count - 1];
         last->count = (uint32_t)(place->first_index - last->first_index);
@@ -91,7 +91,7 @@ const struct log_place *log_index_find(const struct log_index *index, uint64_t e
     if (entry_index <= index->before || entry_index > log_index_last(index)) {
         return NULL;
     }
-    size_t before = places_before(index, entry_index + 1);
+    size_t before = count_batches_before(index, entry_index + 1);
     return before == 0 ? NULL : &index->places[before - 1];
 }
 

@@ -121,14 +121,14 @@ static bool read_segment(const struct log_store_options *options, const char *pa
     return read;
 }
 
-static bool refuse(struct error *error, const char *path, uint64_t offset, const char *what)
+static bool fail_damaged(struct error *error, const char *path, uint64_t offset, const char *what)
 {
     return error_refuse(error, ERROR_DAMAGED, "%s is damaged at offset %" PRIu64 ": %s; %s", path,
                         offset, what, RECOVERY_ADVICE);
 }
 
-static bool refuse_followed(const struct recovery *recovery, const char *path, uint64_t offset,
-                            struct error *error)
+static bool fail_damaged_mid_log(const struct recovery *recovery, const char *path, uint64_t offset,
+                                 struct error *error)
 {
     char *end_path = log_segment_path(recovery->options->directory, recovery->end.segment);
     error_refuse(error, ERROR_DAMAGED,
@@ -166,20 +166,20 @@ static bool accept_batch(struct recovery *recovery, const char *path, uint64_t s
                          path, header->cluster_id, recovery->options->cluster_id);
     }
     if (header->segment != segment) {
-        return refuse(error, path, offset, "the batch belongs to another segment");
+        return fail_damaged(error, path, offset, "the batch belongs to another segment");
     }
     if (tail->segment == 0) {
         begin_chain(recovery, header);
     }
     if (offset == 0 && recovery->end.segment != 0 && header->number > tail->next_number) {
         /* The end of the previous segment has been lost. */
-        return refuse_followed(recovery, path, offset, error);
+        return fail_damaged_mid_log(recovery, path, offset, error);
     }
     if (header->number != tail->next_number || header->previous_crc != tail->crc) {
-        return refuse(error, path, offset, "the batch does not follow the previous one");
+        return fail_damaged(error, path, offset, "the batch does not follow the previous one");
     }
     if (header->first_index > log_index_last(&recovery->out->index) + 1) {
-        return refuse(error, path, offset, "the batch skips entries");
+        return fail_damaged(error, path, offset, "the batch skips entries");
     }
     const struct log_place place = {
         .first_index = header->first_index,
@@ -210,8 +210,8 @@ static bool visit_batch(const struct recovery *recovery, const char *path, uint6
             return false;
         }
     }
-    return !entries.failed ||
-           refuse(error, path, offset, "the batch has fewer entries than its header declares");
+    return !entries.failed || fail_damaged(error, path, offset,
+                                           "the batch has fewer entries than its header declares");
 }
 
 /* Searches the rest of the segment, from the end of the chain, for the header of a later batch.
@@ -289,7 +289,8 @@ static bool follow_chain(struct recovery *recovery, uint64_t segment, const char
             torn = true;
             break;
         case LOG_BATCH_DAMAGED:
-            return refuse(error, path, offset, "checksum mismatch in a completely written batch");
+            return fail_damaged(error, path, offset,
+                                "checksum mismatch in a completely written batch");
         case LOG_BATCH_OTHER_FORMAT:
             return error_set(error,
                              "%s has a batch of format %u at offset %" PRIu64
@@ -307,13 +308,13 @@ static bool recover_segment(struct recovery *recovery, uint64_t segment, const c
 {
     uint64_t later;
     if (recovery->ended) {
-        return !find_nonzero(content, &later) || refuse_followed(recovery, path, later, error);
+        return !find_nonzero(content, &later) || fail_damaged_mid_log(recovery, path, later, error);
     }
     if (!follow_chain(recovery, segment, path, content, error)) {
         return false;
     }
     if (find_later_header(recovery, content, &later)) {
-        return refuse_followed(recovery, path, later, error);
+        return fail_damaged_mid_log(recovery, path, later, error);
     }
     /* If only zeros follow the last batch, the segment may simply be full, and the chain may
      * continue in the next one. A torn batch or an empty segment ends the chain. */
@@ -345,9 +346,9 @@ static bool recover_segments(struct recovery *recovery, const struct log_segment
 
 /* Rereads a valid batch from an open segment into a new buffer. The caller frees *batch, even after
  * a failure. */
-static bool read_place(const struct recovery *recovery, struct file *file,
-                       const struct log_place *place, uint8_t **batch,
-                       struct log_batch_header *header, struct error *error)
+static bool reread_batch(const struct recovery *recovery, struct file *file,
+                         const struct log_place *place, uint8_t **batch,
+                         struct log_batch_header *header, struct error *error)
 {
     const struct file_system *files = recovery->options->files;
     size_t got;
@@ -375,7 +376,7 @@ static bool read_term(const struct recovery *recovery, uint64_t index, uint64_t 
     }
     uint8_t *batch;
     struct log_batch_header header;
-    bool found = read_place(recovery, file, place, &batch, &header, error);
+    bool found = reread_batch(recovery, file, place, &batch, &header, error);
     files->close(file);
     if (found) {
         struct log_batch_entries entries =
@@ -394,30 +395,30 @@ static bool read_term(const struct recovery *recovery, uint64_t index, uint64_t 
 }
 
 /* Reports that the log is empty although `begun` is set. */
-static bool refuse_empty(const struct log_store_options *options,
-                         const struct log_segments *segments, struct error *error)
+static bool fail_empty_log(const struct log_store_options *options,
+                           const struct log_segments *segments, struct error *error)
 {
     if (segments->count == 0) {
         return error_set(error, "%s contains no segments, but the log previously had entries: %s",
                          options->directory, RECOVERY_ADVICE);
     }
     char *path = log_segment_path(options->directory, segments->numbers[0]);
-    refuse(error, path, 0, "the log is empty but previously had entries");
+    fail_damaged(error, path, 0, "the log is empty but previously had entries");
     free(path);
     return false;
 }
 
-/* Checks that the log continues the snapshot. Sets `replaced` and succeeds if the snapshot
+/* Checks that the log continues the snapshot. Sets `is_superseded` and succeeds if the snapshot
  * supersedes the log, which may then be discarded. */
 static bool check_against_snapshot(const struct recovery *recovery,
-                                   const struct log_segments *segments, bool *replaced,
+                                   const struct log_segments *segments, bool *is_superseded,
                                    struct error *error)
 {
     const struct log_store_options *options = recovery->options;
     const struct log_index *index = &recovery->out->index;
-    *replaced = false;
+    *is_superseded = false;
     if (recovery->out->tail.segment == 0) {
-        return !options->begun || refuse_empty(options, segments, error);
+        return !options->begun || fail_empty_log(options, segments, error);
     }
     uint64_t first = log_index_first(index);
     uint64_t last = log_index_last(index);
@@ -442,7 +443,7 @@ static bool check_against_snapshot(const struct recovery *recovery,
     if (term == options->snapshot_term) {
         return true;
     }
-    *replaced = true;
+    *is_superseded = true;
     return !options->begun ||
            error_set(error,
                      "%s contains entries %" PRIu64 " to %" PRIu64
@@ -477,7 +478,7 @@ static bool rewrite_last_batch(const struct recovery *recovery, struct file *fil
     const struct log_place *last = &index->places[index->count - 1];
     uint8_t *batch;
     struct log_batch_header header;
-    bool rewritten = read_place(recovery, file, last, &batch, &header, error) &&
+    bool rewritten = reread_batch(recovery, file, last, &batch, &header, error) &&
                      files->write(file, last->offset, batch, last->length, error);
     free(batch);
     return rewritten;
@@ -493,19 +494,19 @@ static bool sync_tail(const struct recovery *recovery, struct error *error)
     if (file == NULL) {
         return false;
     }
-    bool settled = PLANTED(LAST_BATCH_NOT_REWRITTEN) || rewrite_last_batch(recovery, file, error);
-    if (settled && !PLANTED(TORN_BATCH_NOT_ZEROED) && recovery->end.torn_bytes > 0 &&
+    bool ok = PLANTED(LAST_BATCH_NOT_REWRITTEN) || rewrite_last_batch(recovery, file, error);
+    if (ok && !PLANTED(TORN_BATCH_NOT_ZEROED) && recovery->end.torn_bytes > 0 &&
         recovery->end.segment == recovery->out->tail.segment) {
-        settled = write_zeros(files, file, recovery->end.offset, recovery->end.torn_bytes, error);
+        ok = write_zeros(files, file, recovery->end.offset, recovery->end.torn_bytes, error);
     }
-    settled = settled && files->sync(file, error);
+    ok = ok && files->sync(file, error);
     files->close(file);
-    return settled;
+    return ok;
 }
 
 /* Makes the tail segment durable, and removes the later segments, which hold no valid batch. */
-static bool settle_segments(const struct recovery *recovery, const struct log_segments *segments,
-                            struct error *error)
+static bool sync_tail_and_remove_later(const struct recovery *recovery,
+                                       const struct log_segments *segments, struct error *error)
 {
     const struct log_store_options *options = recovery->options;
     uint64_t tail = recovery->out->tail.segment;
@@ -522,8 +523,8 @@ static bool settle_segments(const struct recovery *recovery, const struct log_se
 }
 
 /* Removes all segments. The log restarts after the snapshot. */
-static bool discard(const struct recovery *recovery, const struct log_segments *segments,
-                    struct error *error)
+static bool discard_log(const struct recovery *recovery, const struct log_segments *segments,
+                        struct error *error)
 {
     struct log_recovered *out = recovery->out;
     const struct log_store_options *options = recovery->options;
@@ -548,7 +549,7 @@ static void report_torn(const struct recovery *recovery, struct error *dropped)
     free(path);
 }
 
-static void report_replaced(const struct recovery *recovery, struct error *dropped)
+static void report_superseded(const struct recovery *recovery, struct error *dropped)
 {
     error_set(dropped,
               "%s: dropped a log ending at entry %" PRIu64
@@ -558,13 +559,13 @@ static void report_replaced(const struct recovery *recovery, struct error *dropp
               recovery->options->snapshot_index);
 }
 
-static bool settle(const struct recovery *recovery, const struct log_segments *segments,
-                   bool replaced, struct error *dropped, struct error *error)
+static bool finish_recovery(const struct recovery *recovery, const struct log_segments *segments,
+                            bool is_superseded, struct error *dropped, struct error *error)
 {
     struct log_recovered *out = recovery->out;
-    if (replaced) {
-        report_replaced(recovery, dropped);
-        return discard(recovery, segments, error);
+    if (is_superseded) {
+        report_superseded(recovery, dropped);
+        return discard_log(recovery, segments, error);
     }
     if (out->tail.segment == 0) {
         log_index_begin(&out->index, recovery->options->snapshot_index + 1);
@@ -575,7 +576,7 @@ static bool settle(const struct recovery *recovery, const struct log_segments *s
     if (recovery->end.torn_bytes > 0) {
         report_torn(recovery, dropped);
     }
-    return settle_segments(recovery, segments, error);
+    return sync_tail_and_remove_later(recovery, segments, error);
 }
 
 bool log_recover(const struct log_store_options *options, log_store_visit visit, void *context,
@@ -586,12 +587,12 @@ bool log_recover(const struct log_store_options *options, log_store_visit visit,
     struct recovery recovery = {
         .options = options, .visit = visit, .visit_context = context, .out = recovered};
     struct log_segments segments = {0};
-    bool replaced;
+    bool is_superseded;
     bool found = log_segments_list(options->files, options->directory, &segments, error) &&
                  (segments.count == 0 || check_numbers(options, &segments, error)) &&
                  recover_segments(&recovery, &segments, error) &&
-                 check_against_snapshot(&recovery, &segments, &replaced, error) &&
-                 settle(&recovery, &segments, replaced, dropped, error);
+                 check_against_snapshot(&recovery, &segments, &is_superseded, error) &&
+                 finish_recovery(&recovery, &segments, is_superseded, dropped, error);
     free(segments.numbers);
     return found;
 }
@@ -629,10 +630,10 @@ static bool is_sound_log(const struct log_store_options *options,
 {
     struct log_recovered recovered = {.tail = {.next_number = 1}};
     struct recovery recovery = {.options = options, .out = &recovered};
-    bool replaced;
+    bool is_superseded;
     bool is_sound = check_numbers(options, segments, error) &&
                     recover_segments(&recovery, segments, error) &&
-                    check_against_snapshot(&recovery, segments, &replaced, error);
+                    check_against_snapshot(&recovery, segments, &is_superseded, error);
     log_index_free(&recovered.index);
     return is_sound;
 }

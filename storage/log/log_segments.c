@@ -16,7 +16,7 @@ char *log_segment_path(const char *directory, uint64_t segment)
     return path;
 }
 
-static bool segment_of_name(const char *name, uint64_t *number)
+static bool parse_segment_name(const char *name, uint64_t *number)
 {
     if (strlen(name) != NAME_DIGITS + 4 || strcmp(name + NAME_DIGITS, ".log") != 0) {
         return false;
@@ -35,7 +35,7 @@ static bool collect_segment(void *context, const char *name)
 {
     struct log_segments *segments = context;
     uint64_t number;
-    if (segment_of_name(name, &number)) {
+    if (parse_segment_name(name, &number)) {
         if (segments->count == segments->capacity) {
             segments->capacity = segments->capacity == 0 ? 16 : segments->capacity * 2;
             segments->numbers =
@@ -88,9 +88,9 @@ static bool remove_segment(const struct file_system *files, const char *director
 bool log_segments_remove(const struct file_system *files, const char *directory, uint64_t from,
                          uint64_t to, struct error *error)
 {
-    uint64_t unread = 0;
+    uint64_t ignored_bytes = 0;
     uint64_t segment = from;
-    while (remove_segment(files, directory, segment, files->close, &unread, error)) {
+    while (remove_segment(files, directory, segment, files->close, &ignored_bytes, error)) {
         if (segment == to) {
             return true;
         }

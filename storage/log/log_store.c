@@ -59,7 +59,7 @@ struct log_store {
     struct log_damage damage;
     struct log_end end;
 
-    pthread_mutex_t removal; /* serializes trims and resets; taken before `lock` */
+    pthread_mutex_t removal_lock; /* serializes trims and resets; taken before `lock` */
     _Atomic uint64_t
         first_segment; /* lowest existing segment, or tail.segment + 1 if there is none */
 
@@ -70,13 +70,13 @@ struct log_store {
     _Atomic uint64_t disk_bytes;
 };
 
-static bool fail(struct log_store *store)
+static bool mark_failed(struct log_store *store)
 {
     atomic_store(&store->failed, true);
     return false;
 }
 
-static bool refuse_failed(struct log_store *store, struct error *error)
+static bool report_earlier_failure(struct log_store *store, struct error *error)
 {
     return error_refuse(error, ERROR_BROKEN,
                         "%s: the log is not writable after an earlier failure; stop the node",
@@ -114,10 +114,10 @@ static void publish_range(struct log_store *store)
 struct log_store *log_store_open(const struct log_store_options *options, log_store_visit visit,
                                  void *context, struct error *dropped, struct error *error)
 {
-    struct error unread;
+    struct error ignored;
     struct log_recovered recovered;
     assert(options->snapshot_index == 0 || options->snapshot_term > 0);
-    if (!log_recover(options, visit, context, &recovered, dropped != NULL ? dropped : &unread,
+    if (!log_recover(options, visit, context, &recovered, dropped != NULL ? dropped : &ignored,
                      error)) {
         log_index_free(&recovered.index);
         return NULL;
@@ -142,7 +142,7 @@ struct log_store *log_store_open(const struct log_store_options *options, log_st
     publish_range(store);
     int result = pthread_mutex_init(&store->lock, NULL);
     assert(result == 0);
-    result = pthread_mutex_init(&store->removal, NULL);
+    result = pthread_mutex_init(&store->removal_lock, NULL);
     assert(result == 0);
     if (!open_tail(store, error) || (store->index.count > 0 && !mark_begun(store, error))) {
         log_store_close(store);
@@ -158,7 +158,7 @@ void log_store_close(struct log_store *store)
     }
     int result = pthread_mutex_destroy(&store->lock);
     assert(result == 0);
-    result = pthread_mutex_destroy(&store->removal);
+    result = pthread_mutex_destroy(&store->removal_lock);
     assert(result == 0);
     log_index_free(&store->index);
     buffer_free(&store->batch);
@@ -257,7 +257,7 @@ bool log_store_append(struct log_store *store, const struct log_record *records,
     /* Entries that a snapshot covers are never replaced. */
     assert(records[0].index >= log_store_first_index(store));
     if (atomic_load(&store->failed)) {
-        return refuse_failed(store, error);
+        return report_earlier_failure(store, error);
     }
     while (count > 0) {
         size_t taken = encode_batch(&store->batch, records, count);
@@ -265,7 +265,7 @@ bool log_store_append(struct log_store *store, const struct log_record *records,
         if ((store->file == NULL || store->file_bytes - store->tail.offset < length ||
              store->tail.segment == atomic_load(&store->sealed_segment)) &&
             !roll_segment(store, length, error)) {
-            return fail(store);
+            return mark_failed(store);
         }
         struct log_batch_header header = {
             .cluster_id = store->cluster_id,
@@ -280,7 +280,7 @@ bool log_store_append(struct log_store *store, const struct log_record *records,
                        (PLANTED(LOG_NOT_SYNCED) || store->files->sync(store->file, error));
         durable = durable && mark_begun(store, error);
         if (!durable && !PLANTED(FAILED_WRITE_IGNORED)) {
-            return fail(store);
+            return mark_failed(store);
         }
         publish_batch(store, &header, &records[taken - 1]);
         records += taken;
@@ -291,7 +291,7 @@ bool log_store_append(struct log_store *store, const struct log_record *records,
 
 /* ---- reading ---- */
 
-struct reading {
+struct log_read {
     struct log_store *store;
     uint64_t next_index;
     size_t max_count;
@@ -305,18 +305,18 @@ struct reading {
 
 /* Copies the locations of the batches to read, because the index may change once the lock is
  * released. Returns their number. */
-static size_t copy_places(struct reading *reading, struct log_place *places, size_t *total_bytes)
+static size_t copy_places(struct log_read *log_read, struct log_place *places, size_t *total_bytes)
 {
-    struct log_store *store = reading->store;
+    struct log_store *store = log_read->store;
     size_t count = 0;
     *total_bytes = 0;
     pthread_mutex_lock(&store->lock);
-    const struct log_place *place = log_index_find(&store->index, reading->next_index);
+    const struct log_place *place = log_index_find(&store->index, log_read->next_index);
     const struct log_place *end = store->index.places + store->index.count;
     while (place != NULL && place < end && count < LIMIT_LOG_READ_BATCHES) {
         bool enough =
-            count > 0 && (place->first_index - reading->next_index >= reading->max_count ||
-                          *total_bytes + place->length > reading->max_bytes);
+            count > 0 && (place->first_index - log_read->next_index >= log_read->max_count ||
+                          *total_bytes + place->length > log_read->max_bytes);
         if (enough) {
             break;
         }
@@ -328,30 +328,29 @@ static size_t copy_places(struct reading *reading, struct log_place *places, siz
     return count;
 }
 
-static bool read_batch(struct reading *reading, const struct log_place *place, uint8_t *memory,
+static bool read_batch(struct log_read *log_read, const struct log_place *place, uint8_t *memory,
                        struct log_batch_header *header, struct error *error)
 {
-    const struct file_system *files = reading->store->files;
-    char *path = log_segment_path(reading->store->directory, place->segment);
-    if (reading->file == NULL || reading->open_segment != place->segment) {
-        if (reading->file != NULL) {
-            files->close(reading->file);
+    const struct file_system *files = log_read->store->files;
+    char *path = log_segment_path(log_read->store->directory, place->segment);
+    if (log_read->file == NULL || log_read->open_segment != place->segment) {
+        if (log_read->file != NULL) {
+            files->close(log_read->file);
         }
-        reading->file = files->open(files->context, path, false, error);
-        reading->open_segment = place->segment;
+        log_read->file = files->open(files->context, path, false, error);
+        log_read->open_segment = place->segment;
     }
     size_t got;
-    bool read = reading->file != NULL &&
-                files->read(reading->file, place->offset, memory, place->length, &got, error);
+    bool read = log_read->file != NULL &&
+                files->read(log_read->file, place->offset, memory, place->length, &got, error);
     if (read) {
-        enum log_batch_finding finding =
-            log_batch_read(bytes_of(memory, got), place->offset, header);
-        if (finding != LOG_BATCH_VALID || header->crc != place->crc ||
+        enum log_batch_status status = log_batch_read(bytes_of(memory, got), place->offset, header);
+        if (status != LOG_BATCH_VALID || header->crc != place->crc ||
             header->first_index != place->first_index || header->count < place->count) {
-            pthread_mutex_lock(&reading->store->lock);
-            reading->store->damage =
+            pthread_mutex_lock(&log_read->store->lock);
+            log_read->store->damage =
                 (struct log_damage){place->segment, place->first_index + place->count - 1};
-            pthread_mutex_unlock(&reading->store->lock);
+            pthread_mutex_unlock(&log_read->store->lock);
             read = error_refuse(error, ERROR_DAMAGED,
                                 "%s is damaged at offset %u: the batch with entry %" PRIu64
                                 " differs from what was written; " ADVICE_NODE_LOST,
@@ -363,44 +362,44 @@ static bool read_batch(struct reading *reading, const struct log_place *place, u
 }
 
 /* Collects the requested records from one batch. Returns false when a limit has been reached. */
-static bool take_records(struct reading *reading, const struct log_place *place,
-                         struct log_batch_entries *entries)
+static bool collect_records(struct log_read *log_read, const struct log_place *place,
+                            struct log_batch_entries *entries)
 {
     struct log_record record;
     uint64_t end = place->first_index + place->count;
     while (entries->next_index < end && log_batch_next(entries, &record)) {
-        if (record.index < reading->next_index) {
+        if (record.index < log_read->next_index) {
             continue;
         }
-        if (reading->count == reading->max_count ||
-            (reading->count > 0 && reading->bytes + record.data.len > reading->max_bytes)) {
+        if (log_read->count == log_read->max_count ||
+            (log_read->count > 0 && log_read->bytes + record.data.len > log_read->max_bytes)) {
             return false;
         }
-        reading->records[reading->count++] = record;
-        reading->bytes += record.data.len;
-        reading->next_index++;
+        log_read->records[log_read->count++] = record;
+        log_read->bytes += record.data.len;
+        log_read->next_index++;
     }
     return true;
 }
 
-static bool read_places(struct reading *reading, const struct log_place *places, size_t count,
-                        uint8_t *memory, struct error *error)
+static bool read_batches(struct log_read *log_read, const struct log_place *places, size_t count,
+                         uint8_t *memory, struct error *error)
 {
     for (size_t i = 0; i < count; i++) {
         struct log_batch_header header;
-        if (!read_batch(reading, &places[i], memory, &header, error)) {
+        if (!read_batch(log_read, &places[i], memory, &header, error)) {
             return false;
         }
         struct log_batch_entries entries =
             log_batch_entries_of(bytes_of(memory, places[i].length), &header);
-        if (!take_records(reading, &places[i], &entries)) {
+        if (!collect_records(log_read, &places[i], &entries)) {
             break;
         }
         if (entries.failed) {
             return error_set(error,
                              "%s: the batch with entry %" PRIu64
                              " has fewer entries than its header declares",
-                             reading->store->directory, places[i].first_index);
+                             log_read->store->directory, places[i].first_index);
         }
         memory += places[i].length;
     }
@@ -411,14 +410,15 @@ static bool read_places(struct reading *reading, const struct log_place *places,
 static bool check_index(struct log_store *store, uint64_t index, struct error *error)
 {
     pthread_mutex_lock(&store->lock);
-    bool there = log_index_find(&store->index, index) != NULL;
+    bool is_present = log_index_find(&store->index, index) != NULL;
     uint64_t first = log_index_first(&store->index);
     uint64_t last = log_index_last(&store->index);
     pthread_mutex_unlock(&store->lock);
-    return there || error_set(error,
-                              "%s: entry %" PRIu64 " is not in the log, which begins at %" PRIu64
-                              " and ends at %" PRIu64,
-                              store->directory, index, first, last);
+    return is_present ||
+           error_set(error,
+                     "%s: entry %" PRIu64 " is not in the log, which begins at %" PRIu64
+                     " and ends at %" PRIu64,
+                     store->directory, index, first, last);
 }
 
 size_t log_store_read(struct log_store *store, uint64_t first_index, size_t max_count,
@@ -427,10 +427,10 @@ size_t log_store_read(struct log_store *store, uint64_t first_index, size_t max_
 {
     assert(max_count > 0);
     if (atomic_load(&store->failed)) {
-        refuse_failed(store, error);
+        report_earlier_failure(store, error);
         return 0;
     }
-    struct reading reading = {
+    struct log_read log_read = {
         .store = store,
         .next_index = first_index,
         .max_count = max_count,
@@ -440,23 +440,23 @@ size_t log_store_read(struct log_store *store, uint64_t first_index, size_t max_
     struct log_place places[LIMIT_LOG_READ_BATCHES];
     size_t total_bytes;
     size_t count;
-    while ((count = copy_places(&reading, places, &total_bytes)) == 0) {
+    while ((count = copy_places(&log_read, places, &total_bytes)) == 0) {
         if (!check_index(store, first_index, error)) {
             return 0;
         } /* otherwise the entry has just been appended, so try again */
     }
     buffer_clear(memory);
-    bool read = read_places(&reading, places, count, buffer_reserve(memory, total_bytes), error);
+    bool read = read_batches(&log_read, places, count, buffer_reserve(memory, total_bytes), error);
     memory->len = total_bytes;
-    if (reading.file != NULL) {
-        store->files->close(reading.file);
+    if (log_read.file != NULL) {
+        store->files->close(log_read.file);
     }
     if (!read) {
         /* If the segment was trimmed during the read, report that instead of the read error. */
         check_index(store, first_index, error);
         return 0;
     }
-    return reading.count;
+    return log_read.count;
 }
 
 /* ---- removing ---- */
@@ -464,15 +464,15 @@ size_t log_store_read(struct log_store *store, uint64_t first_index, size_t max_
 /* Drops the batches of the segments to be trimmed from the index. The first segment to keep is the
  * one with entry up_to_index + 1, or with the last entry if that comes earlier. Returns the number
  * of that segment, or 0 if there is nothing to trim. */
-static uint64_t drop_places(struct log_store *store, uint64_t up_to_index)
+static uint64_t drop_trimmed_batches(struct log_store *store, uint64_t up_to_index)
 {
     struct log_index *index = &store->index;
     uint64_t segment = 0;
     pthread_mutex_lock(&store->lock);
     if (index->count > 0 && up_to_index >= log_index_first(index)) {
         uint64_t last = log_index_last(index);
-        uint64_t kept = up_to_index < last ? up_to_index + 1 : last;
-        uint32_t first_kept = log_index_find(index, kept)->segment;
+        uint64_t first_kept_entry = up_to_index < last ? up_to_index + 1 : last;
+        uint32_t first_kept = log_index_find(index, first_kept_entry)->segment;
         log_index_drop(index, first_kept);
         publish_range(store);
         segment = first_kept;
@@ -484,10 +484,10 @@ static uint64_t drop_places(struct log_store *store, uint64_t up_to_index)
 bool log_store_trim(struct log_store *store, uint64_t up_to_index, struct error *error)
 {
     if (atomic_load(&store->failed)) {
-        return refuse_failed(store, error);
+        return report_earlier_failure(store, error);
     }
-    pthread_mutex_lock(&store->removal);
-    uint64_t segment = drop_places(store, up_to_index);
+    pthread_mutex_lock(&store->removal_lock);
+    uint64_t segment = drop_trimmed_batches(store, up_to_index);
     uint64_t bytes = 0;
     bool trimmed = true;
     if (segment > store->first_segment) {
@@ -497,17 +497,17 @@ bool log_store_trim(struct log_store *store, uint64_t up_to_index, struct error 
         atomic_fetch_sub(&store->disk_bytes, bytes);
         store->first_segment = segment;
     }
-    pthread_mutex_unlock(&store->removal);
-    return trimmed || fail(store);
+    pthread_mutex_unlock(&store->removal_lock);
+    return trimmed || mark_failed(store);
 }
 
 bool log_store_reset(struct log_store *store, uint64_t index, struct error *error)
 {
     if (atomic_load(&store->failed)) {
-        return refuse_failed(store, error);
+        return report_earlier_failure(store, error);
     }
     assert(index + 1 >= log_store_first_index(store)); /* the first index never decreases */
-    pthread_mutex_lock(&store->removal);
+    pthread_mutex_lock(&store->removal_lock);
     pthread_mutex_lock(&store->lock);
     log_index_begin(&store->index, index + 1);
     store->end = (struct log_end){0};
@@ -527,8 +527,8 @@ bool log_store_reset(struct log_store *store, uint64_t index, struct error *erro
     store->first_segment = store->tail.segment + 1;
     store->begun = false;
     atomic_store(&store->disk_bytes, 0);
-    pthread_mutex_unlock(&store->removal);
-    return reset || fail(store);
+    pthread_mutex_unlock(&store->removal_lock);
+    return reset || mark_failed(store);
 }
 
 /* ---- damaged segments ---- */
@@ -570,7 +570,7 @@ struct log_damage log_store_damage(struct log_store *store)
 /* ---- queries ---- */
 
 /* Returns the number of batches in this segment and all earlier ones. */
-static size_t count_places_up_to(const struct log_index *index, uint64_t segment)
+static size_t count_batches_up_to(const struct log_index *index, uint64_t segment)
 {
     size_t low = 0;
     size_t high = index->count;
@@ -593,7 +593,7 @@ bool log_store_next_segment(struct log_store *store, uint64_t from,
     bool found = index->count > 0 && from <= index->places[index->count - 1].segment;
     if (found) {
         uint64_t number = from > index->places[0].segment ? from : index->places[0].segment;
-        size_t count = count_places_up_to(index, number);
+        size_t count = count_batches_up_to(index, number);
         const struct log_place *last = &index->places[count - 1];
         *extent = (struct log_segment_extent){
             .number = number,

@@ -128,16 +128,16 @@ static bool add_name(void *context, const char *name)
     return !listing->failed;
 }
 
-static bool measure(const struct file_system *files, const char *directory, bool is_summed,
-                    struct checkpoint_list *list, struct checkpoint_file *entry,
-                    struct error *error)
+static bool measure_file(const struct file_system *files, const char *directory,
+                         bool with_checksums, struct checkpoint_list *list,
+                         struct checkpoint_file *entry, struct error *error)
 {
     char *path = checkpoint_path(directory, entry->name);
     struct file *file = files->open(files->context, path, false, error);
     bool measured =
         file != NULL &&
-        (is_summed ? checkpoint_checksum(files, file, path, &entry->size, &entry->crc, error)
-                   : files->size(file, &entry->size, error));
+        (with_checksums ? checkpoint_checksum(files, file, path, &entry->size, &entry->crc, error)
+                        : files->size(file, &entry->size, error));
     if (file != NULL) {
         files->close(file);
     }
@@ -153,7 +153,7 @@ static bool measure(const struct file_system *files, const char *directory, bool
     return true;
 }
 
-static bool make_list(const struct file_system *files, const char *directory, bool is_summed,
+static bool make_list(const struct file_system *files, const char *directory, bool with_checksums,
                       struct checkpoint_list *list, struct error *error)
 {
     struct listing listing = {.list = list, .directory = directory, .error = error};
@@ -166,7 +166,7 @@ static bool make_list(const struct file_system *files, const char *directory, bo
     }
     qsort(list->files, list->count, sizeof *list->files, compare_files);
     for (size_t i = 0; i < list->count; i++) {
-        if (!measure(files, directory, is_summed, list, &list->files[i], error)) {
+        if (!measure_file(files, directory, with_checksums, list, &list->files[i], error)) {
             return false;
         }
     }

@@ -61,10 +61,10 @@ static void free_names(struct names *names)
     free((void *)names->list);
 }
 
-/* Sets `right` if the file's size and checksum match the list. A matching file is also synced,
+/* Sets `is_match` if the file's size and checksum match the list. A matching file is also synced,
  * because an earlier receiver may have stopped before syncing it. */
 static bool check_file(const struct checkpoint_receiver *receiver, const char *path,
-                       const struct checkpoint_file *entry, bool *right, struct error *error)
+                       const struct checkpoint_file *entry, bool *is_match, struct error *error)
 {
     const struct file_system *files = receiver->files;
     struct file *file = files->open(files->context, path, false, error);
@@ -74,12 +74,12 @@ static bool check_file(const struct checkpoint_receiver *receiver, const char *p
         return false;
     }
     bool checked = files->size(file, &size, error);
-    *right = checked && size == entry->size;
-    if (*right) {
+    *is_match = checked && size == entry->size;
+    if (*is_match) {
         checked = checkpoint_checksum(files, file, path, &size, &crc, error);
-        *right = checked && crc == entry->crc;
+        *is_match = checked && crc == entry->crc;
     }
-    checked = checked && (!*right || files->sync(file, error));
+    checked = checked && (!*is_match || files->sync(file, error));
     files->close(file);
     return checked;
 }
@@ -90,28 +90,28 @@ static bool keep_or_remove(struct checkpoint_receiver *receiver, const char *nam
     const struct file_system *files = receiver->files;
     const struct checkpoint_file *entry = checkpoint_list_find(&receiver->list, name);
     char *path = checkpoint_path(receiver->directory, name);
-    bool right = false;
-    bool settled = (entry == NULL || check_file(receiver, path, entry, &right, error)) &&
-                   (right || files->remove(files->context, path, error));
+    bool is_match = false;
+    bool ok = (entry == NULL || check_file(receiver, path, entry, &is_match, error)) &&
+              (is_match || files->remove(files->context, path, error));
     free(path);
-    if (settled && right) {
+    if (ok && is_match) {
         receiver->is_complete[entry - receiver->list.files] = true;
         receiver->bytes += entry->size;
     }
-    return settled;
+    return ok;
 }
 
 static bool scan_existing_files(struct checkpoint_receiver *receiver, struct error *error)
 {
     const struct file_system *files = receiver->files;
     struct names names = {0};
-    bool settled = files->make_directory(files->context, receiver->directory, error) &&
-                   files->list(files->context, receiver->directory, add_name, &names, error);
-    for (size_t i = 0; settled && i < names.count; i++) {
-        settled = keep_or_remove(receiver, names.list[i], error);
+    bool ok = files->make_directory(files->context, receiver->directory, error) &&
+              files->list(files->context, receiver->directory, add_name, &names, error);
+    for (size_t i = 0; ok && i < names.count; i++) {
+        ok = keep_or_remove(receiver, names.list[i], error);
     }
     free_names(&names);
-    return settled;
+    return ok;
 }
 
 /* ---- the current file ---- */
@@ -221,7 +221,8 @@ uint64_t checkpoint_receiver_bytes(const struct checkpoint_receiver *receiver)
 /* ---- receiving data ---- */
 
 /* Removes the current file after a checksum mismatch, so that it is received again. */
-static enum checkpoint_taken refuse_file(struct checkpoint_receiver *receiver, struct error *error)
+static enum checkpoint_taken discard_corrupt_file(struct checkpoint_receiver *receiver,
+                                                  struct error *error)
 {
     const struct file_system *files = receiver->files;
     char *path = current_path(receiver);
@@ -241,12 +242,12 @@ static bool write_part(struct checkpoint_receiver *receiver, struct bytes data, 
         !receiver->files->write(receiver->file, receiver->offset, data.data, data.len, error)) {
         return false;
     }
-    uint64_t synced = receiver->offset / CHECKPOINT_SYNC_BYTES;
+    uint64_t sync_interval = receiver->offset / CHECKPOINT_SYNC_BYTES;
     receiver->crc = crc32c(receiver->crc, data.data, data.len);
     receiver->offset += data.len;
     receiver->bytes += data.len;
     /* Sync periodically, so that the final sync does not have to write the whole file. */
-    return receiver->offset / CHECKPOINT_SYNC_BYTES == synced ||
+    return receiver->offset / CHECKPOINT_SYNC_BYTES == sync_interval ||
            receiver->files->sync(receiver->file, error);
 }
 
@@ -270,7 +271,7 @@ enum checkpoint_taken checkpoint_receiver_take(struct checkpoint_receiver *recei
         return receiver->failed ? CHECKPOINT_FAILED : CHECKPOINT_TAKEN;
     }
     if (receiver->crc != entry->crc) {
-        return refuse_file(receiver, error);
+        return discard_corrupt_file(receiver, error);
     }
     receiver->failed = !complete_file(receiver, error) || !advance(receiver, error);
     return receiver->failed ? CHECKPOINT_FAILED : CHECKPOINT_TAKEN;

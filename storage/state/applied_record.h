@@ -8,8 +8,8 @@
 
 #include "base/bytes.h"
 
-#define STATE_FORMAT 1u
-#define OWN_KIND     'A'
-#define APPLIED_KEY  BYTES_LITERAL("applied")
+#define STATE_FORMAT       1u
+#define APPLIED_INDEX_KIND 'A'
+#define APPLIED_KEY        BYTES_LITERAL("applied")
 
 #endif

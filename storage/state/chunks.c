@@ -20,7 +20,7 @@ struct chunk {
 };
 
 /* Returns the capacity of a regular chunk. */
-static size_t usual_size(const struct chunks *chunks)
+static size_t regular_chunk_size(const struct chunks *chunks)
 {
     return chunks->are_large ? LARGE_PAGE_BYTES - sizeof(struct chunk) : CHUNK_BYTES;
 }
@@ -41,7 +41,7 @@ static struct chunk *new_chunk(struct chunks *chunks, size_t min_size)
         chunks->spare = chunk->next;
         chunks->spare_bytes -= chunk->size;
     } else {
-        size_t size = min_size > usual_size(chunks) ? min_size : usual_size(chunks);
+        size_t size = min_size > regular_chunk_size(chunks) ? min_size : regular_chunk_size(chunks);
         chunk = (chunks->are_large ? large_pages_alloc : memory_alloc)(sizeof *chunk + size);
         chunk->size = size;
     }
@@ -69,7 +69,7 @@ void chunks_clear(struct chunks *chunks)
     while (chunks->filled != NULL) {
         struct chunk *chunk = chunks->filled;
         chunks->filled = chunk->next;
-        if (chunk->size == usual_size(chunks) &&
+        if (chunk->size == regular_chunk_size(chunks) &&
             chunks->spare_bytes + chunk->size <= chunks->kept_bytes) {
             chunk->next = chunks->spare;
             chunks->spare = chunk;

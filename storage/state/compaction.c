@@ -23,12 +23,12 @@
 #define COMPACTION_NICE 8
 
 /* Compaction pauses for PAUSE_NS after every RECORDS_PER_PAUSE records, which take about 0.1 ms to
- * process. Compaction thus uses a third of a processor. Each level-0 file beyond EASY_FILES adds
- * another RECORDS_PER_PAUSE records between pauses. Tombstones do not count, because RocksDB does
- * not pass them to the filter. */
-#define RECORDS_PER_PAUSE 128u
-#define PAUSE_NS          150000
-#define EASY_FILES        14u
+ * process. Compaction thus uses a third of a processor. Each level-0 file beyond
+ * NORMAL_LEVEL0_FILES adds another RECORDS_PER_PAUSE records between pauses. Tombstones do not
+ * count, because RocksDB does not pass them to the filter. */
+#define RECORDS_PER_PAUSE   128u
+#define PAUSE_NS            150000
+#define NORMAL_LEVEL0_FILES 14u
 
 /* One compaction reads at most this multiple of the target file size. This is RocksDB's default,
  * but RocksDB computes the limit only when it opens a database. */
@@ -44,7 +44,7 @@ struct compaction {
 
 /* Starts RocksDB's compaction thread from a temporary low-priority thread. A new thread inherits
  * its creator's priority, and a thread cannot raise its own priority again. */
-static void *start_as_nice(void *argument)
+static void *start_at_low_priority(void *argument)
 {
     int priority = nice(COMPACTION_NICE); /* affects only this thread */
     (void)priority;                       /* a failure only makes requests slightly slower */
@@ -57,7 +57,7 @@ static void *start_as_nice(void *argument)
 static void start_thread(void)
 {
     pthread_t thread;
-    if (pthread_create(&thread, NULL, start_as_nice, NULL) == 0) {
+    if (pthread_create(&thread, NULL, start_at_low_priority, NULL) == 0) {
         pthread_join(thread, NULL);
     }
 }
@@ -69,7 +69,8 @@ unsigned compaction_records_per_pause(unsigned long level0_files)
     if (level0_files >= THROTTLE_SLOWDOWN_FILES) {
         return 0;
     }
-    unsigned beyond = level0_files > EASY_FILES ? (unsigned)level0_files - EASY_FILES : 0;
+    unsigned beyond =
+        level0_files > NORMAL_LEVEL0_FILES ? (unsigned)level0_files - NORMAL_LEVEL0_FILES : 0;
     return RECORDS_PER_PAUSE * (1 + beyond);
 }
 
@@ -130,12 +131,13 @@ char *compaction_update_file_size(struct compaction *compaction, rocksdb_t *db,
     if (bytes <= compaction->file_bytes) {
         return NULL;
     }
-    char file[24];
-    char merge[24];
-    snprintf(file, sizeof file, "%" PRIu64, bytes);
-    snprintf(merge, sizeof merge, "%" PRIu64, bytes * FILES_PER_COMPACTION);
+    char file_size_text[24];
+    char max_compaction_text[24];
+    snprintf(file_size_text, sizeof file_size_text, "%" PRIu64, bytes);
+    snprintf(max_compaction_text, sizeof max_compaction_text, "%" PRIu64,
+             bytes * FILES_PER_COMPACTION);
     const char *const names[] = {"target_file_size_base", "max_compaction_bytes"};
-    const char *const values[] = {file, merge};
+    const char *const values[] = {file_size_text, max_compaction_text};
     char *message = NULL;
     rocksdb_set_options(db, 2, names, values, &message);
     compaction->file_bytes = bytes;

@@ -114,7 +114,7 @@ static bool add_applied_index(struct sorted_file *file, uint64_t applied_index)
 {
     struct buffer key = {0};
     struct buffer value = {0};
-    write_u8(&key, OWN_KIND);
+    write_u8(&key, APPLIED_INDEX_KIND);
     buffer_append_bytes(&key, APPLIED_KEY);
     write_u32(&value, STATE_FORMAT);
     write_u64(&value, applied_index);
@@ -169,7 +169,7 @@ static bool write_part(struct sorted_file *file, const struct memtable_part *par
     if (!begin_file(file) || !add_applied_index(file, part->applied_index)) {
         return false;
     }
-    for (unsigned kind = OWN_KIND + 1; kind <= UINT8_MAX; kind++) {
+    for (unsigned kind = APPLIED_INDEX_KIND + 1; kind <= UINT8_MAX; kind++) {
         if (!add_kind(file, part, (uint8_t)kind)) {
             return false;
         }

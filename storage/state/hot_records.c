@@ -18,7 +18,7 @@ struct shard {
 struct hot_records {
     size_t bytes; /* size limit of one overlay */
     uint8_t kind;
-    uint64_t expected; /* hash of the last key passed to hot_records_prefetch */
+    uint64_t last_prefetched_hash; /* hash of the last key passed to hot_records_prefetch */
     size_t shard_count;
     struct shard shards[];
 };
@@ -90,8 +90,9 @@ bool hot_records_prefetch(struct hot_records *hot, const struct overlay_key *key
     }
     overlay_prefetch_slot(shard_of(hot, key->hash)->young, key->hash);
     /* The previous key's slot should be in the CPU cache by now, so prefetch its entry. */
-    overlay_prefetch_entry(shard_of(hot, hot->expected)->young, hot->expected);
-    hot->expected = key->hash;
+    overlay_prefetch_entry(shard_of(hot, hot->last_prefetched_hash)->young,
+                           hot->last_prefetched_hash);
+    hot->last_prefetched_hash = key->hash;
     return true;
 }
 

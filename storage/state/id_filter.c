@@ -24,12 +24,12 @@
 #include "ledger/store.h"
 #include "storage/state_db.h"
 
-#define BLOCK_WORDS      8u
-#define BITS_OF_KEY      6u
-#define BITS_PER_KEY     10u
-#define PARTS            16u
-#define BUILD_BATCH_KEYS 1024u /* keys added between checks for whether to stop building */
-#define KEYS_AHEAD       8u    /* prefetch distance when adding keys */
+#define BLOCK_WORDS       8u
+#define PROBES_PER_KEY    6u
+#define BITS_PER_KEY      10u
+#define PARTS             16u
+#define BUILD_BATCH_KEYS  1024u /* keys added between checks for whether to stop building */
+#define PREFETCH_DISTANCE 8u    /* prefetch distance when adding keys */
 /* Nice value of the builder thread. */
 #define BUILDER_NICE 10
 
@@ -48,7 +48,7 @@ struct id_set {
 struct id_filter {
     struct id_filter_options options;
     pthread_t thread;
-    pthread_mutex_t file; /* held during a flush; taken before `mutex` */
+    pthread_mutex_t flush_lock; /* held during a flush; taken before `mutex` */
     /* The active set, or NULL before the first build. Only the owner thread replaces it, under the
      * mutex. */
     struct id_set *active;
@@ -64,7 +64,7 @@ struct id_filter {
 
 /* ---- sets ---- */
 
-static void empty_set(struct id_set *set)
+static void clear_set(struct id_set *set)
 {
     for (size_t i = 0; i < set->part_count; i++) {
         large_pages_free(set->parts[i], set->block_counts[i] * BLOCK_WORDS * sizeof(uint64_t));
@@ -75,7 +75,7 @@ static void empty_set(struct id_set *set)
 static void free_set(struct id_set *set)
 {
     if (set != NULL) {
-        empty_set(set);
+        clear_set(set);
         free(set);
     }
 }
@@ -117,10 +117,10 @@ static uint64_t bit_positions(uint64_t hash)
 static bool has_bits(const struct id_set *set, size_t part, uint64_t hash)
 {
     const atomic_uint_fast64_t *block = block_of(set, part, hash);
-    uint64_t places = bit_positions(hash);
-    for (unsigned i = 0; i < BITS_OF_KEY; i++, places >>= 9) {
-        uint64_t word = atomic_load_explicit(&block[places >> 6 & 7], memory_order_relaxed);
-        if ((word >> (places & 63) & 1) == 0) {
+    uint64_t positions = bit_positions(hash);
+    for (unsigned i = 0; i < PROBES_PER_KEY; i++, positions >>= 9) {
+        uint64_t word = atomic_load_explicit(&block[positions >> 6 & 7], memory_order_relaxed);
+        if ((word >> (positions & 63) & 1) == 0) {
             return false;
         }
     }
@@ -161,9 +161,9 @@ static void set_bits(struct id_set *set, const struct id_filter_options *options
     }
     set->capacity_left--;
     atomic_uint_fast64_t *block = block_of(set, set->part_count - 1, hash);
-    uint64_t places = bit_positions(hash);
-    for (unsigned i = 0; i < BITS_OF_KEY; i++, places >>= 9) {
-        atomic_fetch_or_explicit(&block[places >> 6 & 7], UINT64_C(1) << (places & 63),
+    uint64_t positions = bit_positions(hash);
+    for (unsigned i = 0; i < PROBES_PER_KEY; i++, positions >>= 9) {
+        atomic_fetch_or_explicit(&block[positions >> 6 & 7], UINT64_C(1) << (positions & 63),
                                  memory_order_relaxed);
     }
 }
@@ -172,8 +172,8 @@ static void add_keys(struct id_set *set, const struct id_filter_options *options
                      const uint64_t *hashes, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        if (i + KEYS_AHEAD < count) {
-            prefetch_key(set, hashes[i + KEYS_AHEAD]);
+        if (i + PREFETCH_DISTANCE < count) {
+            prefetch_key(set, hashes[i + PREFETCH_DISTANCE]);
         }
         set_bits(set, options, hashes[i]);
     }
@@ -206,14 +206,14 @@ static bool needs_rebuild(const struct id_filter *filter)
     if (active == NULL) {
         return true;
     }
-    uint64_t first = filter->active_initial_keys;
+    uint64_t initial_keys = filter->active_initial_keys;
     return active->purged >
-           (active->has_overflowed ? first / 4 : first) + filter->options.first_keys;
+           (active->has_overflowed ? initial_keys / 4 : initial_keys) + filter->options.first_keys;
 }
 
 /* Adds the next BUILD_BATCH_KEYS keys from the iterator. Returns false if there are no more keys,
  * the set has overflowed, or the filter is stopping. */
-static bool add_some(struct id_filter *filter, rocksdb_iterator_t *iterator)
+static bool add_key_batch(struct id_filter *filter, rocksdb_iterator_t *iterator)
 {
     uint64_t hashes[BUILD_BATCH_KEYS];
     size_t count = 0;
@@ -224,9 +224,9 @@ static bool add_some(struct id_filter *filter, rocksdb_iterator_t *iterator)
     }
     pthread_mutex_lock(&filter->mutex);
     add_keys(filter->next_set, &filter->options, hashes, count);
-    bool wanted = !filter->stopping && !filter->next_set->has_overflowed;
+    bool should_continue = !filter->stopping && !filter->next_set->has_overflowed;
     pthread_mutex_unlock(&filter->mutex);
-    return wanted && count == BUILD_BATCH_KEYS;
+    return should_continue && count == BUILD_BATCH_KEYS;
 }
 
 /* Adds all keys of one kind. Returns false on a read error. */
@@ -237,7 +237,7 @@ static bool add_kind(struct id_filter *filter, rocksdb_readoptions_t *options, u
     rocksdb_readoptions_set_iterate_upper_bound(options, to, sizeof to);
     rocksdb_iterator_t *iterator = rocksdb_create_iterator(filter->options.db, options);
     rocksdb_iter_seek(iterator, from, sizeof from);
-    while (add_some(filter, iterator)) {
+    while (add_key_batch(filter, iterator)) {
     }
     char *message = NULL;
     rocksdb_iter_get_error(iterator, &message);
@@ -252,13 +252,13 @@ static bool add_kind(struct id_filter *filter, rocksdb_readoptions_t *options, u
 static bool build_set(struct id_filter *filter)
 {
     pthread_mutex_unlock(&filter->mutex);
-    pthread_mutex_lock(&filter->file);
+    pthread_mutex_lock(&filter->flush_lock);
     pthread_mutex_lock(&filter->mutex);
     filter->next_set = memory_zalloc(sizeof *filter->next_set);
     pthread_mutex_unlock(&filter->mutex);
     /* The snapshot contains all ids flushed so far. The flusher adds all later ones. */
     const rocksdb_snapshot_t *snapshot = rocksdb_create_snapshot(filter->options.db);
-    pthread_mutex_unlock(&filter->file);
+    pthread_mutex_unlock(&filter->flush_lock);
 
     rocksdb_readoptions_t *options = rocksdb_readoptions_create();
     rocksdb_readoptions_set_snapshot(options, snapshot);
@@ -270,7 +270,7 @@ static bool build_set(struct id_filter *filter)
     rocksdb_release_snapshot(filter->options.db, snapshot);
     pthread_mutex_lock(&filter->mutex);
     if (filter->next_set->has_overflowed) {
-        empty_set(filter->next_set); /* an overflowed set is never consulted */
+        clear_set(filter->next_set); /* an overflowed set is never consulted */
     }
     return ok && !filter->stopping;
 }
@@ -307,7 +307,7 @@ static void free_filter(struct id_filter *filter)
     free_set(filter->retired);
     pthread_cond_destroy(&filter->changed);
     pthread_mutex_destroy(&filter->mutex);
-    pthread_mutex_destroy(&filter->file);
+    pthread_mutex_destroy(&filter->flush_lock);
     free(filter);
 }
 
@@ -315,7 +315,7 @@ struct id_filter *id_filter_start(const struct id_filter_options *options)
 {
     struct id_filter *filter = memory_zalloc(sizeof *filter);
     filter->options = *options;
-    pthread_mutex_init(&filter->file, NULL);
+    pthread_mutex_init(&filter->flush_lock, NULL);
     pthread_mutex_init(&filter->mutex, NULL);
     pthread_cond_init(&filter->changed, NULL);
     if (pthread_create(&filter->thread, NULL, thread_main, filter) != 0) {
@@ -369,7 +369,7 @@ void id_filter_switch(struct id_filter *filter)
 
 void id_filter_begin_file(struct id_filter *filter)
 {
-    pthread_mutex_lock(&filter->file);
+    pthread_mutex_lock(&filter->flush_lock);
 }
 
 void id_filter_add(struct id_filter *filter, const struct overlay_record *records, size_t count)
@@ -401,7 +401,7 @@ void id_filter_add(struct id_filter *filter, const struct overlay_record *record
 
 void id_filter_end_file(struct id_filter *filter)
 {
-    pthread_mutex_unlock(&filter->file);
+    pthread_mutex_unlock(&filter->flush_lock);
     pthread_mutex_lock(&filter->mutex);
     pthread_cond_signal(&filter->changed); /* a rebuild may be due */
     pthread_mutex_unlock(&filter->mutex);

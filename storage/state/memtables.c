@@ -18,9 +18,9 @@
 
 #include "stagger.h"
 
-/* Flushing becomes urgent when the next table is 1/URGENT_PART full, so that the flush finishes
+/* Flushing becomes urgent when the next table is 1/URGENT_DIVISOR full, so that the flush finishes
  * before that table fills. */
-#define URGENT_PART 3u
+#define URGENT_DIVISOR 3u
 
 struct memtable {
     struct overlay *changes;
@@ -47,7 +47,7 @@ struct memtables {
     pthread_cond_t flushed; /* wakes threads that wait for a flush */
     struct memtable *retired;
     struct memtable *spare;
-    uint64_t wanted_index; /* flush up to this index even if the table is not full */
+    uint64_t requested_flush_index; /* flush up to this index even if the table is not full */
     uint64_t flushed_index;
     bool stopping;
     bool failed;
@@ -115,9 +115,9 @@ static void recycle_retired(struct memtables *memtables)
     while (memtables->retired != NULL) {
         struct memtable *table = memtables->retired;
         memtables->retired = table->next;
-        bool wanted = memtables->spare == NULL;
+        bool needs_spare = memtables->spare == NULL;
         pthread_mutex_unlock(&memtables->mutex);
-        if (wanted) {
+        if (needs_spare) {
             struct overlay *changes = table->changes;
             overlay_reset(changes);
             *table = (struct memtable){.changes = changes};
@@ -125,7 +125,7 @@ static void recycle_retired(struct memtables *memtables)
             free_table(table);
         }
         pthread_mutex_lock(&memtables->mutex);
-        if (wanted) {
+        if (needs_spare) {
             memtables->spare = table; /* only this thread provides a spare */
         }
     }
@@ -145,7 +145,7 @@ struct memtables *memtables_new(size_t table_bytes, uint64_t node_id, uint64_t a
     size_t empty_bytes = overlay_bytes(memtables->newest.tables[0]->changes);
     size_t capacity = table_bytes > empty_bytes ? table_bytes - empty_bytes : 0;
     memtables->full_bytes = table_bytes - stagger_offset(capacity, node_id);
-    memtables->urgent_bytes = empty_bytes + capacity / URGENT_PART;
+    memtables->urgent_bytes = empty_bytes + capacity / URGENT_DIVISOR;
     return memtables;
 }
 
@@ -181,7 +181,7 @@ static bool check_failure(const struct memtables *memtables, struct error *error
 static void update_urgency(struct memtables *memtables)
 {
     const struct memtables_view *newest = &memtables->newest;
-    bool is_urgent = memtables->wanted_index > memtables->flushed_index ||
+    bool is_urgent = memtables->requested_flush_index > memtables->flushed_index ||
                      newest->count == STATE_WRITE_BUFFERS ||
                      overlay_bytes(newest->tables[0]->changes) >= memtables->urgent_bytes;
     atomic_store_explicit(&memtables->is_urgent, is_urgent, memory_order_relaxed);
@@ -206,7 +206,7 @@ bool memtables_commit(struct memtables *memtables, const struct overlay *changes
             drop_flushed(memtables);
         }
         if (!memtables->failed) {
-            overlay_settle(table->changes);
+            overlay_finish_sorting(table->changes);
             table->is_sealed = true;
             begin_table(memtables);
             memtables->full_bytes = memtables->table_bytes;
@@ -336,7 +336,7 @@ static bool next_part(struct memtables *memtables, struct memtable_part *part)
             break;
         }
     }
-    if (!table->is_sealed && (memtables->wanted_index <= table->flushed_index ||
+    if (!table->is_sealed && (memtables->requested_flush_index <= table->flushed_index ||
                               table->applied_index == table->flushed_index)) {
         return false;
     }
@@ -345,7 +345,7 @@ static bool next_part(struct memtables *memtables, struct memtable_part *part)
         .since_epoch = table->flushed_epoch,
         .epoch = overlay_freeze(table->changes),
         .applied_index = table->applied_index,
-        .is_settled = table->is_sealed,
+        .is_sealed = table->is_sealed,
     };
     return true;
 }
@@ -376,8 +376,8 @@ size_t memtables_fetch_part(struct memtables *memtables, const struct memtable_p
     range->epoch = part->epoch;
     /* Avoid the mutex if possible. If this thread were preempted while holding it, commits would
      * have to wait. */
-    return part->is_settled ? overlay_fetch(part->table->changes, range, records, limit)
-                            : fetch(memtables, part->table, range, records, limit);
+    return part->is_sealed ? overlay_fetch(part->table->changes, range, records, limit)
+                           : fetch(memtables, part->table, range, records, limit);
 }
 
 bool memtables_is_urgent(const struct memtables *memtables)
@@ -419,8 +419,8 @@ bool memtables_flush(struct memtables *memtables, struct error *error)
 {
     pthread_mutex_lock(&memtables->mutex);
     uint64_t index = memtables->newest.applied_index;
-    if (memtables->wanted_index < index) {
-        memtables->wanted_index = index;
+    if (memtables->requested_flush_index < index) {
+        memtables->requested_flush_index = index;
         update_urgency(memtables);
         pthread_cond_signal(&memtables->work);
     }

@@ -74,7 +74,7 @@ struct memtable_part {
     uint32_t since_epoch;
     uint32_t epoch;
     uint64_t applied_index; /* the database's applied index after this flush */
-    bool is_settled;        /* the table is sealed and can be read without the mutex */
+    bool is_sealed;         /* the table is sealed and can be read without the mutex */
 };
 
 /* Waits until there are changes to flush. Returns false if the flusher should stop. */

@@ -30,7 +30,7 @@
 /* The minimum size assumed for a change when a hash table is sized in advance. */
 #define BYTES_PER_SLOT 64u
 /* Smaller overlays use ordinary chunks, because one huge page could exceed their whole size. */
-#define LARGE_FROM_BYTES (4 * LARGE_PAGE_BYTES)
+#define HUGE_PAGE_THRESHOLD_BYTES (4 * LARGE_PAGE_BYTES)
 
 struct overlay {
     uint8_t *tags; /* 0 marks an empty slot */
@@ -122,7 +122,7 @@ static struct overlay_entry *new_entry(struct overlay *overlay, const struct ove
         chunks_alloc(&overlay->memory, sizeof *entry + key_len + value.len);
     uint8_t *memory = entry->kind_and_key + key_len;
     *entry = (struct overlay_entry){
-        .now = {.value = memory, .value_len = (uint32_t)value.len, .epoch = overlay->epoch},
+        .current = {.value = memory, .value_len = (uint32_t)value.len, .epoch = overlay->epoch},
         .hash = key->hash,
         .value_capacity = (uint32_t)value.len,
         .key_len = (uint32_t)key_len,
@@ -141,8 +141,8 @@ static struct overlay_entry *new_entry(struct overlay *overlay, const struct ove
 static void begin_version(struct overlay *overlay, struct overlay_entry *entry)
 {
     struct overlay_version *older = chunks_alloc(&overlay->memory, sizeof *older);
-    *older = entry->now;
-    entry->now = (struct overlay_version){.older = older, .epoch = overlay->epoch};
+    *older = entry->current;
+    entry->current = (struct overlay_version){.older = older, .epoch = overlay->epoch};
     entry->value_capacity = 0;
 }
 
@@ -153,16 +153,16 @@ static void set_value(struct overlay *overlay, struct overlay_entry *entry, stru
         size_t capacity = value.len + value.len / 4;
         uint8_t *memory = chunks_alloc(&overlay->memory, capacity);
         memcpy(memory, value.data, value.len);
-        entry->now.value = memory;
+        entry->current.value = memory;
         entry->value_capacity = (uint32_t)capacity;
     } else if (value.len > 0) {
-        memmove((uint8_t *)(uintptr_t)entry->now.value, value.data, value.len);
+        memmove((uint8_t *)(uintptr_t)entry->current.value, value.data, value.len);
     }
-    entry->now.value_len = (uint32_t)value.len;
+    entry->current.value_len = (uint32_t)value.len;
 }
 
-static void change(struct overlay *overlay, const struct overlay_key *key, struct bytes value,
-                   bool removed)
+static void apply_change(struct overlay *overlay, const struct overlay_key *key, struct bytes value,
+                         bool removed)
 {
     assert(key->key.len < UINT32_MAX && value.len < UINT32_MAX / 2);
     size_t slot = slot_of(overlay, key);
@@ -181,12 +181,12 @@ static void change(struct overlay *overlay, const struct overlay_key *key, struc
         }
     } else {
         entry = overlay->entries[slot];
-        if (entry->now.epoch != overlay->epoch) {
+        if (entry->current.epoch != overlay->epoch) {
             begin_version(overlay, entry);
         }
         set_value(overlay, entry, value);
     }
-    entry->now.removed = removed;
+    entry->current.removed = removed;
     overlay->has_changed = true;
 }
 
@@ -214,7 +214,7 @@ struct overlay *overlay_new_large(size_t bytes)
         slots *= 2;
     }
     struct overlay *overlay = new_overlay(bytes, slots);
-    overlay->memory.are_large = bytes >= LARGE_FROM_BYTES;
+    overlay->memory.are_large = bytes >= HUGE_PAGE_THRESHOLD_BYTES;
     return overlay;
 }
 
@@ -230,11 +230,11 @@ void overlay_free(struct overlay *overlay)
     free(overlay);
 }
 
-void overlay_settle(struct overlay *overlay)
+void overlay_finish_sorting(struct overlay *overlay)
 {
     for (size_t kind = 0; kind < KINDS; kind++) {
         if (overlay->orders[kind] != NULL) {
-            order_close_if_empty(overlay->orders[kind]);
+            order_sort_pending(overlay->orders[kind]);
         }
     }
 }
@@ -263,12 +263,12 @@ void overlay_reset(struct overlay *overlay)
 
 void overlay_put(struct overlay *overlay, const struct overlay_key *key, struct bytes value)
 {
-    change(overlay, key, value, false);
+    apply_change(overlay, key, value, false);
 }
 
 void overlay_remove(struct overlay *overlay, const struct overlay_key *key)
 {
-    change(overlay, key, bytes_of(NULL, 0), true);
+    apply_change(overlay, key, bytes_of(NULL, 0), true);
 }
 
 void overlay_prefetch_tag(const struct overlay *overlay, uint64_t hash)
@@ -296,7 +296,8 @@ void overlay_prefetch_entry(const struct overlay *overlay, uint64_t hash)
 static void copy_entry(struct overlay *overlay, const struct overlay_entry *entry)
 {
     const struct overlay_key key = {entry->hash, overlay_entry_key(entry), entry->kind_and_key[0]};
-    change(overlay, &key, bytes_of(entry->now.value, entry->now.value_len), entry->now.removed);
+    apply_change(overlay, &key, bytes_of(entry->current.value, entry->current.value_len),
+                 entry->current.removed);
 }
 
 /* Copies the entries of a run. Their target slots are rarely in the CPU cache, so all of them are
@@ -322,7 +323,7 @@ static void merge_kind(struct overlay *overlay, const struct overlay_order *from
         for (size_t i = 0; i < from->run_count; i++) {
             merge_run(overlay, &from->runs[i]);
         }
-        merge_run(overlay, &from->fresh);
+        merge_run(overlay, &from->unsorted);
     }
 }
 
@@ -338,7 +339,7 @@ void overlay_distribute(const struct overlay *from, uint8_t kind,
 {
     const struct overlay_order *order = from->orders[kind];
     for (size_t i = 0; order != NULL && i <= order->run_count; i++) {
-        const struct order_run *run = i < order->run_count ? &order->runs[i] : &order->fresh;
+        const struct order_run *run = i < order->run_count ? &order->runs[i] : &order->unsorted;
         for (size_t k = 0; k < run->count; k++) {
             copy_entry(pick(context, run->items[k].entry->hash), run->items[k].entry);
         }
@@ -360,7 +361,7 @@ uint32_t overlay_freeze(struct overlay *overlay)
 /* Returns the entry's version as of `epoch`, or NULL if the entry was created later. */
 static const struct overlay_version *version_at(const struct overlay_entry *entry, uint32_t epoch)
 {
-    const struct overlay_version *version = &entry->now;
+    const struct overlay_version *version = &entry->current;
     while (version != NULL && version->epoch > epoch) {
         version = version->older;
     }

@@ -17,7 +17,7 @@
  *
  * Threads: one thread makes changes, and may call overlay_find without locking. Other threads may
  * read older epochs if the owner provides a lock. That lock must exclude changes during a read, and
- * must serialize all fetches. No lock is needed after overlay_settle.
+ * must serialize all fetches. No lock is needed after overlay_finish_sorting.
  */
 #ifndef STORAGE_OVERLAY_H
 #define STORAGE_OVERLAY_H
@@ -33,7 +33,7 @@ struct overlay *overlay_new_large(size_t bytes);
 void overlay_free(struct overlay *overlay);
 /* Finishes sorting after the last change. Finds and fetches then modify nothing, and may run
  * concurrently. */
-void overlay_settle(struct overlay *overlay);
+void overlay_finish_sorting(struct overlay *overlay);
 /* Discards all changes. */
 void overlay_reset(struct overlay *overlay);
 

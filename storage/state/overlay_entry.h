@@ -19,9 +19,9 @@ struct overlay_version {
 };
 
 struct overlay_entry {
-    struct overlay_version now;
+    struct overlay_version current;
     uint64_t hash;
-    uint32_t value_capacity; /* size of the value buffer of `now` */
+    uint32_t value_capacity; /* size of the value buffer of `current` */
     uint32_t key_len;        /* includes the kind byte */
     uint8_t kind_and_key[];
 };

@@ -16,20 +16,20 @@
 #include "overlay_entry.h"
 
 /* Maximum number of unsorted entries, and maximum combined size of two runs in a regular merge. */
-#define MAX_SORT_ITEMS    4096u
-#define FIRST_ITEMS       64u
-#define MIN_SETTLED_ITEMS 256u
+#define MAX_SORT_ITEMS           4096u
+#define INITIAL_CAPACITY         64u
+#define MIN_ITEMS_TO_KEEP_PREFIX 256u
 /* A walk prefetches the entry this many positions ahead in the same run. */
-#define WALK_AHEAD 4
+#define PREFETCH_DISTANCE 4
 
 /* Returns the key's sort prefix. A key that lacks the common prefix gets 0 or UINT64_MAX, depending
  * on whether it sorts before or after that prefix. */
 static uint64_t prefix_of(const struct overlay_order *order, struct bytes key)
 {
     size_t len = key.len < order->common_len ? key.len : order->common_len;
-    int beginning = len > 0 ? memcmp(key.data, order->common, len) : 0;
-    if (beginning != 0 || len < order->common_len) {
-        return beginning > 0 ? UINT64_MAX : 0;
+    int comparison = len > 0 ? memcmp(key.data, order->common, len) : 0;
+    if (comparison != 0 || len < order->common_len) {
+        return comparison > 0 ? UINT64_MAX : 0;
     }
     uint64_t prefix = 0;
     size_t left = key.len - len;
@@ -51,13 +51,13 @@ static size_t common_length(struct bytes a, struct bytes b)
 
 /* Chooses the longest common prefix of the unsorted keys. Any prefix would be correct, but the
  * longest makes the sort prefixes most selective. */
-static void choose_common(struct overlay_order *order)
+static void choose_common_prefix(struct overlay_order *order)
 {
-    const struct order_run *fresh = &order->fresh;
-    struct bytes common = overlay_entry_key(fresh->items[0].entry);
-    common.len = common.len < ORDER_COMMON ? common.len : ORDER_COMMON;
-    for (size_t i = 1; i < fresh->count && common.len > 0; i++) {
-        common.len = common_length(common, overlay_entry_key(fresh->items[i].entry));
+    const struct order_run *unsorted = &order->unsorted;
+    struct bytes common = overlay_entry_key(unsorted->items[0].entry);
+    common.len = common.len < MAX_COMMON_PREFIX_BYTES ? common.len : MAX_COMMON_PREFIX_BYTES;
+    for (size_t i = 1; i < unsorted->count && common.len > 0; i++) {
+        common.len = common_length(common, overlay_entry_key(unsorted->items[i].entry));
     }
     memcpy(order->common, common.data, common.len);
     order->common_len = common.len;
@@ -117,7 +117,7 @@ static void sort_items(struct order_item *items, size_t count, struct order_item
 static void run_reserve(struct order_run *run, size_t count)
 {
     if (count > run->capacity) {
-        size_t capacity = run->capacity == 0 ? FIRST_ITEMS : run->capacity * 2;
+        size_t capacity = run->capacity == 0 ? INITIAL_CAPACITY : run->capacity * 2;
         run->capacity = capacity > count ? capacity : count;
         run->items = memory_realloc(run->items, run->capacity * sizeof *run->items);
     }
@@ -170,33 +170,35 @@ static void unsort_if_few(struct overlay_order *order)
     for (size_t i = 0; i < order->run_count; i++) {
         count += order->runs[i].count;
     }
-    if (count < MIN_SETTLED_ITEMS) {
+    if (count < MIN_ITEMS_TO_KEEP_PREFIX) {
         while (order->run_count > 0) {
             struct order_run *run = &order->runs[--order->run_count];
-            run_append(&order->fresh, run->items, run->count);
+            run_append(&order->unsorted, run->items, run->count);
             run_free(run);
         }
     }
 }
 
-void order_close_if_empty(struct overlay_order *order)
+void order_sort_pending(struct overlay_order *order)
 {
-    struct order_run *fresh = &order->fresh;
-    if (fresh->count == 0) {
+    struct order_run *unsorted = &order->unsorted;
+    if (unsorted->count == 0) {
         return;
     }
     unsort_if_few(order);
     if (order->run_count == 0) {
-        choose_common(order);
-        for (size_t i = 0; i < fresh->count; i++) {
-            fresh->items[i].prefix = prefix_of(order, overlay_entry_key(fresh->items[i].entry));
+        choose_common_prefix(order);
+        for (size_t i = 0; i < unsorted->count; i++) {
+            unsorted->items[i].prefix =
+                prefix_of(order, overlay_entry_key(unsorted->items[i].entry));
         }
     }
-    struct order_item *sorted = memory_copy(fresh->items, fresh->count * sizeof *fresh->items);
-    sort_items(sorted, fresh->count, fresh->items);
+    struct order_item *sorted =
+        memory_copy(unsorted->items, unsorted->count * sizeof *unsorted->items);
+    sort_items(sorted, unsorted->count, unsorted->items);
     order->runs[order->run_count++] =
-        (struct order_run){.items = sorted, .count = fresh->count, .capacity = fresh->count};
-    fresh->count = 0;
+        (struct order_run){.items = sorted, .count = unsorted->count, .capacity = unsorted->count};
+    unsorted->count = 0;
     while (is_merge_due(order)) {
         merge_runs(&order->runs[order->run_count - 2], &order->runs[order->run_count - 1]);
         order->run_count--;
@@ -213,26 +215,26 @@ void order_clear(struct overlay_order *order)
     while (order->run_count > 0) {
         run_free(&order->runs[--order->run_count]);
     }
-    order->fresh.count = 0;
+    order->unsorted.count = 0;
 }
 
 void order_free(struct overlay_order *order)
 {
     order_clear(order);
-    run_free(&order->fresh);
+    run_free(&order->unsorted);
     free(order);
 }
 
 void order_add(struct overlay_order *order, const struct overlay_entry *entry)
 {
-    struct order_run *fresh = &order->fresh;
-    if (fresh->count == MAX_SORT_ITEMS) {
-        order_close_if_empty(order);
+    struct order_run *unsorted = &order->unsorted;
+    if (unsorted->count == MAX_SORT_ITEMS) {
+        order_sort_pending(order);
     }
-    run_reserve(fresh, fresh->count + 1);
+    run_reserve(unsorted, unsorted->count + 1);
     /* Compute the prefix now, while the key is in the CPU cache. */
     uint64_t prefix = order->run_count > 0 ? prefix_of(order, overlay_entry_key(entry)) : 0;
-    fresh->items[fresh->count++] = (struct order_item){prefix, entry};
+    unsorted->items[unsorted->count++] = (struct order_item){prefix, entry};
 }
 
 /* ---- walks ---- */
@@ -257,36 +259,36 @@ static size_t count_below(const struct order_run *run, uint64_t prefix, struct b
 }
 
 /* Returns true if the walk visits the next entry of `a` before that of `b`. */
-static bool is_before(const struct order_walk *walk, const struct order_rest *a,
-                      const struct order_rest *b)
+static bool is_before(const struct order_walk *walk, const struct run_cursor *a,
+                      const struct run_cursor *b)
 {
     return walk->back ? is_below(b->end - 1, a->end - 1) : is_below(a->first, b->first);
 }
 
-/* Restores the heap order by moving the element at `place` down. */
-static void sift_down(struct order_walk *walk, size_t place)
+/* Restores the heap order by moving the element at `position` down. */
+static void sift_down(struct order_walk *walk, size_t position)
 {
-    struct order_rest moved = walk->rests[place];
-    for (size_t child = place * 2 + 1; child < walk->rest_count; child = place * 2 + 1) {
-        if (child + 1 < walk->rest_count &&
-            is_before(walk, &walk->rests[child + 1], &walk->rests[child])) {
+    struct run_cursor moved = walk->cursors[position];
+    for (size_t child = position * 2 + 1; child < walk->cursor_count; child = position * 2 + 1) {
+        if (child + 1 < walk->cursor_count &&
+            is_before(walk, &walk->cursors[child + 1], &walk->cursors[child])) {
             child++;
         }
-        if (!is_before(walk, &walk->rests[child], &moved)) {
+        if (!is_before(walk, &walk->cursors[child], &moved)) {
             break;
         }
-        walk->rests[place] = walk->rests[child];
-        place = child;
+        walk->cursors[position] = walk->cursors[child];
+        position = child;
     }
-    walk->rests[place] = moved;
+    walk->cursors[position] = moved;
 }
 
 void order_walk_begin(struct order_walk *walk, struct overlay_order *order,
                       const struct order_range *range)
 {
-    order_close_if_empty(order);
+    order_sort_pending(order);
     walk->back = range->back;
-    walk->rest_count = 0;
+    walk->cursor_count = 0;
     uint64_t from = prefix_of(order, range->from);
     uint64_t to = prefix_of(order, range->to);
     for (size_t i = 0; i < order->run_count; i++) {
@@ -294,27 +296,28 @@ void order_walk_begin(struct order_walk *walk, struct overlay_order *order,
         size_t first = count_below(run, from, range->from, range->after_from);
         size_t end = range->to.len > 0 ? count_below(run, to, range->to, false) : run->count;
         if (first < end) {
-            walk->rests[walk->rest_count++] =
-                (struct order_rest){run->items + first, run->items + end};
+            walk->cursors[walk->cursor_count++] =
+                (struct run_cursor){run->items + first, run->items + end};
         }
     }
-    for (size_t place = walk->rest_count / 2; place > 0; place--) {
-        sift_down(walk, place - 1);
+    for (size_t position = walk->cursor_count / 2; position > 0; position--) {
+        sift_down(walk, position - 1);
     }
 }
 
 const struct overlay_entry *order_walk_next(struct order_walk *walk)
 {
-    if (walk->rest_count == 0) {
+    if (walk->cursor_count == 0) {
         return NULL;
     }
-    struct order_rest *rest = &walk->rests[0];
-    const struct order_item *next = walk->back ? --rest->end : rest->first++;
-    if (rest->first == rest->end) {
-        *rest = walk->rests[--walk->rest_count];
-    } else if (rest->end - rest->first > WALK_AHEAD) {
+    struct run_cursor *cursor = &walk->cursors[0];
+    const struct order_item *next = walk->back ? --cursor->end : cursor->first++;
+    if (cursor->first == cursor->end) {
+        *cursor = walk->cursors[--walk->cursor_count];
+    } else if (cursor->end - cursor->first > PREFETCH_DISTANCE) {
         overlay_entry_prefetch(
-            (walk->back ? rest->end - 1 - WALK_AHEAD : rest->first + WALK_AHEAD)->entry);
+            (walk->back ? cursor->end - 1 - PREFETCH_DISTANCE : cursor->first + PREFETCH_DISTANCE)
+                ->entry);
     }
     sift_down(walk, 0);
     return next->entry;

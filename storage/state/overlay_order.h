@@ -35,12 +35,12 @@ struct order_run {
 
 #define ORDER_RUNS 128u
 
-#define ORDER_COMMON 48u
+#define MAX_COMMON_PREFIX_BYTES 48u
 
 struct overlay_order {
-    uint8_t common[ORDER_COMMON]; /* common prefix of the first run's keys */
+    uint8_t common[MAX_COMMON_PREFIX_BYTES]; /* common prefix of the first run's keys */
     size_t common_len;
-    struct order_run fresh; /* unsorted; `prefix` is not set until the first run exists */
+    struct order_run unsorted; /* unsorted; `prefix` is not set until the first run exists */
     struct order_run runs[ORDER_RUNS];
     size_t run_count;
 };
@@ -49,7 +49,7 @@ struct overlay_order *order_new(void);
 void order_free(struct overlay_order *order);
 void order_clear(struct overlay_order *order);
 /* Sorts the unsorted entries. Until the next change, walks then modify nothing. */
-void order_close_if_empty(struct overlay_order *order);
+void order_sort_pending(struct overlay_order *order);
 void order_add(struct overlay_order *order, const struct overlay_entry *entry);
 
 /* The key range of a walk. `from` is inclusive unless after_from is set. `to` is exclusive, and an
@@ -62,15 +62,15 @@ struct order_range {
 };
 
 /* The part of a run that a walk has yet to visit. */
-struct order_rest {
+struct run_cursor {
     const struct order_item *first;
     const struct order_item *end;
 };
 
 struct order_walk {
     bool back;
-    size_t rest_count;
-    struct order_rest rests[ORDER_RUNS]; /* a heap; rests[0] has the next entry */
+    size_t cursor_count;
+    struct run_cursor cursors[ORDER_RUNS]; /* a heap; rests[0] has the next entry */
 };
 
 void order_walk_begin(struct order_walk *walk, struct overlay_order *order,

@@ -24,7 +24,7 @@ struct read_ahead_window {
     uint32_t starts[WINDOW_RECORDS];
     size_t count;
     bool is_last; /* the files have no later record of this kind */
-    uint64_t used;
+    uint64_t last_used;
 };
 
 struct read_ahead {
@@ -129,7 +129,7 @@ static void fill(struct read_ahead_cursor *cursor)
 
 /* ---- cursors ---- */
 
-static void show(struct read_ahead_cursor *cursor, size_t place)
+static void move_cursor(struct read_ahead_cursor *cursor, size_t place)
 {
     cursor->place = place;
     cursor->is_valid = place < cursor->window->count;
@@ -164,7 +164,7 @@ void read_ahead_seek(struct read_ahead *ahead, struct bytes from, struct bytes e
     *cursor = (struct read_ahead_cursor){.owner = ahead, .end = end};
     for (size_t i = 0; i < WINDOWS && cursor->window == NULL; i++) {
         struct read_ahead_window *window = &ahead->windows[i];
-        oldest = window->used < oldest->used ? window : oldest;
+        oldest = window->last_used < oldest->last_used ? window : oldest;
         cursor->window = covers(window, from) ? window : NULL;
     }
     if (cursor->window == NULL) {
@@ -173,8 +173,8 @@ void read_ahead_seek(struct read_ahead *ahead, struct bytes from, struct bytes e
         buffer_append_bytes(&oldest->from, from);
         fill(cursor);
     }
-    cursor->window->used = ++ahead->seeks;
-    show(cursor, count_below(cursor->window, from));
+    cursor->window->last_used = ++ahead->seeks;
+    move_cursor(cursor, count_below(cursor->window, from));
 }
 
 void read_ahead_next(struct read_ahead_cursor *cursor)
@@ -182,7 +182,7 @@ void read_ahead_next(struct read_ahead_cursor *cursor)
     assert(cursor->is_valid);
     struct read_ahead_window *window = cursor->window;
     if (cursor->place + 1 < window->count || window->is_last) {
-        show(cursor, cursor->place + 1);
+        move_cursor(cursor, cursor->place + 1);
         return;
     }
     /* Refill the window starting at the current key, because the next scan may start there too. */
@@ -191,5 +191,5 @@ void read_ahead_next(struct read_ahead_cursor *cursor)
     fill(cursor);
     bool has_current =
         window->count > 0 && bytes_equal(key_at(window, 0), buffer_bytes(&window->from));
-    show(cursor, has_current);
+    move_cursor(cursor, has_current);
 }

@@ -94,7 +94,7 @@ static bool read_applied_index(struct state_reader *reader, uint64_t *applied_in
     struct bytes value;
     bool empty;
     *applied_index = 0;
-    switch (state_reader_get(reader, OWN_KIND, APPLIED_KEY, &value, error)) {
+    switch (state_reader_get(reader, APPLIED_INDEX_KIND, APPLIED_KEY, &value, error)) {
     case STORE_ERROR:
         return false;
     case STORE_ABSENT:
@@ -149,7 +149,7 @@ static void free_db(struct state_db *db)
     }
     if (db->memtables != NULL) {
         prefetch_free(db->prefetch);
-        read_ahead_free(db->reader.front.ahead);
+        read_ahead_free(db->reader.layers.ahead);
         memtables_free(db->memtables);
         hot_records_free(db->hot);
     }
@@ -220,7 +220,7 @@ void state_db_enter_thread(void)
  * nonexistent key and flushes the deletion. */
 static bool drop_empty_logs(const struct state_db *db, struct error *error)
 {
-    const char unused_key = OWN_KIND;
+    const char unused_key = APPLIED_INDEX_KIND;
     char *message = NULL;
     rocksdb_writeoptions_t *write = rocksdb_writeoptions_create();
     rocksdb_flushoptions_t *flush = rocksdb_flushoptions_create();
@@ -234,9 +234,9 @@ static bool drop_empty_logs(const struct state_db *db, struct error *error)
     return message == NULL || state_fail(error, db->path, "written", message);
 }
 
-static size_t size_or(size_t given, size_t otherwise)
+static size_t size_or(size_t given, size_t fallback)
 {
-    return given != 0 ? given : otherwise;
+    return given != 0 ? given : fallback;
 }
 
 static bool start_memtables(struct state_db *db, size_t write_buffer_bytes,
@@ -247,14 +247,14 @@ static bool start_memtables(struct state_db *db, size_t write_buffer_bytes,
     db->hot = hot_records_new(LEDGER_KIND_STOCK,
                               size_or(options->stock_cache_bytes, STATE_STOCK_CACHE_BYTES) / 2);
     db->prefetch = prefetch_new(db->db);
-    db->reader.front.ahead = read_ahead_new(db->db);
-    db->reader.front.hot = db->hot;
-    db->reader.front.memtables = db->memtables;
-    db->reader.front.view = memtables_newest(db->memtables);
+    db->reader.layers.ahead = read_ahead_new(db->db);
+    db->reader.layers.hot = db->hot;
+    db->reader.layers.memtables = db->memtables;
+    db->reader.layers.view = memtables_newest(db->memtables);
     const struct id_filter_options ids = {db->db, ID_FILTER_FIRST_KEYS,
                                           size_or(options->id_filter_bytes, LIMIT_ID_FILTER_BYTES)};
     db->ids = id_filter_start(&ids);
-    db->reader.front.ids = db->ids;
+    db->reader.layers.ids = db->ids;
     db->flusher =
         flusher_start(db->db, db->options, db->path, db->memtables, db->ids, db->compaction, error);
     return db->flusher != NULL;
@@ -293,7 +293,8 @@ struct state_db *state_db_open(const struct state_db_options *options, struct er
         free_db(db);
         return NULL;
     }
-    state_reader_open(&db->reader, db->db, db->path, &(struct state_front){.pending = db->pending});
+    state_reader_open(&db->reader, db->db, db->path,
+                      &(struct memory_layers){.pending = db->pending});
     if (!read_applied_index(&db->reader, &db->applied_index, is_foreign, error) ||
         !(db->is_read_only || (drop_empty_logs(db, error) &&
                                start_memtables(db, write_buffer_bytes, options, error)))) {
@@ -356,7 +357,7 @@ uint64_t state_db_slowed_us(const struct state_db *db)
 
 /* ---- the store ---- */
 
-static bool refuse_failed(const struct state_db *db, struct error *error)
+static bool report_earlier_failure(const struct state_db *db, struct error *error)
 {
     return error_set(
         error, "the state database %s is not writable after an earlier failure; stop the node",
@@ -375,7 +376,7 @@ static bool db_put(void *store, enum ledger_kind kind, struct bytes key, struct 
 {
     struct state_db *db = store;
     (void)error;
-    assert((uint8_t)kind != OWN_KIND);
+    assert((uint8_t)kind != APPLIED_INDEX_KIND);
     const struct overlay_key hashed = overlay_key_of((uint8_t)kind, key);
     overlay_put(db->pending, &hashed, value);
     /* Release only after the put, because `key` and `value` may point into the last get's
@@ -388,7 +389,7 @@ static bool db_remove(void *store, enum ledger_kind kind, struct bytes key, stru
 {
     struct state_db *db = store;
     (void)error;
-    assert((uint8_t)kind != OWN_KIND);
+    assert((uint8_t)kind != APPLIED_INDEX_KIND);
     const struct overlay_key hashed = overlay_key_of((uint8_t)kind, key);
     overlay_remove(db->pending, &hashed);
     state_reader_release(&db->reader);
@@ -411,7 +412,7 @@ static bool db_scan_back(void *store, enum ledger_kind kind, struct bytes from, 
     return state_reader_scan(&db->reader, &range, visit, context, error);
 }
 
-static void db_expect(void *store, enum ledger_kind kind, struct bytes key)
+static void db_prefetch(void *store, enum ledger_kind kind, struct bytes key)
 {
     struct state_db *db = store;
     const struct overlay_key hashed = overlay_key_of((uint8_t)kind, key);
@@ -432,7 +433,7 @@ struct ledger_store state_db_store(struct state_db *db)
         .remove = db_remove,
         .scan = db_scan,
         .scan_back = db_scan_back,
-        .expect = db_expect,
+        .expect = db_prefetch,
     };
     return (struct ledger_store){&ops, db};
 }
@@ -451,12 +452,12 @@ bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *
 {
     assert(applied_index > db->applied_index); /* each entry is applied only once */
     if (db->failed) {
-        return refuse_failed(db, error);
+        return report_earlier_failure(db, error);
     }
     state_reader_release(&db->reader);
     db->failed = !memtables_commit(db->memtables, db->pending, applied_index, error);
     if (memtables_has_dropped_table(db->memtables)) {
-        read_ahead_invalidate(db->reader.front.ahead);
+        read_ahead_invalidate(db->reader.layers.ahead);
     }
     hot_records_commit(db->hot, db->pending);
     if (db->ids != NULL) {
@@ -478,12 +479,12 @@ bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *
 static char *background_error(const struct state_db *db)
 {
     char *message = NULL;
-    rocksdb_writebatch_t *nothing = rocksdb_writebatch_create();
+    rocksdb_writebatch_t *empty_batch = rocksdb_writebatch_create();
     rocksdb_writeoptions_t *options = rocksdb_writeoptions_create();
     rocksdb_writeoptions_disable_WAL(options, 1);
-    rocksdb_write(db->db, options, nothing, &message);
+    rocksdb_write(db->db, options, empty_batch, &message);
     rocksdb_writeoptions_destroy(options);
-    rocksdb_writebatch_destroy(nothing);
+    rocksdb_writebatch_destroy(empty_batch);
     return message;
 }
 
@@ -491,7 +492,7 @@ bool state_db_check(struct state_db *db, struct error *error)
 {
     uint64_t failures = 0;
     if (db->failed) {
-        return refuse_failed(db, error);
+        return report_earlier_failure(db, error);
     }
     if (!memtables_check(db->memtables, error)) {
         db->failed = true;
@@ -527,7 +528,7 @@ uint64_t state_db_applied_index(const struct state_db *db)
 
 /* ---- prefetching ---- */
 
-bool state_db_misses_stock(const struct state_db *db)
+bool state_db_should_prefetch(const struct state_db *db)
 {
     return db->recent_misses > MISS_WINDOW;
 }
@@ -580,12 +581,12 @@ struct state_db_view *state_db_view_open(struct state_db *db)
     /* Take the snapshot before freezing the memtables. Changes that are flushed in between are
      * still visible through the memtables, which take precedence. */
     view->snapshot = rocksdb_create_snapshot(db->db);
-    struct state_front front = {0};
+    struct memory_layers layers = {0};
     if (db->memtables != NULL) {
         memtables_freeze(db->memtables, &view->memtables);
-        front = (struct state_front){.memtables = db->memtables, .view = &view->memtables};
+        layers = (struct memory_layers){.memtables = db->memtables, .view = &view->memtables};
     }
-    state_reader_open(&view->reader, db->db, db->path, &front);
+    state_reader_open(&view->reader, db->db, db->path, &layers);
     rocksdb_readoptions_set_snapshot(view->reader.options, view->snapshot);
     /* Views are used for long scans, which would evict useful blocks from the cache. */
     rocksdb_readoptions_set_fill_cache(view->reader.options, 0);
@@ -686,7 +687,7 @@ static bool read_checkpoint_index(const struct state_db *db, const char *path,
         return state_fail(error, path, "opened", message);
     }
     struct state_reader reader;
-    state_reader_open(&reader, copy, path, &(struct state_front){0});
+    state_reader_open(&reader, copy, path, &(struct memory_layers){0});
     bool is_foreign;
     bool read = read_applied_index(&reader, applied_index, &is_foreign, error);
     state_reader_close(&reader);

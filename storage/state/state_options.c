@@ -15,7 +15,7 @@
 /* Level-0 files are compacted when their total size reaches the size limit of the base level. That
  * limit is two to three write buffers, depending on the node id. A write buffer full of checkouts
  * gives a file of a fifth of its size, so this amounts to ten to fifteen files. */
-#define FIRST_LEVEL_BUFFERS 2
+#define BASE_LEVEL_BUFFERS 2
 /* Level-0 files are also compacted when there are this many, because each file adds a lookup to
  * every read. With a lower trigger, RocksDB under load would keep compacting into the base level,
  * and would never get to move that data further down. */
@@ -135,7 +135,7 @@ static void set_levels(rocksdb_options_t *options, uint64_t node_id, size_t writ
     rocksdb_options_set_level0_file_num_compaction_trigger(options, LEVEL0_TRIGGER_FILES);
     rocksdb_options_set_level0_slowdown_writes_trigger(options, STALLING_FILES);
     rocksdb_options_set_level0_stop_writes_trigger(options, STALLING_FILES);
-    rocksdb_options_set_max_bytes_for_level_base(options, FIRST_LEVEL_BUFFERS * buffer +
+    rocksdb_options_set_max_bytes_for_level_base(options, BASE_LEVEL_BUFFERS * buffer +
                                                               stagger_offset(buffer, node_id));
     rocksdb_options_set_max_bytes_for_level_multiplier(options, LEVEL_MULTIPLIER);
     rocksdb_options_compaction_readahead_size(options, READ_BYTES);

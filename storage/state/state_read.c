@@ -43,13 +43,13 @@ bool state_fail(struct error *error, const char *path, const char *what, char *m
 }
 
 void state_reader_open(struct state_reader *reader, rocksdb_t *db, const char *path,
-                       const struct state_front *front)
+                       const struct memory_layers *layers)
 {
     *reader = (struct state_reader){
         .db = db,
         .options = rocksdb_readoptions_create(),
         .path = path,
-        .front = *front,
+        .layers = *layers,
     };
     /* Scans must bypass the prefix Bloom filters, which only know whole keys. */
     rocksdb_readoptions_set_total_order_seek(reader->options, 1);
@@ -78,18 +78,18 @@ static void set_key(struct buffer *out, uint8_t kind, struct bytes key)
     buffer_append_bytes(out, key);
 }
 
-static enum overlay_found find_change(const struct state_front *front,
+static enum overlay_found find_change(const struct memory_layers *layers,
                                       const struct overlay_key *hashed, struct bytes *value)
 {
     enum overlay_found found = OVERLAY_UNCHANGED;
-    if (front->pending != NULL) {
-        found = overlay_find(front->pending, hashed, OVERLAY_NEWEST, value);
+    if (layers->pending != NULL) {
+        found = overlay_find(layers->pending, hashed, OVERLAY_NEWEST, value);
     }
-    if (found == OVERLAY_UNCHANGED && front->hot != NULL) {
-        found = hot_records_find(front->hot, hashed, value);
+    if (found == OVERLAY_UNCHANGED && layers->hot != NULL) {
+        found = hot_records_find(layers->hot, hashed, value);
     }
-    if (found == OVERLAY_UNCHANGED && front->memtables != NULL) {
-        found = memtables_find(front->memtables, front->view, hashed, value);
+    if (found == OVERLAY_UNCHANGED && layers->memtables != NULL) {
+        found = memtables_find(layers->memtables, layers->view, hashed, value);
     }
     return found;
 }
@@ -98,18 +98,18 @@ bool state_reader_has_in_memory(const struct state_reader *reader, uint8_t kind,
 {
     struct bytes value;
     const struct overlay_key hashed = overlay_key_of(kind, key);
-    return find_change(&reader->front, &hashed, &value) != OVERLAY_UNCHANGED;
+    return find_change(&reader->layers, &hashed, &value) != OVERLAY_UNCHANGED;
 }
 
 enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, struct bytes key,
                                    struct bytes *value, struct error *error)
 {
     const struct overlay_key hashed = overlay_key_of(kind, key);
-    enum overlay_found change = find_change(&reader->front, &hashed, value);
+    enum overlay_found change = find_change(&reader->layers, &hashed, value);
     if (change != OVERLAY_UNCHANGED) {
         return change == OVERLAY_PUT ? STORE_FOUND : STORE_ABSENT;
     }
-    if (reader->front.ids != NULL && id_filter_is_absent(reader->front.ids, &hashed)) {
+    if (reader->layers.ids != NULL && id_filter_is_absent(reader->layers.ids, &hashed)) {
         return STORE_ABSENT;
     }
     /* Copy the key before releasing the last value, because the key may point into that value. */
@@ -128,10 +128,10 @@ enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, st
     size_t len;
     const char *data = rocksdb_pinnableslice_value(reader->pinned, &len);
     *value = bytes_of(data, len);
-    if (reader->front.hot != NULL) {
-        const struct overlay_key own = {hashed.hash,
-                                        bytes_of(reader->key.data + 1, reader->key.len - 1), kind};
-        hot_records_put(reader->front.hot, &own, *value);
+    if (reader->layers.hot != NULL) {
+        const struct overlay_key copied = {
+            hashed.hash, bytes_of(reader->key.data + 1, reader->key.len - 1), kind};
+        hot_records_put(reader->layers.hot, &copied, *value);
         reader->stock_misses += kind == LEDGER_KIND_STOCK;
     }
     return STORE_FOUND;
@@ -149,12 +149,12 @@ struct source {
     struct overlay_range range;
     size_t at;
     size_t count;
-    size_t fetched; /* requested batch size; a smaller `count` means the end */
+    size_t requested; /* requested batch size; a smaller `count` means the end */
     struct overlay_record records[MAX_FETCH];
 };
 
 struct walk {
-    const struct state_front *front;
+    const struct memory_layers *layers;
     rocksdb_iterator_t *iterator; /* NULL if records from the files come from `cursor` */
     struct read_ahead_cursor cursor;
     bool back;
@@ -171,22 +171,22 @@ static struct bytes record_key(const struct overlay_record *record)
 
 static void fetch(const struct walk *walk, size_t index, struct source *source, size_t limit)
 {
-    const struct state_front *front = walk->front;
-    bool has_pending = front->pending != NULL;
+    const struct memory_layers *layers = walk->layers;
+    bool has_pending = layers->pending != NULL;
     source->at = 0;
-    source->fetched = limit;
+    source->requested = limit;
     source->count = has_pending && index == 0
-                        ? overlay_fetch(front->pending, &source->range, source->records, limit)
-                        : memtables_fetch(front->memtables, front->view, index - has_pending,
+                        ? overlay_fetch(layers->pending, &source->range, source->records, limit)
+                        : memtables_fetch(layers->memtables, layers->view, index - has_pending,
                                           &source->range, source->records, limit);
 }
 
 /* Returns the next change of a source, fetching another batch if necessary. Returns NULL at the
  * end. */
-static const struct overlay_record *first_of(struct walk *walk, size_t index)
+static const struct overlay_record *peek_change(struct walk *walk, size_t index)
 {
     struct source *source = &walk->sources[index];
-    if (source->at == source->count && source->count == source->fetched) {
+    if (source->at == source->count && source->count == source->requested) {
         struct bytes last = record_key(&source->records[source->count - 1]);
         if (walk->back && last.len == 0) {
             return NULL; /* no key sorts before the empty key */
@@ -199,11 +199,11 @@ static const struct overlay_record *first_of(struct walk *walk, size_t index)
 }
 
 /* Sets walk->change to the newest change of the next key, and skips older changes of that key. */
-static void take_change(struct walk *walk)
+static void advance_change(struct walk *walk)
 {
     const struct overlay_record *best = NULL;
     for (size_t i = 0; i < walk->source_count; i++) {
-        const struct overlay_record *record = first_of(walk, i);
+        const struct overlay_record *record = peek_change(walk, i);
         if (record != NULL && best != NULL) {
             int order = bytes_compare(record->kind_and_key, best->kind_and_key);
             best = (walk->back ? order > 0 : order < 0) ? record : best;
@@ -224,13 +224,13 @@ static void take_change(struct walk *walk)
     }
 }
 
-static void begin_changes(struct walk *walk, const struct state_front *front,
+static void begin_changes(struct walk *walk, const struct memory_layers *layers,
                           const struct state_range *range)
 {
-    walk->front = front;
+    walk->layers = layers;
     walk->back = range->back;
     walk->source_count =
-        (front->pending != NULL) + (front->memtables != NULL ? front->view->count : 0);
+        (layers->pending != NULL) + (layers->memtables != NULL ? layers->view->count : 0);
     for (size_t i = 0; i < walk->source_count; i++) {
         walk->sources[i].range = (struct overlay_range){
             .kind = range->kind,
@@ -241,7 +241,7 @@ static void begin_changes(struct walk *walk, const struct state_front *front,
         };
         fetch(walk, i, &walk->sources[i], FIRST_FETCH);
     }
-    take_change(walk);
+    advance_change(walk);
 }
 
 static bool has_file_record(const struct walk *walk)
@@ -269,7 +269,7 @@ static struct bytes file_value(const struct walk *walk)
     return value;
 }
 
-static void pass_record(struct walk *walk)
+static void advance_file_record(struct walk *walk)
 {
     if (walk->iterator == NULL) {
         read_ahead_next(&walk->cursor);
@@ -296,23 +296,23 @@ static int compare_next(const struct walk *walk)
  * visitor returns false. */
 static void merge(struct walk *walk, store_visit visit, void *context)
 {
-    bool wanted = true;
-    while (wanted && (walk->has_change || has_file_record(walk))) {
+    bool should_continue = true;
+    while (should_continue && (walk->has_change || has_file_record(walk))) {
         int order = compare_next(walk);
         if (order > 0) {
             if (!visit(context, file_key(walk), file_value(walk))) {
                 return; /* do not advance: that could mean skipping many tombstones */
             }
-            pass_record(walk);
+            advance_file_record(walk);
             continue;
         }
         if (!walk->change.removed) {
-            wanted = visit(context, record_key(&walk->change), walk->change.value);
+            should_continue = visit(context, record_key(&walk->change), walk->change.value);
         }
         if (order == 0) {
-            pass_record(walk);
+            advance_file_record(walk);
         }
-        take_change(walk);
+        advance_change(walk);
     }
 }
 
@@ -346,7 +346,7 @@ static char *merge_with_cursor(const struct state_reader *reader, struct walk *w
                                store_visit visit, void *context)
 {
     walk->iterator = NULL;
-    read_ahead_seek(reader->front.ahead, buffer_bytes(&reader->key), buffer_bytes(&reader->bound),
+    read_ahead_seek(reader->layers.ahead, buffer_bytes(&reader->key), buffer_bytes(&reader->bound),
                     &walk->cursor);
     merge(walk, visit, context);
     return walk->cursor.failure;
@@ -364,15 +364,15 @@ bool state_reader_scan(struct state_reader *reader, const struct state_range *ra
     }
     /* Use the copied bounds, because the caller's may point into the value that is released
      * below. */
-    struct state_range own = *range;
-    own.from = bytes_of(reader->key.data + 1, reader->key.len - 1);
-    own.to =
+    struct state_range copied = *range;
+    copied.from = bytes_of(reader->key.data + 1, reader->key.len - 1);
+    copied.to =
         range->to.len > 0 ? bytes_of(reader->bound.data + 1, reader->bound.len - 1) : range->to;
     state_reader_release(reader);
     struct walk walk;
-    begin_changes(&walk, &reader->front, &own);
+    begin_changes(&walk, &reader->layers, &copied);
     bool reads_ahead =
-        reader->front.ahead != NULL && !range->back && read_ahead_has_kind(range->kind);
+        reader->layers.ahead != NULL && !range->back && read_ahead_has_kind(range->kind);
     char *message = reads_ahead ? merge_with_cursor(reader, &walk, visit, context)
                                 : merge_with_iterator(reader, &walk, visit, context);
     return message == NULL || state_fail(error, reader->path, "read", message);

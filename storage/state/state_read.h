@@ -20,7 +20,7 @@
 #include "read_ahead.h"
 
 /* The in-memory layers that are consulted before RocksDB. NULL layers are skipped. */
-struct state_front {
+struct memory_layers {
     struct overlay *pending;
     struct hot_records *hot; /* cache of the latest committed stock levels */
     struct memtables *memtables;
@@ -33,16 +33,16 @@ struct state_reader {
     rocksdb_t *db;
     rocksdb_readoptions_t *options;
     const char *path;
-    struct state_front front;
+    struct memory_layers layers;
     rocksdb_pinnableslice_t *pinned;
     struct buffer key;
     struct buffer bound;
     uint64_t stock_misses; /* stock levels that were read from the files; reset by the owner */
 };
 
-/* `path` and the layers in `front` must outlive the reader. */
+/* `path` and the layers in `layers` must outlive the reader. */
 void state_reader_open(struct state_reader *reader, rocksdb_t *db, const char *path,
-                       const struct state_front *front);
+                       const struct memory_layers *layers);
 /* Releases the value returned by the last get. */
 void state_reader_release(struct state_reader *reader);
 void state_reader_close(struct state_reader *reader);

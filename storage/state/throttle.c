@@ -11,7 +11,7 @@
 /* Bytes per second allowed at THROTTLE_SLOWDOWN_FILES, which is more than a node can apply. Two
  * files below THROTTLE_STOP_FILES, the rate is 4 MiB, or about 7,000 orders, per second. A
  * compaction thus has half a minute to finish before the flusher must wait for it. */
-#define FIRST_RATE (UINT64_C(128) << 20)
+#define INITIAL_RATE (UINT64_C(128) << 20)
 /* The number of files is queried once per this many committed bytes. */
 #define STEP_BYTES (64u << 10)
 /* Polling interval. RocksDB has no callback for a finished compaction. */
@@ -48,8 +48,8 @@ uint64_t throttle_delay_us(unsigned long files, size_t bytes, uint64_t took_us)
     }
     unsigned long beyond =
         (files < THROTTLE_STOP_FILES ? files : THROTTLE_STOP_FILES) - THROTTLE_SLOWDOWN_FILES;
-    uint64_t due_us = (uint64_t)bytes * 1000000 / (FIRST_RATE >> (beyond / 2));
-    uint64_t wait_us = due_us > took_us ? due_us - took_us : 0;
+    uint64_t required_us = (uint64_t)bytes * 1000000 / (INITIAL_RATE >> (beyond / 2));
+    uint64_t wait_us = required_us > took_us ? required_us - took_us : 0;
     return wait_us < THROTTLE_MAX_DELAY_US ? wait_us : THROTTLE_MAX_DELAY_US;
 }
 

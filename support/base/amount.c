@@ -29,7 +29,7 @@ static const struct amount_unit *unit_named(const struct amount_unit *units, con
     return NULL;
 }
 
-bool amount_parse(const char *text, const struct amount_unit *units, uint64_t bare,
+bool amount_parse(const char *text, const struct amount_unit *units, uint64_t default_multiplier,
                   uint64_t *amount)
 {
     static const char digits[] = "0123456789";
@@ -49,7 +49,7 @@ bool amount_parse(const char *text, const struct amount_unit *units, uint64_t ba
         size_t name_len = strcspn(name, "0123456789 ");
         const struct amount_unit *unit = unit_named(units, name, name_len);
         if (len == 0 || (unit == NULL && !is_bare) ||
-            __builtin_mul_overflow(number, is_bare ? bare : unit->size, &number) ||
+            __builtin_mul_overflow(number, is_bare ? default_multiplier : unit->size, &number) ||
             __builtin_add_overflow(sum, number, &sum)) {
             return false;
         }

@@ -124,7 +124,7 @@ bool character_is_hidden(uint32_t character)
 /* Returns true if the text is ASCII without NUL, which is the common case. For such text, neither a
  * byte nor that byte minus one has its top bit set. Eight bytes are tested at a time, and the last
  * group may overlap the previous one. */
-static inline bool is_plain(struct bytes text)
+static inline bool is_ascii_without_nul(struct bytes text)
 {
     const uint64_t ones = 0x0101010101010101;
     uint64_t seen = 0;
@@ -142,7 +142,7 @@ static inline bool is_plain(struct bytes text)
 
 bool bytes_is_utf8(struct bytes text)
 {
-    size_t i = is_plain(text) ? text.len : 0;
+    size_t i = is_ascii_without_nul(text) ? text.len : 0;
     while (i < text.len) {
         size_t len =
             text.data[i] < 0x80 ? 1 : bytes_character_len(bytes_of(text.data + i, text.len - i));
@@ -156,11 +156,12 @@ bool bytes_is_utf8(struct bytes text)
 
 bool bytes_is_text(struct bytes text)
 {
-    return is_plain(text) || (memchr(text.data, 0, text.len) == NULL && bytes_is_utf8(text));
+    return is_ascii_without_nul(text) ||
+           (memchr(text.data, 0, text.len) == NULL && bytes_is_utf8(text));
 }
 
 /* Returns the length of the white-space character at the start of `text`, or 0 if there is none. */
-static size_t blank_at(struct bytes text)
+static size_t leading_space_len(struct bytes text)
 {
     /* No-break space, Ogham space, line separator, paragraph separator, narrow no-break space,
      * medium mathematical space, ideographic space and byte order mark. */
@@ -183,21 +184,23 @@ static size_t blank_at(struct bytes text)
 }
 
 /* Returns the length of the white-space character at the end of `text`, or 0 if there is none. */
-static size_t blank_before_end(struct bytes text)
+static size_t trailing_space_len(struct bytes text)
 {
     size_t len = 1;
     while (len < 3 && len < text.len && (text.data[text.len - len] & 0xc0) == 0x80) {
         len++; /* step back to the first byte of the last character */
     }
-    return len <= text.len && blank_at(bytes_of(text.data + text.len - len, len)) == len ? len : 0;
+    return len <= text.len && leading_space_len(bytes_of(text.data + text.len - len, len)) == len
+               ? len
+               : 0;
 }
 
 struct bytes bytes_trim(struct bytes text)
 {
-    for (size_t len = blank_at(text); len > 0; len = blank_at(text)) {
+    for (size_t len = leading_space_len(text); len > 0; len = leading_space_len(text)) {
         text = bytes_of(text.data + len, text.len - len);
     }
-    for (size_t len = blank_before_end(text); len > 0; len = blank_before_end(text)) {
+    for (size_t len = trailing_space_len(text); len > 0; len = trailing_space_len(text)) {
         text.len -= len;
     }
     return text;

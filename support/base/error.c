@@ -13,7 +13,7 @@
 
 /* Replaces control characters and other invisible characters with '?'. Always returns false, for
  * use in a return statement. */
-static bool make_one_line(struct error *error)
+static bool sanitize_text(struct error *error)
 {
     size_t len;
     for (size_t at = 0, end = strlen(error->text); at < end; at += len) {
@@ -31,7 +31,7 @@ bool error_set(struct error *error, const char *format, ...)
     vsnprintf(error->text, sizeof error->text, format, arguments);
     va_end(arguments);
     error->kind = ERROR_OTHER;
-    return make_one_line(error);
+    return sanitize_text(error);
 }
 
 bool error_refuse(struct error *error, enum error_kind kind, const char *format, ...)
@@ -41,7 +41,7 @@ bool error_refuse(struct error *error, enum error_kind kind, const char *format,
     vsnprintf(error->text, sizeof error->text, format, arguments);
     va_end(arguments);
     error->kind = kind;
-    return make_one_line(error);
+    return sanitize_text(error);
 }
 
 bool error_wrap(struct error *error, const char *format, ...)
@@ -53,7 +53,7 @@ bool error_wrap(struct error *error, const char *format, ...)
     va_end(arguments);
     size_t len = strlen(error->text);
     snprintf(error->text + len, sizeof error->text - len, ": %s", inner.text);
-    return make_one_line(error);
+    return sanitize_text(error);
 }
 
 const char *error_disk_advice(int code)

@@ -7,9 +7,9 @@
 /* Longer than any HTTP/1.1 method name. */
 #define METHOD_BYTES 20
 
-static bool begins_with(struct bytes input, struct bytes beginning)
+static bool begins_with(struct bytes input, struct bytes prefix)
 {
-    return input.len >= beginning.len && memcmp(input.data, beginning.data, beginning.len) == 0;
+    return input.len >= prefix.len && memcmp(input.data, prefix.data, prefix.len) == 0;
 }
 
 enum first_bytes first_bytes_classify(struct bytes input)

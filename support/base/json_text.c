@@ -13,7 +13,7 @@
 #define ESCAPE_BYTES 6 /* \u001f */
 
 /* Returns the length of the first character if it needs no escaping, and 0 otherwise. */
-static size_t plain_character(struct bytes text)
+static size_t plain_character_len(struct bytes text)
 {
     uint8_t c = text.data[0];
     if (c < 0x80) {
@@ -29,7 +29,7 @@ static size_t plain_len(struct bytes text)
 {
     size_t len = 0;
     while (len < text.len) {
-        size_t character = plain_character(bytes_of(text.data + len, text.len - len));
+        size_t character = plain_character_len(bytes_of(text.data + len, text.len - len));
         if (character == 0) {
             break;
         }

@@ -53,14 +53,14 @@ static bool set_listen_error(const char *text, const struct endpoint *endpoint, 
 {
     char host[NI_MAXHOST];
     char port[NI_MAXSERV];
-    char which[NI_MAXHOST + NI_MAXSERV + 8] = "";
+    char numeric_address[NI_MAXHOST + NI_MAXSERV + 8] = "";
     if (getnameinfo((const struct sockaddr *)&endpoint->address, endpoint->len, host, sizeof host,
                     port, sizeof port, NI_NUMERICHOST | NI_NUMERICSERV) == 0 &&
         strstr(text, host) == NULL) {
-        snprintf(which, sizeof which,
+        snprintf(numeric_address, sizeof numeric_address,
                  endpoint->address.ss_family == AF_INET6 ? " ([%s]:%s)" : " (%s:%s)", host, port);
     }
-    return error_set(error, "cannot listen on %s%s: %s%s", text, which, strerror(reason),
+    return error_set(error, "cannot listen on %s%s: %s%s", text, numeric_address, strerror(reason),
                      reason == EADDRINUSE
                          ? "; check whether another server or node is using this port"
                      : reason == EADDRNOTAVAIL ? "; the address is not assigned to this machine"
@@ -68,10 +68,10 @@ static bool set_listen_error(const char *text, const struct endpoint *endpoint, 
 }
 
 /* Returns the bound socket, or -1 with errno set. */
-static int bind_one(const struct endpoint *endpoint, bool alone)
+static int bind_one(const struct endpoint *endpoint, bool is_only_address)
 {
     int one = 1;
-    int only_ipv6 = !alone;
+    int only_ipv6 = !is_only_address;
     int fd = socket(endpoint->address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd < 0) {
         return -1;
@@ -89,7 +89,7 @@ static int bind_one(const struct endpoint *endpoint, bool alone)
     return fd;
 }
 
-static bool is_absent(int reason)
+static bool is_address_unavailable(int reason)
 {
     return reason == EADDRNOTAVAIL || reason == EAFNOSUPPORT;
 }
@@ -106,7 +106,7 @@ static bool bind_all(struct listening *listening, const char *text, struct endpo
         if (fd < 0) {
             reason = errno;
             set_listen_error(text, &endpoints[i], reason, error);
-            if (is_absent(reason)) {
+            if (is_address_unavailable(reason)) {
                 continue;
             }
             listening_close(listening);
@@ -192,7 +192,7 @@ bool listening_check(const char *text, struct error *error)
 {
     struct endpoint endpoints[LIMIT_LISTEN_ADDRESSES] = {0};
     size_t count = resolve(text, endpoints, error);
-    bool is_here = false;
+    bool is_local = false;
     for (size_t i = 0; i < count; i++) {
         struct endpoint endpoint = endpoints[i];
         set_port(&endpoint, 0); /* briefly bind any free port */
@@ -202,9 +202,9 @@ bool listening_check(const char *text, struct error *error)
             continue;
         }
         close(fd);
-        is_here = true;
+        is_local = true;
     }
-    return is_here;
+    return is_local;
 }
 
 bool listening_open(struct listening *listening, const char *text, struct error *error)

@@ -4,9 +4,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-const uint32_t duration_ends_us[DURATION_ENDS] = {1000,    2000,    5000,    10000,  20000,
-                                                  50000,   100000,  200000,  500000, 1000000,
-                                                  2000000, 5000000, 10000000};
+const uint32_t duration_bounds_us[DURATION_BOUNDS] = {1000,    2000,    5000,    10000,  20000,
+                                                      50000,   100000,  200000,  500000, 1000000,
+                                                      2000000, 5000000, 10000000};
 
 struct metrics_text metrics_text_begin(struct buffer *out)
 {
@@ -53,23 +53,23 @@ void metric_label(struct metrics_text *text, const char *name, const char *value
     metric_label_bytes(text, name, bytes_of_string(value));
 }
 
-/* Writes a sample's name and labels. For a histogram, `suffix` is appended to the name and `more`
- * is an additional label. Either may be "". */
-static void begin_sample(struct metrics_text *text, const char *suffix, const char *more)
+/* Writes a sample's name and labels. For a histogram, `suffix` is appended to the name and
+ * `extra_label` is an additional label. Either may be "". */
+static void begin_sample(struct metrics_text *text, const char *suffix, const char *extra_label)
 {
     const struct buffer *labels = &text->labels;
-    bool has_labels = labels->len != 0 || more[0] != '\0';
+    bool has_labels = labels->len != 0 || extra_label[0] != '\0';
     buffer_printf(text->out, "%s%s%s", text->name, suffix, has_labels ? "{" : "");
     buffer_append_bytes(text->out, buffer_bytes(labels));
-    buffer_printf(text->out, "%s%s%s ", labels->len != 0 && more[0] != '\0' ? "," : "", more,
-                  has_labels ? "}" : "");
+    buffer_printf(text->out, "%s%s%s ", labels->len != 0 && extra_label[0] != '\0' ? "," : "",
+                  extra_label, has_labels ? "}" : "");
 }
 
 static void put_ms(struct buffer *out, int64_t ms)
 {
-    uint64_t size = ms < 0 ? 0 - (uint64_t)ms : (uint64_t)ms;
-    buffer_printf(out, "%s%" PRIu64 ".%03" PRIu64 "\n", ms < 0 ? "-" : "", size / 1000,
-                  size % 1000);
+    uint64_t magnitude = ms < 0 ? 0 - (uint64_t)ms : (uint64_t)ms;
+    buffer_printf(out, "%s%" PRIu64 ".%03" PRIu64 "\n", ms < 0 ? "-" : "", magnitude / 1000,
+                  magnitude % 1000);
 }
 
 void metric_number(struct metrics_text *text, uint64_t value)
@@ -89,14 +89,14 @@ void metric_ms(struct metrics_text *text, int64_t ms)
 void metric_durations(struct metrics_text *text, const struct durations *durations)
 {
     uint64_t count = 0;
-    for (unsigned i = 0; i < DURATION_ENDS; i++) {
+    for (unsigned i = 0; i < DURATION_BOUNDS; i++) {
         char end[24];
-        snprintf(end, sizeof end, "le=\"%g\"", duration_ends_us[i] / 1e6);
+        snprintf(end, sizeof end, "le=\"%g\"", duration_bounds_us[i] / 1e6);
         count += durations->counts[i];
         begin_sample(text, "_bucket", end);
         buffer_printf(text->out, "%" PRIu64 "\n", count);
     }
-    count += durations->counts[DURATION_ENDS];
+    count += durations->counts[DURATION_BOUNDS];
     begin_sample(text, "_bucket", "le=\"+Inf\"");
     buffer_printf(text->out, "%" PRIu64 "\n", count);
     begin_sample(text, "_sum", "");

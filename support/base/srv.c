@@ -42,11 +42,11 @@ struct node {
 };
 
 struct nodes {
-    struct node each[LIMIT_CLIENT_GIVEN_ENDPOINTS]; /* sorted by priority */
+    struct node items[LIMIT_CLIENT_GIVEN_ENDPOINTS]; /* sorted by priority */
     size_t count;
 };
 
-static unsigned number_at(struct bytes message, size_t at)
+static unsigned u16_at(struct bytes message, size_t at)
 {
     return (unsigned)message.data[at] << 8 | message.data[at + 1];
 }
@@ -60,7 +60,7 @@ static size_t name_at(struct bytes message, size_t at, char name[NS_MAXDNAME])
 }
 
 /* Reads a name, and skips the fixed_len bytes after it. */
-static bool step(struct walk *walk, char name[NS_MAXDNAME], size_t fixed_len)
+static bool read_name_and_skip(struct walk *walk, char name[NS_MAXDNAME], size_t fixed_len)
 {
     size_t len = name_at(walk->message, walk->at, name);
     walk->failed = len == 0 || walk->message.len - walk->at < len + fixed_len;
@@ -77,21 +77,21 @@ static struct walk walk_begin(struct bytes message)
     if (walk.failed) {
         return walk;
     }
-    walk.left = number_at(message, 6) + number_at(message, 8) + number_at(message, 10);
-    for (unsigned questions = number_at(message, 4); questions > 0 && !walk.failed; questions--) {
-        (void)step(&walk, name, NS_QFIXEDSZ);
+    walk.left = u16_at(message, 6) + u16_at(message, 8) + u16_at(message, 10);
+    for (unsigned questions = u16_at(message, 4); questions > 0 && !walk.failed; questions--) {
+        (void)read_name_and_skip(&walk, name, NS_QFIXEDSZ);
     }
     return walk;
 }
 
 static bool walk_next(struct walk *walk, struct record *record)
 {
-    if (walk->failed || walk->left == 0 || !step(walk, record->name, NS_RRFIXEDSZ)) {
+    if (walk->failed || walk->left == 0 || !read_name_and_skip(walk, record->name, NS_RRFIXEDSZ)) {
         return false;
     }
     walk->left--;
-    record->type = number_at(walk->message, walk->at - NS_RRFIXEDSZ);
-    record->len = number_at(walk->message, walk->at - 2);
+    record->type = u16_at(walk->message, walk->at - NS_RRFIXEDSZ);
+    record->len = u16_at(walk->message, walk->at - 2);
     record->at = walk->at;
     walk->failed = walk->message.len - walk->at < record->len;
     walk->at += record->len;
@@ -110,15 +110,15 @@ static bool read_node(struct bytes message, const struct record *record, struct 
         name_at(message, record->at + numbers_len, host) != record->len - numbers_len) {
         return false;
     }
-    node->priority = number_at(message, record->at);
-    snprintf(text, sizeof text, "%s:%u", host, number_at(message, record->at + 4));
+    node->priority = u16_at(message, record->at);
+    snprintf(text, sizeof text, "%s:%u", host, u16_at(message, record->at + 4));
     return address_parse(text, ADDRESS_TO_CONNECT, &node->address, &ignored);
 }
 
 static void add_node(struct nodes *nodes, const struct node *node)
 {
     size_t place = nodes->count;
-    while (place > 0 && nodes->each[place - 1].priority > node->priority) {
+    while (place > 0 && nodes->items[place - 1].priority > node->priority) {
         place--;
     }
     if (place == LIMIT_CLIENT_GIVEN_ENDPOINTS) {
@@ -127,12 +127,12 @@ static void add_node(struct nodes *nodes, const struct node *node)
     if (nodes->count < LIMIT_CLIENT_GIVEN_ENDPOINTS) {
         nodes->count++;
     }
-    memmove(&nodes->each[place + 1], &nodes->each[place],
+    memmove(&nodes->items[place + 1], &nodes->items[place],
             (nodes->count - 1 - place) * sizeof *node);
-    nodes->each[place] = *node;
+    nodes->items[place] = *node;
 }
 
-static void take_address(struct bytes message, struct address *address)
+static void substitute_ip_address(struct bytes message, struct address *address)
 {
     struct walk walk = walk_begin(message);
     struct record record;
@@ -148,7 +148,7 @@ static void take_address(struct bytes message, struct address *address)
     }
 }
 
-bool srv_read_answer(struct bytes answer, bool takes_addresses, struct srv_endpoints *found,
+bool srv_read_answer(struct bytes answer, bool use_ip_addresses, struct srv_endpoints *found,
                      struct error *error)
 {
     struct walk walk = walk_begin(answer);
@@ -169,10 +169,10 @@ bool srv_read_answer(struct bytes answer, bool takes_addresses, struct srv_endpo
         if (i > 0) {
             *end++ = ',';
         }
-        if (takes_addresses) {
-            take_address(answer, &nodes.each[i].address);
+        if (use_ip_addresses) {
+            substitute_ip_address(answer, &nodes.items[i].address);
         }
-        address_format(&nodes.each[i].address, end);
+        address_format(&nodes.items[i].address, end);
         end += strlen(end);
     }
     return true;
@@ -242,7 +242,7 @@ static size_t send_query(const struct question *question, uint8_t *answer, struc
         error_set(error, "cannot initialize the DNS resolver; check /etc/resolv.conf");
         return 0;
     }
-    int own_servers = resolver.nscount;
+    int system_server_count = resolver.nscount;
     int len;
     if (question->has_server) {
         resolver.nscount = 1;
@@ -254,7 +254,7 @@ static size_t send_query(const struct question *question, uint8_t *answer, struc
         len = res_nsearch(&resolver, question->name, ns_c_in, ns_t_srv, answer, NS_MAXMSG);
     }
     bool is_unknown = resolver.res_h_errno == HOST_NOT_FOUND || resolver.res_h_errno == NO_DATA;
-    resolver.nscount = own_servers; /* res_nclose uses the count to free its servers */
+    resolver.nscount = system_server_count; /* res_nclose uses the count to free its servers */
     res_nclose(&resolver);
     if (len <= 0) {
         error_set(error,

@@ -19,8 +19,8 @@ struct text_reader {
     void *user;
     const char *encoding; /* the input encoding of `converter` */
     iconv_t converter;    /* NO_ICONV if bytes pass through unchanged */
-    bool begun;
-    uint64_t taken; /* offset of raw[0] in the source */
+    bool is_encoding_detected;
+    uint64_t raw_offset; /* offset of raw[0] in the source */
     char raw[BLOCK_BYTES];
     size_t raw_at;
     size_t raw_len;
@@ -83,7 +83,7 @@ static long fill_raw(struct text_reader *reader, struct error *error)
 {
     size_t left = reader->raw_len - reader->raw_at;
     memmove(reader->raw, reader->raw + reader->raw_at, left);
-    reader->taken += reader->raw_at;
+    reader->raw_offset += reader->raw_at;
     reader->raw_at = 0;
     reader->raw_len = left;
     long len = reader->source(reader->user, reader->raw + left, BLOCK_BYTES - left, error);
@@ -91,7 +91,7 @@ static long fill_raw(struct text_reader *reader, struct error *error)
     return len;
 }
 
-static bool recognise(struct text_reader *reader, struct error *error)
+static bool detect_encoding(struct text_reader *reader, struct error *error)
 {
     long len = 1;
     while (len > 0 && reader->raw_len < 4) {
@@ -140,7 +140,7 @@ static bool convert(struct text_reader *reader, struct error *error)
             return error_set(error,
                              "invalid %s at byte %" PRIu64
                              ": the file is truncated or uses another encoding",
-                             reader->encoding, reader->taken + reader->raw_at + 1);
+                             reader->encoding, reader->raw_offset + reader->raw_at + 1);
         }
         if (len == 0) {
             return true;
@@ -149,7 +149,7 @@ static bool convert(struct text_reader *reader, struct error *error)
     return true;
 }
 
-static long hand_out(const char *from, size_t *at, size_t len, void *into, size_t size)
+static long copy_out(const char *from, size_t *at, size_t len, void *into, size_t size)
 {
     size_t count = len - *at < size ? len - *at : size;
     memcpy(into, from + *at, count);
@@ -160,17 +160,17 @@ static long hand_out(const char *from, size_t *at, size_t len, void *into, size_
 long text_reader_read(void *user, void *into, size_t size, struct error *error)
 {
     struct text_reader *reader = user;
-    if (!reader->begun && !recognise(reader, error)) {
+    if (!reader->is_encoding_detected && !detect_encoding(reader, error)) {
         return -1;
     }
-    reader->begun = true;
+    reader->is_encoding_detected = true;
     if (reader->converter == NO_ICONV) {
         return reader->raw_at < reader->raw_len
-                   ? hand_out(reader->raw, &reader->raw_at, reader->raw_len, into, size)
+                   ? copy_out(reader->raw, &reader->raw_at, reader->raw_len, into, size)
                    : reader->source(reader->user, into, size, error);
     }
     if (reader->text_at == reader->text_len && !convert(reader, error)) {
         return -1;
     }
-    return hand_out(reader->text, &reader->text_at, reader->text_len, into, size);
+    return copy_out(reader->text, &reader->text_at, reader->text_len, into, size);
 }

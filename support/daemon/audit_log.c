@@ -39,7 +39,7 @@ static void close_file(struct audit_log *log)
 
 /* Reports a write error and closes the file. Records go to the main log until audit_log_tick can
  * reopen it. */
-static void give_up_file(struct audit_log *log, const char *why)
+static void close_after_write_error(struct audit_log *log, const char *why)
 {
     char message[600];
     snprintf(
@@ -88,7 +88,7 @@ static bool write_file(struct audit_log *log, const char *name, const struct aud
     buffer_append(&line, "}\n", 2);
     ssize_t written = write(log->fd, line.data, line.len);
     if (written != (ssize_t)line.len) {
-        give_up_file(log, written < 0 ? strerror(errno) : "partial write");
+        close_after_write_error(log, written < 0 ? strerror(errno) : "partial write");
     }
     buffer_free(&line);
     return log->fd >= 0;
@@ -155,10 +155,10 @@ void audit_log_refusal(struct audit_log *log, const struct audit_event *event)
 
 static bool is_same_file(const struct audit_log *log)
 {
-    struct stat there;
-    struct stat ours;
-    return stat(log->path, &there) == 0 && fstat(log->fd, &ours) == 0 &&
-           there.st_dev == ours.st_dev && there.st_ino == ours.st_ino;
+    struct stat at_path;
+    struct stat opened;
+    return stat(log->path, &at_path) == 0 && fstat(log->fd, &opened) == 0 &&
+           at_path.st_dev == opened.st_dev && at_path.st_ino == opened.st_ino;
 }
 
 void audit_log_tick(struct audit_log *log)

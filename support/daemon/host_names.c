@@ -16,7 +16,7 @@ static void add(struct buffer *names, const char *name)
     buffer_printf(names, "%s%s", names->len != 0 ? "," : "", name);
 }
 
-static void add_of_address(struct buffer *names, const char *text)
+static void add_host_of_address(struct buffer *names, const char *text)
 {
     struct address address;
     struct error ignored;
@@ -49,16 +49,16 @@ char *host_names_of(const char *configured, const char *client_address, const ch
     struct buffer names = {0};
     char *copy = memory_strdup(configured != NULL ? configured : "");
     char *rest = copy;
-    bool good = true;
-    for (char *name = strsep(&rest, ","); good && name != NULL; name = strsep(&rest, ",")) {
+    bool ok = true;
+    for (char *name = strsep(&rest, ","); ok && name != NULL; name = strsep(&rest, ",")) {
         name = option_trim(name);
-        good = *name == '\0' || add_configured(&names, name, error);
+        ok = *name == '\0' || add_configured(&names, name, error);
     }
     free(copy);
-    add_of_address(&names, client_address);
-    add_of_address(&names, advertised);
+    add_host_of_address(&names, client_address);
+    add_host_of_address(&names, advertised);
     buffer_append(&names, "", 1);
-    if (!good) {
+    if (!ok) {
         buffer_free(&names);
     }
     return (char *)names.data;

@@ -142,7 +142,7 @@ void log_write(enum log_level level, const char *event, const struct log_field *
     }
 }
 
-void log_write_answer(const char *event, const struct log_field *fields, int count)
+void log_write_always(const char *event, const struct log_field *fields, int count)
 {
     write_line(LOG_INFO, event, fields, count);
 }

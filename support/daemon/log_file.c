@@ -22,7 +22,7 @@
 #include "base/shown_path.h"
 #include "daemon/log.h"
 
-#define FLUSH_S 1
+#define FLUSH_TIMEOUT_S 1
 
 static struct {
     pthread_mutex_t mutex; /* guards all members */
@@ -32,7 +32,7 @@ static struct {
     bool is_writing;
     int fd;     /* the current file, or -1 */
     int old_fd; /* the previous file, which the thread will close; or -1 */
-    struct buffer waiting;
+    struct buffer queued;
     struct buffer old_file_lines; /* lines still queued for the previous file */
     uint64_t lost;                /* lines dropped since the last report */
 } file = {.mutex = PTHREAD_MUTEX_INITIALIZER,
@@ -83,12 +83,12 @@ static void log_lost_count(uint64_t lost)
 }
 
 /* Swaps the empty buffer `lines` with the next queued lines, and returns their file descriptor.
- * Sets *is_last if that file should be closed afterwards. The caller holds the mutex. */
-static int take_waiting(struct buffer *lines, bool *is_last)
+ * Sets *should_close if that file should be closed afterwards. The caller holds the mutex. */
+static int take_queued(struct buffer *lines, bool *should_close)
 {
-    *is_last = file.old_fd >= 0;
-    struct buffer *from = *is_last ? &file.old_file_lines : &file.waiting;
-    int fd = *is_last ? file.old_fd : file.fd;
+    *should_close = file.old_fd >= 0;
+    struct buffer *from = *should_close ? &file.old_file_lines : &file.queued;
+    int fd = *should_close ? file.old_fd : file.fd;
     struct buffer empty = *lines;
     *lines = *from;
     *from = empty;
@@ -100,23 +100,23 @@ static void *writer_main(void *argument)
 {
     struct buffer lines = {0};
     bool is_torn = false;
-    bool is_last;
+    bool should_close;
     (void)argument;
     pthread_mutex_lock(&file.mutex);
     while (true) {
-        while (file.waiting.len == 0 && file.old_fd < 0) {
+        while (file.queued.len == 0 && file.old_fd < 0) {
             file.is_writing = false;
             pthread_cond_broadcast(&file.idle);
             pthread_cond_wait(&file.work, &file.mutex);
         }
         file.is_writing = true;
-        int fd = take_waiting(&lines, &is_last);
+        int fd = take_queued(&lines, &should_close);
         pthread_mutex_unlock(&file.mutex);
 
         uint64_t lost = write_lines(fd, buffer_bytes(&lines), &is_torn);
         bool has_written = lines.len > 0 && lost == 0;
         buffer_clear(&lines);
-        if (is_last) {
+        if (should_close) {
             close(fd);
             is_torn = false;
         }
@@ -153,7 +153,7 @@ static bool start_thread(struct error *error)
 
 /* ---- opening ---- */
 
-static bool refuse(const char *path, int code, struct error *error)
+static bool fail_open(const char *path, int code, struct error *error)
 {
     return error_set(error, "cannot write the log to %s: %s", shown_path(path), strerror(code));
 }
@@ -165,12 +165,12 @@ static void retire_current_file(void)
     if (file.fd < 0) {
         return;
     }
-    if (file.old_file_lines.len + file.waiting.len <= LIMIT_LOG_WAITING_BYTES) {
-        buffer_append_bytes(&file.old_file_lines, buffer_bytes(&file.waiting));
+    if (file.old_file_lines.len + file.queued.len <= LIMIT_LOG_WAITING_BYTES) {
+        buffer_append_bytes(&file.old_file_lines, buffer_bytes(&file.queued));
     } else {
-        file.lost += count_lines(buffer_bytes(&file.waiting));
+        file.lost += count_lines(buffer_bytes(&file.queued));
     }
-    buffer_clear(&file.waiting);
+    buffer_clear(&file.queued);
     if (file.old_fd < 0) {
         file.old_fd = file.fd;
     } else { /* an older file is still pending, and gets these lines too */
@@ -186,7 +186,7 @@ bool log_file_open(const char *path, struct error *error)
                  ? -1
                  : open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | O_NONBLOCK, 0640);
     if (path != NULL && fd < 0) {
-        return refuse(path, errno, error);
+        return fail_open(path, errno, error);
     }
     pthread_mutex_lock(&file.mutex);
     bool has_thread = file.is_running || path == NULL || start_thread(error);
@@ -206,9 +206,9 @@ bool log_file_check(const char *path, struct error *error)
 {
     struct stat status;
     if (stat(path, &status) == 0) {
-        return S_ISDIR(status.st_mode)   ? refuse(path, EISDIR, error)
+        return S_ISDIR(status.st_mode)   ? fail_open(path, EISDIR, error)
                : access(path, W_OK) == 0 ? true
-                                         : refuse(path, errno, error);
+                                         : fail_open(path, errno, error);
     }
     const char *slash = strrchr(path, '/');
     char *folder = slash == NULL   ? memory_strdup(".")
@@ -216,7 +216,7 @@ bool log_file_check(const char *path, struct error *error)
                                    : strndup(path, (size_t)(slash - path));
     int code = errno == ENOENT && access(folder, W_OK | X_OK) == 0 ? 0 : errno;
     free(folder);
-    return code == 0 || refuse(path, code, error);
+    return code == 0 || fail_open(path, code, error);
 }
 
 /* ---- lines ---- */
@@ -225,10 +225,10 @@ bool log_file_enqueue(const char *line, size_t len)
 {
     pthread_mutex_lock(&file.mutex);
     bool has_file = file.fd >= 0;
-    if (has_file && file.waiting.len + len > LIMIT_LOG_WAITING_BYTES) {
+    if (has_file && file.queued.len + len > LIMIT_LOG_WAITING_BYTES) {
         file.lost++;
     } else if (has_file) {
-        buffer_append(&file.waiting, line, len);
+        buffer_append(&file.queued, line, len);
         pthread_cond_signal(&file.work);
     }
     pthread_mutex_unlock(&file.mutex);
@@ -239,9 +239,9 @@ void log_file_flush(void)
 {
     struct timespec until;
     clock_gettime(CLOCK_REALTIME, &until);
-    until.tv_sec += FLUSH_S;
+    until.tv_sec += FLUSH_TIMEOUT_S;
     pthread_mutex_lock(&file.mutex);
-    while ((file.waiting.len > 0 || file.old_fd >= 0 || file.is_writing) &&
+    while ((file.queued.len > 0 || file.old_fd >= 0 || file.is_writing) &&
            pthread_cond_timedwait(&file.idle, &file.mutex, &until) == 0) {
     }
     pthread_mutex_unlock(&file.mutex);

@@ -1,8 +1,8 @@
 /* log_options.c - parses the log options. The log file is not opened or checked here. */
 #include "daemon/log_options.h"
 
-bool log_options_take(struct raw_options *raw_options, int level_option, int file_option,
-                      enum log_level *level, char **file, struct error *error)
+bool log_options_parse(struct raw_options *raw_options, int level_option, int file_option,
+                       enum log_level *level, char **file, struct error *error)
 {
     raw_options_set_default(raw_options, level_option, "info", "default");
     if (!log_level_parse(raw_options->value[level_option], level)) {

@@ -47,7 +47,7 @@ int option_find(const struct option_list *list, const char *name, size_t len)
 /* ---- numbers ---- */
 
 /* An upper bound of this size or more is effectively unlimited, and is not displayed. */
-#define OUT_OF_REACH (UINT64_C(1) << 40)
+#define UNLIMITED_THRESHOLD (UINT64_C(1) << 40)
 
 void option_print_number(const struct option_row *row, uint64_t number, char *out, size_t size)
 {
@@ -65,7 +65,7 @@ static void print_range(const struct option_row *row, char *out, size_t size)
     option_print_number(row, row->low, low, sizeof low);
     option_print_number(row, row->high, high, sizeof high);
     const char *zero = row->or_zero ? ", or 0" : "";
-    if (row->high >= OUT_OF_REACH) {
+    if (row->high >= UNLIMITED_THRESHOLD) {
         snprintf(out, size, "%s or more%s", low, zero);
     } else {
         snprintf(out, size, "%s to %s%s", low, high, zero);
@@ -104,7 +104,7 @@ void option_print_bounds(const struct option_row *row, char *out, size_t size)
         option_print_number(row, row->initial, number, sizeof number);
         snprintf(initial, sizeof initial, "default: %s", number);
     }
-    if (row->high > 0 && (row->low > 0 || row->high < OUT_OF_REACH)) {
+    if (row->high > 0 && (row->low > 0 || row->high < UNLIMITED_THRESHOLD)) {
         print_range(row, range, sizeof range);
     }
     snprintf(out, size, "%s%s%s", initial, *initial != '\0' && *range != '\0' ? "; " : "", range);
@@ -129,11 +129,11 @@ void option_list_print(const struct option_list *list)
            "SIGHUP reloads the configuration. These options apply immediately; the others need a "
            "restart:\n",
            list->environment);
-    const char *before = "   ";
+    const char *separator = "   ";
     for (int i = 0; i < list->count; i++) {
         if (list->rows[i].reloads) {
-            printf("%s %s", before, list->rows[i].name);
-            before = ",";
+            printf("%s %s", separator, list->rows[i].name);
+            separator = ",";
         }
     }
     printf("\n\n");

@@ -14,8 +14,8 @@
 
 /* Returns an option's effective value, or "" if it has none. `number` is the buffer for a numeric
  * value. */
-static const char *shown(const struct raw_options *raw_options, int option,
-                         char number[NUMBER_BYTES])
+static const char *effective_value(const struct raw_options *raw_options, int option,
+                                   char number[NUMBER_BYTES])
 {
     const struct option_row *row = &raw_options->list->rows[option];
     const char *value = raw_options->value[option];
@@ -68,7 +68,7 @@ void raw_options_print(const struct raw_options *raw_options)
     for (int i = 0; i < raw_options->list->count; i++) {
         const struct option_row *row = &raw_options->list->rows[i];
         char number[NUMBER_BYTES];
-        const char *value = shown(raw_options, i, number);
+        const char *value = effective_value(raw_options, i, number);
         if (raw_options->value[i] != NULL &&
             (is_hidden(row, value) || i == raw_options->list->config)) {
             printf("# %s: %s", row->name, is_hidden(row, value) ? "set (hidden)" : value);
@@ -103,9 +103,9 @@ static void add_change(struct buffer *list, const struct option_row *row, const 
 
 static void swap_texts(char **a, char **b)
 {
-    char *kept = *a;
+    char *saved = *a;
     *a = *b;
-    *b = kept;
+    *b = saved;
 }
 
 static void swap_option(struct raw_options *running, struct raw_options *fresh, int option)
@@ -114,7 +114,7 @@ static void swap_option(struct raw_options *running, struct raw_options *fresh, 
     running->line[option] = fresh->line[option];
     fresh->line[option] = line;
     swap_texts(&running->value[option], &fresh->value[option]);
-    swap_texts(&running->released[option], &fresh->released[option]);
+    swap_texts(&running->legacy_value[option], &fresh->legacy_value[option]);
     swap_texts(&running->where[option], &fresh->where[option]);
 }
 
@@ -125,8 +125,8 @@ void raw_options_reload(struct raw_options *running, struct raw_options *fresh,
     for (int i = 0; i < running->list->count; i++) {
         const struct option_row *row = &running->list->rows[i];
         char numbers[2][NUMBER_BYTES];
-        const char *before = shown(running, i, numbers[0]);
-        const char *after = shown(fresh, i, numbers[1]);
+        const char *before = effective_value(running, i, numbers[0]);
+        const char *after = effective_value(fresh, i, numbers[1]);
         bool is_same = strcmp(before, after) == 0;
         if (!is_same && row->reloads) {
             add_change(&changes->changed, row, before, after);

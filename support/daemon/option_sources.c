@@ -30,7 +30,7 @@ void raw_options_set_default(struct raw_options *raw_options, int option, const 
 {
     if (raw_options->value[option] == NULL) {
         raw_options->value[option] = memory_strdup(value);
-        raw_options->released[option] = memory_strdup(value);
+        raw_options->legacy_value[option] = memory_strdup(value);
         raw_options->where[option] = memory_strdup(where);
     }
 }
@@ -45,7 +45,7 @@ void raw_options_free(struct raw_options *raw_options)
 {
     for (int i = 0; raw_options->list != NULL && i < raw_options->list->count; i++) {
         free(raw_options->value[i]);
-        free(raw_options->released[i]);
+        free(raw_options->legacy_value[i]);
         free(raw_options->where[i]);
     }
     *raw_options = (struct raw_options){0};
@@ -53,8 +53,8 @@ void raw_options_free(struct raw_options *raw_options)
 
 /* Parses the raw `text` and stores it, unless the option is already set. `line` is the line number
  * in the file, or 0 for other sources. */
-static bool take(struct raw_options *raw_options, int option, const char *text, const char *where,
-                 unsigned line, struct error *error)
+static bool store_option(struct raw_options *raw_options, int option, const char *text,
+                         const char *where, unsigned line, struct error *error)
 {
     struct error why;
     if (raw_options->value[option] != NULL) {
@@ -65,7 +65,7 @@ static bool take(struct raw_options *raw_options, int option, const char *text, 
         return error_set(error, "%s: %s", where, why.text);
     }
     raw_options->value[option] = value;
-    raw_options->released[option] = option_value_released(text, line > 0);
+    raw_options->legacy_value[option] = option_value_legacy(text, line > 0);
     raw_options->where[option] = memory_strdup(where);
     raw_options->line[option] = line;
     return true;
@@ -74,8 +74,8 @@ static bool take(struct raw_options *raw_options, int option, const char *text, 
 /* ---- flags ---- */
 
 /* Parses the flag at argv[*at]. Advances *at if the value is the next argument. */
-static bool take_flag(struct raw_options *raw_options, int argc, char **argv, int *at,
-                      struct error *error)
+static bool parse_flag(struct raw_options *raw_options, int argc, char **argv, int *at,
+                       struct error *error)
 {
     const char *flag = argv[*at];
     if (strncmp(flag, "--", 2) != 0) {
@@ -100,7 +100,7 @@ static bool take_flag(struct raw_options *raw_options, int argc, char **argv, in
     }
     char where[64];
     snprintf(where, sizeof where, "--%s", name);
-    return take(raw_options, option, value, where, 0, error);
+    return store_option(raw_options, option, value, where, 0, error);
 }
 
 static enum options_outcome read_flags(struct raw_options *raw_options, int argc, char **argv,
@@ -117,7 +117,7 @@ static enum options_outcome read_flags(struct raw_options *raw_options, int argc
             raw_options->only_check = true;
             continue;
         }
-        if (!take_flag(raw_options, argc, argv, &i, error)) {
+        if (!parse_flag(raw_options, argc, argv, &i, error)) {
             return OPTIONS_REFUSED;
         }
     }
@@ -136,7 +136,8 @@ static bool read_environment(struct raw_options *raw_options, struct error *erro
         }
         name[len] = '\0';
         const char *value = getenv(name);
-        if (value != NULL && value[0] != '\0' && !take(raw_options, i, value, name, 0, error)) {
+        if (value != NULL && value[0] != '\0' &&
+            !store_option(raw_options, i, value, name, 0, error)) {
             return false;
         }
     }
@@ -145,9 +146,9 @@ static bool read_environment(struct raw_options *raw_options, struct error *erro
 
 /* ---- the file ---- */
 
-static bool take_line(struct raw_options *raw_options, struct option_warnings *warnings,
-                      const struct config_file *file, const char *name, const char *value,
-                      struct error *error)
+static bool store_file_line(struct raw_options *raw_options, struct option_warnings *warnings,
+                            const struct config_file *file, const char *name, const char *value,
+                            struct error *error)
 {
     int option = option_find(raw_options->list, name, strlen(name));
     if (option < 0 || option == raw_options->list->config) {
@@ -162,7 +163,7 @@ static bool take_line(struct raw_options *raw_options, struct option_warnings *w
     char where[300];
     snprintf(where, sizeof where, "%s:%u: %s", file->path, file->line,
              raw_options->list->rows[option].name);
-    return take(raw_options, option, value, where, file->line, error);
+    return store_option(raw_options, option, value, where, file->line, error);
 }
 
 static bool read_file(struct raw_options *raw_options, struct option_warnings *warnings,
@@ -176,7 +177,7 @@ static bool read_file(struct raw_options *raw_options, struct option_warnings *w
         return false;
     }
     while ((outcome = config_file_next(&file, &name, &value, error)) == CONFIG_LINE) {
-        if (!take_line(raw_options, warnings, &file, name, value, error)) {
+        if (!store_file_line(raw_options, warnings, &file, name, value, error)) {
             outcome = CONFIG_FAILED;
             break;
         }
@@ -195,8 +196,8 @@ enum options_outcome raw_options_read(struct raw_options *raw_options,
     if (outcome != OPTIONS_RUN) {
         return outcome;
     }
-    bool good = read_environment(raw_options, error) &&
-                (raw_options->value[list->config] == NULL ||
-                 read_file(raw_options, warnings, raw_options->value[list->config], error));
-    return good ? OPTIONS_RUN : OPTIONS_REFUSED;
+    bool ok = read_environment(raw_options, error) &&
+              (raw_options->value[list->config] == NULL ||
+               read_file(raw_options, warnings, raw_options->value[list->config], error));
+    return ok ? OPTIONS_RUN : OPTIONS_REFUSED;
 }

@@ -71,7 +71,7 @@ char *option_value(const char *text, enum option_kind kind, bool in_file, struct
     return to_string(bytes_trim(quoted));
 }
 
-char *option_value_released(const char *text, bool in_file)
+char *option_value_legacy(const char *text, bool in_file)
 {
     return in_file ? to_string(bytes_trim(bytes_of(text, strcspn(text, "#"))))
                    : memory_strdup(text);

@@ -18,14 +18,14 @@ static void on_signals(uv_poll_t *handle, int status, int events)
         return;
     }
     if (signal.ssi_signo == SIGHUP) {
-        signals->asked_to_reload(signals->context);
+        signals->on_reload(signals->context);
     } else {
-        signals->asked_to_end(signals->context);
+        signals->on_terminate(signals->context);
     }
 }
 
-bool signals_watch(struct signals *signals, uv_loop_t *loop, void (*asked_to_end)(void *context),
-                   void (*asked_to_reload)(void *context), void *context)
+bool signals_watch(struct signals *signals, uv_loop_t *loop, void (*on_terminate)(void *context),
+                   void (*on_reload)(void *context), void *context)
 {
     sigset_t set;
     sigemptyset(&set);
@@ -33,8 +33,8 @@ bool signals_watch(struct signals *signals, uv_loop_t *loop, void (*asked_to_end
     sigaddset(&set, SIGINT);
     sigaddset(&set, SIGHUP);
     pthread_sigmask(SIG_BLOCK, &set, NULL);
-    signals->asked_to_end = asked_to_end;
-    signals->asked_to_reload = asked_to_reload;
+    signals->on_terminate = on_terminate;
+    signals->on_reload = on_reload;
     signals->context = context;
     signals->fd = signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK);
     signals->poll.data = signals;

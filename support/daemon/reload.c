@@ -24,7 +24,7 @@ void reload_report(struct raw_options *running, struct raw_options *fresh,
     for (size_t i = 0; i < warnings->count; i++) {
         log_warning("options", LOG_TEXT("message", warnings->items[i].text));
     }
-    log_answer("reload", LOG_TEXT("changed", changed[0] != '\0' ? changed : "nothing"),
+    log_always("reload", LOG_TEXT("changed", changed[0] != '\0' ? changed : "nothing"),
                LOG_TEXT("needs_restart", waiting[0] != '\0' ? waiting : "nothing"));
     option_changes_free(&changes);
 }

@@ -8,34 +8,35 @@
 #include "base/bytes.h"
 
 /* Parses a decimal fraction from 0 to 1, such as "0.05", independently of the locale. */
-static bool parse_share(const char *text, double *share)
+static bool parse_fraction(const char *text, double *fraction)
 {
     static const char digits[] = "0123456789";
-    double part = 1;
-    size_t whole = strspn(text, digits);
-    size_t parts = text[whole] == '.' ? strspn(text + whole + 1, digits) : 0;
-    *share = 0;
-    if (whole + parts == 0 || whole + parts > 18 ||
-        text[whole + parts + (text[whole] == '.')] != '\0') {
+    double digit_weight = 1;
+    size_t integer_digits = strspn(text, digits);
+    size_t decimal_digits =
+        text[integer_digits] == '.' ? strspn(text + integer_digits + 1, digits) : 0;
+    *fraction = 0;
+    if (integer_digits + decimal_digits == 0 || integer_digits + decimal_digits > 18 ||
+        text[integer_digits + decimal_digits + (text[integer_digits] == '.')] != '\0') {
         return false;
     }
-    for (size_t i = 0; i < whole; i++) {
-        *share = *share * 10 + (text[i] - '0');
+    for (size_t i = 0; i < integer_digits; i++) {
+        *fraction = *fraction * 10 + (text[i] - '0');
     }
-    for (size_t i = 0; i < parts; i++) {
-        part /= 10;
-        *share += part * (text[whole + 1 + i] - '0');
+    for (size_t i = 0; i < decimal_digits; i++) {
+        digit_weight /= 10;
+        *fraction += digit_weight * (text[integer_digits + 1 + i] - '0');
     }
-    return *share <= 1;
+    return *fraction <= 1;
 }
 
-bool trace_options_take(struct raw_options *raw_options, int to_option, int sample_option,
-                        char **to, double *sample, struct error *error)
+bool trace_options_parse(struct raw_options *raw_options, int to_option, int sample_option,
+                         char **to, double *sample, struct error *error)
 {
     struct address address;
     const char *collector = raw_options->value[to_option];
     raw_options_set_default(raw_options, sample_option, DEFAULT_TRACE_SAMPLE, "default");
-    if (!parse_share(raw_options->value[sample_option], sample)) {
+    if (!parse_fraction(raw_options->value[sample_option], sample)) {
         return error_set(
             error, "%s: '%.100s' is not a fraction from 0 to 1, such as 0.01 for one call in 100",
             raw_options->where[sample_option], raw_options->value[sample_option]);

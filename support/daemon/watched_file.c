@@ -34,11 +34,11 @@ bool watched_file_read(struct watched_file *file, size_t max_bytes, struct buffe
     if (fd < 0) {
         return error_set(error, "%s: %s", shown_path(file->path), strerror(errno));
     }
-    bool good = fstat(fd, &file->used) == 0 && read_all(fd, max_bytes, text);
+    bool ok = fstat(fd, &file->last_read) == 0 && read_all(fd, max_bytes, text);
     int code = errno;
     close(fd);
-    file->seen = file->used;
-    if (!good) {
+    file->last_checked = file->last_read;
+    if (!ok) {
         return error_set(error, "%s: %s", file->path, strerror(code));
     }
     return text->len <= max_bytes ||
@@ -50,18 +50,18 @@ enum watched_file_status watched_file_poll(struct watched_file *file, uint64_t n
                                            struct error *error)
 {
     struct stat now = {0};
-    if (file->path == NULL || now_ms - file->looked_ms < POLL_INTERVAL_MS) {
+    if (file->path == NULL || now_ms - file->checked_ms < POLL_INTERVAL_MS) {
         return WATCHED_FILE_UNCHANGED;
     }
-    file->looked_ms = now_ms;
+    file->checked_ms = now_ms;
     (void)stat(file->path, &now); /* a missing file leaves zeros, which count as a change */
-    bool is_settled = is_same(&now, &file->seen);
-    file->seen = now;
-    if (!is_settled || is_same(&now, &file->used)) {
+    bool is_stable = is_same(&now, &file->last_checked);
+    file->last_checked = now;
+    if (!is_stable || is_same(&now, &file->last_read)) {
         return WATCHED_FILE_UNCHANGED;
     }
-    bool good = watched_file_read(file, max_bytes, text, error);
-    file->used = now; /* even after a failure, so that it is reported only once */
-    file->seen = now;
-    return good ? WATCHED_FILE_CHANGED : WATCHED_FILE_UNREADABLE;
+    bool ok = watched_file_read(file, max_bytes, text, error);
+    file->last_read = now; /* even after a failure, so that it is reported only once */
+    file->last_checked = now;
+    return ok ? WATCHED_FILE_CHANGED : WATCHED_FILE_UNREADABLE;
 }

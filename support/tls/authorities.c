@@ -29,11 +29,11 @@ STACK_OF(X509) *
     authorities_load(SSL_CTX *ssl, bool is_server, const char *path, struct error *error)
 {
     STACK_OF(X509) *authorities = read_certificates(path);
-    bool good = authorities != NULL && SSL_CTX_load_verify_file(ssl, path) == 1;
-    for (int i = 0; good && is_server && i < sk_X509_num(authorities); i++) {
-        good = SSL_CTX_add_client_CA(ssl, sk_X509_value(authorities, i)) == 1;
+    bool ok = authorities != NULL && SSL_CTX_load_verify_file(ssl, path) == 1;
+    for (int i = 0; ok && is_server && i < sk_X509_num(authorities); i++) {
+        ok = SSL_CTX_add_client_CA(ssl, sk_X509_value(authorities, i)) == 1;
     }
-    if (!good) {
+    if (!ok) {
         const char *reason = ERR_reason_error_string(ERR_peek_error());
         error_set(error, "%.200s: no CA certificate in PEM format%s%s", path,
                   reason != NULL ? ": " : "", reason != NULL ? reason : "");

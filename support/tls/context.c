@@ -43,8 +43,8 @@ static bool stat_file(const char *path, struct file_stamp *stamp, struct error *
         .device = status.st_dev,
         .inode = status.st_ino,
         .bytes = status.st_size,
-        .written_s = status.st_mtim.tv_sec,
-        .written_ns = status.st_mtim.tv_nsec,
+        .modified_s = status.st_mtim.tv_sec,
+        .modified_ns = status.st_mtim.tv_nsec,
     };
     return true;
 }
@@ -61,7 +61,7 @@ static bool stat_files(const struct tls_context *context, struct file_stamps *st
 static bool stamp_equals(const struct file_stamp *a, const struct file_stamp *b)
 {
     return a->device == b->device && a->inode == b->inode && a->bytes == b->bytes &&
-           a->written_s == b->written_s && a->written_ns == b->written_ns;
+           a->modified_s == b->modified_s && a->modified_ns == b->modified_ns;
 }
 
 static bool stamps_equal(const struct file_stamps *a, const struct file_stamps *b)
@@ -93,17 +93,17 @@ static int refuse_passphrase(char *buffer, int size, int writing, void *context)
     return -1;
 }
 
-static bool use_key(SSL_CTX *ssl, const char *path, struct error *error)
+static bool load_key(SSL_CTX *ssl, const char *path, struct error *error)
 {
-    bool is_locked = false;
+    bool is_encrypted = false;
     SSL_CTX_set_default_passwd_cb(ssl, refuse_passphrase);
-    SSL_CTX_set_default_passwd_cb_userdata(ssl, &is_locked);
+    SSL_CTX_set_default_passwd_cb_userdata(ssl, &is_encrypted);
     int used = SSL_CTX_use_PrivateKey_file(ssl, path, SSL_FILETYPE_PEM);
     SSL_CTX_set_default_passwd_cb_userdata(ssl, NULL);
     if (used == 1) {
         return true;
     }
-    if (is_locked) {
+    if (is_encrypted) {
         ERR_clear_error();
         return error_set(error,
                          "%s: keys with a passphrase are not supported; remove it (openssl pkey) "
@@ -119,7 +119,8 @@ static bool use_key(SSL_CTX *ssl, const char *path, struct error *error)
     return fail(error, message);
 }
 
-static bool use_own(SSL_CTX *ssl, const struct tls_context *context, struct error *error)
+static bool load_own_certificate(SSL_CTX *ssl, const struct tls_context *context,
+                                 struct error *error)
 {
     char message[300];
     if (context->certificate == NULL) {
@@ -130,7 +131,7 @@ static bool use_own(SSL_CTX *ssl, const struct tls_context *context, struct erro
                  context->certificate);
         return fail(error, message);
     }
-    if (!use_key(ssl, context->key, error)) {
+    if (!load_key(ssl, context->key, error)) {
         return false;
     }
     if (SSL_CTX_check_private_key(ssl) != 1) {
@@ -145,8 +146,8 @@ static bool use_own(SSL_CTX *ssl, const struct tls_context *context, struct erro
                context->certificate);
 }
 
-static bool use_authorities(SSL_CTX *ssl, const struct tls_context *context, struct trust *trust,
-                            struct error *error)
+static bool load_authorities(SSL_CTX *ssl, const struct tls_context *context, struct trust *trust,
+                             struct error *error)
 {
     if (context->authorities == NULL) {
         return context->is_server || SSL_CTX_set_default_verify_paths(ssl) == 1 ||
@@ -243,7 +244,7 @@ static void set_up_client(SSL_CTX *ssl, const struct tls_context *context)
 
 /* Builds an OpenSSL context from the files, or returns NULL. On success, it also replaces
  * context->trust, so the caller must install the result as context->ssl. */
-static SSL_CTX *make(struct tls_context *context, struct error *error)
+static SSL_CTX *build_ssl_context(struct tls_context *context, struct error *error)
 {
     struct trust trust = {0};
     ERR_clear_error();
@@ -263,7 +264,8 @@ static SSL_CTX *make(struct tls_context *context, struct error *error)
     } else {
         set_up_client(ssl, context);
     }
-    if (!use_own(ssl, context, error) || !use_authorities(ssl, context, &trust, error)) {
+    if (!load_own_certificate(ssl, context, error) ||
+        !load_authorities(ssl, context, &trust, error)) {
         trust_free(&trust);
         SSL_CTX_free(ssl);
         return NULL;
@@ -296,7 +298,7 @@ struct tls_context *tls_context_open(const struct tls_config *config, struct err
     context->other_authorities = copy_of(config->other_authorities);
     context->is_client_cert_optional = config->is_client_cert_optional;
     if (stat_files(context, &context->used, error)) {
-        context->ssl = make(context, error);
+        context->ssl = build_ssl_context(context, error);
     }
     if (context->ssl == NULL) {
         tls_context_free(context);
@@ -310,21 +312,21 @@ enum tls_reload_result tls_context_poll(struct tls_context *context, uint64_t no
                                         struct error *why)
 {
     struct file_stamps now;
-    if (now_ms - context->looked_ms < POLL_INTERVAL_MS) {
+    if (now_ms - context->checked_ms < POLL_INTERVAL_MS) {
         return TLS_UNCHANGED;
     }
-    context->looked_ms = now_ms;
+    context->checked_ms = now_ms;
     bool found = stat_files(context, &now, why);
     if (!found) {
         now = (struct file_stamps){0}; /* debounced like any other change */
     }
-    bool is_settled = !context->is_server || stamps_equal(&now, &context->seen);
+    bool is_stable = !context->is_server || stamps_equal(&now, &context->seen);
     context->seen = now;
-    if (!is_settled || stamps_equal(&now, &context->used)) {
+    if (!is_stable || stamps_equal(&now, &context->used)) {
         return TLS_UNCHANGED;
     }
     context->used = now; /* even if the files are invalid, so that they are reported once */
-    SSL_CTX *renewed = found ? make(context, why) : NULL;
+    SSL_CTX *renewed = found ? build_ssl_context(context, why) : NULL;
     if (renewed == NULL) {
         return TLS_REFUSED;
     }
@@ -346,11 +348,12 @@ bool tls_context_is_for(const struct tls_context *context, const char *host)
 static bool is_issued_by(const struct tls_context *context, X509_STORE *store, unsigned long flags)
 {
     X509 *certificate = SSL_CTX_get0_certificate(context->ssl);
-    STACK_OF(X509) *between = NULL;
+    STACK_OF(X509) *intermediates = NULL;
     X509_STORE_CTX *check = X509_STORE_CTX_new();
     assert(certificate != NULL);
-    SSL_CTX_get0_chain_certs(context->ssl, &between);
-    bool is_issued = check != NULL && X509_STORE_CTX_init(check, store, certificate, between) == 1;
+    SSL_CTX_get0_chain_certs(context->ssl, &intermediates);
+    bool is_issued =
+        check != NULL && X509_STORE_CTX_init(check, store, certificate, intermediates) == 1;
     if (is_issued) {
         X509_STORE_CTX_set_flags(check, X509_V_FLAG_PARTIAL_CHAIN | flags);
         is_issued = X509_verify_cert(check) == 1;
@@ -387,7 +390,7 @@ static int64_t seconds_of(const ASN1_TIME *time)
     return timegm(&parts);
 }
 
-static void take_if_earlier(const X509 *certificate, struct tls_validity *validity)
+static void keep_earliest_expiry(const X509 *certificate, struct tls_validity *validity)
 {
     int64_t expiry_s = seconds_of(X509_get0_notAfter(certificate));
     if (expiry_s < validity->expiry_s) {
@@ -405,11 +408,11 @@ bool tls_context_validity(const struct tls_context *context, enum tls_file file,
     } else if (file == TLS_FILE_OTHER_AUTHORITIES) {
         certificates = context->trust.other_authorities;
     } else if (context->certificate != NULL) {
-        take_if_earlier(SSL_CTX_get0_certificate(context->ssl), validity);
+        keep_earliest_expiry(SSL_CTX_get0_certificate(context->ssl), validity);
         SSL_CTX_get0_chain_certs(context->ssl, &certificates);
     }
     for (int i = 0; i < sk_X509_num(certificates); i++) {
-        take_if_earlier(sk_X509_value(certificates, i), validity);
+        keep_earliest_expiry(sk_X509_value(certificates, i), validity);
     }
     return validity->expiry_s != INT64_MAX;
 }

@@ -11,8 +11,8 @@ struct file_stamp {
     uint64_t device;
     uint64_t inode;
     int64_t bytes;
-    int64_t written_s;
-    int64_t written_ns;
+    int64_t modified_s;
+    int64_t modified_ns;
 };
 
 struct file_stamps {
@@ -40,7 +40,7 @@ struct tls_context {
     bool is_client_cert_optional;
     struct file_stamps used; /* the files as last loaded or rejected */
     struct file_stamps seen; /* the files at the last check */
-    uint64_t looked_ms;
+    uint64_t checked_ms;
     uint32_t generation; /* incremented by each reload, which invalidates older tickets */
 };
 

@@ -13,7 +13,7 @@
 #define DAY_S (24L * 60 * 60)
 /* Certificates are backdated by a day to tolerate wrong clocks, including those set to the wrong
  * time zone. */
-#define EARLIER_S DAY_S
+#define BACKDATE_S DAY_S
 
 void tls_pair_free(struct tls_pair *pair)
 {
@@ -124,15 +124,15 @@ static bool set_name(X509 *certificate, const char *name)
 }
 
 /* Builds and signs a certificate. It is self-signed if `issuer` is NULL. */
-static X509 *make(const struct tls_certificate_spec *spec, EVP_PKEY *key, X509 *issuer,
-                  EVP_PKEY *issuer_key)
+static X509 *build_certificate(const struct tls_certificate_spec *spec, EVP_PKEY *key, X509 *issuer,
+                               EVP_PKEY *issuer_key)
 {
     X509 *certificate = X509_new();
     X509 *signer = issuer != NULL ? issuer : certificate;
     bool made = certificate != NULL && X509_set_version(certificate, X509_VERSION_3) == 1 &&
                 set_serial(certificate) && set_name(certificate, spec->name) &&
                 X509_set_issuer_name(certificate, X509_get_subject_name(signer)) == 1 &&
-                X509_gmtime_adj(X509_getm_notBefore(certificate), -EARLIER_S) != NULL &&
+                X509_gmtime_adj(X509_getm_notBefore(certificate), -BACKDATE_S) != NULL &&
                 X509_gmtime_adj(X509_getm_notAfter(certificate), spec->days * DAY_S) != NULL &&
                 X509_set_pubkey(certificate, key) == 1 &&
                 add_extensions(certificate, signer, spec) &&
@@ -176,7 +176,7 @@ static bool read_authority(const struct tls_pair *authority, X509 **certificate,
            fail(error, "the CA key does not match the CA certificate");
 }
 
-static void take_text(struct buffer *out, BIO *text)
+static void drain_and_free_bio(struct buffer *out, BIO *text)
 {
     char *data = NULL;
     long len = BIO_get_mem_data(text, &data);
@@ -194,8 +194,8 @@ static bool write_pair(const X509 *certificate, const EVP_PKEY *key, struct tls_
     bool written = certificate_text != NULL && key_text != NULL &&
                    PEM_write_bio_X509(certificate_text, certificate) == 1 &&
                    PEM_write_bio_PKCS8PrivateKey(key_text, key, NULL, NULL, 0, NULL, NULL) == 1;
-    take_text(&made->certificate, certificate_text);
-    take_text(&made->key, key_text);
+    drain_and_free_bio(&made->certificate, certificate_text);
+    drain_and_free_bio(&made->key, key_text);
     return written;
 }
 
@@ -205,16 +205,16 @@ bool tls_issue(const struct tls_certificate_spec *spec, const struct tls_pair *a
     X509 *issuer = NULL;
     EVP_PKEY *issuer_key = NULL;
     ERR_clear_error();
-    bool good = authority == NULL || read_authority(authority, &issuer, &issuer_key, error);
-    if (good) {
+    bool ok = authority == NULL || read_authority(authority, &issuer, &issuer_key, error);
+    if (ok) {
         EVP_PKEY *key = EVP_EC_gen("P-256");
-        X509 *certificate = key != NULL ? make(spec, key, issuer, issuer_key) : NULL;
-        good = (certificate != NULL && write_pair(certificate, key, made)) ||
-               fail(error, "cannot create the certificate");
+        X509 *certificate = key != NULL ? build_certificate(spec, key, issuer, issuer_key) : NULL;
+        ok = (certificate != NULL && write_pair(certificate, key, made)) ||
+             fail(error, "cannot create the certificate");
         X509_free(certificate);
         EVP_PKEY_free(key);
     }
     X509_free(issuer);
     EVP_PKEY_free(issuer_key);
-    return good;
+    return ok;
 }

@@ -220,9 +220,9 @@ static bool fail(struct tls_session *session, struct error *error)
 
 /* The permitted uses of a certificate. They are stored in the session's ticket, because a resumed
  * session has no certificate chain to inspect. */
-enum { MAY_NAME_CLIENT = 1, MAY_BE_NODE = 2 };
+enum { MAY_IDENTIFY_CLIENT = 1, MAY_BE_NODE = 2 };
 
-static bool has_two_files(const struct tls_session *session)
+static bool has_separate_client_ca(const struct tls_session *session)
 {
     return session->context->is_server && session->context->other_authorities != NULL;
 }
@@ -230,10 +230,11 @@ static bool has_two_files(const struct tls_session *session)
 bool session_note_issuer(struct tls_session *session, X509 *certificate, const X509 *authority)
 {
     const struct trust *trust = &session->context->trust;
-    if (!has_two_files(session)) {
+    if (!has_separate_client_ca(session)) {
         return true;
     }
-    uint8_t uses = authorities_contain(trust->other_authorities, authority) ? MAY_NAME_CLIENT : 0;
+    uint8_t uses =
+        authorities_contain(trust->other_authorities, authority) ? MAY_IDENTIFY_CLIENT : 0;
     if (authorities_contain(trust->authorities, authority) && certificate_is_of_node(certificate)) {
         uses |= MAY_BE_NODE;
     }
@@ -248,8 +249,8 @@ static unsigned certificate_uses(const struct tls_session *session)
 {
     void *uses = NULL;
     size_t len = 0;
-    if (!has_two_files(session)) {
-        return MAY_NAME_CLIENT | MAY_BE_NODE;
+    if (!has_separate_client_ca(session)) {
+        return MAY_IDENTIFY_CLIENT | MAY_BE_NODE;
     }
     (void)SSL_SESSION_get0_ticket_appdata(SSL_get_session(session->ssl), &uses, &len);
     return len == 1 ? *(const uint8_t *)uses : 0;
@@ -266,7 +267,7 @@ static bool continue_handshake(struct tls_session *session, struct error *error)
     X509 *certificate = SSL_get0_peer_certificate(session->ssl);
     if (certificate != NULL) {
         unsigned uses = certificate_uses(session);
-        session->subject = (uses & MAY_NAME_CLIENT) != 0 ? format_subject(certificate) : NULL;
+        session->subject = (uses & MAY_IDENTIFY_CLIENT) != 0 ? format_subject(certificate) : NULL;
         session->is_node = (uses & MAY_BE_NODE) != 0 && certificate_is_of_node(certificate);
     }
     return true;
@@ -279,9 +280,9 @@ static bool read_all(struct tls_session *session, struct buffer *plain, struct e
 {
     do {
         size_t len = 0;
-        uint8_t *room = buffer_reserve(plain, SSL3_RT_MAX_PLAIN_LENGTH);
+        uint8_t *destination = buffer_reserve(plain, SSL3_RT_MAX_PLAIN_LENGTH);
         session->is_reading = true;
-        int result = SSL_read_ex(session->ssl, room, SSL3_RT_MAX_PLAIN_LENGTH, &len);
+        int result = SSL_read_ex(session->ssl, destination, SSL3_RT_MAX_PLAIN_LENGTH, &len);
         session->is_reading = false;
         session->control_writes = len > 0 ? 0 : session->control_writes;
         plain->len += len;
@@ -306,10 +307,10 @@ bool tls_session_receive(struct tls_session *session, struct bytes input, struct
     session->input = input;
     session->out = out;
     ERR_clear_error();
-    bool is_good = (session->is_open || continue_handshake(session, error)) &&
-                   (!session->is_open || read_all(session, plain, error));
+    bool ok = (session->is_open || continue_handshake(session, error)) &&
+              (!session->is_open || read_all(session, plain, error));
     session->out = NULL;
-    return is_good;
+    return ok;
 }
 
 bool tls_session_send(struct tls_session *session, struct bytes plain, struct buffer *out,
@@ -322,10 +323,10 @@ bool tls_session_send(struct tls_session *session, struct bytes plain, struct bu
     }
     session->out = out;
     ERR_clear_error();
-    bool is_good = SSL_write_ex(session->ssl, plain.data, plain.len, &written) == 1;
+    bool ok = SSL_write_ex(session->ssl, plain.data, plain.len, &written) == 1;
     session->out = NULL;
-    assert(!is_good || written == plain.len); /* the output buffer accepts any length */
-    return is_good || fail(session, error);
+    assert(!ok || written == plain.len); /* the output buffer accepts any length */
+    return ok || fail(session, error);
 }
 
 void tls_session_end(struct tls_session *session, struct buffer *out)

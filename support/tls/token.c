@@ -13,26 +13,27 @@
 #include <openssl/evp.h>
 #include <openssl/rand.h>
 
-#define PREFIX       "hf_"
-#define RANDOM_BYTES 32
-#define LETTERS      43 /* base64 length of 32 bytes, without the padding '=' */
-_Static_assert(TOKEN_TEXT_BYTES == sizeof PREFIX + LETTERS, "the prefix, the letters and a NUL");
+#define PREFIX        "hf_"
+#define RANDOM_BYTES  32
+#define ENCODED_CHARS 43 /* base64 length of 32 bytes, without the padding '=' */
+_Static_assert(TOKEN_TEXT_BYTES == sizeof PREFIX + ENCODED_CHARS,
+               "the prefix, the letters and a NUL");
 
 void token_make(char token[TOKEN_TEXT_BYTES])
 {
     uint8_t random[RANDOM_BYTES];
-    char encoded[LETTERS + 2];
+    char encoded[ENCODED_CHARS + 2];
     if (RAND_priv_bytes(random, sizeof random) != 1) {
         abort();
     }
     int length = EVP_EncodeBlock((unsigned char *)encoded, random, sizeof random);
-    assert(length == LETTERS + 1);
+    assert(length == ENCODED_CHARS + 1);
     encoded[length - 1] = '\0';
     for (char *letter = encoded; *letter != '\0'; letter++) {
         *letter = (char)(*letter == '+' ? '-' : *letter == '/' ? '_' : *letter);
     }
     memcpy(token, PREFIX, sizeof PREFIX - 1);
-    memcpy(token + sizeof PREFIX - 1, encoded, LETTERS + 1);
+    memcpy(token + sizeof PREFIX - 1, encoded, ENCODED_CHARS + 1);
     OPENSSL_cleanse(random, sizeof random);
     OPENSSL_cleanse(encoded, sizeof encoded);
 }

@@ -69,12 +69,12 @@ static void describe_unknown_issuer(struct error *why, const X509 *certificate,
         issuer);
 }
 
-static void describe_refusal(struct error *why, int verdict, const X509 *certificate,
+static void describe_refusal(struct error *why, int verify_error, const X509 *certificate,
                              const struct tls_session *session)
 {
     char day[64];
     struct buffer names = {0};
-    switch (verdict) {
+    switch (verify_error) {
     case X509_V_ERR_CERT_HAS_EXPIRED:
         format_day(X509_get0_notAfter(certificate), day, sizeof day);
         error_set(why, "the peer's certificate expired on %s and must be replaced", day);
@@ -105,7 +105,7 @@ static void describe_refusal(struct error *why, int verdict, const X509 *certifi
         return;
     default:
         error_set(why, "the peer's certificate was rejected (%s)",
-                  X509_verify_cert_error_string(verdict));
+                  X509_verify_cert_error_string(verify_error));
     }
 }
 
@@ -142,25 +142,25 @@ bool certificate_is_dedicated(const X509 *certificate)
     return is_dedicated;
 }
 
-int verify_certificate(int is_good, X509_STORE_CTX *store)
+int verify_certificate(int preverify_ok, X509_STORE_CTX *store)
 {
     SSL *ssl = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());
     struct tls_session *session = SSL_get_app_data(ssl);
     X509 *certificate = X509_STORE_CTX_get_current_cert(store);
-    if (is_good == 0) {
+    if (preverify_ok == 0) {
         describe_refusal(session_refusal(session), X509_STORE_CTX_get_error(store), certificate,
                          session);
         return 0;
     }
-    bool is_own = X509_STORE_CTX_get_error_depth(store) == 0; /* the leaf rather than a CA */
-    if (is_own && session_needs_node(session) && !certificate_is_of_node(certificate)) {
+    bool is_leaf = X509_STORE_CTX_get_error_depth(store) == 0; /* the leaf rather than a CA */
+    if (is_leaf && session_needs_node(session) && !certificate_is_of_node(certificate)) {
         error_set(session_refusal(session), "the peer's certificate is not a node certificate; "
                                             "create one with `holdfast cert node HOST`");
         X509_STORE_CTX_set_error(store, X509_V_ERR_INVALID_PURPOSE);
         return 0;
     }
     STACK_OF(X509) *chain = X509_STORE_CTX_get0_chain(store);
-    if (is_own &&
+    if (is_leaf &&
         !session_note_issuer(session, certificate, sk_X509_value(chain, sk_X509_num(chain) - 1))) {
         error_set(session_refusal(session),
                   session_needs_node(session) ? "the peer's certificate is signed by the client CA "

@@ -10,7 +10,7 @@
 struct tls_session;
 
 /* OpenSSL's verification callback. It stores the reason for a rejection in the session. */
-int verify_certificate(int is_good, X509_STORE_CTX *store);
+int verify_certificate(int preverify_ok, X509_STORE_CTX *store);
 
 /* Describes a handshake or connection failure that verify_certificate did not cause. Clears
  * OpenSSL's error queue. */

@@ -31,14 +31,14 @@ struct tracer {
     struct buffer resource; /* the encoded Resource that describes this process */
     struct buffer scope;
     char *collector; /* NULL if tracing is disabled */
-    uint64_t sampled_below;
+    uint64_t sample_threshold;
     struct random random;
     struct random ids[2];
 
     struct rpc_client *client;
-    uv_timer_t timer;      /* runs while spans are queued */
-    struct buffer waiting; /* queued spans, each encoded as a field of ScopeSpans */
-    uint64_t waiting_count;
+    uv_timer_t timer;     /* runs while spans are queued */
+    struct buffer queued; /* queued spans, each encoded as a field of ScopeSpans */
+    uint64_t queued_count;
     uint64_t exporting_count; /* spans in the request in flight; 0 if there is none */
     bool is_failing;          /* the last export failed, and that has been logged */
     uint64_t sent;
@@ -52,7 +52,7 @@ struct tracer {
 /* ---- encoding ---- */
 
 /* Appends the tag and length of a length-delimited protobuf field. */
-static void put_head(struct buffer *out, uint32_t id, size_t len)
+static void put_field_header(struct buffer *out, uint32_t id, size_t len)
 {
     uint8_t *at = buffer_reserve(out, (size_t)2 * VARINT_BYTES);
     size_t used = write_varint(at, (uint64_t)id << 3 | WIRE_BYTES);
@@ -62,11 +62,11 @@ static void put_head(struct buffer *out, uint32_t id, size_t len)
 static void put_message(struct buffer *out, uint32_t id, const ProtobufCMessage *message)
 {
     size_t len = protobuf_c_message_get_packed_size(message);
-    put_head(out, id, len);
+    put_field_header(out, id, len);
     out->len += protobuf_c_message_pack(message, buffer_reserve(out, len));
 }
 
-static char *text_of(const char *text)
+static char *drop_const(const char *text)
 {
     return (char *)(uintptr_t)text; /* protobuf-c's fields lack const, but it only reads them */
 }
@@ -86,13 +86,13 @@ static void fill_attributes(struct packed_attributes *packed,
         otlp__value__init(value);
         if (attributes[i].text != NULL) {
             value->value_case = OTLP__VALUE__VALUE_STRING_VALUE;
-            value->string_value = text_of(attributes[i].text);
+            value->string_value = drop_const(attributes[i].text);
         } else {
             value->value_case = OTLP__VALUE__VALUE_INT_VALUE;
             value->int_value = attributes[i].number;
         }
         otlp__key_value__init(&packed->pairs[i]);
-        packed->pairs[i].key = text_of(attributes[i].name);
+        packed->pairs[i].key = drop_const(attributes[i].name);
         packed->pairs[i].value = value;
         packed->list[i] = &packed->pairs[i];
     }
@@ -113,8 +113,8 @@ static void pack_process(struct tracer *tracer, const char *service, const char 
     resource.n_attributes = count;
     resource.attributes = packed.list;
     put_message(&tracer->resource, 1, &resource.base);
-    scope.name = text_of("holdfast");
-    scope.version = text_of(HOLDFAST_VERSION);
+    scope.name = drop_const("holdfast");
+    scope.version = drop_const(HOLDFAST_VERSION);
     put_message(&tracer->scope, 1, &scope.base);
 }
 
@@ -131,7 +131,7 @@ static void pack_span(struct buffer *out, const struct trace_span *span)
         message.parent_span_id =
             (ProtobufCBinaryData){TRACE_SPAN_BYTES, (uint8_t *)(uintptr_t)span->parent};
     }
-    message.name = text_of(span->name);
+    message.name = drop_const(span->name);
     message.kind = (Otlp__Span__Kind)span->kind;
     message.start_time_unix_nano = span->began_ns;
     message.end_time_unix_nano = span->ended_ns;
@@ -139,7 +139,7 @@ static void pack_span(struct buffer *out, const struct trace_span *span)
     message.attributes = packed.list;
     if (span->failure != NULL) {
         status.code = OTLP__STATUS__CODE__ERROR;
-        status.message = text_of(span->failure);
+        status.message = drop_const(span->failure);
         message.status = &status;
     }
     put_message(out, 2, &message.base);
@@ -150,13 +150,13 @@ static struct buffer pack_request(const struct tracer *tracer)
 {
     struct buffer head = {0};
     struct buffer request = {0};
-    put_head(&head, 2, tracer->scope.len + tracer->waiting.len);
-    put_head(&request, 1,
-             tracer->resource.len + head.len + tracer->scope.len + tracer->waiting.len);
+    put_field_header(&head, 2, tracer->scope.len + tracer->queued.len);
+    put_field_header(&request, 1,
+                     tracer->resource.len + head.len + tracer->scope.len + tracer->queued.len);
     buffer_append_bytes(&request, buffer_bytes(&tracer->resource));
     buffer_append_bytes(&request, buffer_bytes(&head));
     buffer_append_bytes(&request, buffer_bytes(&tracer->scope));
-    buffer_append_bytes(&request, buffer_bytes(&tracer->waiting));
+    buffer_append_bytes(&request, buffer_bytes(&tracer->queued));
     buffer_free(&head);
     return request;
 }
@@ -202,9 +202,9 @@ static uint64_t count_rejected(struct bytes reply, uint64_t max_count)
     return rejected < max_count ? rejected : max_count;
 }
 
-static void wait_for_more(struct tracer *tracer)
+static void schedule_export(struct tracer *tracer)
 {
-    if (!tracer->is_closing && tracer->waiting_count > 0 &&
+    if (!tracer->is_closing && tracer->queued_count > 0 &&
         !uv_is_active((uv_handle_t *)&tracer->timer)) {
         uv_timer_start(&tracer->timer, on_timer, EXPORT_EVERY_MS, 0);
     }
@@ -221,7 +221,7 @@ static void on_outcome(void *context, const struct rpc_outcome *outcome)
     if (outcome->status != RPC_CANCELLED) { /* RPC_CANCELLED means that we cancelled the export */
         log_collector_status(tracer, outcome);
     }
-    wait_for_more(tracer);
+    schedule_export(tracer);
     if (tracer->is_closing) { /* the RPC client cannot be closed from its own callback */
         uv_timer_start(&tracer->timer, on_timer, 0, 0);
     }
@@ -229,13 +229,13 @@ static void on_outcome(void *context, const struct rpc_outcome *outcome)
 
 static void export(struct tracer *tracer, uint64_t timeout_ms)
 {
-    if (tracer->exporting_count > 0 || tracer->waiting_count == 0 || tracer->client == NULL) {
+    if (tracer->exporting_count > 0 || tracer->queued_count == 0 || tracer->client == NULL) {
         return;
     }
     struct buffer request = pack_request(tracer);
-    tracer->exporting_count = tracer->waiting_count;
-    tracer->waiting_count = 0;
-    buffer_clear(&tracer->waiting);
+    tracer->exporting_count = tracer->queued_count;
+    tracer->queued_count = 0;
+    buffer_clear(&tracer->queued);
     uv_timer_stop(&tracer->timer);
     (void)rpc_client_call(tracer->client, EXPORT_PATH, buffer_bytes(&request),
                           uv_now(tracer->loop) + timeout_ms, NULL, 0, on_outcome, tracer);
@@ -255,16 +255,16 @@ static void on_timer(uv_timer_t *timer)
 void tracer_add(struct tracer *tracer, const struct trace_span *span)
 {
     if (tracer->collector == NULL || tracer->is_closing ||
-        tracer->waiting.len > LIMIT_TRACE_WAITING_BYTES) {
+        tracer->queued.len > LIMIT_TRACE_WAITING_BYTES) {
         tracer->dropped++;
         return;
     }
-    pack_span(&tracer->waiting, span);
-    tracer->waiting_count++;
-    if (tracer->waiting.len >= TARGET_TRACE_BYTES) {
+    pack_span(&tracer->queued, span);
+    tracer->queued_count++;
+    if (tracer->queued.len >= TARGET_TRACE_BYTES) {
         export(tracer, EXPORT_TIMEOUT_MS);
     }
-    wait_for_more(tracer);
+    schedule_export(tracer);
 }
 
 uint64_t trace_wall_offset_ns(void)
@@ -298,14 +298,14 @@ bool tracer_is_on(const struct tracer *tracer)
 }
 
 bool tracer_begin(struct tracer *tracer, struct bytes parent, struct trace_context *context,
-                  uint8_t above[TRACE_SPAN_BYTES])
+                  uint8_t parent_span_id_out[TRACE_SPAN_BYTES])
 {
     if (parent.len > 0 && trace_context_parse(parent, context)) {
-        memcpy(above, context->span_id, TRACE_SPAN_BYTES);
+        memcpy(parent_span_id_out, context->span_id, TRACE_SPAN_BYTES);
     } else {
-        context->is_sampled = random_next(&tracer->random) >> 11 < tracer->sampled_below;
+        context->is_sampled = random_next(&tracer->random) >> 11 < tracer->sample_threshold;
         if (context->is_sampled) {
-            memset(above, 0, TRACE_SPAN_BYTES);
+            memset(parent_span_id_out, 0, TRACE_SPAN_BYTES);
             make_id(tracer, context->trace_id, TRACE_ID_BYTES);
         }
     }
@@ -315,9 +315,9 @@ bool tracer_begin(struct tracer *tracer, struct bytes parent, struct trace_conte
     return context->is_sampled;
 }
 
-struct trace_context tracer_span(struct tracer *tracer, const struct trace_context *within)
+struct trace_context tracer_span(struct tracer *tracer, const struct trace_context *trace)
 {
-    struct trace_context context = *within;
+    struct trace_context context = *trace;
     make_id(tracer, context.span_id, TRACE_SPAN_BYTES);
     return context;
 }
@@ -342,20 +342,20 @@ struct tracer *tracer_open(uv_loop_t *loop, const char *service, const char *ins
     return tracer;
 }
 
-void tracer_set(struct tracer *tracer, const char *collector, double share)
+void tracer_set(struct tracer *tracer, const char *collector, double sample_fraction)
 {
-    tracer->sampled_below = (uint64_t)(share * (double)(UINT64_C(1) << 53));
+    tracer->sample_threshold = (uint64_t)(sample_fraction * (double)(UINT64_C(1) << 53));
     if (collector != NULL && tracer->collector != NULL &&
         strcmp(collector, tracer->collector) == 0) {
         return;
     }
-    struct rpc_client *former = tracer->client;
+    struct rpc_client *old_client = tracer->client;
     tracer->client = NULL;
     tracer->is_failing = false;
     free(tracer->collector);
     tracer->collector = NULL;
-    if (former != NULL) {
-        rpc_client_close(former, NULL, NULL);
+    if (old_client != NULL) {
+        rpc_client_close(old_client, NULL, NULL);
     }
     if (collector != NULL) {
         const struct rpc_client_config config = {.address = collector};
@@ -401,7 +401,7 @@ void tracer_free(struct tracer *tracer)
     free(tracer->collector);
     buffer_free(&tracer->resource);
     buffer_free(&tracer->scope);
-    buffer_free(&tracer->waiting);
+    buffer_free(&tracer->queued);
     free(tracer);
 }
 

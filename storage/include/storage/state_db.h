@@ -91,7 +91,7 @@ uint64_t state_db_slowed_us(const struct state_db *db);
  * the results to be discarded. Closing the database waits for the parts to finish. */
 /* Returns true if recent commits have missed the stock cache often enough to make prefetching
  * worthwhile. */
-bool state_db_misses_stock(const struct state_db *db);
+bool state_db_should_prefetch(const struct state_db *db);
 /* Adds a stock level's key to the batch, unless that stock level is already in memory. */
 void state_db_prefetch_add(struct state_db *db, struct bytes key);
 /* Returns the number of parts, up to LIMIT_PREFETCH_PARTS. If it is 0, do not run or end the

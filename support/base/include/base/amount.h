@@ -16,9 +16,9 @@ extern const struct amount_unit amount_bytes[]; /* B, KiB, MiB, GiB, TiB */
 extern const struct amount_unit amount_ms[];    /* ms, s, m, h, d */
 
 /* Parses one or more numbers with units, and adds them up. Spaces may separate a number from its
- * unit. A single number without a unit is also accepted, and is multiplied by `bare`. Returns false
- * if the text is malformed or the result exceeds 2^64-1. */
-bool amount_parse(const char *text, const struct amount_unit *units, uint64_t bare,
+ * unit. A single number without a unit is also accepted, and is multiplied by `default_multiplier`.
+ * Returns false if the text is malformed or the result exceeds 2^64-1. */
+bool amount_parse(const char *text, const struct amount_unit *units, uint64_t default_multiplier,
                   uint64_t *amount);
 
 /* Prints the amount in the largest unit that divides it evenly, such as "64MiB". A buffer of 32

@@ -7,20 +7,20 @@
 
 #include <stdint.h>
 
-#define DURATION_ENDS 13
+#define DURATION_BOUNDS 13
 /* The inclusive upper bound of each bucket, in microseconds. A final, unbounded bucket follows. */
-extern const uint32_t duration_ends_us[DURATION_ENDS];
+extern const uint32_t duration_bounds_us[DURATION_BOUNDS];
 
 /* Zero-initialize. */
 struct durations {
-    uint64_t counts[DURATION_ENDS + 1];
+    uint64_t counts[DURATION_BOUNDS + 1];
     uint64_t sum_us;
 };
 
 static inline void durations_add(struct durations *durations, uint64_t us)
 {
     unsigned bucket = 0;
-    while (bucket < DURATION_ENDS && us > duration_ends_us[bucket]) {
+    while (bucket < DURATION_BOUNDS && us > duration_bounds_us[bucket]) {
         bucket++;
     }
     durations->counts[bucket]++;
@@ -30,7 +30,7 @@ static inline void durations_add(struct durations *durations, uint64_t us)
 static inline uint64_t durations_count(const struct durations *durations)
 {
     uint64_t count = 0;
-    for (unsigned i = 0; i <= DURATION_ENDS; i++) {
+    for (unsigned i = 0; i <= DURATION_BOUNDS; i++) {
         count += durations->counts[i];
     }
     return count;

@@ -32,9 +32,9 @@ bool srv_is_named(const char *endpoints);
  * node. */
 bool srv_look_up(const char *endpoints, struct srv_endpoints *found, struct error *error);
 
-/* Parses a DNS response. If takes_addresses is set, replaces host names by the addresses in the
+/* Parses a DNS response. If use_ip_addresses is set, replaces host names by the addresses in the
  * response. Returns false if the response is malformed or lists no node. */
-bool srv_read_answer(struct bytes answer, bool takes_addresses, struct srv_endpoints *found,
+bool srv_read_answer(struct bytes answer, bool use_ip_addresses, struct srv_endpoints *found,
                      struct error *error);
 
 #endif

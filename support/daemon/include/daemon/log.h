@@ -50,9 +50,9 @@ void log_write(enum log_level level, const char *event, const struct log_field *
 #define log_error(event, ...)   LOG_LINE(LOG_ERROR, event, __VA_ARGS__)
 
 /* Logs the response to an operator's request, at info level, regardless of the configured level. */
-void log_write_answer(const char *event, const struct log_field *fields, int count);
-#define log_answer(event, ...)                                                                     \
-    log_write_answer(                                                                              \
+void log_write_always(const char *event, const struct log_field *fields, int count);
+#define log_always(event, ...)                                                                     \
+    log_write_always(                                                                              \
         (event), (const struct log_field[]){__VA_ARGS__},                                          \
         (int)(sizeof((const struct log_field[]){__VA_ARGS__}) / sizeof(struct log_field)))
 

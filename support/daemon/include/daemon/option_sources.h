@@ -28,7 +28,7 @@ struct raw_options {
     const struct option_list *list;
     char *value[MAX_OPTION_ROWS]; /* NULL if the option is not set */
     /* Each value as the first release would have parsed it (option_value.h). */
-    char *released[MAX_OPTION_ROWS];
+    char *legacy_value[MAX_OPTION_ROWS];
     char *where[MAX_OPTION_ROWS];   /* source: "--data", "HOLDFAST_DATA", "node.conf:3: data" */
     unsigned line[MAX_OPTION_ROWS]; /* line in the file; 0 for other sources */
     bool only_check;                /* --check-config was given */

@@ -24,6 +24,6 @@ char *option_trim(char *text);
 char *option_value(const char *text, enum option_kind kind, bool in_file, struct error *why);
 
 /* Returns the value as the first release would have parsed it. The caller frees it. */
-char *option_value_released(const char *text, bool in_file);
+char *option_value_legacy(const char *text, bool in_file);
 
 #endif

@@ -9,16 +9,16 @@
 struct signals {
     uv_poll_t poll;
     int fd;
-    void (*asked_to_end)(void *context);    /* SIGTERM, SIGINT */
-    void (*asked_to_reload)(void *context); /* SIGHUP */
+    void (*on_terminate)(void *context); /* SIGTERM, SIGINT */
+    void (*on_reload)(void *context);    /* SIGHUP */
     void *context;
 };
 
 /* Starts calling the two callbacks from the loop for each signal. Call it before creating any
  * thread, because threads inherit the signal mask. The signals stay blocked permanently, so that
  * one that arrives at the end of a shutdown cannot change the exit status. */
-bool signals_watch(struct signals *signals, uv_loop_t *loop, void (*asked_to_end)(void *context),
-                   void (*asked_to_reload)(void *context), void *context);
+bool signals_watch(struct signals *signals, uv_loop_t *loop, void (*on_terminate)(void *context),
+                   void (*on_reload)(void *context), void *context);
 /* Stops watching for signals, and closes the loop's handle. */
 void signals_close(struct signals *signals);
 

@@ -13,9 +13,9 @@
 
 struct watched_file {
     const char *path; /* set by the caller; NULL disables polling */
-    struct stat seen;
-    struct stat used;
-    uint64_t looked_ms;
+    struct stat last_checked;
+    struct stat last_read;
+    uint64_t checked_ms;
 };
 
 /* Reads the file into `text`. Call it at startup. Fails if the file is unreadable or has more than

@@ -43,9 +43,9 @@ struct trace_span {
  * `instance` identify the process in its spans. Both are copied. */
 struct tracer *tracer_open(uv_loop_t *loop, const char *service, const char *instance);
 /* Configures the tracer. `collector` is a host:port that the caller has validated, or NULL to
- * disable tracing. The string is copied. `share`, from 0 to 1, is the fraction of calls to sample
- * among those whose caller has made no sampling decision. */
-void tracer_set(struct tracer *tracer, const char *collector, double share);
+ * disable tracing. The string is copied. `sample_fraction`, from 0 to 1, is the fraction of calls
+ * to sample among those whose caller has made no sampling decision. */
+void tracer_set(struct tracer *tracer, const char *collector, double sample_fraction);
 bool tracer_is_on(const struct tracer *tracer);
 /* Tries for up to a second to export the queued spans, and drops any that are added later. Calls
  * `closed` once the event loop no longer refers to the tracer. */
@@ -53,12 +53,12 @@ void tracer_close(struct tracer *tracer, void (*closed)(void *context), void *co
 void tracer_free(struct tracer *tracer);
 
 /* Decides whether to trace a call. `parent` is its traceparent header, which may be empty. If this
- * returns true, `context` identifies a new span for the call. `above` then holds the id of the
- * parent span, or zeros for a root span. */
+ * returns true, `context` identifies a new span for the call. `parent_span_id_out` then holds the
+ * id of the parent span, or zeros for a root span. */
 bool tracer_begin(struct tracer *tracer, struct bytes parent, struct trace_context *context,
-                  uint8_t above[TRACE_SPAN_BYTES]);
+                  uint8_t parent_span_id_out[TRACE_SPAN_BYTES]);
 /* Returns the context for a new span in the same trace. */
-struct trace_context tracer_span(struct tracer *tracer, const struct trace_context *within);
+struct trace_context tracer_span(struct tracer *tracer, const struct trace_context *trace);
 
 /* Returns the offset that converts uv_hrtime to Unix time. Use one offset for all spans of a call,
  * so that child spans stay within their parents. */

@@ -115,16 +115,16 @@ static void test_it_is_wanted_only_while_stock_is_missed(void **state)
 {
     (void)state;
     struct state_db *db = open_cold();
-    assert_false(state_db_misses_stock(db));
+    assert_false(state_db_should_prefetch(db));
     for (int i = 0; i < LEVELS; i++) {
         expect(state_db_store(db), LEDGER_KIND_STOCK, name_of(i), name_of(i));
     }
     must_commit(db, 2);
-    assert_true(state_db_misses_stock(db));
+    assert_true(state_db_should_prefetch(db));
     for (uint64_t index = 3; index < 500; index++) {
         must_commit(db, index);
     }
-    assert_false(state_db_misses_stock(db));
+    assert_false(state_db_should_prefetch(db));
     must_close(db);
 }
 
