@@ -53,14 +53,15 @@ static bool check_time(const char *field, int64_t time_ms, struct error *error)
            error_set(error, "%s is outside the years 1970 to 9999", field);
 }
 
-static bool check_quantity(const char *field, int64_t quantity, int64_t least, struct error *error)
+static bool check_quantity(const char *field, int64_t quantity, int64_t minimum,
+                           struct error *error)
 {
-    return (quantity >= least && quantity <= LIMIT_QUANTITY) ||
+    return (quantity >= minimum && quantity <= LIMIT_QUANTITY) ||
            error_set(error, "%s is %" PRId64 ": it must be %" PRId64 " to %" PRId64, field,
-                     quantity, least, LIMIT_QUANTITY);
+                     quantity, minimum, LIMIT_QUANTITY);
 }
 
-static bool check_lines(const struct ledger_line *lines, uint32_t count, int64_t least,
+static bool check_lines(const struct ledger_line *lines, uint32_t count, int64_t minimum,
                         struct error *error)
 {
     if (count > LIMIT_LINES) {
@@ -68,7 +69,7 @@ static bool check_lines(const struct ledger_line *lines, uint32_t count, int64_t
     }
     for (uint32_t i = 0; i < count; i++) {
         if (!ledger_id_check("sku", lines[i].sku, error) ||
-            !check_quantity("quantity", lines[i].quantity, least, error)) {
+            !check_quantity("quantity", lines[i].quantity, minimum, error)) {
             return error_wrap(error, "line %" PRIu32, i + 1);
         }
     }
@@ -131,11 +132,11 @@ static bool check_sources(const struct ledger_command *command, struct error *er
                       command->line_count, count, LIMIT_LINES));
 }
 
-bool ledger_member_check(const struct ledger_command *command, struct error *error)
+bool ledger_batch_member_check(const struct ledger_command *command, struct error *error)
 {
     struct ledger_command member = *command;
     struct ledger_command_form form;
-    if (command->kind == LEDGER_BATCH || command->kind >= LEDGER_CLIENT_KINDS) {
+    if (command->kind == LEDGER_BATCH || command->kind >= LEDGER_FIRST_INTERNAL_KIND) {
         return error_set(error, "this command is not allowed in a batch");
     }
     if (ledger_decides_adjustment(command->kind)) {
@@ -156,25 +157,26 @@ bool ledger_member_check(const struct ledger_command *command, struct error *err
 static bool check_batch(const struct ledger_command *batch, struct error *error)
 {
     struct ledger_entry_reader reader = ledger_batch_open(&batch->commands);
-    struct ledger_command_lines room = {0};
+    struct ledger_command_lines line_buffer = {0};
     struct ledger_command command;
     uint64_t lines = 0;
-    bool good = true;
+    bool valid = true;
     if (batch->commands.count > LIMIT_BATCH_COMMANDS) {
         return error_set(error, "too many commands: %" PRIu32 " (maximum: %d)",
                          batch->commands.count, LIMIT_BATCH_COMMANDS);
     }
-    while (good && ledger_entry_next(&reader, &command, &room, error)) {
-        good = ledger_member_check(&command, error) ||
-               error_wrap(error, "commands[%" PRIu32 "]", reader.read - 1);
-        lines += good ? ledger_command_weight(&command) : 0;
+    while (valid && ledger_entry_next(&reader, &command, &line_buffer, error)) {
+        valid = ledger_batch_member_check(&command, error) ||
+                error_wrap(error, "commands[%" PRIu32 "]", reader.read - 1);
+        lines += valid ? ledger_command_weight(&command) : 0;
     }
-    ledger_command_lines_free(&room);
-    if (good && error->text[0] != '\0') {
+    ledger_command_lines_free(&line_buffer);
+    if (valid && error->text[0] != '\0') {
         return false; /* the bytes are damaged */
     }
-    return good && (lines <= LIMIT_LINES ||
-                    error_set(error, "the commands have more than %d lines in total", LIMIT_LINES));
+    return valid &&
+           (lines <= LIMIT_LINES ||
+            error_set(error, "the commands have more than %d lines in total", LIMIT_LINES));
 }
 
 /* Validates the value of a field that is set. */
@@ -337,13 +339,13 @@ static bool check_token_hash(const struct ledger_command *command, struct error 
 {
     struct bytes hash = command->token_hash;
     bool may_be_short = command->kind == LEDGER_REMOVE_TOKEN;
-    bool good = hash.len <= TOKEN_HASH_DIGITS &&
-                hash.len >= (may_be_short ? TOKEN_ID_DIGITS : TOKEN_HASH_DIGITS);
-    for (size_t i = 0; good && i < hash.len; i++) {
-        good = (hash.data[i] >= '0' && hash.data[i] <= '9') ||
-               (hash.data[i] >= 'a' && hash.data[i] <= 'f');
+    bool valid = hash.len <= TOKEN_HASH_DIGITS &&
+                 hash.len >= (may_be_short ? TOKEN_ID_DIGITS : TOKEN_HASH_DIGITS);
+    for (size_t i = 0; valid && i < hash.len; i++) {
+        valid = (hash.data[i] >= '0' && hash.data[i] <= '9') ||
+                (hash.data[i] >= 'a' && hash.data[i] <= 'f');
     }
-    return hash.len == 0 || good ||
+    return hash.len == 0 || valid ||
            error_set(error,
                      "token_hash must be the token's SHA-256 as %d lowercase hexadecimal digits%s",
                      TOKEN_HASH_DIGITS, may_be_short ? ", or the first 8 of them" : "");
@@ -376,14 +378,14 @@ uint32_t ledger_command_weight(const struct ledger_command *command)
         return command->line_count != 0 ? command->line_count : 1;
     }
     struct ledger_entry_reader reader = ledger_batch_open(&command->commands);
-    struct ledger_command_lines room = {0};
+    struct ledger_command_lines line_buffer = {0};
     struct ledger_command member;
-    struct error damage;
+    struct error ignored_error;
     uint32_t lines = 0;
-    while (ledger_entry_next(&reader, &member, &room, &damage)) {
+    while (ledger_entry_next(&reader, &member, &line_buffer, &ignored_error)) {
         lines += ledger_command_weight(&member);
     }
-    ledger_command_lines_free(&room);
+    ledger_command_lines_free(&line_buffer);
     return lines != 0 ? lines : 1;
 }
 

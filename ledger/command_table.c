@@ -51,15 +51,15 @@ static inline __attribute__((always_inline)) ledger_field_set
 fields_among(const struct ledger_command *command, ledger_field_set among)
 {
     uint64_t halves[2] = {0, 0};
-#define NOTE(number, has)                                                                          \
+#define SET_BIT_IF(number, has)                                                                    \
     halves[(number) / 64] |= (uint64_t)((among & LEDGER_FIELD_BIT(number)) != 0 && (has))          \
                              << (number) % 64;
-#define X(number, name, type, member)     NOTE(number, HAS_##type(command->member))
-#define MAYBE(number, name, type, member) NOTE(number, command->has_##name)
+#define X(number, name, type, member)     SET_BIT_IF(number, HAS_##type(command->member))
+#define MAYBE(number, name, type, member) SET_BIT_IF(number, command->has_##name)
     LEDGER_FIELDS(X, MAYBE)
 #undef X
 #undef MAYBE
-#undef NOTE
+#undef SET_BIT_IF
     return (ledger_field_set)halves[1] << 64 | halves[0];
 }
 
@@ -67,16 +67,16 @@ fields_among(const struct ledger_command *command, ledger_field_set among)
  * commands, so they have fast paths that test only their own fields. */
 ledger_field_set ledger_command_fields(const struct ledger_command *command, ledger_field_set among)
 {
-    const ledger_field_set of_deduct = LEDGER_COMMON_FIELDS | LEDGER_FIELDS_OF_DEDUCT;
-    const ledger_field_set of_reserve = LEDGER_COMMON_FIELDS | LEDGER_FIELDS_OF_RESERVE;
+    const ledger_field_set deduct_fields = LEDGER_COMMON_FIELDS | LEDGER_FIELDS_OF_DEDUCT;
+    const ledger_field_set reserve_fields = LEDGER_COMMON_FIELDS | LEDGER_FIELDS_OF_RESERVE;
     if (among == 0) {
         return 0;
     }
-    if ((among & ~of_deduct) == 0) {
-        return among & fields_among(command, of_deduct);
+    if ((among & ~deduct_fields) == 0) {
+        return among & fields_among(command, deduct_fields);
     }
-    if ((among & ~of_reserve) == 0) {
-        return among & fields_among(command, of_reserve);
+    if ((among & ~reserve_fields) == 0) {
+        return among & fields_among(command, reserve_fields);
     }
     return among & fields_among(command, LEDGER_ALL_FIELDS);
 }
@@ -113,8 +113,8 @@ static unsigned choices_since(const struct ledger_command *command, ledger_field
     for (fields &= choice_fields; fields != 0; fields &= fields - 1) {
         unsigned number = ledger_first_field(fields);
         const char *value = (const char *)command + ledger_fields[number].offset;
-        unsigned one = ledger_choice_since(number, *(const unsigned *)(const void *)value);
-        since = one > since ? one : since;
+        unsigned required = ledger_choice_since(number, *(const unsigned *)(const void *)value);
+        since = required > since ? required : since;
     }
     return since;
 }
@@ -123,16 +123,16 @@ static unsigned choices_since(const struct ledger_command *command, ledger_field
 static unsigned batch_since(const struct ledger_commands *commands)
 {
     struct ledger_entry_reader reader = ledger_batch_open(commands);
-    struct ledger_command_lines room = {0};
+    struct ledger_command_lines line_buffer = {0};
     struct ledger_command command;
-    struct error damage;
+    struct error ignored_error;
     unsigned since = 0;
-    while (ledger_entry_next(&reader, &command, &room, &damage)) {
-        unsigned one =
+    while (ledger_entry_next(&reader, &command, &line_buffer, &ignored_error)) {
+        unsigned required =
             ledger_command_since(&command, ledger_command_fields(&command, LEDGER_ALL_FIELDS));
-        since = one > since ? one : since;
+        since = required > since ? required : since;
     }
-    ledger_command_lines_free(&room);
+    ledger_command_lines_free(&line_buffer);
     return since;
 }
 

@@ -57,7 +57,7 @@ enum {
     FLAG_RESENT = 16,
     FLAG_FIELDS = 32,
     FLAG_AUTHENTICATED = 64,
-    FLAGS_OF_CLIENTS = FLAG_FIELDS | FLAG_RESENT | FLAG_AUTHENTICATED,
+    CLIENT_FLAGS = FLAG_FIELDS | FLAG_RESENT | FLAG_AUTHENTICATED,
 };
 
 void ledger_entry_begin(struct buffer *out, const struct ledger_entry_header *header)
@@ -83,8 +83,8 @@ void ledger_entry_finish(struct buffer *out, uint32_t count)
 {
     assert(out->len >= HEADER_BYTES);
     /* Overwrite the count that ledger_entry_begin wrote, through a 4-byte view of the header. */
-    struct buffer place = {.data = out->data + HEADER_COUNT_AT, .capacity = 4};
-    write_u32(&place, count);
+    struct buffer view = {.data = out->data + HEADER_COUNT_AT, .capacity = 4};
+    write_u32(&view, count);
 }
 
 void ledger_entry_append_encoded(struct buffer *out, struct bytes encoded)
@@ -113,16 +113,16 @@ static int allowed_flags(enum ledger_command_kind kind)
     switch (kind) {
     case LEDGER_SET_STOCK:
     case LEDGER_ADJUST_STOCK:
-        return FLAGS_OF_CLIENTS | FLAG_EXPECTED_VERSION;
+        return CLIENT_FLAGS | FLAG_EXPECTED_VERSION;
     case LEDGER_RESERVE:
-        return FLAGS_OF_CLIENTS | FLAG_TTL;
+        return CLIENT_FLAGS | FLAG_TTL;
     case LEDGER_DEDUCT:
-        return FLAGS_OF_CLIENTS | FLAG_FINAL | FLAG_REACQUIRE;
+        return CLIENT_FLAGS | FLAG_FINAL | FLAG_REACQUIRE;
     case LEDGER_REGISTER_NODE:
     case LEDGER_RAISE_VERSION:
         return 0;
     default:
-        return FLAGS_OF_CLIENTS;
+        return CLIENT_FLAGS;
     }
 }
 
@@ -257,11 +257,12 @@ ledger_field_set ledger_command_later_fields(const struct ledger_command *comman
 
 void ledger_command_encode(struct buffer *out, const struct ledger_command *command)
 {
-    bool placed = has_fixed_fields(command->kind);
+    bool has_fixed = has_fixed_fields(command->kind);
     ledger_field_set fields = ledger_command_later_fields(command);
-    int flags =
-        (command->resent ? FLAG_RESENT : 0) | (command->authenticated ? FLAG_AUTHENTICATED : 0) |
-        (placed ? fixed_field_flags(command) : 0) | (!placed || fields != 0 ? FLAG_FIELDS : 0);
+    int flags = (command->resent ? FLAG_RESENT : 0) |
+                (command->authenticated ? FLAG_AUTHENTICATED : 0) |
+                (has_fixed ? fixed_field_flags(command) : 0) |
+                (!has_fixed || fields != 0 ? FLAG_FIELDS : 0);
     assert((flags & ~allowed_flags(command->kind)) == 0);
     write_u8(out, (uint8_t)command->kind);
     write_u8(out, (uint8_t)flags);
@@ -276,8 +277,8 @@ void ledger_command_encode(struct buffer *out, const struct ledger_command *comm
         size_t length_at = out->len;
         write_u32(out, 0);
         ledger_command_write_fields(out, command, fields);
-        struct buffer place = {.data = out->data + length_at, .capacity = 4};
-        write_u32(&place, (uint32_t)(out->len - length_at - 4));
+        struct buffer view = {.data = out->data + length_at, .capacity = 4};
+        write_u32(&view, (uint32_t)(out->len - length_at - 4));
     }
 }
 
@@ -359,20 +360,21 @@ bool ledger_entry_may_register(const struct ledger_entry_reader *reader)
 /* ---- reading commands ---- */
 
 static void read_lines(struct reader *in, struct ledger_command *command,
-                       struct ledger_command_lines *room)
+                       struct ledger_command_lines *line_buffer)
 {
     uint32_t count = read_u32(in);
     if (in->failed || count > reader_left(in) / LEDGER_LINE_MIN_BYTES) {
         in->failed = true; /* never allocate more lines than the input can hold */
         return;
     }
-    room->items = array_grow(room->items, &room->capacity, count, sizeof *room->items);
+    line_buffer->items =
+        array_grow(line_buffer->items, &line_buffer->capacity, count, sizeof *line_buffer->items);
     for (uint32_t i = 0; i < count; i++) {
-        room->items[i].sku = read_bytes16(in);
-        room->items[i].warehouse = read_u32(in);
-        room->items[i].quantity = read_i64(in);
+        line_buffer->items[i].sku = read_bytes16(in);
+        line_buffer->items[i].warehouse = read_u32(in);
+        line_buffer->items[i].quantity = read_i64(in);
     }
-    command->lines = room->items;
+    command->lines = line_buffer->items;
     command->line_count = count;
 }
 
@@ -386,7 +388,7 @@ static void read_choice(struct reader *in, struct ledger_command *command, unsig
 }
 
 static void read_fixed_fields(struct reader *in, struct ledger_command *command,
-                              struct ledger_command_lines *room)
+                              struct ledger_command_lines *line_buffer)
 {
     switch (command->kind) {
     case LEDGER_SET_STOCK:
@@ -402,7 +404,7 @@ static void read_fixed_fields(struct reader *in, struct ledger_command *command,
         command->order_id = read_bytes16(in);
         command->ttl_ms = read_i64(in);
         read_choice(in, command, LEDGER_FIELD_mode);
-        read_lines(in, command, room);
+        read_lines(in, command, line_buffer);
         return;
     case LEDGER_REGISTER_NODE:
         command->node_id = read_u64(in);
@@ -434,7 +436,7 @@ static bool read_switch(struct reader *in)
 }
 
 static void read_value(struct reader *in, struct ledger_command *command, unsigned number,
-                       struct ledger_command_lines *room)
+                       struct ledger_command_lines *line_buffer)
 {
     const struct ledger_field *field = &ledger_fields[number];
     void *value = (char *)command + field->offset;
@@ -475,7 +477,7 @@ static void read_value(struct reader *in, struct ledger_command *command, unsign
         read_choice(in, command, number);
         return;
     case FIELD_LINES:
-        read_lines(in, command, room);
+        read_lines(in, command, line_buffer);
         return;
     case FIELD_SOURCES:
         read_sources(in, &command->sources);
@@ -498,7 +500,7 @@ static void read_value(struct reader *in, struct ledger_command *command, unsign
 }
 
 static void read_fields(struct reader *in, struct ledger_command *command,
-                        struct ledger_command_lines *room)
+                        struct ledger_command_lines *line_buffer)
 {
     struct reader fields = reader_of(read_bytes32(in));
     const struct ledger_command_row *row = ledger_command_row(command->kind);
@@ -510,13 +512,13 @@ static void read_fields(struct reader *in, struct ledger_command *command,
             return;
         }
         expected &= -(LEDGER_FIELD_BIT(number) << 1);
-        read_value(&fields, command, number, room);
+        read_value(&fields, command, number, line_buffer);
     }
     in->failed = in->failed || fields.failed;
 }
 
 static void read_command(struct reader *in, struct ledger_command *command, int flags,
-                         struct ledger_command_lines *room)
+                         struct ledger_command_lines *line_buffer)
 {
     command->has_expected_version = (flags & FLAG_EXPECTED_VERSION) != 0;
     command->has_ttl = (flags & FLAG_TTL) != 0;
@@ -530,9 +532,9 @@ static void read_command(struct reader *in, struct ledger_command *command, int 
     command->reason = read_bytes16(in);
     command->remark = read_bytes16(in);
     command->trace_id = read_bytes16(in);
-    read_fixed_fields(in, command, room);
+    read_fixed_fields(in, command, line_buffer);
     if ((flags & FLAG_FIELDS) != 0) {
-        read_fields(in, command, room);
+        read_fields(in, command, line_buffer);
     }
 }
 
@@ -558,9 +560,10 @@ bool ledger_entry_next(struct ledger_entry_reader *reader, struct ledger_command
     uint8_t kind = read_u8(&in);
     uint8_t flags = read_u8(&in);
     /* Every command has fixed fields, numbered fields or both. */
-    bool possible = has_fixed_fields((enum ledger_command_kind)kind) || (flags & FLAG_FIELDS) != 0;
+    bool has_any_fields =
+        has_fixed_fields((enum ledger_command_kind)kind) || (flags & FLAG_FIELDS) != 0;
     if (!in.failed &&
-        (!possible || (flags & ~allowed_flags((enum ledger_command_kind)kind)) != 0)) {
+        (!has_any_fields || (flags & ~allowed_flags((enum ledger_command_kind)kind)) != 0)) {
         return error_set(
             error, "the entry is damaged: command %" PRIu32 " of %" PRIu32 " has kind %u, flags %u",
             reader->read + 1, reader->header.count, kind, flags);

@@ -273,13 +273,14 @@ static bool apply_commands(struct ledger *ledger, struct ledger_entry_reader *re
                            ledger_result_visit visit, void *context, struct error *error)
 {
     struct ledger_command command;
-    uint32_t swept = ledger->touched;
+    uint32_t touched_by_sweep = ledger->touched;
     bool is_bounded = ledger_has(ledger, FEATURE_BOUNDED_ENTRIES);
     uint32_t log_position = 0;
     struct ledger_entry_reader ahead = *reader;
     for (uint32_t position = 0; ledger_entry_next(reader, &command, &ledger->command_lines, error);
          position++) {
-        if (is_bounded && position > 0 && ledger->touched - swept >= ledger->entry_lines) {
+        if (is_bounded && position > 0 &&
+            ledger->touched - touched_by_sweep >= ledger->entry_lines) {
             return true; /* the remaining commands are not executed */
         }
         ledger_prefetch(ledger, &ahead, reader->read + LEDGER_PREFETCH_COMMANDS);
@@ -314,7 +315,7 @@ static void store_clock_and_digest(struct ledger *ledger)
 {
     struct ledger_key clock_key;
     ledger_key_meta(&clock_key, LEDGER_META_CLOCK);
-    struct buffer *value = ledger_value(ledger);
+    struct buffer *value = ledger_encode_buffer(ledger);
     struct clock_record clock = ledger->clock;
     clock.changes = buffer_bytes(&ledger->changes);
     clock.time_ms += ledger->times.rewound_ms;
@@ -332,12 +333,13 @@ static void store_clock_and_digest(struct ledger *ledger)
 static void sweep(struct ledger *ledger, const struct ledger_entry_reader *reader,
                   size_t entry_bytes)
 {
-    const size_t most_bytes = (size_t)LIMIT_LINES * LEDGER_LINE_MIN_BYTES;
+    const size_t max_bytes = (size_t)LIMIT_LINES * LEDGER_LINE_MIN_BYTES;
     uint32_t command_count = reader->header.count;
     if (ledger_has(ledger, FEATURE_BOUNDED_ENTRIES)) {
-        size_t room = reader->rest.len / LEDGER_COMMAND_MIN_BYTES;
-        command_count = room < LIMIT_BATCH_COMMANDS ? (uint32_t)room : LIMIT_BATCH_COMMANDS;
-        entry_bytes = entry_bytes < most_bytes ? entry_bytes : most_bytes;
+        size_t max_commands = reader->rest.len / LEDGER_COMMAND_MIN_BYTES;
+        command_count =
+            max_commands < LIMIT_BATCH_COMMANDS ? (uint32_t)max_commands : LIMIT_BATCH_COMMANDS;
+        entry_bytes = entry_bytes < max_bytes ? entry_bytes : max_bytes;
     }
     ledger_sweep(ledger, command_count, entry_bytes);
 }
@@ -387,10 +389,10 @@ bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
     return ledger_take_error(ledger, error) || error_wrap(error, "log entry %" PRIu64, index);
 }
 
-bool ledger_try(struct ledger *ledger, uint64_t index, struct bytes entry, uint32_t most,
+bool ledger_try(struct ledger *ledger, uint64_t index, struct bytes entry, uint32_t max_lines,
                 ledger_result_visit visit, void *context, bool *gave_up, struct error *error)
 {
-    ledger->max_touched = most;
+    ledger->max_touched = max_lines;
     ledger->gave_up = false;
     ledger->first_before_try.expiry_hold_ms = ledger->first_expiry_hold_ms;
     ledger->first_before_try.purge_ms = ledger->first_purge_ms;

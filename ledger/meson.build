@@ -79,7 +79,7 @@ ledger_sources = files(
   'queries/past_stocks.c',
   'queries/stock_sums.c',
   'queries/stock_walk.c',
-  'queries/time_place.c',
+  'queries/time_bounds.c',
   'queries/user_list.c',
   'records/adjustment_record.c',
   'records/count_record.c',

@@ -17,36 +17,36 @@
  * CPU cache before they are used. */
 #define PREFETCH_LINES 16u
 
-static void expect(const struct ledger *ledger, enum ledger_kind kind, struct bytes key)
+static void prefetch(const struct ledger *ledger, enum ledger_kind kind, struct bytes key)
 {
     if (key.len > 0) {
-        ledger->store.ops->expect(ledger->store.store, kind, key);
+        ledger->store.ops->prefetch(ledger->store.store, kind, key);
     }
 }
 
-static void expect_stock(const struct ledger *ledger, struct bytes sku, uint32_t warehouse)
+static void prefetch_stock(const struct ledger *ledger, struct bytes sku, uint32_t warehouse)
 {
     if (sku.len > 0 && sku.len <= LIMIT_ID_BYTES) {
         struct ledger_key key;
         ledger_key_stock(&key, (struct stock_key){sku, ledger_warehouse(warehouse)});
-        expect(ledger, LEDGER_KIND_STOCK, ledger_key_bytes(&key));
+        prefetch(ledger, LEDGER_KIND_STOCK, ledger_key_bytes(&key));
     }
 }
 
 void ledger_prefetch(struct ledger *ledger, struct ledger_entry_reader *ahead, uint32_t until)
 {
     struct ledger_command command;
-    struct error damage;
-    if (ledger->store.ops->expect == NULL || ahead->header.count < 2) {
+    struct error ignored_error;
+    if (ledger->store.ops->prefetch == NULL || ahead->header.count < 2) {
         return;
     }
     while (ahead->read < until &&
-           ledger_entry_next(ahead, &command, &ledger->prefetch_lines, &damage)) {
-        expect(ledger, LEDGER_KIND_REQUEST, command.request_id);
-        expect(ledger, LEDGER_KIND_ORDER, command.order_id);
-        expect_stock(ledger, command.sku, command.warehouse);
+           ledger_entry_next(ahead, &command, &ledger->prefetch_lines, &ignored_error)) {
+        prefetch(ledger, LEDGER_KIND_REQUEST, command.request_id);
+        prefetch(ledger, LEDGER_KIND_ORDER, command.order_id);
+        prefetch_stock(ledger, command.sku, command.warehouse);
         for (uint32_t i = 0; i < command.line_count && i < PREFETCH_LINES; i++) {
-            expect_stock(ledger, command.lines[i].sku, command.lines[i].warehouse);
+            prefetch_stock(ledger, command.lines[i].sku, command.lines[i].warehouse);
         }
     }
 }
@@ -91,19 +91,19 @@ void ledger_visit_named_stock(struct ledger *ledger, struct bytes entry,
     struct stock_visitor visitor = {visit, context, LIMIT_PREFETCH_KEYS};
     struct ledger_entry_reader reader;
     struct ledger_command command;
-    struct error damage;
-    if (!ledger_entry_open(&reader, entry, &damage)) {
+    struct error ignored_error;
+    if (!ledger_entry_open(&reader, entry, &ignored_error)) {
         return;
     }
     while (visitor.left > 0 &&
-           ledger_entry_next(&reader, &command, &ledger->prefetch_lines, &damage)) {
+           ledger_entry_next(&reader, &command, &ledger->prefetch_lines, &ignored_error)) {
         if (command.kind != LEDGER_BATCH) {
             visit_command(&visitor, &command);
             continue;
         }
         struct ledger_entry_reader batch = ledger_batch_open(&command.commands);
         while (visitor.left > 0 &&
-               ledger_entry_next(&batch, &command, &ledger->prefetch_lines, &damage)) {
+               ledger_entry_next(&batch, &command, &ledger->prefetch_lines, &ignored_error)) {
             visit_command(&visitor, &command);
         }
     }

@@ -22,8 +22,8 @@ struct stock_slot {
     bool is_low;
     bool is_overcommitted;
     bool in_stock;
-    bool to_cover;    /* it has a TO_COVER row (cover.c) */
-    bool knows_first; /* record.waits_index is exact, not only a lower bound */
+    bool to_cover;            /* it has a TO_COVER row (cover.c) */
+    bool is_queue_head_exact; /* record.waits_index is exact, not only a lower bound */
     struct hash128 hash;
     struct stock_record record;
 };

@@ -45,23 +45,23 @@ enum ledger_feature {
     FEATURE_REACQUIRE_REST = 2,
 
     /* SetStock, counts and approvals took effect when they were booked. */
-    FEATURE_OBSERVATIONS = LEDGER_VERSION_SHELF,
+    FEATURE_OBSERVATIONS = LEDGER_VERSION_OBSERVATIONS,
     /* History rows had no `available`. Policies, retirement and warehouses wrote no rows, and a
      * shipment created its destination with a TRANSFER_IN row. */
-    FEATURE_AVAILABILITY_HISTORY = LEDGER_VERSION_SHELF,
+    FEATURE_AVAILABILITY_HISTORY = LEDGER_VERSION_OBSERVATIONS,
     /* Purging had to read each order and history row to learn its hash. */
-    FEATURE_PURGE_SUMMARIES = LEDGER_VERSION_SHELF,
+    FEATURE_PURGE_SUMMARIES = LEDGER_VERSION_OBSERVATIONS,
     /* Orders could not be confirmed. */
-    FEATURE_CONFIRMED_ORDERS = LEDGER_VERSION_SHELF,
+    FEATURE_CONFIRMED_ORDERS = LEDGER_VERSION_OBSERVATIONS,
     /* A replaced order did not name its successor. Replaced orders and returned orders could be
      * reacquired. */
-    FEATURE_FINAL_ORDERS = LEDGER_VERSION_SHELF,
+    FEATURE_FINAL_ORDERS = LEDGER_VERSION_OBSERVATIONS,
     /* SET_LINES without allow_backorder needed all units in stock, even those already promised. */
-    FEATURE_EDITS_KEEP_BACKORDERS = LEDGER_VERSION_SHELF,
+    FEATURE_EDITS_KEEP_BACKORDERS = LEDGER_VERSION_OBSERVATIONS,
     /* A transfer kept only its units in transit, and was removed when it closed. */
-    FEATURE_TRANSFER_PROGRESS = LEDGER_VERSION_SHELF,
+    FEATURE_TRANSFER_PROGRESS = LEDGER_VERSION_OBSERVATIONS,
     /* The names of unauthenticated actors were compared byte by byte. */
-    FEATURE_NORMALIZED_ACTORS = LEDGER_VERSION_SHELF,
+    FEATURE_NORMALIZED_ACTORS = LEDGER_VERSION_OBSERVATIONS,
 };
 
 static inline bool version_has(unsigned version, enum ledger_feature feature)

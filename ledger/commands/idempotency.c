@@ -139,7 +139,7 @@ static struct hash128 hash_command_fields(struct ledger *ledger,
                                           const struct ledger_command *command,
                                           const struct line_set *lines)
 {
-    struct buffer *fields = ledger_value(ledger);
+    struct buffer *fields = ledger_encode_buffer(ledger);
     write_u8(fields, (uint8_t)command->kind);
     write_bytes16(fields, command->sku);
     write_u32(fields, ledger_warehouse(command->warehouse));
@@ -175,7 +175,7 @@ static struct hash128 hash_batch_fields(struct ledger *ledger, const struct ledg
     while (ledger_entry_next(&reader, &command, &ledger->command_lines, &damage)) {
         struct hash128 one =
             hash_command_fields(ledger, &command, ledger_command_lines(ledger, &command));
-        struct buffer *both = ledger_value(ledger);
+        struct buffer *both = ledger_encode_buffer(ledger);
         write_u64(both, all.low);
         write_u64(both, all.high);
         write_u64(both, one.low);
@@ -373,7 +373,7 @@ void ledger_store_request(struct ledger *ledger, const struct ledger_command *co
                           const struct ledger_result *result)
 {
     /* Keep the record of a pending adjustment longer, so that retries can get its final verdict. */
-    int64_t waits_ms = result->verdict == LEDGER_AWAITS_APPROVAL ? LEDGER_ADJUSTMENT_LIFE_MS : 0;
+    int64_t waits_ms = result->verdict == LEDGER_AWAITS_APPROVAL ? LEDGER_APPROVAL_TIMEOUT_MS : 0;
     struct request_record record = {
         .fields = hash_request_fields(ledger, command),
         .owner = owner_of(command),
@@ -397,7 +397,7 @@ void ledger_store_request(struct ledger *ledger, const struct ledger_command *co
         ledger_key_request(&key, command->request_id);
     }
     struct bytes id = ledger_key_bytes(&key);
-    struct buffer *value = ledger_value(ledger);
+    struct buffer *value = ledger_encode_buffer(ledger);
     stored_request_encode(&ledger->times, value, &record);
     ledger_put(ledger, &key, NULL, buffer_bytes(value), NULL);
     ledger_schedule_purge(ledger, LEDGER_KIND_REQUEST, id, record.purge_ms);

@@ -266,7 +266,7 @@ static void apply(const struct put_item *put)
     item_terms_of(item, &after);
     size_t text_bytes = old->name.len + old->barcode.len + item->name.len + item->barcode.len;
     if (exists(item)) {
-        struct buffer *value = ledger_value(put->ledger);
+        struct buffer *value = ledger_encode_buffer(put->ledger);
         item_record_encode(value, item);
         ledger_put(put->ledger, &put->key, exists(old) ? &put->old_hash : NULL, buffer_bytes(value),
                    NULL);

@@ -147,7 +147,7 @@ static struct bytes encode_alias(struct ledger *ledger, const struct request_rec
                                          .owner = result->owner,
                                          .purge_ms = result->purge_ms,
                                          .verdict = LEDGER_OK};
-    struct buffer *value = ledger_value(ledger);
+    struct buffer *value = ledger_encode_buffer(ledger);
     request_record_encode(value, &alias);
     return buffer_bytes(value);
 }

@@ -77,14 +77,14 @@ static void add_time(struct spans *spans, int64_t time_ms)
 
 /* Fills `spans` with the sorted, distinct times at which the order changed. `order` must come from
  * the most recent store lookup. */
-static void take_order_times(const struct ledger *ledger, struct spans *spans,
-                             const struct order_record *order)
+static void collect_order_times(const struct ledger *ledger, struct spans *spans,
+                                const struct order_record *order)
 {
-    struct reader noted = reader_of(order->changed);
+    struct reader change_times = reader_of(order->changed);
     int64_t last_ms = 0;
     add_time(spans, order->created_ms);
-    while (reader_left(&noted) > 0) {
-        last_ms = time_from_stored(&ledger->times, read_i64(&noted));
+    while (reader_left(&change_times) > 0) {
+        last_ms = time_from_stored(&ledger->times, read_i64(&change_times));
         add_time(spans, last_ms);
     }
     bool is_full = spans->count > LIMIT_ORDER_TIMES;
@@ -106,7 +106,7 @@ static void take_order_times(const struct ledger *ledger, struct spans *spans,
     spans->count = kept;
 }
 
-static bool take_spans(struct history_search *search, struct spans *spans)
+static bool collect_spans(struct history_search *search, struct spans *spans)
 {
     const struct ledger_history_filter *filter = search->filter;
     struct order_record order;
@@ -117,7 +117,7 @@ static bool take_spans(struct history_search *search, struct spans *spans)
     } else if (!ledger_get_order(search->ledger, filter->order_id, &order, &found, search->error)) {
         return false;
     } else if (found) {
-        take_order_times(search->ledger, spans, &order);
+        collect_order_times(search->ledger, spans, &order);
     }
     uint32_t kept = 0;
     for (uint32_t i = 0; i < spans->count; i++) {
@@ -142,19 +142,19 @@ static bool visit_change(void *context, struct bytes sku, uint32_t warehouse,
     if (in->is_past_span) {
         return false;
     }
-    set_cursor(in->search->stopped, row);
+    set_cursor(in->search->next_cursor, row);
     return ledger_search_examine_row(in->search, (struct stock_key){sku, warehouse}, row);
 }
 
-static bool is_over(const struct history_search *search)
+static bool must_stop(const struct history_search *search)
 {
     return search->ended || search->examined >= search->max_examined;
 }
 
 /* Sets *at to the starting position. The search resumes after the cursor if the cursor is in the
  * span, and otherwise starts at the edge of the span. */
-static bool begin(const struct span_search *in, const struct change_cursor *cursor,
-                  struct ledger_position *at)
+static bool find_start(const struct span_search *in, const struct change_cursor *cursor,
+                       struct ledger_position *at)
 {
     struct history_search *search = in->search;
     bool back = search->filter->newest_first;
@@ -162,12 +162,12 @@ static bool begin(const struct span_search *in, const struct change_cursor *curs
         *at = (struct ledger_position){cursor->at.index, cursor->at.sub + !back};
         return true;
     }
-    struct time_place place =
-        ledger_time_place(search->ledger, back ? in->span.to_ms : in->span.from_ms);
-    if (!ledger_place_in_changes(search->ledger, &place, search->error)) {
+    struct time_bounds bounds =
+        ledger_time_bounds(search->ledger, back ? in->span.to_ms : in->span.from_ms);
+    if (!ledger_narrow_by_changes(search->ledger, &bounds, search->error)) {
         return false;
     }
-    *at = (struct ledger_position){place.before + 1, 0};
+    *at = (struct ledger_position){bounds.before + 1, 0};
     return true;
 }
 
@@ -176,7 +176,7 @@ static bool search_span(struct history_search *search, struct span span,
 {
     struct span_search in = {search, span, false};
     struct ledger_position at;
-    if (!begin(&in, cursor, &at)) {
+    if (!find_start(&in, cursor, &at)) {
         return false;
     }
     uint32_t before;
@@ -186,7 +186,7 @@ static bool search_span(struct history_search *search, struct span span,
                 search->ledger, &at, visit_change, &in, search->error)) {
             return false;
         }
-    } while (search->examined > before && !in.is_past_span && !is_over(search));
+    } while (search->examined > before && !in.is_past_span && !must_stop(search));
     return true;
 }
 
@@ -202,13 +202,13 @@ bool ledger_search_changes(struct history_search *search, struct bytes cursor)
             search->error, ERROR_ARGUMENT,
             "invalid page token for this list; omit it to start from the first page");
     }
-    if (!take_spans(search, &spans)) {
+    if (!collect_spans(search, &spans)) {
         return false;
     }
-    for (uint32_t i = 0; i < spans.count && !is_over(search); i++) {
+    for (uint32_t i = 0; i < spans.count && !must_stop(search); i++) {
         struct span span = spans.items[back ? spans.count - 1 - i : i];
-        bool is_shown = back ? span.from_ms > at.time_ms : span.to_ms <= at.time_ms;
-        if (!is_shown && !search_span(search, span, &at)) {
+        bool already_searched = back ? span.from_ms > at.time_ms : span.to_ms <= at.time_ms;
+        if (!already_searched && !search_span(search, span, &at)) {
             return false;
         }
     }

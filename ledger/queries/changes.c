@@ -108,7 +108,7 @@ static void store_changes(struct ledger *ledger)
     }
 }
 
-void ledger_note_change(struct ledger *ledger, struct stock_key level, struct hash128 row_hash)
+void ledger_register_change(struct ledger *ledger, struct stock_key level, struct hash128 row_hash)
 {
     uint32_t sub = ledger->state.sub++;
     if (!ledger_has(ledger, FEATURE_CHANGE_FEED)) {
@@ -138,7 +138,7 @@ void ledger_index_old_change(struct ledger *ledger, const struct change *change)
 {
     struct ledger_key key;
     ledger_key_changes(&key, change->at.index, change->at.sub);
-    struct buffer *value = ledger_value(ledger);
+    struct buffer *value = ledger_encode_buffer(ledger);
     write_reference(value, &change->at, change->level);
     ledger_put(ledger, &key, NULL, buffer_bytes(value), NULL);
 }
@@ -267,8 +267,8 @@ bool ledger_load_change(struct ledger *ledger, const struct change *change,
                          change->at.sub, change->at.index));
 }
 
-static bool visit_record(struct bytes record, struct ledger_position *at, ledger_name_visit visit,
-                         void *context, struct error *error)
+static bool visit_record(struct bytes record, struct ledger_position *at,
+                         ledger_change_ref_visit visit, void *context, struct error *error)
 {
     struct change_reader reader = change_reader_of(record);
     struct change change;
@@ -286,14 +286,14 @@ static bool visit_record(struct bytes record, struct ledger_position *at, ledger
                                 at->index);
 }
 
-bool ledger_name_changes(struct ledger *ledger, struct ledger_position *at, ledger_name_visit visit,
-                         void *context, struct error *error)
+bool ledger_list_change_refs(struct ledger *ledger, struct ledger_position *at,
+                             ledger_change_ref_visit visit, void *context, struct error *error)
 {
     struct buffer record = {0};
-    bool read = find_record(ledger, at, &record, error) &&
-                visit_record(buffer_bytes(&record), at, visit, context, error);
+    bool ok = find_record(ledger, at, &record, error) &&
+              visit_record(buffer_bytes(&record), at, visit, context, error);
     buffer_free(&record);
-    return read;
+    return ok;
 }
 
 /* ---- reading backwards ---- */
@@ -302,7 +302,7 @@ bool ledger_name_changes(struct ledger *ledger, struct ledger_position *at, ledg
  * the references are collected before their rows are loaded. */
 static bool visit_record_back(struct ledger *ledger, struct bytes record,
                               struct ledger_position *at, ledger_change_visit visit, void *context,
-                              bool *is_any, struct error *error)
+                              bool *has_rows, struct error *error)
 {
     struct change_reader reader = change_reader_of(record);
     struct change changes[LIMIT_CHANGES_PER_RECORD];
@@ -313,7 +313,7 @@ static bool visit_record_back(struct ledger *ledger, struct bytes record,
            ledger_position_is_before(change.at, *at)) {
         changes[count++] = change;
     }
-    *is_any = count > 0;
+    *has_rows = count > 0;
     if (reader.in.failed) {
         return ledger_contradiction(error, "the changes before index %" PRIu64 " are damaged",
                                     at->index);
@@ -335,26 +335,26 @@ bool ledger_list_changes_back(struct ledger *ledger, struct ledger_position *at,
                               ledger_change_visit visit, void *context, struct error *error)
 {
     struct buffer record = {0};
-    bool is_any = false;
+    bool has_rows = false;
     /* Try the record that contains the position first. If it has no earlier change, read the
      * previous record. */
-    bool read =
+    bool ok =
         find_record(ledger, at, &record, error) &&
-        visit_record_back(ledger, buffer_bytes(&record), at, visit, context, &is_any, error);
-    if (read && !is_any) {
+        visit_record_back(ledger, buffer_bytes(&record), at, visit, context, &has_rows, error);
+    if (ok && !has_rows) {
         struct ledger_position first = first_position(ledger);
         struct ledger_key from;
         ledger_key_changes(&from, first.index, first.sub);
         struct ledger_key to;
         ledger_key_changes(&to, at->index, at->sub);
         buffer_clear(&record);
-        read = ledger->store.ops->scan_back(ledger->store.store, LEDGER_KIND_CHANGES,
-                                            ledger_key_bytes(&from), ledger_key_bytes(&to),
-                                            copy_record, &record, error) &&
-               visit_record_back(ledger, buffer_bytes(&record), at, visit, context, &is_any, error);
+        ok = ledger->store.ops->scan_back(ledger->store.store, LEDGER_KIND_CHANGES,
+                                          ledger_key_bytes(&from), ledger_key_bytes(&to),
+                                          copy_record, &record, error) &&
+             visit_record_back(ledger, buffer_bytes(&record), at, visit, context, &has_rows, error);
     }
     buffer_free(&record);
-    return read;
+    return ok;
 }
 
 /* ---- reading changes with their history rows ---- */
@@ -381,7 +381,7 @@ bool ledger_list_changes(struct ledger *ledger, struct ledger_position *at,
                          ledger_change_visit visit, void *context, struct error *error)
 {
     struct row_visit rows = {.ledger = ledger, .visit = visit, .context = context, .error = error};
-    return ledger_name_changes(ledger, at, visit_row, &rows, error) && !rows.failed;
+    return ledger_list_change_refs(ledger, at, visit_row, &rows, error) && !rows.failed;
 }
 
 /* ---- transfers ---- */
@@ -394,9 +394,9 @@ struct other_end {
     struct ledger_position at;
     struct bytes sku;
     uint32_t warehouse;
-    bool came;
+    bool is_inbound;
     uint32_t other;
-    bool is_over;
+    bool finished;
 };
 
 /* Looks for the other row of a transfer. If the known row is the destination's, the other row is
@@ -406,32 +406,33 @@ static bool visit_end(void *context, struct ledger_position at, struct bytes sku
                       uint32_t warehouse)
 {
     struct other_end *end = context;
-    if (end->came && !ledger_position_is_before(at, end->at)) {
-        end->is_over = true;
+    if (end->is_inbound && !ledger_position_is_before(at, end->at)) {
+        end->finished = true;
         return false;
     }
-    bool is_near = at.index == end->at.index && bytes_equal(sku, end->sku);
-    end->other = is_near && warehouse != end->warehouse ? warehouse : 0;
-    end->is_over = !end->came && (!is_near || end->other != 0);
-    return !end->is_over;
+    bool same_entry_and_sku = at.index == end->at.index && bytes_equal(sku, end->sku);
+    end->other = same_entry_and_sku && warehouse != end->warehouse ? warehouse : 0;
+    end->finished = !end->is_inbound && (!same_entry_and_sku || end->other != 0);
+    return !end->finished;
 }
 
 bool ledger_find_other_end(struct ledger *ledger, struct ledger_position at, struct bytes sku,
-                           uint32_t warehouse, bool came, uint32_t *other, struct error *error)
+                           uint32_t warehouse, bool is_inbound, uint32_t *other,
+                           struct error *error)
 {
-    struct other_end end = {.at = at, .sku = sku, .warehouse = warehouse, .came = came};
-    struct ledger_position next = {at.index, came ? 0 : at.sub + 1};
+    struct other_end end = {.at = at, .sku = sku, .warehouse = warehouse, .is_inbound = is_inbound};
+    struct ledger_position next = {at.index, is_inbound ? 0 : at.sub + 1};
     struct ledger_position before;
-    bool read = true;
-    if (came && at.sub > MAX_ROWS_BETWEEN) {
+    bool ok = true;
+    if (is_inbound && at.sub > MAX_ROWS_BETWEEN) {
         next.sub = at.sub - MAX_ROWS_BETWEEN - 1;
     }
     do {
         before = next;
-        read = ledger_name_changes(ledger, &next, visit_end, &end, error);
-    } while (read && !end.is_over && ledger_position_is_before(before, next));
+        ok = ledger_list_change_refs(ledger, &next, visit_end, &end, error);
+    } while (ok && !end.finished && ledger_position_is_before(before, next));
     *other = end.other;
-    return read;
+    return ok;
 }
 
 /* ---- the start of the feed ---- */
@@ -449,11 +450,11 @@ bool ledger_first_change(struct ledger *ledger, struct ledger_position *first, b
 {
     const struct ledger_position beginning = {0, 0};
     struct buffer record = {0};
-    bool read = find_record(ledger, &beginning, &record, error);
+    bool ok = find_record(ledger, &beginning, &record, error);
     struct change_reader reader = change_reader_of(buffer_bytes(&record));
     struct change change = {0};
     *found = ledger_read_change(&reader, &change);
     *first = change.at;
     buffer_free(&record);
-    return read;
+    return ok;
 }

@@ -9,7 +9,7 @@
 
 /* Registers the history row that was just written at ledger->state.sub, and advances that counter.
  * From ledger version 2 on, also adds the row to the index. */
-void ledger_note_change(struct ledger *ledger, struct stock_key level, struct hash128 row_hash);
+void ledger_register_change(struct ledger *ledger, struct stock_key level, struct hash128 row_hash);
 /* Called at the end of a log entry. Writes the buffered changes as a record if there are enough.
  * Otherwise they stay in ledger->changes, which is saved in the clock record. */
 void ledger_end_changes(struct ledger *ledger);

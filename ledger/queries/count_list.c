@@ -48,33 +48,33 @@ static bool test_sku(void *context, struct bytes key, struct bytes value)
     return test->all;
 }
 
-bool ledger_count_skus_are(struct ledger *ledger, const struct count_record *count,
-                           bool (*accept)(void *context, struct bytes sku), void *context,
-                           bool *all, struct error *error)
+bool ledger_count_all_skus_match(struct ledger *ledger, const struct count_record *count,
+                                 bool (*accept)(void *context, struct bytes sku), void *context,
+                                 bool *all, struct error *error)
 {
     struct sku_test test = {.accept = accept, .context = context};
     struct ledger_key from;
     struct ledger_key to;
     ledger_key_count_line(&from, count, bytes_of(NULL, 0));
     ledger_key_count_end(&to, count);
-    bool read =
+    bool ok =
         ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_COUNT, ledger_key_bytes(&from),
                                 ledger_key_bytes(&to), test_sku, &test, error);
     *all = test.all;
-    return read;
+    return ok;
 }
 
 /* Validates a cursor, and appends its count id or SKU to `id`. */
 static bool read_cursor(struct bytes cursor, uint8_t letter, struct buffer *id, struct error *error)
 {
     struct error why;
-    struct bytes named = cursor.len != 0 ? bytes_of(cursor.data + 1, cursor.len - 1) : cursor;
-    if (cursor.len != 0 && (cursor.data[0] != letter || !ledger_id_check("id", named, &why))) {
+    struct bytes cursor_id = cursor.len != 0 ? bytes_of(cursor.data + 1, cursor.len - 1) : cursor;
+    if (cursor.len != 0 && (cursor.data[0] != letter || !ledger_id_check("id", cursor_id, &why))) {
         return error_refuse(
             error, ERROR_ARGUMENT,
             "invalid page token for this list; omit it to start from the first page");
     }
-    buffer_append_bytes(id, named);
+    buffer_append_bytes(id, cursor_id);
     return true;
 }
 
@@ -111,24 +111,24 @@ bool ledger_list_counts(struct ledger *ledger, struct bytes cursor, ledger_count
 {
     struct count_list list = {.ledger = ledger, .visit = visit, .context = context, .error = error};
     struct buffer from = {0};
-    bool read = read_cursor(cursor, COUNT_CURSOR, &from, error);
+    bool ok = read_cursor(cursor, COUNT_CURSOR, &from, error);
     /* Without a cursor, the scan starts at the byte 1, which skips all count lines because their
      * keys start with NUL. With a cursor, appending a NUL gives the smallest key after the cursor's
      * key. */
     write_u8(&from, from.len == 0);
-    read = read &&
-           ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_COUNT, buffer_bytes(&from),
-                                   bytes_of(NULL, 0), visit_count, &list, error) &&
-           !list.failed;
+    ok = ok &&
+         ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_COUNT, buffer_bytes(&from),
+                                 bytes_of(NULL, 0), visit_count, &list, error) &&
+         !list.failed;
     buffer_free(&from);
     buffer_free(&list.cursor);
-    return read;
+    return ok;
 }
 
 /* ---- lines ---- */
 
 enum {
-    PAGE_SKUS = 128,
+    BATCH_SKUS = 128,
     SKU_LOOKUP_COST = 5 /* in records, for reading a SKU's count line and stock level */
 };
 
@@ -138,7 +138,7 @@ struct line_list {
     struct ledger *ledger;
     struct count_record count;
     enum ledger_count_lines which;
-    bool of_stocks; /* scan stock levels instead of count lines */
+    bool scans_stock_levels; /* scan stock levels instead of count lines */
     struct buffer skus;
     struct buffer last; /* the last SKU examined */
     struct buffer cursor;
@@ -152,13 +152,13 @@ struct line_list {
     struct error *error;
 };
 
-static bool note_sku(void *context, struct bytes key, struct bytes value)
+static bool collect_sku(void *context, struct bytes key, struct bytes value)
 {
     struct line_list *list = context;
     struct stock_key level = {.warehouse = list->count.warehouse};
     (void)value;
-    if (!(list->of_stocks ? ledger_key_read_stock(key, &level)
-                          : ledger_key_read_count_line(key, &level.sku))) {
+    if (!(list->scans_stock_levels ? ledger_key_read_stock(key, &level)
+                                   : ledger_key_read_count_line(key, &level.sku))) {
         list->failed = true;
         return ledger_contradiction(list->error, "invalid SKU in a key");
     }
@@ -172,7 +172,7 @@ static bool note_sku(void *context, struct bytes key, struct bytes value)
     buffer_append_bytes(&list->last, level.sku);
     /* The next scan resumes after this SKU, so do not stop before reaching the SKU's level in the
      * counted warehouse. */
-    list->more = list->found == PAGE_SKUS ||
+    list->more = list->found == BATCH_SKUS ||
                  (list->examined >= LIMIT_PAGE_RECORDS && level.warehouse >= list->count.warehouse);
     return !list->more;
 }
@@ -185,24 +185,24 @@ static bool find_skus(struct line_list *list)
     ledger_key_count_line(&from, &list->count, buffer_bytes(&list->last));
     struct ledger_key to;
     ledger_key_count_end(&to, &list->count);
-    struct buffer behind = {0};
+    struct buffer start = {0};
     buffer_clear(&list->skus);
     list->found = 0;
     list->more = false;
-    buffer_append_bytes(&behind,
-                        list->of_stocks ? buffer_bytes(&list->last) : ledger_key_bytes(&from));
+    buffer_append_bytes(&start, list->scans_stock_levels ? buffer_bytes(&list->last)
+                                                         : ledger_key_bytes(&from));
     if (list->last.len != 0) {
         /* Start after the last SKU. In a stock key the SKU is followed by a NUL and the warehouse,
          * so appending the byte 1 skips all of the SKU's levels. For a count line, appending a NUL
          * is enough. */
-        write_u8(&behind, list->of_stocks ? 1 : 0);
+        write_u8(&start, list->scans_stock_levels ? 1 : 0);
     }
-    bool read = store->ops->scan(
-        store->store, list->of_stocks ? LEDGER_KIND_STOCK : LEDGER_KIND_COUNT,
-        buffer_bytes(&behind), list->of_stocks ? bytes_of(NULL, 0) : ledger_key_bytes(&to),
-        note_sku, list, list->error);
-    buffer_free(&behind);
-    return read && !list->failed;
+    bool ok = store->ops->scan(
+        store->store, list->scans_stock_levels ? LEDGER_KIND_STOCK : LEDGER_KIND_COUNT,
+        buffer_bytes(&start), list->scans_stock_levels ? bytes_of(NULL, 0) : ledger_key_bytes(&to),
+        collect_sku, list, list->error);
+    buffer_free(&start);
+    return ok && !list->failed;
 }
 
 static bool matches_filter(const struct line_list *list, const struct ledger_counted *line)
@@ -218,7 +218,7 @@ static bool matches_filter(const struct line_list *list, const struct ledger_cou
     return false;
 }
 
-static bool show_line(struct line_list *list, struct bytes sku)
+static bool visit_line(struct line_list *list, struct bytes sku)
 {
     record_cache_clear(&list->ledger->cache); /* this invalidates the texts of list->count */
     struct count_line_slot slot = *ledger_load_count_line(list->ledger, &list->count, sku);
@@ -241,11 +241,11 @@ static bool show_line(struct line_list *list, struct bytes sku)
     return true;
 }
 
-static bool show_lines(struct line_list *list)
+static bool visit_batch(struct line_list *list)
 {
     struct reader skus = reader_of(buffer_bytes(&list->skus));
     while (reader_left(&skus) > 0 && !list->ended) {
-        if (!show_line(list, read_bytes16(&skus))) {
+        if (!visit_line(list, read_bytes16(&skus))) {
             return false;
         }
     }
@@ -254,25 +254,25 @@ static bool show_lines(struct line_list *list)
 
 bool ledger_list_count_lines(struct ledger *ledger, struct bytes count_id,
                              enum ledger_count_lines which, struct bytes cursor,
-                             ledger_counted_visit visit, void *context, struct buffer *stopped,
+                             ledger_counted_visit visit, void *context, struct buffer *next_cursor,
                              struct error *error)
 {
     struct line_list list = {
         .ledger = ledger, .which = which, .visit = visit, .context = context, .error = error};
     bool found;
-    buffer_clear(stopped);
-    bool read = read_cursor(cursor, LINE_CURSOR, &list.last, error) &&
-                ledger_get_count(ledger, count_id, &list.count, &found, error);
-    list.of_stocks = which == COUNT_LINES_TO_COUNT && list.count.whole;
-    list.more = read && found;
-    while (read && list.more && !list.ended && list.examined < LIMIT_PAGE_RECORDS) {
-        read = find_skus(&list) && show_lines(&list);
+    buffer_clear(next_cursor);
+    bool ok = read_cursor(cursor, LINE_CURSOR, &list.last, error) &&
+              ledger_get_count(ledger, count_id, &list.count, &found, error);
+    list.scans_stock_levels = which == COUNT_LINES_TO_COUNT && list.count.whole;
+    list.more = ok && found;
+    while (ok && list.more && !list.ended && list.examined < LIMIT_PAGE_RECORDS) {
+        ok = find_skus(&list) && visit_batch(&list);
     }
-    if (read && list.more && !list.ended) {
-        make_cursor(stopped, LINE_CURSOR, buffer_bytes(&list.last));
+    if (ok && list.more && !list.ended) {
+        make_cursor(next_cursor, LINE_CURSOR, buffer_bytes(&list.last));
     }
     buffer_free(&list.skus);
     buffer_free(&list.last);
     buffer_free(&list.cursor);
-    return read;
+    return ok;
 }

@@ -33,7 +33,7 @@ bool ledger_search_examine_row(struct history_search *search, struct stock_key l
     if ((filter->warehouse == 0 || filter->warehouse == level.warehouse) &&
         ledger_history_matches(filter, row) &&
         !search->visit(search->context, level.sku, level.warehouse, row,
-                       buffer_bytes(search->stopped))) {
+                       buffer_bytes(search->next_cursor))) {
         search->ended = true;
         return false;
     }
@@ -63,9 +63,9 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
     if (row.time_ms < filter->since_ms || row.time_ms >= filter->until_ms) {
         return false; /* the scan has left the time range */
     }
-    buffer_clear(search->stopped);
-    write_u8(search->stopped, HISTORY_CURSOR);
-    buffer_append_bytes(search->stopped, key);
+    buffer_clear(search->next_cursor);
+    write_u8(search->next_cursor, HISTORY_CURSOR);
+    buffer_append_bytes(search->next_cursor, key);
     return ledger_search_examine_row(search, level, &row);
 }
 
@@ -82,14 +82,14 @@ static bool read_cursor(const struct ledger_history_filter *filter, struct bytes
 
 /* Sets *at to the position that separates the stock level's rows before time_ms from those at or
  * after it. */
-static bool place(struct history_search *search, int64_t time_ms, struct ledger_position *at)
+static bool boundary(struct history_search *search, int64_t time_ms, struct ledger_position *at)
 {
-    struct time_place place = ledger_time_place(search->ledger, time_ms);
-    if (!ledger_place_in_stock(search->ledger, STOCK_KEY_OF(search->filter), &place,
-                               search->error)) {
+    struct time_bounds boundary = ledger_time_bounds(search->ledger, time_ms);
+    if (!ledger_narrow_by_stock(search->ledger, STOCK_KEY_OF(search->filter), &boundary,
+                                search->error)) {
         return false;
     }
-    *at = (struct ledger_position){place.before + 1, 0};
+    *at = (struct ledger_position){boundary.before + 1, 0};
     return true;
 }
 
@@ -112,11 +112,11 @@ bool ledger_search_stock(struct history_search *search, struct bytes cursor)
             from = (struct ledger_position){at.index, at.sub + 1};
         }
     } else if (!filter->newest_first && filter->since_ms > 0) {
-        if (!place(search, filter->since_ms, &from)) {
+        if (!boundary(search, filter->since_ms, &from)) {
             return false;
         }
     } else if (filter->newest_first && filter->until_ms <= search->ledger->clock.time_ms) {
-        if (!place(search, filter->until_ms, &to)) {
+        if (!boundary(search, filter->until_ms, &to)) {
             return false;
         }
     }
@@ -134,30 +134,30 @@ bool ledger_search_stock(struct history_search *search, struct bytes cursor)
 
 bool ledger_find_changes(struct ledger *ledger, const struct ledger_history_filter *filter,
                          struct bytes cursor, ledger_found_visit visit, void *context,
-                         struct buffer *stopped, struct error *error)
+                         struct buffer *next_cursor, struct error *error)
 {
     struct ledger_history_filter effective = *filter;
     struct error why;
-    bool is_stock = filter->sku.len != 0;
+    bool has_sku = filter->sku.len != 0;
     struct history_search search = {
         .ledger = ledger,
         .filter = &effective,
         .visit = visit,
         .context = context,
-        .stopped = stopped,
-        .max_examined = is_stock ? LIMIT_PAGE_RECORDS : LIMIT_LISTED_LINES,
+        .next_cursor = next_cursor,
+        .max_examined = has_sku ? LIMIT_PAGE_RECORDS : LIMIT_LISTED_LINES,
         .error = error,
     };
     effective.until_ms = filter->until_ms != 0 ? filter->until_ms : INT64_MAX;
-    effective.warehouse = is_stock ? ledger_warehouse(filter->warehouse) : filter->warehouse;
-    buffer_clear(stopped);
-    if (is_stock && !ledger_id_check("sku", filter->sku, &why)) {
+    effective.warehouse = has_sku ? ledger_warehouse(filter->warehouse) : filter->warehouse;
+    buffer_clear(next_cursor);
+    if (has_sku && !ledger_id_check("sku", filter->sku, &why)) {
         return true; /* an invalid SKU has no history */
     }
     bool searched =
-        is_stock ? ledger_search_stock(&search, cursor) : ledger_search_changes(&search, cursor);
+        has_sku ? ledger_search_stock(&search, cursor) : ledger_search_changes(&search, cursor);
     if (search.ended || search.examined < search.max_examined) {
-        buffer_clear(stopped); /* the visitor stopped the search, or no rows remain */
+        buffer_clear(next_cursor); /* the visitor stopped the search, or no rows remain */
     }
     return searched;
 }

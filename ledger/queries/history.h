@@ -16,19 +16,20 @@
  * Rows of any stock level narrow the bounds, so reuse the struct to look up the same time in many
  * stock levels.
  */
-struct time_place {
+struct time_bounds {
     int64_t time_ms;
     uint64_t before;
     uint64_t from;
 };
 
-struct time_place ledger_time_place(const struct ledger *ledger, int64_t time_ms);
+struct time_bounds ledger_time_bounds(const struct ledger *ledger, int64_t time_ms);
 /* These functions narrow the bounds. The first continues until the undecided range contains no row
  * of the given stock level. The second continues until the range contains no row at all. Both
  * return false on error. */
-bool ledger_place_in_stock(struct ledger *ledger, struct stock_key level, struct time_place *place,
-                           struct error *error);
-bool ledger_place_in_changes(struct ledger *ledger, struct time_place *place, struct error *error);
+bool ledger_narrow_by_stock(struct ledger *ledger, struct stock_key level,
+                            struct time_bounds *bounds, struct error *error);
+bool ledger_narrow_by_changes(struct ledger *ledger, struct time_bounds *bounds,
+                              struct error *error);
 
 /* Returns whether the row matches the filter's order id and actor. Rows about a warehouse never
  * match. The caller must check the time range and the filter's warehouse. */
@@ -41,8 +42,8 @@ struct history_search {
     const struct ledger_history_filter *filter;
     ledger_found_visit visit;
     void *context;
-    struct buffer *stopped; /* the cursor of the last row examined */
-    uint32_t examined;      /* rows examined so far */
+    struct buffer *next_cursor; /* the cursor of the last row examined */
+    uint32_t examined;          /* rows examined so far */
     uint32_t max_examined;
     bool ended;  /* the visitor stopped the search */
     bool failed; /* `error` is set */

@@ -4,24 +4,25 @@
  * For a stock level that has not changed since the start of the range, only its record is read. For
  * the others, all history rows in the range are read.
  *
- * The query fails on a storage error, on an invalid cursor, or if the `breaks` callback cancels it.
+ * The query fails on a storage error, on an invalid cursor, or if the `yield_hook` callback cancels
+ * it.
  */
 #include "history.h"
 
 #include <assert.h>
 
-enum { SUMS_CURSOR = 'm', ROWS_BETWEEN_BREAKS = 1024 };
+enum { SUMS_CURSOR = 'm', ROWS_BETWEEN_YIELDS = 1024 };
 
-struct summing {
+struct sum_query {
     struct stock_walk walk; /* its context points to this struct */
     const struct ledger_history_filter *filter;
-    const struct ledger_breaks *breaks;
-    struct time_place place; /* the log position of the start of the range */
+    const struct ledger_yield_hook *yield_hook;
+    struct time_bounds bounds; /* the log position of the start of the range */
     ledger_sums_visit visit;
     void *context;
-    struct buffer *stopped;
+    struct buffer *next_cursor;
     struct ledger_kind_sum kinds[HISTORY_KINDS]; /* sums for the current stock level */
-    bool is_any;
+    bool has_rows;
     uint64_t rows;
     bool failed;
 };
@@ -44,13 +45,13 @@ static void add_row(struct ledger_kind_sum *sum, const struct history_record *ro
     add(&sum->reserved_change, row->reserved_after - row->reserved_before);
 }
 
-/* Counts one history row or stock level as work done, and periodically calls the `breaks` callback.
- * Returns false if the query was cancelled. */
-static bool count_row(struct summing *sums)
+/* Counts one history row or stock level as work done, and periodically calls the `yield_hook`
+ * callback. Returns false if the query was cancelled. */
+static bool record_progress(struct sum_query *sums)
 {
     sums->rows++;
-    if (sums->breaks == NULL || sums->rows % ROWS_BETWEEN_BREAKS != 0 ||
-        sums->breaks->take(sums->breaks->context)) {
+    if (sums->yield_hook == NULL || sums->rows % ROWS_BETWEEN_YIELDS != 0 ||
+        sums->yield_hook->call(sums->yield_hook->context)) {
         return true;
     }
     sums->failed = true;
@@ -59,10 +60,10 @@ static bool count_row(struct summing *sums)
 
 static bool sum_row(void *context, struct bytes key, struct bytes value)
 {
-    struct summing *sums = context;
+    struct sum_query *sums = context;
     struct history_record row;
     (void)key;
-    if (!count_row(sums)) {
+    if (!record_progress(sums)) {
         return false;
     }
     if (!stored_history_decode(&sums->walk.ledger->times, value, &row, sums->walk.error)) {
@@ -75,7 +76,7 @@ static bool sum_row(void *context, struct bytes key, struct bytes value)
     if (!history_op_is_edit(row.op) && ledger_history_matches(sums->filter, &row)) {
         assert(row.op < HISTORY_KINDS);
         add_row(&sums->kinds[row.op], &row);
-        sums->is_any = true;
+        sums->has_rows = true;
     }
     return true;
 }
@@ -85,23 +86,23 @@ static bool sum_row(void *context, struct bytes key, struct bytes value)
 static bool sum_stock(void *context, struct bytes sku, uint32_t warehouse,
                       const struct stock_record *stock, struct bytes cursor)
 {
-    struct summing *sums = context;
+    struct sum_query *sums = context;
     const struct ledger_history_filter *filter = sums->filter;
     struct ledger *ledger = sums->walk.ledger;
-    if (!count_row(sums)) {
+    if (!record_progress(sums)) {
         return false;
     }
     if (stock->updated_ms >= filter->since_ms && stock->created_ms < filter->until_ms &&
         (filter->warehouse == 0 || filter->warehouse == warehouse)) {
         memset(sums->kinds, 0, sizeof sums->kinds);
-        sums->is_any = false;
-        if (!ledger_place_in_stock(ledger, (struct stock_key){sku, warehouse}, &sums->place,
-                                   sums->walk.error)) {
+        sums->has_rows = false;
+        if (!ledger_narrow_by_stock(ledger, (struct stock_key){sku, warehouse}, &sums->bounds,
+                                    sums->walk.error)) {
             sums->failed = true;
             return false;
         }
         struct ledger_key from;
-        ledger_key_history(&from, (struct stock_key){sku, warehouse}, sums->place.before + 1, 0);
+        ledger_key_history(&from, (struct stock_key){sku, warehouse}, sums->bounds.before + 1, 0);
         struct ledger_key end;
         ledger_key_history_end(&end, (struct stock_key){sku, warehouse});
         if (!ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_HISTORY,
@@ -110,35 +111,35 @@ static bool sum_stock(void *context, struct bytes sku, uint32_t warehouse,
             sums->failed = true;
         }
         if (sums->failed ||
-            (sums->is_any && !sums->visit(sums->context, sku, warehouse, sums->kinds, cursor))) {
+            (sums->has_rows && !sums->visit(sums->context, sku, warehouse, sums->kinds, cursor))) {
             return false;
         }
     }
     if (sums->rows >= LIMIT_SUMMED_ROWS) {
-        buffer_append_bytes(sums->stopped, cursor);
+        buffer_append_bytes(sums->next_cursor, cursor);
     }
-    return sums->stopped->len == 0;
+    return sums->next_cursor->len == 0;
 }
 
 bool ledger_sum_changes(struct ledger *ledger, const struct ledger_history_filter *filter,
-                        struct bytes cursor, const struct ledger_breaks *breaks,
-                        ledger_sums_visit visit, void *context, struct buffer *stopped,
+                        struct bytes cursor, const struct ledger_yield_hook *yield_hook,
+                        ledger_sums_visit visit, void *context, struct buffer *next_cursor,
                         struct error *error)
 {
     struct ledger_history_filter effective = *filter;
-    struct summing sums = {
+    struct sum_query sums = {
         .walk = {.ledger = ledger, .visit = sum_stock, .context = &sums, .error = error},
         .filter = &effective,
-        .breaks = breaks,
-        .place = ledger_time_place(ledger, filter->since_ms),
+        .yield_hook = yield_hook,
+        .bounds = ledger_time_bounds(ledger, filter->since_ms),
         .visit = visit,
         .context = context,
-        .stopped = stopped,
+        .next_cursor = next_cursor,
     };
     struct stock_record stock;
     bool found;
     effective.until_ms = filter->until_ms != 0 ? filter->until_ms : INT64_MAX;
-    buffer_clear(stopped);
+    buffer_clear(next_cursor);
     if (filter->sku.len == 0) {
         return ledger_walk_stocks(&sums.walk, SUMS_CURSOR, cursor) && !sums.failed;
     }

@@ -16,7 +16,7 @@ enum {
     ITEM_CURSOR = 'i',
     PROBED_WORDS = 8,  /* the rarest word is chosen among this many query words */
     PROBED_ROWS = 500, /* words with more rows than this count as equally common */
-    KEYS_AT_ONCE = 128,
+    BATCH_KEYS = 128,
 };
 
 bool ledger_get_item(struct ledger *ledger, struct bytes sku, struct item_record *item, bool *found,
@@ -108,7 +108,7 @@ static void continue_after(struct search *search, struct bytes key)
     write_u8(&search->from, 0); /* the smallest key after `key` */
 }
 
-static bool begin(struct search *search, struct bytes cursor, struct error *error)
+static bool start_search(struct search *search, struct bytes cursor, struct error *error)
 {
     const struct item_filter *filter = search->filter;
     bool is_valid = cursor.len == 0 || (cursor.len > 2 && cursor.data[0] == ITEM_CURSOR);
@@ -134,7 +134,7 @@ static bool begin(struct search *search, struct bytes cursor, struct error *erro
                         "invalid page token for this search; omit it to start from the first page");
 }
 
-static bool has_word_beginning(const struct item_record *item, const struct item_word *wanted)
+static bool has_word_with_prefix(const struct item_record *item, const struct item_word *wanted)
 {
     struct bytes name = item->name;
     struct bytes barcode = item->barcode;
@@ -152,7 +152,7 @@ static bool matches(const struct item_filter *filter, const struct item_record *
     struct bytes query = filter->query;
     struct item_word wanted;
     while (item_next_word(&query, &wanted)) {
-        if (!has_word_beginning(item, &wanted)) {
+        if (!has_word_with_prefix(item, &wanted)) {
             return false;
         }
     }
@@ -179,11 +179,11 @@ static bool load_match(struct search *search, struct bytes key, struct bytes *sk
                        struct item_record *item)
 {
     struct ledger *ledger = search->ledger;
-    bool is_row = search->kind == LEDGER_KIND_ITEM_INDEX;
+    bool is_index_row = search->kind == LEDGER_KIND_ITEM_INDEX;
     struct item_term term;
     bool found = false;
     *sku = key;
-    if (is_row ? !item_index_key_read(key, &term, sku) : key.len > LIMIT_ID_BYTES) {
+    if (is_index_row ? !item_index_key_read(key, &term, sku) : key.len > LIMIT_ID_BYTES) {
         ledger_inconsistent(ledger, "an item has an invalid key");
         return false;
     }
@@ -194,7 +194,8 @@ static bool load_match(struct search *search, struct bytes key, struct bytes *sk
     if (!found) {
         ledger_inconsistent(ledger, "the item index names an item that does not exist");
     }
-    return found && matches(search->filter, item) && (!is_row || is_first_row(search, item, &term));
+    return found && matches(search->filter, item) &&
+           (!is_index_row || is_first_row(search, item, &term));
 }
 
 /* Visits the matching items. Returns true if it stopped at the work limit, in which case `cursor`
@@ -203,7 +204,7 @@ static bool walk(struct search *search, ledger_item_visit visit, void *context,
                  struct buffer *cursor)
 {
     for (uint32_t left = ITEM_SEARCH_CANDIDATES; left > 0; left -= search->key_count) {
-        collect_keys(search, left < KEYS_AT_ONCE ? left : KEYS_AT_ONCE);
+        collect_keys(search, left < BATCH_KEYS ? left : BATCH_KEYS);
         struct reader keys = reader_of(buffer_bytes(&search->keys));
         for (uint32_t i = 0; i < search->key_count && !ledger_failed(search->ledger); i++) {
             struct bytes key = read_bytes16(&keys);
@@ -228,15 +229,15 @@ static bool walk(struct search *search, ledger_item_visit visit, void *context,
 
 bool ledger_search_items(struct ledger *ledger, const struct item_filter *filter,
                          struct bytes cursor, ledger_item_visit visit, void *context,
-                         struct buffer *stopped, struct error *error)
+                         struct buffer *next_cursor, struct error *error)
 {
     struct search search = {.ledger = ledger, .filter = filter};
-    bool began = begin(&search, cursor, error);
-    if (began && !walk(&search, visit, context, stopped)) {
-        buffer_clear(stopped);
+    bool started = start_search(&search, cursor, error);
+    if (started && !walk(&search, visit, context, next_cursor)) {
+        buffer_clear(next_cursor);
     }
     buffer_free(&search.prefix);
     buffer_free(&search.from);
     buffer_free(&search.keys);
-    return ledger_take_error(ledger, error) && began;
+    return ledger_take_error(ledger, error) && started;
 }

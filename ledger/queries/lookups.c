@@ -109,8 +109,8 @@ static uint32_t find_malformed(struct ledger *ledger, const struct ledger_line *
     return count;
 }
 
-static void show_placed(struct ledger *ledger, const struct line_set *lines,
-                        struct ledger_result *result)
+static void set_placed_lines(struct ledger *ledger, const struct line_set *lines,
+                             struct ledger_result *result)
 {
     struct ledger_command_lines *placed = &ledger->placed;
     placed->items =
@@ -153,7 +153,7 @@ bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *rese
     }
     if (ledger_lines_verdict(ledger, check.lines, result) == LEDGER_OK &&
         reserve->sources.count != 0) {
-        show_placed(ledger, check.lines, result);
+        set_placed_lines(ledger, check.lines, result);
     }
     return ledger_take_error(ledger, error);
 }
@@ -203,8 +203,8 @@ enum { LEVELS_BEFORE_SEEK = 100 };
 struct stock_list {
     const struct ledger *ledger;
     struct bytes prefix;
-    uint32_t warehouse; /* 0 for all warehouses */
-    uint32_t passed;    /* consecutive unwanted levels, in ascending warehouse order */
+    uint32_t warehouse;    /* 0 for all warehouses */
+    uint32_t unwanted_run; /* consecutive unwanted levels, in ascending warehouse order */
     uint32_t last_warehouse;
     struct ledger_key seek; /* the start of the next scan, or empty if none is needed */
     struct buffer disabled; /* the keys of the disabled warehouses, in order */
@@ -231,15 +231,15 @@ static int compare_warehouse_keys(const void *a, const void *b)
 
 /* Returns whether to end this scan and seek ahead. If so, sets list->seek to the SKU's level in the
  * wanted warehouse, or to the end of the SKU's keys if the scan has already passed that level. */
-static bool seeks(struct stock_list *list, struct stock_key level)
+static bool plan_seek(struct stock_list *list, struct stock_key level)
 {
     if (list->warehouse == 0) {
         return false;
     }
     bool continues = level.warehouse > list->last_warehouse && level.warehouse != list->warehouse;
-    list->passed = continues ? list->passed + 1 : 0;
+    list->unwanted_run = continues ? list->unwanted_run + 1 : 0;
     list->last_warehouse = level.warehouse;
-    if (list->passed < LEVELS_BEFORE_SEEK) {
+    if (list->unwanted_run < LEVELS_BEFORE_SEEK) {
         return false;
     }
     if (level.warehouse < list->warehouse) {
@@ -247,7 +247,7 @@ static bool seeks(struct stock_list *list, struct stock_key level)
     } else {
         ledger_key_sku_end(&list->seek, LEDGER_KIND_STOCK, level.sku);
     }
-    list->passed = 0;
+    list->unwanted_run = 0;
     return true;
 }
 
@@ -273,7 +273,7 @@ static bool list_stock_visit(void *context, struct bytes key, struct bytes value
                              compare_warehouse_keys) != NULL;
     return list->visit(list->context, level.sku, level.warehouse, &stock,
                        make_cursor(&list->cursor, STOCK_CURSOR, key)) &&
-           !seeks(list, level);
+           !plan_seek(list, level);
 }
 
 bool ledger_list_stock(struct ledger *ledger, struct bytes prefix, struct bytes cursor,
@@ -484,13 +484,13 @@ static bool list_history_visit(void *context, struct bytes key, struct bytes val
 /* Returns whether the cursor refers to a history row of this stock level. */
 static bool is_history_cursor(struct bytes cursor, struct stock_key level)
 {
-    struct stock_key named;
+    struct stock_key cursor_level;
     uint64_t index;
     uint32_t sub;
     return cursor.data[0] == HISTORY_CURSOR &&
-           ledger_key_read_history(bytes_of(cursor.data + 1, cursor.len - 1), &named, &index,
+           ledger_key_read_history(bytes_of(cursor.data + 1, cursor.len - 1), &cursor_level, &index,
                                    &sub) &&
-           stock_compare(named, level) == 0;
+           stock_compare(cursor_level, level) == 0;
 }
 
 bool ledger_list_history(struct ledger *ledger, struct bytes sku, uint32_t warehouse,

@@ -18,14 +18,14 @@ struct order_list {
     const struct ledger_order_filter *filter;
     ledger_order_visit visit;
     void *context;
-    struct buffer *stopped; /* the cursor to resume from, or empty at the end */
-    uint32_t lines;         /* orders and order lines examined */
-    bool ended;             /* the visitor stopped the listing */
+    struct buffer *next_cursor; /* the cursor to resume from, or empty at the end */
+    uint32_t lines;             /* orders and order lines examined */
+    bool ended;                 /* the visitor stopped the listing */
     bool failed;
     struct error *error;
 };
 
-static bool names_sku(const struct ledger_order_filter *filter, const struct order_record *order)
+static bool matches_sku(const struct ledger_order_filter *filter, const struct order_record *order)
 {
     for (uint32_t i = 0; i < order->line_count; i++) {
         const struct order_line *line = &order->lines[i];
@@ -55,14 +55,14 @@ static bool examine_order(struct order_list *list, uint8_t letter, struct bytes 
         list->failed = true;
         return false;
     }
-    set_cursor(list->stopped, letter, key);
+    set_cursor(list->next_cursor, letter, key);
     list->lines += 1 + order.line_count;
     order.expires_ms = ledger_shown_expiry_ms(list->ledger, &order);
     order.state = ledger_shown_state(list->ledger, &order);
-    bool matches_filter =
+    bool matches_state =
         list->filter->state == ORDER_STATE_NONE || list->filter->state == order.state;
-    if (matches_filter && names_sku(list->filter, &order) &&
-        !list->visit(list->context, order_id, &order, buffer_bytes(list->stopped))) {
+    if (matches_state && matches_sku(list->filter, &order) &&
+        !list->visit(list->context, order_id, &order, buffer_bytes(list->next_cursor))) {
         list->ended = true;
         return false;
     }
@@ -159,8 +159,8 @@ static bool list_open(struct order_list *list, struct bytes from)
         from = ledger_key_bytes(&confirmed);
     }
     buffer_append_bytes(&next, from);
-    bool goes_on = true;
-    while (goes_on && rows.more) {
+    bool keep_going = true;
+    while (keep_going && rows.more) {
         buffer_clear(rows.keys);
         rows.count = 0;
         rows.more = false;
@@ -169,10 +169,11 @@ static bool list_open(struct order_list *list, struct bytes from)
             list->failed = true;
             break;
         }
-        goes_on = examine_expiry_rows(list, buffer_bytes(rows.keys));
-        if (list->stopped->len > 0) { /* resume at the smallest key after the last one examined */
+        keep_going = examine_expiry_rows(list, buffer_bytes(rows.keys));
+        if (list->next_cursor->len >
+            0) { /* resume at the smallest key after the last one examined */
             buffer_clear(&next);
-            buffer_append(&next, list->stopped->data + 1, list->stopped->len - 1);
+            buffer_append(&next, list->next_cursor->data + 1, list->next_cursor->len - 1);
             write_u8(&next, 0);
         }
     }
@@ -202,25 +203,25 @@ static bool read_cursor(uint8_t letter, struct bytes cursor, struct buffer *from
 
 bool ledger_list_orders(struct ledger *ledger, const struct ledger_order_filter *filter,
                         struct bytes cursor, ledger_order_visit visit, void *context,
-                        struct buffer *stopped, struct error *error)
+                        struct buffer *next_cursor, struct error *error)
 {
     struct order_list list = {.ledger = ledger,
                               .filter = filter,
                               .visit = visit,
                               .context = context,
-                              .stopped = stopped,
+                              .next_cursor = next_cursor,
                               .error = error};
     struct buffer from = {0};
     bool is_open = filter->state == ORDER_ACTIVE || filter->confirmed_only;
-    buffer_clear(stopped);
-    bool done = read_cursor(is_open ? EXPIRY_CURSOR : ORDER_CURSOR, cursor, &from)
-                    ? (is_open ? list_open : list_all)(&list, buffer_bytes(&from))
-                    : error_refuse(
-                          error, ERROR_ARGUMENT,
-                          "invalid page token for this list; omit it to start from the first page");
+    buffer_clear(next_cursor);
+    bool ok = read_cursor(is_open ? EXPIRY_CURSOR : ORDER_CURSOR, cursor, &from)
+                  ? (is_open ? list_open : list_all)(&list, buffer_bytes(&from))
+                  : error_refuse(
+                        error, ERROR_ARGUMENT,
+                        "invalid page token for this list; omit it to start from the first page");
     buffer_free(&from);
     if (list.ended || list.lines < LIMIT_LISTED_LINES) {
-        buffer_clear(stopped); /* the visitor stopped the listing, or no orders remain */
+        buffer_clear(next_cursor); /* the visitor stopped the listing, or no orders remain */
     }
-    return done;
+    return ok;
 }

@@ -17,7 +17,7 @@ struct first_row {
     bool failed;
 };
 
-static bool take_first(void *context, struct bytes key, struct bytes value)
+static bool read_first_row(void *context, struct bytes key, struct bytes value)
 {
     struct first_row *first = context;
     struct history_record row;
@@ -31,30 +31,30 @@ static bool take_first(void *context, struct bytes key, struct bytes value)
 }
 
 /* Computes one past stock level. place->time_ms must be the requested time plus 1 ms. */
-static bool look_back(struct ledger *ledger, struct stock_key level, const struct stock_record *now,
-                      struct time_place *place, struct ledger_past_stock *stock,
-                      struct error *error)
+static bool compute_past_stock(struct ledger *ledger, struct stock_key level,
+                               const struct stock_record *current, struct time_bounds *bounds,
+                               struct ledger_past_stock *stock, struct error *error)
 {
-    *stock = (struct ledger_past_stock){.found = now->created_ms < place->time_ms,
-                                        .created_ms = now->created_ms};
+    *stock = (struct ledger_past_stock){.found = current->created_ms < bounds->time_ms,
+                                        .created_ms = current->created_ms};
     if (!stock->found) {
         return true;
     }
-    stock->on_hand = now->on_hand;
-    stock->reserved = now->reserved;
-    if (now->updated_ms < place->time_ms) {
+    stock->on_hand = current->on_hand;
+    stock->reserved = current->reserved;
+    if (current->updated_ms < bounds->time_ms) {
         return true;
     }
-    if (!ledger_place_in_stock(ledger, level, place, error)) {
+    if (!ledger_narrow_by_stock(ledger, level, bounds, error)) {
         return false;
     }
     struct first_row first = {.stock = stock, .error = error};
     struct ledger_key from;
-    ledger_key_history(&from, level, place->before + 1, 0);
+    ledger_key_history(&from, level, bounds->before + 1, 0);
     struct ledger_key end;
     ledger_key_history_end(&end, level);
     return ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_HISTORY,
-                                   ledger_key_bytes(&from), ledger_key_bytes(&end), take_first,
+                                   ledger_key_bytes(&from), ledger_key_bytes(&end), read_first_row,
                                    &first, error) &&
            !first.failed;
 }
@@ -63,15 +63,15 @@ bool ledger_get_past_stocks(struct ledger *ledger, int64_t at_ms, const struct l
                             uint32_t count, ledger_past_visit visit, void *context,
                             struct error *error)
 {
-    struct time_place place = ledger_time_place(ledger, at_ms + 1);
+    struct time_bounds bounds = ledger_time_bounds(ledger, at_ms + 1);
     for (uint32_t i = 0; i < count; i++) {
         struct ledger_past_stock stock = {.found = false};
-        struct stock_record now;
+        struct stock_record current;
         uint32_t warehouse = ledger_warehouse(keys[i].warehouse);
         bool found;
-        if (!ledger_get_stock(ledger, keys[i].sku, warehouse, &now, &found, error) ||
-            (found && !look_back(ledger, (struct stock_key){keys[i].sku, warehouse}, &now, &place,
-                                 &stock, error))) {
+        if (!ledger_get_stock(ledger, keys[i].sku, warehouse, &current, &found, error) ||
+            (found && !compute_past_stock(ledger, (struct stock_key){keys[i].sku, warehouse},
+                                          &current, &bounds, &stock, error))) {
             return false;
         }
         if (!visit(context, keys[i].sku, warehouse, &stock, bytes_of(NULL, 0))) {
@@ -83,44 +83,44 @@ bool ledger_get_past_stocks(struct ledger *ledger, int64_t at_ms, const struct l
 
 struct past_list {
     struct stock_walk walk; /* its context points to this struct */
-    struct time_place place;
+    struct time_bounds bounds;
     ledger_past_visit visit;
     void *context;
-    struct buffer *stopped;
+    struct buffer *next_cursor;
     uint32_t examined;
     bool ended; /* the visitor stopped the listing */
     bool failed;
 };
 
 static bool list_one(void *context, struct bytes sku, uint32_t warehouse,
-                     const struct stock_record *now, struct bytes cursor)
+                     const struct stock_record *current, struct bytes cursor)
 {
     struct past_list *list = context;
     struct ledger_past_stock stock;
-    list->failed = !look_back(list->walk.ledger, (struct stock_key){sku, warehouse}, now,
-                              &list->place, &stock, list->walk.error);
+    list->failed = !compute_past_stock(list->walk.ledger, (struct stock_key){sku, warehouse},
+                                       current, &list->bounds, &stock, list->walk.error);
     if (list->failed) {
         return false;
     }
     list->ended = stock.found && !list->visit(list->context, sku, warehouse, &stock, cursor);
     list->examined++;
     if (!list->ended && list->examined == LIMIT_PAGE_RECORDS) {
-        buffer_append_bytes(list->stopped, cursor);
+        buffer_append_bytes(list->next_cursor, cursor);
     }
-    return !list->ended && list->stopped->len == 0;
+    return !list->ended && list->next_cursor->len == 0;
 }
 
 bool ledger_list_past_stock(struct ledger *ledger, int64_t at_ms, struct bytes cursor,
-                            ledger_past_visit visit, void *context, struct buffer *stopped,
+                            ledger_past_visit visit, void *context, struct buffer *next_cursor,
                             struct error *error)
 {
     struct past_list list = {
         .walk = {.ledger = ledger, .visit = list_one, .context = &list, .error = error},
-        .place = ledger_time_place(ledger, at_ms + 1),
+        .bounds = ledger_time_bounds(ledger, at_ms + 1),
         .visit = visit,
         .context = context,
-        .stopped = stopped,
+        .next_cursor = next_cursor,
     };
-    buffer_clear(stopped);
+    buffer_clear(next_cursor);
     return ledger_walk_stocks(&list.walk, PAST_CURSOR, cursor) && !list.failed;
 }

@@ -12,15 +12,15 @@
 
 #include "commands/admin/warehouse.h"
 
-static void add(int64_t *sum, int64_t more)
+static void add(int64_t *sum, int64_t amount)
 {
-    *sum = more > INT64_MAX - *sum ? INT64_MAX : *sum + more;
+    *sum = amount > INT64_MAX - *sum ? INT64_MAX : *sum + amount;
 }
 
-struct gathering {
+struct query {
     struct ledger *ledger;
     const struct ledger_promise_time *by;
-    uint32_t *most_records;
+    uint32_t *records_left;
     uint32_t count;         /* entries in ledger->places, one per warehouse */
     uint32_t at;            /* the entry whose arrivals are being read */
     uint32_t arrival_count; /* entries in ledger->arrivals, for all warehouses */
@@ -28,53 +28,53 @@ struct gathering {
     bool failed;
 };
 
-static bool fail(struct gathering *gathering)
+static bool fail(struct query *query)
 {
-    gathering->failed = true;
+    query->failed = true;
     return false;
 }
 
-static bool take_record(struct gathering *gathering)
+static bool charge_record(struct query *query)
 {
-    if (*gathering->most_records == 0) {
+    if (*query->records_left == 0) {
         error_refuse(
-            gathering->error, ERROR_ARGUMENT,
+            query->error, ERROR_ARGUMENT,
             "these SKUs have too many warehouses or arrivals for one response; request fewer SKUs");
-        return fail(gathering);
+        return fail(query);
     }
-    --*gathering->most_records;
+    --*query->records_left;
     return true;
 }
 
 static bool gather_stock(void *context, struct bytes key, struct bytes value)
 {
-    struct gathering *gathering = context;
-    struct ledger *ledger = gathering->ledger;
+    struct query *query = context;
+    struct ledger *ledger = query->ledger;
     struct ledger_stock_place place = {0};
     struct stock_key level;
-    if (!take_record(gathering)) {
+    if (!charge_record(query)) {
         return false;
     }
     if (!ledger_key_read_stock(key, &level)) {
-        ledger_contradiction(gathering->error, "invalid stock level key");
-        return fail(gathering);
+        ledger_contradiction(query->error, "invalid stock level key");
+        return fail(query);
     }
     place.warehouse = level.warehouse;
-    if (!stored_stock_decode(&ledger->times, value, &place.stock, gathering->error)) {
-        return fail(gathering);
+    if (!stored_stock_decode(&ledger->times, value, &place.stock, query->error)) {
+        return fail(query);
     }
     ledger->places.items = array_grow(ledger->places.items, &ledger->places.capacity,
-                                      gathering->count + 1, sizeof *ledger->places.items);
-    ledger->places.items[gathering->count++] = place;
+                                      query->count + 1, sizeof *ledger->places.items);
+    ledger->places.items[query->count++] = place;
     return true;
 }
 
 /* Adds an arrival to a warehouse's totals. Arrivals after the requested time are ignored. */
-static void add_arrival(struct gathering *gathering, struct ledger_stock_place *place,
+static void add_arrival(struct query *query, struct ledger_stock_place *place,
                         struct ledger_arrival arrival)
 {
-    struct ledger *ledger = gathering->ledger;
-    const struct ledger_promise_time *by = gathering->by;
+    struct ledger *ledger = query->ledger;
+    const struct ledger_promise_time *by = query->by;
     if (arrival.expected_ms == 0) {
         place->undated += arrival.quantity;
     } else if (arrival.expected_ms < by->now_ms) {
@@ -84,36 +84,31 @@ static void add_arrival(struct gathering *gathering, struct ledger_stock_place *
     } else {
         return;
     }
-    ledger->arrivals.items =
-        array_grow(ledger->arrivals.items, &ledger->arrivals.capacity, gathering->arrival_count + 1,
-                   sizeof *ledger->arrivals.items);
-    ledger->arrivals.items[gathering->arrival_count++] = arrival;
+    ledger->arrivals.items = array_grow(ledger->arrivals.items, &ledger->arrivals.capacity,
+                                        query->arrival_count + 1, sizeof *ledger->arrivals.items);
+    ledger->arrivals.items[query->arrival_count++] = arrival;
     place->arrival_count++;
 }
 
 /* Reads one arrivals record. These records are sorted by warehouse, like ledger->places. */
 static bool gather_arrivals(void *context, struct bytes key, struct bytes value)
 {
-    struct gathering *gathering = context;
-    struct ledger_stock_place *places = gathering->ledger->places.items;
+    struct query *query = context;
+    struct ledger_stock_place *places = query->ledger->places.items;
     struct stock_key level;
     struct ledger_arrival arrival;
-    if (!take_record(gathering) ||
-        !arrivals_record_decode(value, &arrival.quantity, gathering->error)) {
-        return fail(gathering);
+    if (!charge_record(query) || !arrivals_record_decode(value, &arrival.quantity, query->error)) {
+        return fail(query);
     }
     bool is_key = ledger_key_read_arrivals(key, &level, &arrival.expected_ms);
-    while (is_key && gathering->at < gathering->count &&
-           places[gathering->at].warehouse < level.warehouse) {
-        gathering->at++;
+    while (is_key && query->at < query->count && places[query->at].warehouse < level.warehouse) {
+        query->at++;
     }
-    if (!is_key || gathering->at == gathering->count ||
-        places[gathering->at].warehouse != level.warehouse) {
-        ledger_contradiction(gathering->error,
-                             "an expected arrival refers to a missing stock level");
-        return fail(gathering);
+    if (!is_key || query->at == query->count || places[query->at].warehouse != level.warehouse) {
+        ledger_contradiction(query->error, "an expected arrival refers to a missing stock level");
+        return fail(query);
     }
-    add_arrival(gathering, &places[gathering->at], arrival);
+    add_arrival(query, &places[query->at], arrival);
     return true;
 }
 
@@ -126,7 +121,7 @@ static int64_t promisable(const struct ledger_stock_place *place)
     return stock_available(&then);
 }
 
-static bool sum_places(struct ledger *ledger, uint32_t count, bool promises,
+static bool sum_places(struct ledger *ledger, uint32_t count, bool has_promise_time,
                        struct ledger_stock_sum *sum, struct error *error)
 {
     const struct ledger_arrival *arrivals = ledger->arrivals.items;
@@ -135,7 +130,7 @@ static bool sum_places(struct ledger *ledger, uint32_t count, bool promises,
         place->arrivals = place->arrival_count > 0 ? arrivals : NULL;
         arrivals += place->arrival_count;
         place->disabled = place->stock.disabled = ledger_is_disabled(ledger, place->warehouse);
-        place->promisable = promises ? promisable(place) : 0;
+        place->promisable = has_promise_time ? promisable(place) : 0;
         add(&sum->on_hand, place->stock.on_hand);
         add(&sum->reserved, place->stock.reserved);
         add(&sum->available, stock_available(&place->stock));
@@ -150,30 +145,28 @@ static bool sum_places(struct ledger *ledger, uint32_t count, bool promises,
     return ledger_take_error(ledger, error);
 }
 
-static bool scan(struct gathering *gathering, enum ledger_kind kind, struct bytes sku,
-                 store_visit visit)
+static bool scan(struct query *query, enum ledger_kind kind, struct bytes sku, store_visit visit)
 {
-    const struct ledger_store *store = &gathering->ledger->store;
+    const struct ledger_store *store = &query->ledger->store;
     struct ledger_key begin;
     ledger_key_sku_begin(&begin, kind, sku);
     struct ledger_key end;
     ledger_key_sku_end(&end, kind, sku);
     return store->ops->scan(store->store, kind, ledger_key_bytes(&begin), ledger_key_bytes(&end),
-                            visit, gathering, gathering->error) &&
-           !gathering->failed;
+                            visit, query, query->error) &&
+           !query->failed;
 }
 
 bool ledger_sum_stock(struct ledger *ledger, struct bytes sku, const struct ledger_promise_time *by,
-                      uint32_t *most_records, struct ledger_stock_sum *sum, struct error *error)
+                      uint32_t *records_left, struct ledger_stock_sum *sum, struct error *error)
 {
-    struct gathering gathering = {
-        .ledger = ledger, .by = by, .most_records = most_records, .error = error};
+    struct query query = {.ledger = ledger, .by = by, .records_left = records_left, .error = error};
     struct error why;
     *sum = (struct ledger_stock_sum){0};
     if (!ledger_id_check("sku", sku, &why)) { /* an invalid SKU has no stock levels */
         return true;
     }
-    return scan(&gathering, LEDGER_KIND_STOCK, sku, gather_stock) &&
-           (by == NULL || scan(&gathering, LEDGER_KIND_ARRIVALS, sku, gather_arrivals)) &&
-           sum_places(ledger, gathering.count, by != NULL, sum, error);
+    return scan(&query, LEDGER_KIND_STOCK, sku, gather_stock) &&
+           (by == NULL || scan(&query, LEDGER_KIND_ARRIVALS, sku, gather_arrivals)) &&
+           sum_places(ledger, query.count, by != NULL, sum, error);
 }

@@ -8,9 +8,9 @@
 
 #include "base/codec.h"
 
-enum { WALK_STOCKS = 128 };
+enum { BATCH_LEVELS = 128 };
 
-struct copied {
+struct batch {
     struct buffer records; /* alternating keys and values */
     uint32_t count;
     bool more;
@@ -18,25 +18,25 @@ struct copied {
 
 static bool copy_stock(void *context, struct bytes key, struct bytes value)
 {
-    struct copied *copied = context;
-    copied->more = copied->count == WALK_STOCKS;
-    if (!copied->more) {
-        write_bytes16(&copied->records, key);
-        write_bytes16(&copied->records, value);
-        copied->count++;
+    struct batch *batch = context;
+    batch->more = batch->count == BATCH_LEVELS;
+    if (!batch->more) {
+        write_bytes16(&batch->records, key);
+        write_bytes16(&batch->records, value);
+        batch->count++;
     }
-    return !copied->more;
+    return !batch->more;
 }
 
 /* Visits a batch of records, and sets `next` to the smallest key after the last one visited.
  * Returns false on error. */
-static bool visit_copied(struct stock_walk *walk, uint8_t letter, const struct copied *copied,
-                         struct buffer *next)
+static bool visit_batch(struct stock_walk *walk, uint8_t letter, const struct batch *batch,
+                        struct buffer *next)
 {
-    struct reader in = reader_of(buffer_bytes(&copied->records));
+    struct reader in = reader_of(buffer_bytes(&batch->records));
     struct buffer cursor = {0};
-    bool read = true;
-    while (read && !walk->ended && reader_left(&in) > 0) {
+    bool ok = true;
+    while (ok && !walk->ended && reader_left(&in) > 0) {
         struct bytes key = read_bytes16(&in);
         struct bytes value = read_bytes16(&in);
         struct stock_record stock;
@@ -47,14 +47,14 @@ static bool visit_copied(struct stock_walk *walk, uint8_t letter, const struct c
         buffer_clear(next);
         buffer_append_bytes(next, key);
         write_u8(next, 0);
-        read = ledger_key_read_stock(key, &level)
-                   ? stored_stock_decode(&walk->ledger->times, value, &stock, walk->error)
-                   : ledger_contradiction(walk->error, "invalid stock level key");
-        walk->ended = read && !walk->visit(walk->context, level.sku, level.warehouse, &stock,
-                                           buffer_bytes(&cursor));
+        ok = ledger_key_read_stock(key, &level)
+                 ? stored_stock_decode(&walk->ledger->times, value, &stock, walk->error)
+                 : ledger_contradiction(walk->error, "invalid stock level key");
+        walk->ended = ok && !walk->visit(walk->context, level.sku, level.warehouse, &stock,
+                                         buffer_bytes(&cursor));
     }
     buffer_free(&cursor);
-    return read;
+    return ok;
 }
 
 static bool read_cursor(uint8_t letter, struct bytes cursor, struct buffer *next)
@@ -72,21 +72,21 @@ static bool read_cursor(uint8_t letter, struct bytes cursor, struct buffer *next
 bool ledger_walk_stocks(struct stock_walk *walk, uint8_t letter, struct bytes cursor)
 {
     const struct ledger_store *store = &walk->ledger->store;
-    struct copied copied = {.more = true};
+    struct batch batch = {.more = true};
     struct buffer next = {0};
-    bool read =
+    bool ok =
         read_cursor(letter, cursor, &next) ||
         error_refuse(walk->error, ERROR_ARGUMENT,
                      "invalid page token for this list; omit it to start from the first page");
-    while (read && copied.more && !walk->ended) {
-        buffer_clear(&copied.records);
-        copied.count = 0;
-        copied.more = false;
-        read = store->ops->scan(store->store, LEDGER_KIND_STOCK, buffer_bytes(&next),
-                                bytes_of(NULL, 0), copy_stock, &copied, walk->error) &&
-               visit_copied(walk, letter, &copied, &next);
+    while (ok && batch.more && !walk->ended) {
+        buffer_clear(&batch.records);
+        batch.count = 0;
+        batch.more = false;
+        ok = store->ops->scan(store->store, LEDGER_KIND_STOCK, buffer_bytes(&next),
+                              bytes_of(NULL, 0), copy_stock, &batch, walk->error) &&
+             visit_batch(walk, letter, &batch, &next);
     }
-    buffer_free(&copied.records);
+    buffer_free(&batch.records);
     buffer_free(&next);
-    return read;
+    return ok;
 }

@@ -87,10 +87,10 @@ bool ledger_list_users(struct ledger *ledger, struct bytes cursor, ledger_user_v
         buffer_append_bytes(&from, name);
         write_u8(&from, 0); /* the smallest key after `name` */
     }
-    bool read = ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_USER, buffer_bytes(&from),
-                                        bytes_of(NULL, 0), visit_user, &list, error) &&
-                !list.failed;
+    bool ok = ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_USER, buffer_bytes(&from),
+                                      bytes_of(NULL, 0), visit_user, &list, error) &&
+              !list.failed;
     buffer_free(&from);
     buffer_free(&list.cursor);
-    return read;
+    return ok;
 }

@@ -12,11 +12,11 @@
 #include "ledger/record.h"
 #include "record_parts.h"
 
-#define OBSERVING_FORMAT 2
+#define OBSERVATION_FORMAT 2
 
 void adjustment_record_encode(struct buffer *out, const struct adjustment_record *adjustment)
 {
-    write_u8(out, adjustment->from.index != 0 ? OBSERVING_FORMAT : RECORD_FORMAT);
+    write_u8(out, adjustment->from.index != 0 ? OBSERVATION_FORMAT : RECORD_FORMAT);
     write_u8(out, adjustment->is_set);
     write_u8(out, adjustment->force);
     write_bytes16(out, adjustment->sku);
@@ -46,7 +46,7 @@ bool adjustment_record_decode(struct bytes value, struct adjustment_record *adju
 {
     struct reader in = reader_of(value);
     *adjustment = (struct adjustment_record){0};
-    uint8_t format = read_format_to(&in, "adjustment", OBSERVING_FORMAT, error);
+    uint8_t format = read_format_up_to(&in, "adjustment", OBSERVATION_FORMAT, error);
     if (format == 0) {
         return false;
     }
@@ -64,7 +64,7 @@ bool adjustment_record_decode(struct bytes value, struct adjustment_record *adju
     adjustment->reason = read_bytes16(&in);
     adjustment->remark = read_bytes16(&in);
     adjustment->trace_id = read_bytes16(&in);
-    if (format == OBSERVING_FORMAT) {
+    if (format == OBSERVATION_FORMAT) {
         adjustment->from = read_row_link(&in);
         adjustment->given_ms = read_within(&in, LIMIT_TIME_MS);
         adjustment->quantity = read_quantity(&in);
@@ -79,22 +79,22 @@ bool adjustment_record_decode(struct bytes value, struct adjustment_record *adju
     return read_end(&in, "adjustment", error);
 }
 
-void adjustments_record_encode(struct buffer *out, const struct adjustments_record *all)
+void adjustments_record_encode(struct buffer *out, const struct adjustments_record *counters)
 {
     write_u8(out, RECORD_FORMAT);
-    write_u64(out, all->last);
-    write_u32(out, all->waiting);
+    write_u64(out, counters->last);
+    write_u32(out, counters->waiting);
 }
 
-bool adjustments_record_decode(struct bytes value, struct adjustments_record *all,
+bool adjustments_record_decode(struct bytes value, struct adjustments_record *counters,
                                struct error *error)
 {
     struct reader in = reader_of(value);
-    *all = (struct adjustments_record){0};
+    *counters = (struct adjustments_record){0};
     if (!read_format(&in, "adjustments", error)) {
         return false;
     }
-    all->last = read_u64(&in);
-    all->waiting = read_u32(&in);
+    counters->last = read_u64(&in);
+    counters->waiting = read_u32(&in);
     return read_end(&in, "adjustments", error);
 }

@@ -69,11 +69,11 @@ bool count_record_decode(struct bytes value, struct count_record *count, struct 
 
 enum { LINE_TO_COUNT, LINE_COUNTED, LINE_POSTED };
 
-#define OBSERVING_FORMAT 2
+#define OBSERVATION_FORMAT 2
 
 void count_line_encode(struct buffer *out, const struct count_line *line)
 {
-    write_u8(out, line->from.index != 0 ? OBSERVING_FORMAT : RECORD_FORMAT);
+    write_u8(out, line->from.index != 0 ? OBSERVATION_FORMAT : RECORD_FORMAT);
     write_u8(out, !line->is_counted ? LINE_TO_COUNT : line->is_posted ? LINE_POSTED : LINE_COUNTED);
     if (line->is_counted) {
         write_i64(out, line->counted);
@@ -92,7 +92,7 @@ bool count_line_decode(struct bytes value, struct count_line *line, struct error
 {
     struct reader in = reader_of(value);
     *line = (struct count_line){0};
-    uint8_t format = read_format_to(&in, "count line", OBSERVING_FORMAT, error);
+    uint8_t format = read_format_up_to(&in, "count line", OBSERVATION_FORMAT, error);
     if (format == 0) {
         return false;
     }
@@ -101,12 +101,12 @@ bool count_line_decode(struct bytes value, struct count_line *line, struct error
     line->is_posted = state == LINE_POSTED;
     if (line->is_counted) {
         line->counted = read_quantity(&in);
-        line->expected = format == OBSERVING_FORMAT ? read_i64(&in) : read_quantity(&in);
+        line->expected = format == OBSERVATION_FORMAT ? read_i64(&in) : read_quantity(&in);
         line->version = read_u64(&in);
         line->counted_ms = read_time(&in);
         line->actor = read_bytes16(&in);
     }
-    if (format == OBSERVING_FORMAT) {
+    if (format == OBSERVATION_FORMAT) {
         line->from = read_row_link(&in);
         line->until_ms = read_time(&in);
         in.failed = in.failed || line->expected < -2 * LIMIT_EXPECTED ||

@@ -17,9 +17,9 @@
 #include "record_parts.h"
 #include "sparse.h"
 
-#define HISTORY_FORMAT  2
-#define APPROVED_FORMAT 3 /* a history row with an approver */
-#define SPARSE_FORMAT   4
+#define BACKORDER_FORMAT 2
+#define APPROVED_FORMAT  3 /* a history row with an approver */
+#define SPARSE_FORMAT    4
 
 /* ---- formats 1 to 3 ---- */
 
@@ -27,7 +27,9 @@ static void write_fixed(struct buffer *out, const struct history_record *row)
 {
     bool is_approved = row->approved_by.len != 0;
     bool has_backordered = is_approved || (row->backordered_before | row->backordered_after) != 0;
-    write_u8(out, is_approved ? APPROVED_FORMAT : has_backordered ? HISTORY_FORMAT : RECORD_FORMAT);
+    write_u8(out, is_approved       ? APPROVED_FORMAT
+                  : has_backordered ? BACKORDER_FORMAT
+                                    : RECORD_FORMAT);
     write_u8(out, (uint8_t)row->op);
     write_i64(out, row->on_hand_before);
     write_i64(out, row->on_hand_after);
@@ -86,14 +88,14 @@ static void read_fixed(struct reader *in, uint8_t format, struct history_record 
         in->failed = in->failed || row->requested == 0 || row->requested > LIMIT_QUANTITY ||
                      row->requested < -LIMIT_QUANTITY || row->asked_by.len == 0;
     }
-    if (format >= HISTORY_FORMAT) {
+    if (format >= BACKORDER_FORMAT) {
         row->backordered_before = read_quantity(in);
         row->backordered_after = read_quantity(in);
     }
     if (format == APPROVED_FORMAT) {
         row->approved_by = read_bytes16(in);
         in->failed = in->failed || row->approved_by.len == 0;
-    } else if (format == HISTORY_FORMAT) {
+    } else if (format == BACKORDER_FORMAT) {
         in->failed = in->failed || (row->backordered_before | row->backordered_after) == 0;
     }
 }
@@ -196,7 +198,7 @@ bool history_record_decode(struct bytes value, struct history_record *row, struc
 {
     struct reader in = reader_of(value);
     *row = (struct history_record){0};
-    uint8_t format = read_format_to(&in, "history", SPARSE_FORMAT, error);
+    uint8_t format = read_format_up_to(&in, "history", SPARSE_FORMAT, error);
     if (format == 0) {
         return false;
     }

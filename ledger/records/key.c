@@ -167,12 +167,12 @@ struct ledger_key *ledger_key_arrivals(struct ledger_key *key, struct stock_key 
  * bound. In the SKU's own keys the SKU is followed by a NUL, while a longer SKU has a greater byte
  * in that position. */
 static struct ledger_key *sku_bound(struct ledger_key *key, enum ledger_kind kind, struct bytes sku,
-                                    uint8_t behind)
+                                    uint8_t terminator)
 {
     key_begin(key, kind);
     assert(sku.len >= 1 && sku.len <= LIMIT_ID_BYTES);
     add_bytes(key, sku);
-    add_number(key, behind, 1);
+    add_number(key, terminator, 1);
     return key;
 }
 

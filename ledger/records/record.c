@@ -100,9 +100,10 @@ enum {
     ORDER_TOMBSTONE = 1,
     ORDER_RELEASED_LAST = 2,
     ORDER_CHANGED = 4,
-    ORDER_CLOSED_BY_1 = 8,
+    ORDER_CLOSED_AT_VERSION_1 = 8,
     ORDER_BACKORDERED = 16,
-    ORDER_PARTS = ORDER_RELEASED_LAST | ORDER_CHANGED | ORDER_CLOSED_BY_1 | ORDER_BACKORDERED
+    ORDER_PARTS =
+        ORDER_RELEASED_LAST | ORDER_CHANGED | ORDER_CLOSED_AT_VERSION_1 | ORDER_BACKORDERED
 };
 
 static uint8_t optional_line_parts(const struct order_record *order)
@@ -126,14 +127,14 @@ static void write_backordered(struct buffer *out, const struct order_line *line)
 
 void order_record_encode(struct buffer *out, const struct order_record *order)
 {
-    uint8_t lines_have = optional_line_parts(order);
-    uint8_t parts = (uint8_t)((order->tombstone ? ORDER_TOMBSTONE : 0) | lines_have |
+    uint8_t line_parts = optional_line_parts(order);
+    uint8_t parts = (uint8_t)((order->tombstone ? ORDER_TOMBSTONE : 0) | line_parts |
                               (order->changed.len != 0 ? ORDER_CHANGED : 0));
     bool is_third_format = order->confirmed_ms != 0 || order->replaced_by.len != 0;
     bool is_first_format = !is_third_format && order->expires_ms == 0 && !has_request(order) &&
                            parts <= ORDER_TOMBSTONE;
     if (!is_first_format && order->state != ORDER_ACTIVE && order->expires_hold_ms != 0) {
-        parts |= ORDER_CLOSED_BY_1;
+        parts |= ORDER_CLOSED_AT_VERSION_1;
     }
     write_u8(out, is_first_format ? 1 : is_third_format ? CONFIRMED_FORMAT : ORDER_FORMAT);
     write_u8(out, (uint8_t)order->state);
@@ -183,16 +184,17 @@ static void read_backordered(struct reader *in, struct order_line *line)
 }
 
 static void read_order_lines(struct reader *in, struct order_record *order, uint8_t parts,
-                             struct order_lines *room)
+                             struct order_lines *line_buffer)
 {
     uint32_t count = read_u32(in);
     if (count > reader_left(in) / ORDER_LINE_MIN_BYTES) {
         in->failed = true;
         return;
     }
-    room->items = array_grow(room->items, &room->capacity, count, sizeof *room->items);
+    line_buffer->items =
+        array_grow(line_buffer->items, &line_buffer->capacity, count, sizeof *line_buffer->items);
     for (uint32_t i = 0; i < count; i++) {
-        struct order_line *line = &room->items[i];
+        struct order_line *line = &line_buffer->items[i];
         line->sku = read_line_stock(in, &line->warehouse);
         line->reserved = read_quantity(in);
         line->deducted = read_quantity(in);
@@ -207,7 +209,7 @@ static void read_order_lines(struct reader *in, struct order_record *order, uint
         in->failed = in->failed || line->reserved == 0 || order_line_held(line) < 0 ||
                      line->returned > line->deducted || line->released_last > line->released;
     }
-    order->lines = room->items;
+    order->lines = line_buffer->items;
     order->line_count = count;
 }
 
@@ -237,12 +239,12 @@ static void read_confirmation(struct reader *in, struct order_record *order)
          (is_replaced || order->expires_hold_ms != ORDER_CONFIRMED_ROWS_MS + order->confirmed_ms));
 }
 
-bool order_record_decode(struct bytes value, struct order_record *order, struct order_lines *room,
-                         struct error *error)
+bool order_record_decode(struct bytes value, struct order_record *order,
+                         struct order_lines *line_buffer, struct error *error)
 {
     struct reader in = reader_of(value);
     *order = (struct order_record){0};
-    uint8_t format = read_format_to(&in, "order", CONFIRMED_FORMAT, error);
+    uint8_t format = read_format_up_to(&in, "order", CONFIRMED_FORMAT, error);
     if (format == 0) {
         return false;
     }
@@ -251,10 +253,10 @@ bool order_record_decode(struct bytes value, struct order_record *order, struct 
     order->tombstone = parts == ORDER_TOMBSTONE;
     in.failed = in.failed || ((parts & ORDER_TOMBSTONE) != 0 && !order->tombstone);
     order->created_ms = read_time(&in);
-    bool is_over =
-        format >= ORDER_FORMAT && order->state != ORDER_ACTIVE && (parts & ORDER_CLOSED_BY_1) == 0;
+    bool expires_in_ledger_time = format >= ORDER_FORMAT && order->state != ORDER_ACTIVE &&
+                                  (parts & ORDER_CLOSED_AT_VERSION_1) == 0;
     bool never_expires = format == CONFIRMED_FORMAT && order->state == ORDER_ACTIVE;
-    *(is_over ? &order->expires_ms : &order->expires_hold_ms) =
+    *(expires_in_ledger_time ? &order->expires_ms : &order->expires_hold_ms) =
         never_expires ? read_i64(&in) : read_time(&in);
     order->closed_ms = read_time(&in);
     order->purge_ms = read_time(&in);
@@ -264,7 +266,7 @@ bool order_record_decode(struct bytes value, struct order_record *order, struct 
         order->request.id = read_u64(&in);
         order->request.fields = read_u64(&in);
     }
-    read_order_lines(&in, order, parts, room);
+    read_order_lines(&in, order, parts, line_buffer);
     if ((parts & ORDER_CHANGED) != 0) {
         read_order_times(&in, order);
     }
@@ -309,13 +311,14 @@ void request_record_encode(struct buffer *out, const struct request_record *requ
 {
     assert(request->failed_line_count <= LIMIT_STORED_FAILED_LINES);
     uint8_t stock_format = request->has_stock ? stock_fields_format(&request->stock) : 0;
-    bool names_format = request->adjustment != 0 || stock_format == STOCK_FORMAT_SHELF;
+    bool stores_stock_format =
+        request->adjustment != 0 || stock_format == STOCK_FORMAT_OBSERVATIONS;
     if (request->owner != 0) {
         write_u8(out, OWNED_FORMAT);
         write_u64(out, request->owner);
     }
     write_u8(out, request->refused != 0 ? BATCH_FORMAT
-                  : names_format        ? APPROVAL_FORMAT
+                  : stores_stock_format ? APPROVAL_FORMAT
                   : request->has_stock  ? stock_format
                                         : RECORD_FORMAT);
     write_u64(out, request->fields.low);
@@ -324,7 +327,7 @@ void request_record_encode(struct buffer *out, const struct request_record *requ
     write_u8(out, (uint8_t)request->verdict);
     write_u8(out, (uint8_t)request->order_state);
     write_u8(out, request->existed);
-    write_u8(out, names_format ? stock_format : request->has_stock);
+    write_u8(out, stores_stock_format ? stock_format : request->has_stock);
     if (request->has_stock) {
         stock_fields_write(out, stock_format, &request->stock);
     }
@@ -339,7 +342,7 @@ void request_record_encode(struct buffer *out, const struct request_record *requ
     }
     if (request->refused != 0) {
         write_u32(out, request->refused);
-    } else if (names_format) {
+    } else if (stores_stock_format) {
         write_u64(out, request->adjustment);
         write_bytes16(out, request->rejected_by);
         write_bytes16(out, request->rejected_why);
@@ -347,31 +350,32 @@ void request_record_encode(struct buffer *out, const struct request_record *requ
 }
 
 static void read_failed_lines(struct reader *in, struct request_record *request,
-                              struct failed_lines *room)
+                              struct failed_lines *line_buffer)
 {
     uint32_t count = read_u32(in);
     if (count > LIMIT_STORED_FAILED_LINES || count > reader_left(in) / FAILED_LINE_MIN_BYTES) {
         in->failed = true;
         return;
     }
-    room->items = array_grow(room->items, &room->capacity, count, sizeof *room->items);
+    line_buffer->items =
+        array_grow(line_buffer->items, &line_buffer->capacity, count, sizeof *line_buffer->items);
     for (uint32_t i = 0; i < count; i++) {
-        struct ledger_failed_line *line = &room->items[i];
+        struct ledger_failed_line *line = &line_buffer->items[i];
         line->sku = read_line_stock(in, &line->warehouse);
         line->requested = read_quantity(in);
         line->available = read_quantity(in);
         line->reason = read_verdict(in);
     }
-    request->failed_lines = room->items;
+    request->failed_lines = line_buffer->items;
     request->failed_line_count = count;
 }
 
 bool request_record_decode(struct bytes value, struct request_record *request,
-                           struct failed_lines *room, struct error *error)
+                           struct failed_lines *line_buffer, struct error *error)
 {
     struct reader in = reader_of(value);
     *request = (struct request_record){0};
-    uint8_t format = read_format_to(&in, "request", OWNED_FORMAT, error);
+    uint8_t format = read_format_up_to(&in, "request", OWNED_FORMAT, error);
     if (format == 0) {
         return false;
     }
@@ -386,13 +390,14 @@ bool request_record_decode(struct bytes value, struct request_record *request,
     request->verdict = read_verdict(&in);
     request->order_state = (enum order_state)read_enum(&in, ORDER_STATE_NONE, ORDER_RETURNED);
     request->existed = read_flag(&in);
-    uint8_t stock_format = read_enum(&in, 0, format == APPROVAL_FORMAT ? STOCK_FORMAT_SHELF : 1);
+    uint8_t stock_format =
+        read_enum(&in, 0, format == APPROVAL_FORMAT ? STOCK_FORMAT_OBSERVATIONS : 1);
     request->has_stock = stock_format != 0;
     in.failed = in.failed || (request->has_stock && format == BATCH_FORMAT);
     if (request->has_stock) {
         stock_fields_read(&in, format == APPROVAL_FORMAT ? stock_format : format, &request->stock);
     }
-    read_failed_lines(&in, request, room);
+    read_failed_lines(&in, request, line_buffer);
     if (format == BATCH_FORMAT) {
         request->refused = read_u32(&in);
         in.failed = in.failed || request->refused == 0;
@@ -400,7 +405,8 @@ bool request_record_decode(struct bytes value, struct request_record *request,
         request->adjustment = read_u64(&in);
         request->rejected_by = read_bytes16(&in);
         request->rejected_why = read_bytes16(&in);
-        in.failed = in.failed || (request->adjustment == 0 && stock_format != STOCK_FORMAT_SHELF);
+        in.failed =
+            in.failed || (request->adjustment == 0 && stock_format != STOCK_FORMAT_OBSERVATIONS);
     }
     return read_end(&in, "request", error);
 }
@@ -420,7 +426,7 @@ void clock_record_encode(struct buffer *out, const struct clock_record *clock)
 bool clock_record_decode(struct bytes value, struct clock_record *clock, struct error *error)
 {
     struct reader in = reader_of(value);
-    uint8_t format = read_format_to(&in, "clock", CLOCK_FORMAT, error);
+    uint8_t format = read_format_up_to(&in, "clock", CLOCK_FORMAT, error);
     if (format == 0) {
         return false;
     }

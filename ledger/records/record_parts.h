@@ -16,8 +16,8 @@
 #define RECORD_FORMAT 1 /* the first format of every record type */
 
 /* Reads the format byte. Returns 0 and sets `error` unless the format is between 1 and `newest`. */
-static inline uint8_t read_format_to(struct reader *in, const char *what, uint8_t newest,
-                                     struct error *error)
+static inline uint8_t read_format_up_to(struct reader *in, const char *what, uint8_t newest,
+                                        struct error *error)
 {
     uint8_t format = read_u8(in);
     if (in->failed) {
@@ -39,7 +39,7 @@ static inline uint8_t read_format_to(struct reader *in, const char *what, uint8_
 
 static inline bool read_format(struct reader *in, const char *what, struct error *error)
 {
-    return read_format_to(in, what, RECORD_FORMAT, error) != 0;
+    return read_format_up_to(in, what, RECORD_FORMAT, error) != 0;
 }
 
 static inline bool read_end(const struct reader *in, const char *what, struct error *error)
@@ -66,10 +66,10 @@ static inline uint8_t read_enum(struct reader *in, int first, int last)
     return value;
 }
 
-static inline int64_t read_within(struct reader *in, int64_t most)
+static inline int64_t read_within(struct reader *in, int64_t maximum)
 {
     int64_t value = read_i64(in);
-    if (value < 0 || value > most) {
+    if (value < 0 || value > maximum) {
         in->failed = true;
         return 0;
     }

@@ -34,7 +34,7 @@
     X(policy_import[POLICY_BACKORDER_LIMIT], INT64_MAX)
 
 static const struct sparse_number numbers[] = {
-#define X(member, most) {offsetof(struct stock_record, member), 0, most},
+#define X(member, maximum) {offsetof(struct stock_record, member), 0, maximum},
     STOCK_NUMBERS(X)
 #undef X
 };
@@ -49,14 +49,14 @@ static bool has_backorders(const struct stock_record *stock)
 
 uint8_t stock_fields_format(const struct stock_record *stock)
 {
-#define X(member, most) | stock->member
+#define X(member, maximum) | stock->member
     if ((0 STOCK_NUMBERS(X)) != 0) {
-        return STOCK_FORMAT_SHELF;
+        return STOCK_FORMAT_OBSERVATIONS;
     }
 #undef X
-    bool is_first = stock->safety_stock == 0 && stock->incoming == 0 && !stock->retired &&
-                    stock->counted_version == 0 && !has_backorders(stock);
-    return is_first ? 1 : STOCK_FORMAT;
+    bool fits_format_1 = stock->safety_stock == 0 && stock->incoming == 0 && !stock->retired &&
+                         stock->counted_version == 0 && !has_backorders(stock);
+    return fits_format_1 ? 1 : STOCK_FORMAT;
 }
 
 static void write_format2_fields(struct buffer *out, const struct stock_record *stock)
@@ -92,7 +92,7 @@ void stock_fields_write(struct buffer *out, uint8_t format, const struct stock_r
     if (format >= STOCK_FORMAT) {
         write_format2_fields(out, stock);
     }
-    if (format == STOCK_FORMAT_SHELF) {
+    if (format == STOCK_FORMAT_OBSERVATIONS) {
         sparse_write(out, stock, numbers, SPARSE_COUNT(numbers));
     }
 }
@@ -127,7 +127,7 @@ void stock_fields_read(struct reader *in, uint8_t format, struct stock_record *s
             stock->waits_sub = read_u32(in);
         }
     }
-    if (format == STOCK_FORMAT_SHELF) {
+    if (format == STOCK_FORMAT_OBSERVATIONS) {
         sparse_read(in, stock, numbers, SPARSE_COUNT(numbers));
         in->failed =
             in->failed || stock_fields_format(stock) != format || stock_sellable(stock) < 0;
@@ -144,7 +144,7 @@ void stock_record_encode(struct buffer *out, const struct stock_record *stock)
 bool stock_record_decode(struct bytes value, struct stock_record *stock, struct error *error)
 {
     struct reader in = reader_of(value);
-    uint8_t format = read_format_to(&in, "stock", STOCK_FORMAT_SHELF, error);
+    uint8_t format = read_format_up_to(&in, "stock", STOCK_FORMAT_OBSERVATIONS, error);
     if (format == 0) {
         return false;
     }

@@ -8,8 +8,8 @@
 #include "base/codec.h"
 #include "ledger/record.h"
 
-#define STOCK_FORMAT       2
-#define STOCK_FORMAT_SHELF 3
+#define STOCK_FORMAT              2
+#define STOCK_FORMAT_OBSERVATIONS 3
 
 /* Returns the oldest format that can hold the record. */
 uint8_t stock_fields_format(const struct stock_record *stock);

@@ -123,10 +123,10 @@ static void invalidate_cache(struct ledger *ledger, enum ledger_kind kind)
     }
 }
 
-static void restore_old_value(struct ledger *ledger, struct bytes note)
+static void restore_old_value(struct ledger *ledger, struct bytes entry)
 {
     const struct ledger_store *store = &ledger->store;
-    struct reader in = reader_of(note);
+    struct reader in = reader_of(entry);
     struct bytes key = read_bytes16(&in);
     bool found = read_u8(&in) != 0;
     struct bytes value = read_bytes32(&in);
@@ -148,9 +148,9 @@ void ledger_undo(struct ledger *ledger)
     undo->is_open = false;
     for (size_t end = undo->records.len; end > 0 && !ledger_failed(ledger);) {
         struct reader length = reader_of(bytes_of(undo->records.data + end - 4, 4));
-        size_t note = read_u32(&length);
-        end -= note + 4;
-        restore_old_value(ledger, bytes_of(undo->records.data + end, note));
+        size_t entry = read_u32(&length);
+        end -= entry + 4;
+        restore_old_value(ledger, bytes_of(undo->records.data + end, entry));
     }
     ledger->state = undo->state;
     buffer_clear(&ledger->changes);
@@ -239,7 +239,7 @@ void ledger_store_digest(struct ledger *ledger)
 {
     struct ledger_key key;
     ledger_key_meta(&key, LEDGER_META_DIGEST);
-    struct buffer *value = ledger_value(ledger);
+    struct buffer *value = ledger_encode_buffer(ledger);
     digest_record_encode(value, ledger->state.digest);
     if (!ledger_failed(ledger)) {
         ledger->store.ops->put(ledger->store.store, LEDGER_KIND_META, ledger_key_bytes(&key),
@@ -247,7 +247,7 @@ void ledger_store_digest(struct ledger *ledger)
     }
 }
 
-struct buffer *ledger_value(struct ledger *ledger)
+struct buffer *ledger_encode_buffer(struct ledger *ledger)
 {
     buffer_clear(&ledger->value);
     return &ledger->value;

@@ -40,7 +40,7 @@ void ledger_schedule_purge(struct ledger *ledger, enum ledger_kind kind, struct 
 void ledger_schedule_purge_with(struct ledger *ledger, enum ledger_kind kind, struct bytes id,
                                 int64_t when_ms, struct bytes value);
 /* Clears and returns the shared buffer for encoding a record. */
-struct buffer *ledger_value(struct ledger *ledger);
+struct buffer *ledger_encode_buffer(struct ledger *ledger);
 
 /* Returns a record's contribution to the digest. */
 struct hash128 ledger_record_hash(const struct ledger_key *key, struct bytes value);

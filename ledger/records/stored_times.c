@@ -86,9 +86,10 @@ static void convert_order(const struct time_record *times, conversion convert,
 }
 
 bool stored_order_decode(const struct time_record *times, struct bytes value,
-                         struct order_record *record, struct order_lines *room, struct error *error)
+                         struct order_record *record, struct order_lines *line_buffer,
+                         struct error *error)
 {
-    bool decoded = order_record_decode(value, record, room, error);
+    bool decoded = order_record_decode(value, record, line_buffer, error);
     if (decoded && times->rewind_count != 0) {
         convert_order(times, time_from_stored, record);
     }
@@ -118,10 +119,10 @@ static void convert_request(const struct time_record *times, conversion convert,
 }
 
 bool stored_request_decode(const struct time_record *times, struct bytes value,
-                           struct request_record *record, struct failed_lines *room,
+                           struct request_record *record, struct failed_lines *line_buffer,
                            struct error *error)
 {
-    bool decoded = request_record_decode(value, record, room, error);
+    bool decoded = request_record_decode(value, record, line_buffer, error);
     if (decoded && times->rewind_count != 0) {
         convert_request(times, time_from_stored, record);
     }
@@ -148,10 +149,10 @@ static void convert_transfer(const struct time_record *times, conversion convert
 }
 
 bool stored_transfer_decode(const struct time_record *times, struct bytes value,
-                            struct transfer_record *record, struct transfer_lines *room,
+                            struct transfer_record *record, struct transfer_lines *line_buffer,
                             struct error *error)
 {
-    bool decoded = transfer_record_decode(value, record, room, error);
+    bool decoded = transfer_record_decode(value, record, line_buffer, error);
     if (decoded && times->rewind_count != 0) {
         convert_transfer(times, time_from_stored, record);
     }

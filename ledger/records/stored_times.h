@@ -24,17 +24,17 @@ bool stored_history_decode(const struct time_record *times, struct bytes value,
 void stored_history_encode(const struct time_record *times, struct buffer *out,
                            const struct history_record *record);
 bool stored_order_decode(const struct time_record *times, struct bytes value,
-                         struct order_record *record, struct order_lines *room,
+                         struct order_record *record, struct order_lines *line_buffer,
                          struct error *error);
 void stored_order_encode(const struct time_record *times, struct buffer *out,
                          const struct order_record *record);
 bool stored_request_decode(const struct time_record *times, struct bytes value,
-                           struct request_record *record, struct failed_lines *room,
+                           struct request_record *record, struct failed_lines *line_buffer,
                            struct error *error);
 void stored_request_encode(const struct time_record *times, struct buffer *out,
                            const struct request_record *record);
 bool stored_transfer_decode(const struct time_record *times, struct bytes value,
-                            struct transfer_record *record, struct transfer_lines *room,
+                            struct transfer_record *record, struct transfer_lines *line_buffer,
                             struct error *error);
 void stored_transfer_encode(const struct time_record *times, struct buffer *out,
                             const struct transfer_record *record);

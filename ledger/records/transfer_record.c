@@ -50,11 +50,11 @@ void transfer_record_encode(struct buffer *out, const struct transfer_record *tr
 }
 
 bool transfer_record_decode(struct bytes value, struct transfer_record *transfer,
-                            struct transfer_lines *room, struct error *error)
+                            struct transfer_lines *line_buffer, struct error *error)
 {
     struct reader in = reader_of(value);
     *transfer = (struct transfer_record){0};
-    uint8_t format = read_format_to(&in, "transfer", PROGRESS_FORMAT, error);
+    uint8_t format = read_format_up_to(&in, "transfer", PROGRESS_FORMAT, error);
     if (format == 0) {
         return false;
     }
@@ -73,9 +73,10 @@ bool transfer_record_decode(struct bytes value, struct transfer_record *transfer
         in.failed = true;
         count = 0; /* do not allocate memory for an invalid count */
     }
-    room->items = array_grow(room->items, &room->capacity, count, sizeof *room->items);
+    line_buffer->items =
+        array_grow(line_buffer->items, &line_buffer->capacity, count, sizeof *line_buffer->items);
     for (uint32_t i = 0; i < count; i++) {
-        struct transfer_line *line = &room->items[i];
+        struct transfer_line *line = &line_buffer->items[i];
         line->sku = read_bytes16(&in);
         line->warehouse = read_u32(&in);
         line->quantity = read_quantity(&in);
@@ -86,7 +87,7 @@ bool transfer_record_decode(struct bytes value, struct transfer_record *transfer
                     line->warehouse == 0 || line->shipped == 0 ||
                     line->quantity + line->received + line->lost > line->shipped;
     }
-    transfer->lines = room->items;
+    transfer->lines = line_buffer->items;
     transfer->line_count = count;
     return read_end(&in, "transfer", error);
 }

@@ -50,11 +50,12 @@ static struct ledger_grant read_grant(struct reader *in)
     return grant;
 }
 
-bool ledger_grants_read(const struct ledger_grants *grants, struct ledger_grant each[LIMIT_GRANTS])
+bool ledger_grants_read(const struct ledger_grants *grants,
+                        struct ledger_grant decoded[LIMIT_GRANTS])
 {
     struct reader in = reader_of(grants->encoded);
     for (uint32_t i = 0; i < grants->count && i < LIMIT_GRANTS; i++) {
-        each[i] = read_grant(&in);
+        decoded[i] = read_grant(&in);
     }
     return grants->count <= LIMIT_GRANTS && reader_finished(&in);
 }
@@ -72,16 +73,16 @@ unsigned ledger_grants_since(const struct ledger_grants *grants)
 
 bool ledger_grants_check(const struct ledger_grants *grants, struct error *error)
 {
-    struct ledger_grant each[LIMIT_GRANTS];
+    struct ledger_grant decoded[LIMIT_GRANTS];
     if (grants->count > LIMIT_GRANTS) {
         return error_set(error, "too many grants: %" PRIu32 " (maximum per user: %d)",
                          grants->count, LIMIT_GRANTS);
     }
-    if (!ledger_grants_read(grants, each)) {
+    if (!ledger_grants_read(grants, decoded)) {
         return error_set(error, "the grants are damaged");
     }
     for (uint32_t i = 0; i < grants->count; i++) {
-        if (!ledger_grant_check(&each[i], error)) {
+        if (!ledger_grant_check(&decoded[i], error)) {
             return error_wrap(error, "grants[%" PRIu32 "]", i);
         }
     }
@@ -92,12 +93,12 @@ bool ledger_grants_check(const struct ledger_grants *grants, struct error *error
 
 static bool is_method(struct bytes name)
 {
-    bool good = name.len <= METHOD_NAME_LETTERS;
-    for (size_t i = 0; good && i < name.len; i++) {
-        good = (name.data[i] >= 'a' && name.data[i] <= 'z') ||
-               (name.data[i] >= 'A' && name.data[i] <= 'Z');
+    bool valid = name.len <= METHOD_NAME_MAX_LEN;
+    for (size_t i = 0; valid && i < name.len; i++) {
+        valid = (name.data[i] >= 'a' && name.data[i] <= 'z') ||
+                (name.data[i] >= 'A' && name.data[i] <= 'Z');
     }
-    return good;
+    return valid;
 }
 
 bool ledger_limit_check(const struct ledger_limit *limit, struct error *error)
@@ -125,34 +126,34 @@ void ledger_limit_write(struct buffer *out, const struct ledger_limit *limit)
 }
 
 bool ledger_limits_read(const struct ledger_limits *limits,
-                        struct ledger_limit each[LIMIT_CALL_LIMITS])
+                        struct ledger_limit decoded[LIMIT_CALL_LIMITS])
 {
     struct reader in = reader_of(limits->encoded);
     for (uint32_t i = 0; i < limits->count && i < LIMIT_CALL_LIMITS; i++) {
-        each[i].per_second = read_u32(&in);
-        each[i].burst = read_u32(&in);
-        each[i].at_once = read_u32(&in);
-        each[i].method = read_bytes16(&in);
+        decoded[i].per_second = read_u32(&in);
+        decoded[i].burst = read_u32(&in);
+        decoded[i].at_once = read_u32(&in);
+        decoded[i].method = read_bytes16(&in);
     }
     return limits->count <= LIMIT_CALL_LIMITS && reader_finished(&in);
 }
 
 bool ledger_limits_check(const struct ledger_limits *limits, struct error *error)
 {
-    struct ledger_limit each[LIMIT_CALL_LIMITS];
+    struct ledger_limit decoded[LIMIT_CALL_LIMITS];
     if (limits->count > LIMIT_CALL_LIMITS) {
         return error_set(error, "too many limits: %" PRIu32 " (maximum per user: %d)",
                          limits->count, LIMIT_CALL_LIMITS);
     }
-    if (!ledger_limits_read(limits, each)) {
+    if (!ledger_limits_read(limits, decoded)) {
         return error_set(error, "the limits are damaged");
     }
     for (uint32_t i = 0; i < limits->count; i++) {
-        if (!ledger_limit_check(&each[i], error)) {
+        if (!ledger_limit_check(&decoded[i], error)) {
             return error_wrap(error, "limits[%" PRIu32 "]", i);
         }
         for (uint32_t j = 0; j < i; j++) {
-            if (bytes_equal(each[i].method, each[j].method)) {
+            if (bytes_equal(decoded[i].method, decoded[j].method)) {
                 return error_set(
                     error, "limits[%" PRIu32 "] has the same scope as limits[%" PRIu32 "]", i, j);
             }

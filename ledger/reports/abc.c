@@ -26,7 +26,7 @@ static int compare_descending(const void *a, const void *b)
     return (first < second) - (first > second);
 }
 
-bool abc_decide(struct abc *abc, struct report_class classes[REPORT_CLASSES], struct error *error)
+bool abc_classify(struct abc *abc, struct report_class classes[REPORT_CLASSES], struct error *error)
 {
     if (abc->selling_skus > LIMIT_ABC_SKUS) {
         return error_refuse(error, ERROR_ARGUMENT,
@@ -51,7 +51,7 @@ bool abc_decide(struct abc *abc, struct report_class classes[REPORT_CLASSES], st
             before += (double)sales[i];
         }
     }
-    abc->is_decided = true;
+    abc->is_classified = true;
     classes[REPORT_CLASSES - 1].skus = abc->skus - abc->selling_skus;
     for (size_t i = 0; i < count; i++) {
         struct report_class *sum = &classes[abc_class_of(abc, sales[i]) - 'A'];
@@ -63,6 +63,6 @@ bool abc_decide(struct abc *abc, struct report_class classes[REPORT_CLASSES], st
 
 char abc_class_of(const struct abc *abc, int64_t net_sold)
 {
-    assert(abc->is_decided);
+    assert(abc->is_classified);
     return (char)(net_sold >= abc->minimum[0] ? 'A' : net_sold >= abc->minimum[1] ? 'B' : 'C');
 }

@@ -11,14 +11,15 @@ struct abc {
     uint64_t skus;
     uint64_t selling_skus;
     struct buffer sales; /* int64_t net sales per selling SKU, up to LIMIT_ABC_SKUS */
-    bool is_decided;
+    bool is_classified;
     int64_t minimum[REPORT_CLASSES - 1]; /* the lowest net sales in class A, and in class B */
 };
 
 void abc_add(struct abc *abc, int64_t net_sold);
 /* Computes the class boundaries and totals, after the last abc_add. Fails with ERROR_ARGUMENT if
  * more than LIMIT_ABC_SKUS SKUs have sales. */
-bool abc_decide(struct abc *abc, struct report_class classes[REPORT_CLASSES], struct error *error);
+bool abc_classify(struct abc *abc, struct report_class classes[REPORT_CLASSES],
+                  struct error *error);
 char abc_class_of(const struct abc *abc, int64_t net_sold);
 
 #endif

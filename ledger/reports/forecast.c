@@ -27,8 +27,8 @@ struct reorder_rule reorder_rule_of(const struct report_request *request)
     int64_t lead_ms = request->lead_time_ms != 0 ? request->lead_time_ms : REPORT_WEEK_MS;
     return (struct reorder_rule){
         .lead_weeks = (double)lead_ms / (double)REPORT_WEEK_MS,
-        .deviations = normal_quantile(request->service_level > 0 ? request->service_level
-                                                                 : DEFAULT_SERVICE_LEVEL),
+        .z_score = normal_quantile(request->service_level > 0 ? request->service_level
+                                                              : DEFAULT_SERVICE_LEVEL),
         .keep_safety_stock = request->keep_safety_stock,
     };
 }
@@ -71,7 +71,7 @@ void reorder_advise(const struct reorder_rule *rule, const struct stock_record *
                     const int64_t *weeks, uint32_t week_count, struct report_figures *figures)
 {
     double deviation = forecast(weeks, week_count, figures);
-    int64_t safety = to_units(rule->deviations * deviation * sqrt(rule->lead_weeks));
+    int64_t safety = to_units(rule->z_score * deviation * sqrt(rule->lead_weeks));
     int64_t reorder_point = to_units(figures->weekly_forecast * rule->lead_weeks + (double)safety);
     int64_t withheld = rule->keep_safety_stock ? stock->safety_stock : safety;
     int64_t position =

@@ -9,7 +9,7 @@
 
 struct reorder_rule {
     double lead_weeks;
-    double deviations; /* the safety stock, in standard deviations of the lead time's demand */
+    double z_score; /* the safety stock, in standard deviations of the lead time's demand */
     bool keep_safety_stock;
 };
 

@@ -77,11 +77,11 @@ static void offer_row(struct builder *builder, struct bytes id, uint32_t warehou
     if (!rank_row(request->kind, figures, &rank)) {
         return;
     }
-    if (request->kind == REPORT_ABC && !builder->abc.is_decided) {
+    if (request->kind == REPORT_ABC && !builder->abc.is_classified) {
         abc_add(&builder->abc, report_net_sold(figures));
     }
     if (request->abc_class != 0 &&
-        (!builder->abc.is_decided ||
+        (!builder->abc.is_classified ||
          abc_class_of(&builder->abc, report_net_sold(figures)) != request->abc_class)) {
         return;
     }
@@ -149,13 +149,13 @@ static bool scan_rows(struct builder *builder)
 static bool classify(struct builder *builder)
 {
     builder->scan.days = NULL;
-    return abc_decide(&builder->abc, builder->report->classes, builder->scan.error) &&
+    return abc_classify(&builder->abc, builder->report->classes, builder->scan.error) &&
            (builder->request->abc_class == 0 || scan_rows(builder));
 }
 
 /* ---- the cursor and the period ---- */
 
-static uint8_t order_code(const struct report_request *request)
+static uint8_t sort_code(const struct report_request *request)
 {
     return (uint8_t)(2 * request->kind + request->ascending);
 }
@@ -167,7 +167,7 @@ static void write_cursor(const struct report_request *request, struct report *re
     uint64_t rank_bits;
     memcpy(&rank_bits, &last->rank, sizeof rank_bits);
     write_u8(out, REPORT_CURSOR);
-    write_u8(out, order_code(request));
+    write_u8(out, sort_code(request));
     write_i64(out, report->since_ms);
     write_i64(out, report->until_ms);
     write_u64(out, rank_bits);
@@ -180,14 +180,15 @@ static bool read_cursor(struct builder *builder)
     struct report *report = builder->report;
     struct report_key *after = &builder->after;
     struct reader in = reader_of(builder->request->cursor);
-    bool is_ours = read_u8(&in) == REPORT_CURSOR && read_u8(&in) == order_code(builder->request);
+    bool matches_request =
+        read_u8(&in) == REPORT_CURSOR && read_u8(&in) == sort_code(builder->request);
     report->since_ms = read_i64(&in);
     report->until_ms = read_i64(&in);
     uint64_t rank_bits = read_u64(&in);
     memcpy(&after->rank, &rank_bits, sizeof rank_bits);
     after->warehouse = read_u32(&in);
     struct bytes id = read_bytes16(&in);
-    if (!is_ours || !reader_finished(&in) || id.len == 0 || id.len > LIMIT_ID_BYTES ||
+    if (!matches_request || !reader_finished(&in) || id.len == 0 || id.len > LIMIT_ID_BYTES ||
         !isfinite(after->rank) || report->since_ms < 0 || report->until_ms > LIMIT_DUE_MS) {
         return error_refuse(
             builder->scan.error, ERROR_ARGUMENT,
@@ -203,13 +204,14 @@ static bool resolve_period(struct builder *builder)
 {
     const struct report_request *request = builder->request;
     struct report *report = builder->report;
-    int64_t normal_ms = request->kind == REPORT_REORDER ? DEFAULT_REORDER_WEEKS * REPORT_WEEK_MS
-                                                        : DEFAULT_DAYS * SETTING_DAY_MS;
+    int64_t default_period_ms = request->kind == REPORT_REORDER
+                                    ? DEFAULT_REORDER_WEEKS * REPORT_WEEK_MS
+                                    : DEFAULT_DAYS * SETTING_DAY_MS;
     bool ends_now = request->until_ms == 0 || request->until_ms > request->now_ms;
     report->until_ms = ends_now ? request->now_ms + 1 : request->until_ms;
-    report->since_ms = request->since_ms != 0         ? request->since_ms
-                       : report->until_ms > normal_ms ? report->until_ms - normal_ms
-                                                      : 0;
+    report->since_ms = request->since_ms != 0                 ? request->since_ms
+                       : report->until_ms > default_period_ms ? report->until_ms - default_period_ms
+                                                              : 0;
     if (request->cursor.len > 0 && !read_cursor(builder)) {
         return false;
     }
@@ -261,7 +263,8 @@ static void prepare_scan(struct builder *builder)
 /* ---- the interface ---- */
 
 bool ledger_report(struct ledger *ledger, const struct report_request *request,
-                   const struct ledger_breaks *breaks, struct report *report, struct error *error)
+                   const struct ledger_yield_hook *yield_hook, struct report *report,
+                   struct error *error)
 {
     *report = (struct report){0};
     struct builder builder = {
@@ -272,7 +275,7 @@ bool ledger_report(struct ledger *ledger, const struct report_request *request,
                  .sku_prefix = request->sku_prefix,
                  .visit = visit,
                  .context = &builder,
-                 .breaks = breaks,
+                 .yield_hook = yield_hook,
                  .error = error},
         .page.size = request->max_rows != 0 ? request->max_rows : DEFAULT_PAGE_ROWS,
         .low_stock.size = LOW_STOCK_ROWS,
@@ -281,10 +284,10 @@ bool ledger_report(struct ledger *ledger, const struct report_request *request,
         return false;
     }
     prepare_scan(&builder);
-    bool done = scan_rows(&builder) && (request->kind != REPORT_ABC || classify(&builder));
+    bool ok = scan_rows(&builder) && (request->kind != REPORT_ABC || classify(&builder));
     report->page = ranking_finish(&builder.page);
     report->low_stock = ranking_finish(&builder.low_stock);
-    for (uint32_t i = 0; i < report->page.count && builder.abc.is_decided; i++) {
+    for (uint32_t i = 0; i < report->page.count && builder.abc.is_classified; i++) {
         struct report_row *row = &report->page.items[i];
         row->abc_class = abc_class_of(&builder.abc, report_net_sold(&row->figures));
     }
@@ -294,7 +297,7 @@ bool ledger_report(struct ledger *ledger, const struct report_request *request,
     free(builder.scan.weeks);
     buffer_free(&builder.abc.sales);
     buffer_free(&builder.sku);
-    return done;
+    return ok;
 }
 
 void report_free(struct report *report)
@@ -310,8 +313,8 @@ static void add_level(void *context, struct scanned *level)
     add_figures(context, &level->figures);
 }
 
-bool ledger_count_levels(struct ledger *ledger, const struct ledger_breaks *breaks,
-                         struct report_figures *totals, struct error *error)
+bool ledger_sum_current_levels(struct ledger *ledger, const struct ledger_yield_hook *yield_hook,
+                               struct report_figures *totals, struct error *error)
 {
     int64_t after_last_ms = ledger_time_ms(ledger) + 1;
     *totals = (struct report_figures){0};
@@ -320,6 +323,6 @@ bool ledger_count_levels(struct ledger *ledger, const struct ledger_breaks *brea
                                                     .until_ms = after_last_ms,
                                                     .visit = add_level,
                                                     .context = totals,
-                                                    .breaks = breaks,
+                                                    .yield_hook = yield_hook,
                                                     .error = error});
 }

@@ -33,7 +33,7 @@ struct report_scan {
     /* Called for each result. It must not call the ledger. */
     void (*visit)(void *context, struct scanned *scanned);
     void *context;
-    const struct ledger_breaks *breaks;
+    const struct ledger_yield_hook *yield_hook;
     struct error *error;
     uint64_t records; /* records read so far */
     bool failed;
@@ -59,13 +59,13 @@ static inline bool report_scan_check(struct report_scan *scan, bool succeeded)
     return succeeded;
 }
 
-/* Counts a record, and periodically calls the `breaks` callback. Returns false if the report was
- * cancelled. */
+/* Counts a record, and periodically calls the `yield_hook` callback. Returns false if the report
+ * was cancelled. */
 static inline bool report_scan_step(struct report_scan *scan)
 {
-    enum { RECORDS_BETWEEN_BREAKS = 4096 };
-    return ++scan->records % RECORDS_BETWEEN_BREAKS != 0 || scan->breaks == NULL ||
-           scan->breaks->take(scan->breaks->context) ||
+    enum { RECORDS_BETWEEN_YIELDS = 4096 };
+    return ++scan->records % RECORDS_BETWEEN_YIELDS != 0 || scan->yield_hook == NULL ||
+           scan->yield_hook->call(scan->yield_hook->context) ||
            report_scan_check(scan, error_set(scan->error, "the report was cancelled"));
 }
 

@@ -230,13 +230,13 @@ static bool copy_level(void *context, struct bytes key, struct bytes value)
     struct level_scan *walk = context;
     struct report_scan *scan = walk->scan;
     struct batch_level *level = &walk->levels[walk->count];
-    struct stock_key named;
-    if (!ledger_key_read_stock(key, &named)) {
+    struct stock_key parsed;
+    if (!ledger_key_read_stock(key, &parsed)) {
         return report_scan_check(scan,
                                  ledger_contradiction(scan->error, "invalid stock level key"));
     }
-    level->sku = named.sku;
-    level->warehouse = named.warehouse;
+    level->sku = parsed.sku;
+    level->warehouse = parsed.warehouse;
     if (!bytes_begin_with(level->sku, scan->sku_prefix) || !report_scan_step(scan)) {
         return false;
     }
@@ -252,12 +252,12 @@ static bool copy_level(void *context, struct bytes key, struct bytes value)
 bool report_scan_levels(struct report_scan *scan)
 {
     const struct ledger_store *store = &scan->ledger->store;
-    struct time_place place = ledger_time_place(scan->ledger, scan->since_ms);
-    if (!ledger_place_in_changes(scan->ledger, &place, scan->error)) {
+    struct time_bounds bounds = ledger_time_bounds(scan->ledger, scan->since_ms);
+    if (!ledger_narrow_by_changes(scan->ledger, &bounds, scan->error)) {
         return false;
     }
     struct level_scan walk = {.scan = scan,
-                              .first_index = place.before + 1,
+                              .first_index = bounds.before + 1,
                               .levels = memory_alloc(BATCH_LEVELS * sizeof *walk.levels)};
     struct buffer from = {0};
     buffer_append_bytes(&from, scan->sku_prefix);

@@ -39,7 +39,7 @@ struct access {
     struct caller *undecided;
     uint64_t undecided_second; /* the second that undecided_count refers to */
     unsigned undecided_count;
-    enum access_need command_needs[LEDGER_CLIENT_KINDS];
+    enum access_need command_needs[LEDGER_FIRST_INTERNAL_KIND];
     const struct rpc_page *login; /* the page shown to a browser that is not logged in */
     struct audit_log audit;
 };

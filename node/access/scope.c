@@ -134,7 +134,7 @@ enum scope_answer scope_count(const struct caller *caller, enum access_need need
     struct counter counter = {caller, need, count.warehouse};
     bool is_within = found ? may_count(&counter, sku) : !must_exist;
     if (found && !is_within && sku.len == 0 && !count.whole &&
-        !ledger_count_skus_are(ledger, &count, may_count, &counter, &is_within, &why)) {
+        !ledger_count_all_skus_match(ledger, &count, may_count, &counter, &is_within, &why)) {
         return fail_later(error);
     }
     return is_within ? SCOPE_WITHIN : refuse_unknown("count", count_id, error);

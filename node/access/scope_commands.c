@@ -172,12 +172,13 @@ enum scope_answer scope_command(const struct caller *caller, enum access_need ne
                                 struct ledger *ledger, const struct ledger_command *command,
                                 struct error *error)
 {
-    static enum scope_answer (*const rules[LEDGER_CLIENT_KINDS])(const struct scope_check *) = {
+    static enum scope_answer (*const rules[LEDGER_FIRST_INTERNAL_KIND])(
+        const struct scope_check *) = {
 #define X(NAME, scope) [LEDGER_##NAME] = authorize_##scope,
         COMMAND_SCOPES(X)
 #undef X
     };
     const struct scope_check scope_check = {caller, need, ledger, command, error};
-    bool has_rule = command->kind < LEDGER_CLIENT_KINDS && rules[command->kind] != NULL;
+    bool has_rule = command->kind < LEDGER_FIRST_INTERNAL_KIND && rules[command->kind] != NULL;
     return has_rule ? rules[command->kind](&scope_check) : authorize_all(&scope_check);
 }

@@ -48,7 +48,7 @@ struct query_state {
     uint64_t applied_index;
     int64_t now_ms;         /* current ledger time; 0 means the time of the last applied entry */
     const uint64_t *age_ms; /* age of the state to report; NULL to omit it */
-    const struct ledger_breaks *breaks; /* throttles a read that runs on a view */
+    const struct ledger_yield_hook *breaks; /* throttles a read that runs on a view */
 };
 
 enum query_outcome {

@@ -12,9 +12,9 @@ struct query_run {
     struct arena *arena; /* memory for the response */
     struct ledger *ledger;
     uint64_t applied_index;
-    int64_t now_ms;                     /* ledger time */
-    Google__Protobuf__Duration *age;    /* age of the state to report; NULL to omit it */
-    const struct ledger_breaks *breaks; /* throttles a slow read; NULL for other reads */
+    int64_t now_ms;                         /* ledger time */
+    Google__Protobuf__Duration *age;        /* age of the state to report; NULL to omit it */
+    const struct ledger_yield_hook *breaks; /* throttles a slow read; NULL for other reads */
     struct buffer *response;
     struct error *error;
 };

@@ -30,7 +30,7 @@ bool query_run_get_settings(struct query_run *run, const void *decoded)
         settings[i].name = (char *)setting->name;
         settings[i].kind = (Holdfast__V1__Setting__Kind)setting->kind;
         settings[i].value = *ledger_setting_value(&record.settings, i);
-        settings[i].default_value = setting->normal;
+        settings[i].default_value = setting->default_value;
         settings[i].least = setting->least;
         settings[i].most = setting->most;
         settings[i].zero = (char *)(setting->zero != NULL ? setting->zero : "");

@@ -10,7 +10,7 @@
 #include "core/view_reads.h"
 
 struct view_breaks {
-    struct ledger_breaks breaks; /* the callback to pass to the ledger */
+    struct ledger_yield_hook breaks; /* the callback to pass to the ledger */
     struct view_read *read;
     uint64_t since_ns; /* time at which the last pause ended */
 };

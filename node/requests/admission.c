@@ -219,7 +219,7 @@ static bool take_command(void *context, struct message_reading *reading,
      * checked and encoded as a member of the batch. */
     if (batch->atomic) {
         set_actor(&batch->decoding.command, batch->admitted);
-        if (!ledger_member_check(&batch->decoding.command, error) ||
+        if (!ledger_batch_member_check(&batch->decoding.command, error) ||
             !is_permitted(&batch->decoding.command, batch->admitted, error)) {
             return error_wrap(error, "commands[%u]", at);
         }

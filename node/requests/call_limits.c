@@ -57,8 +57,8 @@ struct call_limits {
     const struct peers *peers;
     const struct service *service;
     uv_loop_t *loop;
-    struct ledger_limit per_address;     /* the limit per address; all zero if there is none */
-    size_t methods[LEDGER_CLIENT_KINDS]; /* method index for each command kind */
+    struct ledger_limit per_address; /* the limit per address; all zero if there is none */
+    size_t methods[LEDGER_FIRST_INTERNAL_KIND]; /* method index for each command kind */
     struct account accounts[SETS][WAYS];
 };
 

@@ -22,7 +22,7 @@ struct form {
 };
 
 struct command_reader {
-    struct form forms[LEDGER_CLIENT_KINDS];
+    struct form forms[LEDGER_FIRST_INTERNAL_KIND];
     struct ledger_command_lines line_buffer;
     struct buffer grants; /* encoded grants of the current command */
     struct buffer limits;
@@ -45,7 +45,8 @@ static unsigned find_field(ledger_field_set among, const char *name)
 static struct form make_form(const ProtobufCFieldDescriptor *member)
 {
     const struct ledger_command_row *row = ledger_command_row(member->id);
-    assert(member->id < LEDGER_CLIENT_KINDS && row != NULL && strcmp(row->name, member->name) == 0);
+    assert(member->id < LEDGER_FIRST_INTERNAL_KIND && row != NULL &&
+           strcmp(row->name, member->name) == 0);
     struct form form = {.descriptor = member->descriptor};
     ledger_field_set left = row->fields | LEDGER_COMMON_FIELDS;
     for (unsigned i = 0; i < form.descriptor->n_fields; i++) {
@@ -230,7 +231,7 @@ static bool take_limit_field(void *context, struct message_reading *reading,
  * methods. */
 static bool check_method(struct bytes name, struct error *error)
 {
-    char text[METHOD_NAME_LETTERS + 1] = "";
+    char text[METHOD_NAME_MAX_LEN + 1] = "";
     if (name.len == 0) {
         return true;
     }

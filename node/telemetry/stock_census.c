@@ -17,7 +17,8 @@ static bool count_levels(struct view_read *read, struct ledger *ledger)
     struct stock_census *census = (struct stock_census *)read;
     struct view_breaks pace;
     view_breaks_begin(&pace, read);
-    census->has_counted = ledger_count_levels(ledger, &pace.breaks, &census->counted, &read->error);
+    census->has_counted =
+        ledger_sum_current_levels(ledger, &pace.breaks, &census->counted, &read->error);
     return true;
 }
 

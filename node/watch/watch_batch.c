@@ -44,7 +44,7 @@ bool watch_batch_seek(struct watch_batch *batch, struct ledger *ledger, uint64_t
     if (!*is_kept) {
         return true;
     }
-    if (!ledger_name_changes(ledger, &batch->to, add_change, batch, error)) {
+    if (!ledger_list_change_refs(ledger, &batch->to, add_change, batch, error)) {
         return false;
     }
     if (batch->count == 0) {

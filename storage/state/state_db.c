@@ -433,7 +433,7 @@ struct ledger_store state_db_store(struct state_db *db)
         .remove = db_remove,
         .scan = db_scan,
         .scan_back = db_scan_back,
-        .expect = db_prefetch,
+        .prefetch = db_prefetch,
     };
     return (struct ledger_store){&ops, db};
 }

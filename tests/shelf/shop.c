@@ -111,7 +111,7 @@ struct reply shop_send(struct shop *shop, struct shelf *shelf, struct ledger_com
     struct reply reply = {0};
     struct error error;
     int64_t marked = shelf != NULL ? marked_units(shop, shelf) : 0;
-    if (command->request_id.len == 0 && command->kind < LEDGER_CLIENT_KINDS) {
+    if (command->request_id.len == 0 && command->kind < LEDGER_FIRST_INTERNAL_KIND) {
         command->request_id = shop_new_id(shop);
     }
     ledger_entry_begin(&entry, &header);

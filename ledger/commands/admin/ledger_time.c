@@ -38,7 +38,7 @@ bool ledger_load_times(struct ledger *ledger, struct error *error)
 static void save_times(struct ledger *ledger)
 {
     struct ledger_key key;
-    struct buffer *value = ledger_value(ledger);
+    struct buffer *value = ledger_encode_buffer(ledger);
     assert(ledger_version(ledger) >= LEDGER_VERSION_CLOCKS);
     time_record_encode(value, &ledger->times);
     ledger_overwrite(ledger, ledger_key_meta(&key, LEDGER_META_TIME), buffer_bytes(value));

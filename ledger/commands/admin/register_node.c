@@ -33,7 +33,7 @@ static void apply(struct ledger *ledger, const struct ledger_command *command)
 {
     const struct node_record node = {command->incarnation, ledger_now_ms(ledger)};
     struct ledger_key key;
-    struct buffer *value = ledger_value(ledger);
+    struct buffer *value = ledger_encode_buffer(ledger);
     node_record_encode(value, &node);
     ledger_put(ledger, ledger_key_node(&key, command->node_id), NULL, buffer_bytes(value), NULL);
     ledger->nodes_registered++;

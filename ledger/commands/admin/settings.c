@@ -160,7 +160,7 @@ bool settings_record_decode(struct bytes value, struct settings_record *record, 
 {
     struct reader in = reader_of(value);
     *record = (struct settings_record){0};
-    uint8_t format = read_format_to(&in, "settings", SETTINGS_FORMAT, error);
+    uint8_t format = read_format_up_to(&in, "settings", SETTINGS_FORMAT, error);
     if (format == 0) {
         return false;
     }
@@ -284,7 +284,7 @@ static void apply(struct ledger *ledger, const struct ledger_command *command,
     record.settings = *wanted;
     record.changed_ms = ledger_now_ms(ledger);
     record.actor = command->actor;
-    struct buffer *encoded = ledger_value(ledger);
+    struct buffer *encoded = ledger_encode_buffer(ledger);
     settings_record_encode(encoded, &record);
     ledger_overwrite(ledger, ledger_key_meta(&key, LEDGER_META_SETTINGS), buffer_bytes(encoded));
     ledger->state.settings = record.settings;

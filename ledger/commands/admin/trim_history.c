@@ -97,7 +97,7 @@ bool ledger_load_trimmed(struct ledger *ledger, struct error *error)
 void ledger_save_trimmed(struct ledger *ledger)
 {
     struct ledger_key key;
-    struct buffer *encoded = ledger_value(ledger);
+    struct buffer *encoded = ledger_encode_buffer(ledger);
     ledger->trimmed.old_from = ledger_key_bytes(&ledger->old_from);
     struct trimmed_record stored = ledger->trimmed;
     convert_times(ledger, time_to_stored, &stored);

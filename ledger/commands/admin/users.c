@@ -57,7 +57,7 @@ struct user_slot *ledger_load_user(struct ledger *ledger, struct bytes name)
 static void note_change(struct ledger *ledger, int added)
 {
     struct ledger_key key;
-    struct buffer *encoded = ledger_value(ledger);
+    struct buffer *encoded = ledger_encode_buffer(ledger);
     ledger->state.users.count += (uint32_t)added;
     ledger->state.users.changed_index = ledger->index;
     users_record_encode(encoded, &ledger->state.users);
@@ -74,7 +74,7 @@ void ledger_note_token_times(struct ledger *ledger)
 static void save_user(struct ledger *ledger, const struct ledger_command *command,
                       struct user_slot *user)
 {
-    struct buffer *encoded = ledger_value(ledger);
+    struct buffer *encoded = ledger_encode_buffer(ledger);
     assert(user->record.token_count <= LIMIT_USER_TOKENS);
     user->record.updated_ms = ledger_now_ms(ledger);
     user->record.actor = command->actor;
@@ -87,7 +87,7 @@ static void save_user(struct ledger *ledger, const struct ledger_command *comman
 
 static struct bytes token_row(struct ledger *ledger, const struct user_record *user)
 {
-    struct buffer *encoded = ledger_value(ledger);
+    struct buffer *encoded = ledger_encode_buffer(ledger);
     token_record_encode(encoded, user->name);
     return buffer_bytes(encoded);
 }
@@ -287,7 +287,7 @@ void ledger_extend_tokens(struct ledger *ledger, int64_t jump_ms)
         record_cache_clear(&ledger->cache);
         struct user_slot *user = ledger_load_user(ledger, read_bytes16(&in));
         if (user->found && extend_tokens(&user->record, ledger_now_ms(ledger) - jump_ms, jump_ms)) {
-            struct buffer *encoded = ledger_value(ledger);
+            struct buffer *encoded = ledger_encode_buffer(ledger);
             stored_user_encode(&ledger->times, encoded, &user->record);
             ledger_put(ledger, &user->key, &user->hash, buffer_bytes(encoded), &user->hash);
             changed = true;
@@ -312,7 +312,7 @@ bool ledger_drop_tokens(struct ledger *ledger, struct error *error)
         while (user->record.token_count > 0) {
             drop_token(ledger, &user->record, user->record.token_count - 1);
         }
-        struct buffer *encoded = ledger_value(ledger);
+        struct buffer *encoded = ledger_encode_buffer(ledger);
         stored_user_encode(&ledger->times, encoded, &user->record);
         ledger_put(ledger, &user->key, &user->hash, buffer_bytes(encoded), &user->hash);
         ledger_store_digest(ledger);

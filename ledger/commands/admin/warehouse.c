@@ -113,7 +113,7 @@ static void apply(struct ledger *ledger, const struct ledger_command *command)
     warehouse.enabled ^= switched;
     warehouse.updated_ms = ledger_now_ms(ledger);
     warehouse.last_index = ledger->index;
-    struct buffer *encoded = ledger_value(ledger);
+    struct buffer *encoded = ledger_encode_buffer(ledger);
     /* Encode now, because the next read of the store invalidates the record's strings. */
     warehouse_record_encode(encoded, &warehouse);
     ledger_overwrite(ledger, &key, buffer_bytes(encoded));

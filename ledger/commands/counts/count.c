@@ -32,7 +32,7 @@ struct count_slot *ledger_load_count(struct ledger *ledger, struct bytes count_i
 static void save_count(struct ledger *ledger, struct count_slot *count, struct bytes count_id)
 {
     struct ledger_key key;
-    struct buffer *value = ledger_value(ledger);
+    struct buffer *value = ledger_encode_buffer(ledger);
     stored_count_encode(&ledger->times, value, &count->record);
     ledger_put(ledger, ledger_key_count(&key, count_id), count->found ? &count->hash : NULL,
                buffer_bytes(value), &count->hash);
@@ -76,7 +76,7 @@ void ledger_save_count_line(struct ledger *ledger, struct count_slot *count, str
 {
     struct count_record *record = &count->record;
     struct ledger_key key;
-    struct buffer *value = ledger_value(ledger);
+    struct buffer *value = ledger_encode_buffer(ledger);
     assert(record->state == COUNT_OPEN && (line->is_counted || !line->is_posted));
     if (slot->found) {
         add_to_totals(&record->totals, &slot->record, UINT32_MAX);
@@ -230,7 +230,7 @@ static void purge_line(struct ledger *ledger, struct count_record *count, struct
 bool ledger_trim_count(struct ledger *ledger, struct count_slot *count, struct bytes count_id)
 {
     struct count_record *record = &count->record;
-    struct purged_lines lines = {.records = ledger_value(ledger)};
+    struct purged_lines lines = {.records = ledger_encode_buffer(ledger)};
     struct ledger_key from;
     ledger_key_count_line(&from, record, record->lines_from);
     struct ledger_key to;

@@ -48,7 +48,7 @@ static void load_unposted(struct count_command *post)
 {
     struct ledger *ledger = post->ledger;
     const struct count_record *count = &post->count->record;
-    struct unposted_lines found = {.ledger = ledger, .skus = ledger_value(ledger)};
+    struct unposted_lines found = {.ledger = ledger, .skus = ledger_encode_buffer(ledger)};
     struct ledger_key from;
     ledger_key_count_line(&from, count, count->waiting_from);
     struct ledger_key to;

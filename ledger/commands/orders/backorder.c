@@ -67,7 +67,7 @@ static void make_queue_key(struct ledger_key *key, const struct order_line *line
 /* Encodes the value of a queue entry into ledger->value. */
 static struct bytes encode_queue_entry(struct ledger *ledger, struct bytes order_id)
 {
-    struct buffer *value = ledger_value(ledger);
+    struct buffer *value = ledger_encode_buffer(ledger);
     write_u8(value, 1); /* format */
     buffer_append_bytes(value, order_id);
     return buffer_bytes(value);

@@ -39,7 +39,7 @@ static enum ledger_verdict check(struct order_context *confirm)
     if (!is_closed) {
         return ledger_check_confirmable(confirm);
     }
-    ledger_select_all_units(confirm, order_line_regainable);
+    ledger_select_all_units(confirm, order_line_reacquirable);
     ledger_check_availability(confirm, NULL, false);
     return ledger_lines_verdict(confirm->ledger, confirm->lines, confirm->result);
 }

@@ -175,7 +175,7 @@ static void find_first(const struct covering *covering, struct stock_slot *stock
 {
     const struct stock_key level = stock->key;
     struct first_place first = {.at = first_of(stock)};
-    if (stock->knows_first) {
+    if (stock->is_queue_head_exact) {
         return;
     }
     struct ledger_key from;
@@ -184,7 +184,7 @@ static void find_first(const struct covering *covering, struct stock_slot *stock
     ledger_key_backorder(&to, level, UINT64_MAX, 0);
     ledger_scan(covering->ledger, LEDGER_KIND_BACKORDER, ledger_key_bytes(&from),
                 ledger_key_bytes(&to), take_first, &first);
-    stock->knows_first = true;
+    stock->is_queue_head_exact = true;
     stock->record.waits_index = first.at.index;
     stock->record.waits_sub = first.at.sub;
     if (!first.found) {
@@ -220,7 +220,7 @@ static struct order_slot *load_first(struct covering *covering, const struct sto
 {
     const struct stock_key level = stock->key;
     struct ledger_position at = first_of(stock);
-    assert(stock->knows_first);
+    assert(stock->is_queue_head_exact);
     struct ledger_key place;
     ledger_key_backorder(&place, level, at.index, at.sub);
     struct bytes value;
@@ -255,7 +255,7 @@ static void cover_line(struct covering *covering, const struct order_slot *order
     units = units < line->backordered ? units : line->backordered;
     const struct line_change change = {.op = HISTORY_COVER, .backordered = -units};
     assert(units > 0);
-    stock->knows_first = units < line->backordered;
+    stock->is_queue_head_exact = units < line->backordered;
     ledger_touch(covering->ledger, COVERED_LINE_COST);
     ledger_change_line(covering->ledger, order, line, &change);
 }

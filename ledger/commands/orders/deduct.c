@@ -67,7 +67,7 @@ static enum ledger_verdict check(struct order_context *deduct)
     if (!ledger_order_request_may_act(deduct->ledger, deduct->command)) {
         return LEDGER_REQUEST_EXPIRED;
     }
-    ledger_select_units(deduct, is_closed ? order_line_regainable : order_line_open);
+    ledger_select_units(deduct, is_closed ? order_line_reacquirable : order_line_open);
     check_stock_levels(deduct, is_closed);
     enum ledger_verdict verdict =
         ledger_lines_verdict(deduct->ledger, deduct->lines, deduct->result);

@@ -81,7 +81,7 @@ static void note_time(struct ledger *ledger, struct order_slot *order, int64_t l
     if (!is_placed) {
         times[count++] = time_ms;
     }
-    struct buffer *encoded = ledger_value(ledger);
+    struct buffer *encoded = ledger_encode_buffer(ledger);
     for (uint32_t i = 0; i < count && i < LIMIT_ORDER_TIMES; i++) {
         write_i64(encoded, times[i]);
     }
@@ -143,7 +143,7 @@ static uint32_t store_order(struct ledger *ledger, struct order_slot *order)
         ledger->state.sub != order->sub && ledger_has(ledger, FEATURE_ORDER_TIMES)) {
         note_time(ledger, order, now_ms);
     }
-    struct buffer *value = ledger_value(ledger);
+    struct buffer *value = ledger_encode_buffer(ledger);
     assert(order->record.lines == order->lines && order->record.state != ORDER_STATE_NONE);
     stored_order_encode(&ledger->times, value, &order->record);
     ledger_put(ledger, order->record_key, order->found ? &order->hash : NULL, buffer_bytes(value),
@@ -155,7 +155,7 @@ static uint32_t store_order(struct ledger *ledger, struct order_slot *order)
 static struct bytes summary_of(struct ledger *ledger, const struct order_slot *order,
                                uint32_t bytes)
 {
-    struct buffer *value = ledger_value(ledger);
+    struct buffer *value = ledger_encode_buffer(ledger);
     order_summary_encode(value, (struct order_summary){order->hash, bytes});
     return buffer_bytes(value);
 }

@@ -26,7 +26,7 @@ static bool has_rest(const struct order_context *context)
         context->command->line_count == 0) {
         return false;
     }
-    return ledger_order_has_units(order, order_line_regainable);
+    return ledger_order_has_units(order, order_line_reacquirable);
 }
 
 /* Returns true if the order must never be reacquired. Reacquiring a replaced order would sell its
@@ -66,7 +66,7 @@ enum ledger_verdict ledger_check_closed(const struct order_context *context, boo
 void line_change_reacquire(struct line_change *change, const struct order_line *line,
                            int64_t quantity)
 {
-    assert(quantity > 0 && quantity <= order_line_regainable(line));
+    assert(quantity > 0 && quantity <= order_line_reacquirable(line));
     if (line->expired > 0) {
         change->expired -= quantity;
     } else {

@@ -23,7 +23,7 @@
 #include "commands/shared_ids.h"
 #include "records/store_access.h"
 
-enum { LIFE_DAYS = LEDGER_ADJUSTMENT_LIFE_MS / SETTING_DAY_MS };
+enum { LIFE_DAYS = LEDGER_APPROVAL_TIMEOUT_MS / SETTING_DAY_MS };
 
 static const char SUPERSEDED[] =
     "the stock level was set or counted after this adjustment was requested, so the "
@@ -102,7 +102,7 @@ static struct totals_slot load_totals(struct ledger *ledger)
 static void save_totals(struct ledger *ledger, const struct totals_slot *totals)
 {
     struct ledger_key key;
-    struct buffer *value = ledger_value(ledger);
+    struct buffer *value = ledger_encode_buffer(ledger);
     adjustments_record_encode(value, &totals->record);
     ledger_put(ledger, ledger_key_meta(&key, LEDGER_META_ADJUSTMENTS),
                totals->found ? &totals->hash : NULL, buffer_bytes(value), NULL);
@@ -164,7 +164,7 @@ void ledger_add_pending(struct ledger *ledger, const struct ledger_command *comm
         .on_hand = stock->on_hand,
         .version = stock->version,
         .asked_ms = ledger_now_ms(ledger),
-        .purge_ms = ledger_retention_now_ms(ledger) + LEDGER_ADJUSTMENT_LIFE_MS,
+        .purge_ms = ledger_retention_now_ms(ledger) + LEDGER_APPROVAL_TIMEOUT_MS,
         .request_id = command->request_id,
         .actor = command->actor,
         .reason = command->reason,
@@ -185,7 +185,7 @@ void ledger_add_pending(struct ledger *ledger, const struct ledger_command *comm
         key_cache_invalidate(&ledger->pending_keys);
     }
     ledger_key_adjustment(&key, result->adjustment);
-    struct buffer *value = ledger_value(ledger);
+    struct buffer *value = ledger_encode_buffer(ledger);
     stored_adjustment_encode(&ledger->times, value, &record);
     ledger_put(ledger, &key, NULL, buffer_bytes(value), NULL);
     ledger_schedule_purge(ledger, LEDGER_KIND_ADJUSTMENT, ledger_key_bytes(&key), record.purge_ms);
@@ -253,7 +253,7 @@ static void store_outcome(struct ledger *ledger, const struct adjustment_slot *s
         request.rejected_by = outcome.rejection->actor;
         request.rejected_why = outcome.rejection->reason;
     }
-    struct buffer *encoded = ledger_value(ledger);
+    struct buffer *encoded = ledger_encode_buffer(ledger);
     stored_request_encode(&ledger->times, encoded, &request);
     ledger_put(ledger, &key, &before, buffer_bytes(encoded), NULL);
 }
@@ -312,7 +312,7 @@ static void supersede(struct ledger *ledger, struct adjustment_slot *slot, struc
     ledger_record_rejection(ledger, &slot->record, &rejection);
     close_pending(ledger, slot, (struct outcome){.verdict = LEDGER_COUNT_STALE});
     slot->record.is_superseded = true;
-    struct buffer *value = ledger_value(ledger);
+    struct buffer *value = ledger_encode_buffer(ledger);
     stored_adjustment_encode(&ledger->times, value, &slot->record);
     ledger_put(ledger, ledger_key_adjustment(&key, slot->number), &slot->hash, buffer_bytes(value),
                &slot->hash);

@@ -52,7 +52,7 @@ void ledger_load_import(struct ledger *ledger, int64_t tag, struct import_slot *
 void ledger_save_import(struct ledger *ledger, struct import_slot *import)
 {
     struct ledger_key key;
-    struct buffer *value = ledger_value(ledger);
+    struct buffer *value = ledger_encode_buffer(ledger);
     import_record_encode(value, &import->record);
     ledger_put(ledger, ledger_key_import(&key, import->tag), import->found ? &import->hash : NULL,
                buffer_bytes(value), &import->hash);
@@ -94,7 +94,7 @@ static void save_imported(struct ledger *ledger, int64_t tag, const struct stock
                               ledger_key_bytes(ledger_key_import(&key, tag)),
                               import.record.purge_ms);
     }
-    struct buffer *value = ledger_value(ledger);
+    struct buffer *value = ledger_encode_buffer(ledger);
     stored_imported_encode(&ledger->times, value, &slot->record);
     ledger_put(ledger, ledger_key_imported(&key, tag, level->key), slot->found ? &slot->hash : NULL,
                buffer_bytes(value), NULL);

@@ -134,8 +134,8 @@ static const char *find_first_after(struct ledger *ledger, const struct stock_sl
     ledger_touch(ledger, SEARCH_LINES);
     scan_rows(ledger, level, (struct row_link){0}, true, take_later_row, search);
     if (search->rows_left == 0 && !ledger_failed(ledger)) {
-        struct time_place place = ledger_time_place(ledger, time_ms + 1);
-        ledger_place_in_stock(ledger, level->key, &place, &ledger->error);
+        struct time_bounds place = ledger_time_bounds(ledger, time_ms + 1);
+        ledger_narrow_by_stock(ledger, level->key, &place, &ledger->error);
         search->rows_left = 1;
         scan_rows(ledger, level, (struct row_link){(int64_t)place.before + 1, 0}, false,
                   take_later_row, search);

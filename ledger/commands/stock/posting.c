@@ -85,10 +85,10 @@ static inline void write_row(struct ledger *ledger, struct stock_key level,
     ledger->state.moves.changes[row->op]++;
     ledger->state.moves.units[row->op] += (uint64_t)history_units(row);
     ledger_key_history(&key, level, ledger->index, ledger->state.sub);
-    struct buffer *value = ledger_value(ledger);
+    struct buffer *value = ledger_encode_buffer(ledger);
     stored_history_encode(&ledger->times, value, row);
     ledger_put(ledger, &key, NULL, buffer_bytes(value), &hash);
-    ledger_note_change(ledger, level, hash);
+    ledger_register_change(ledger, level, hash);
 }
 
 /* The stock level is saved with every row, because history_sums.c skips the levels that have not

@@ -62,7 +62,7 @@ void ledger_save_stock(struct ledger *ledger, struct stock_slot *slot)
 void ledger_store_stock(struct ledger *ledger, struct stock_slot *slot)
 {
     assert(slot->record_key != NULL);
-    struct buffer *value = ledger_value(ledger);
+    struct buffer *value = ledger_encode_buffer(ledger);
     stored_stock_encode(&ledger->times, value, &slot->record);
     ledger_put(ledger, slot->record_key, slot->found ? &slot->hash : NULL, buffer_bytes(value),
                &slot->hash);

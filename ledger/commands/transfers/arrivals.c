@@ -30,7 +30,7 @@ void ledger_change_arrivals(struct ledger *ledger, struct stock_key level, int64
     } else if (quantity == 0) {
         ledger_remove(ledger, &key, before);
     } else {
-        struct buffer *encoded = ledger_value(ledger);
+        struct buffer *encoded = ledger_encode_buffer(ledger);
         arrivals_record_encode(encoded, quantity);
         ledger_put(ledger, &key, found ? &before : NULL, buffer_bytes(encoded), NULL);
     }

@@ -64,7 +64,7 @@ static void keep_closed(struct ledger *ledger, struct bytes id, struct transfer_
     }
     transfer->closed_ms = ledger_now_ms(ledger);
     transfer->purge_ms = ledger_retention_now_ms(ledger) + ledger->state.settings.order_retention;
-    struct buffer *encoded = ledger_value(ledger);
+    struct buffer *encoded = ledger_encode_buffer(ledger);
     stored_transfer_encode(&ledger->times, encoded, transfer);
     ledger_overwrite(ledger, &key, buffer_bytes(encoded));
     ledger_schedule_purge(ledger, LEDGER_KIND_CLOSED_TRANSFER, id, transfer->purge_ms);
@@ -87,7 +87,7 @@ static void save_transfer(struct ledger *ledger, struct bytes id, struct transfe
     record->line_count = kept;
     ledger_key_transfer(&key, id);
     if (in_transit) {
-        struct buffer *value = ledger_value(ledger);
+        struct buffer *value = ledger_encode_buffer(ledger);
         stored_transfer_encode(&ledger->times, value, record);
         ledger_put(ledger, &key, transfer->found ? &transfer->hash : NULL, buffer_bytes(value),
                    &transfer->hash);

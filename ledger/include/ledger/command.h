@@ -31,7 +31,7 @@ enum ledger_command_kind {
  * to a later ledger version than its entry, so it is malformed. */
 #define LEDGER_OF_LATER_VERSION ((enum ledger_command_kind)0)
 /* Clients may send only kinds below this value. The others are internal to the cluster. */
-#define LEDGER_CLIENT_KINDS LEDGER_REGISTER_NODE
+#define LEDGER_FIRST_INTERNAL_KIND LEDGER_REGISTER_NODE
 
 static inline bool ledger_is_on_count(enum ledger_command_kind kind)
 {
@@ -63,9 +63,9 @@ struct ledger_line {
 };
 
 /* Returns the warehouse number unchanged, or the default warehouse 1 if the number is 0. */
-static inline uint32_t ledger_warehouse(uint32_t named)
+static inline uint32_t ledger_warehouse(uint32_t number)
 {
-    return named != 0 ? named : 1;
+    return number != 0 ? number : 1;
 }
 
 /* Warehouses to choose from, in order of preference. */
@@ -217,7 +217,7 @@ bool ledger_command_check(const struct ledger_command *command, struct ledger_co
                           struct error *error);
 /* Validates a command in a batch, which must not have its own request id. An overflowing sum passes
  * this check, and is refused when the command is executed. */
-bool ledger_member_check(const struct ledger_command *command, struct error *error);
+bool ledger_batch_member_check(const struct ledger_command *command, struct error *error);
 /* These functions apply the same validation to the ids, texts and lines of read requests. */
 bool ledger_id_check(const char *field, struct bytes id, struct error *error);
 bool ledger_text_check(const char *field, struct bytes text, struct error *error);

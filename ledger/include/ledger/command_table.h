@@ -32,11 +32,12 @@
  */
 #define LEDGER_COMMANDS(X)                                                                         \
     LEDGER_CLIENT_COMMANDS(X)                                                                      \
-    LEDGER_OWN_COMMAND(X, 22, BATCH, batch, BY_REQUEST, 2, LEDGER_FIELD_SET(commands))             \
-    LEDGER_OWN_COMMAND(X, 64, REGISTER_NODE, register_node, BY_ORDER, 1,                           \
-                       LEDGER_FIELD_SET(node_id) | LEDGER_FIELD_SET(incarnation))                  \
-    LEDGER_OWN_COMMAND(X, 65, RAISE_VERSION, raise_version, BY_ORDER, 1, LEDGER_FIELD_SET(version))
-#define LEDGER_OWN_COMMAND(X, number, NAME, name, identity, version, fields)                       \
+    LEDGER_HANDWRITTEN_COMMAND(X, 22, BATCH, batch, BY_REQUEST, 2, LEDGER_FIELD_SET(commands))     \
+    LEDGER_HANDWRITTEN_COMMAND(X, 64, REGISTER_NODE, register_node, BY_ORDER, 1,                   \
+                               LEDGER_FIELD_SET(node_id) | LEDGER_FIELD_SET(incarnation))          \
+    LEDGER_HANDWRITTEN_COMMAND(X, 65, RAISE_VERSION, raise_version, BY_ORDER, 1,                   \
+                               LEDGER_FIELD_SET(version))
+#define LEDGER_HANDWRITTEN_COMMAND(X, number, NAME, name, identity, version, fields)               \
     X(number, NAME, name, identity, fields, fields, {version, fields})
 
 /* Each row has a field's number, its name in ledger.proto, its type, and its member in struct

@@ -76,10 +76,10 @@ typedef bool (*ledger_item_visit)(void *context, struct bytes sku, const struct 
                                   struct bytes cursor);
 
 /* Visits the matching items after `cursor`, each once. If the search reaches its work limit,
- * `stopped` receives the cursor to continue from. Fails with ERROR_ARGUMENT if the query or cursor
- * is invalid. */
+ * `next_cursor` receives the cursor to continue from. Fails with ERROR_ARGUMENT if the query or
+ * cursor is invalid. */
 bool ledger_search_items(struct ledger *ledger, const struct item_filter *filter,
                          struct bytes cursor, ledger_item_visit visit, void *context,
-                         struct buffer *stopped, struct error *error);
+                         struct buffer *next_cursor, struct error *error);
 
 #endif

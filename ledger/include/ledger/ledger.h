@@ -98,13 +98,13 @@ bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
 
 /*
  * Like ledger_apply, but for a thread that must not block for long. Gives up as soon as the entry
- * touches more than `most` lines. The count includes the lines that commands name, the lines of
- * orders that are read, and one for each command.
+ * touches more than `max_lines` lines. The count includes the lines that commands name, the lines
+ * of orders that are read, and one for each command.
  *
  * On giving up, the function sets *gave_up and returns false. The store's owner must then drop the
  * changes, and the ledger must be closed.
  */
-bool ledger_try(struct ledger *ledger, uint64_t index, struct bytes entry, uint32_t most,
+bool ledger_try(struct ledger *ledger, uint64_t index, struct bytes entry, uint32_t max_lines,
                 ledger_result_visit visit, void *context, bool *gave_up, struct error *error);
 /* Returns a new ledger in the state that `given_up` had before ledger_try, or NULL on failure. The
  * store must have dropped the changes. Unlike ledger_open, this function does not search the store
@@ -233,10 +233,10 @@ struct ledger_promise_time {
 };
 
 /* Sums the stock levels of a SKU. `by` is NULL if the caller needs no promisable quantity.
- * *most_records limits how many records may be read, and is reduced by the number read. Fails with
+ * *records_left limits how many records may be read, and is reduced by the number read. Fails with
  * ERROR_ARGUMENT if that limit is too low. */
 bool ledger_sum_stock(struct ledger *ledger, struct bytes sku, const struct ledger_promise_time *by,
-                      uint32_t *most_records, struct ledger_stock_sum *sum, struct error *error);
+                      uint32_t *records_left, struct ledger_stock_sum *sum, struct error *error);
 
 /* Evaluates a Reserve for a new order without changing anything. Uses the command's lines,
  * replaces, sources, split, split_lines and allow_backorder. Sets the result's failed lines, and
@@ -292,9 +292,9 @@ bool ledger_get_count(struct ledger *ledger, struct bytes count_id, struct count
                       bool *found, struct error *error);
 /* Sets *all to true if the count (stocktake) has 1 to LIMIT_LINES lines and `accept` returns true
  * for the SKU of every line. */
-bool ledger_count_skus_are(struct ledger *ledger, const struct count_record *count,
-                           bool (*accept)(void *context, struct bytes sku), void *context,
-                           bool *all, struct error *error);
+bool ledger_count_all_skus_match(struct ledger *ledger, const struct count_record *count,
+                                 bool (*accept)(void *context, struct bytes sku), void *context,
+                                 bool *all, struct error *error);
 typedef bool (*ledger_count_visit)(void *context, struct bytes count_id,
                                    const struct count_record *count, struct bytes cursor);
 bool ledger_list_counts(struct ledger *ledger, struct bytes cursor, ledger_count_visit visit,
@@ -309,12 +309,12 @@ struct ledger_counted {
     bool is_stale;             /* the line must be recounted before it can be posted */
 };
 /* Count lines are listed by SKU. The list is empty if the count does not exist. One call examines a
- * bounded number of records, and sets `stopped` as ledger_list_orders does. */
+ * bounded number of records, and sets `next_cursor` as ledger_list_orders does. */
 typedef bool (*ledger_counted_visit)(void *context, const struct ledger_counted *line,
                                      struct bytes cursor);
 bool ledger_list_count_lines(struct ledger *ledger, struct bytes count_id,
                              enum ledger_count_lines which, struct bytes cursor,
-                             ledger_counted_visit visit, void *context, struct buffer *stopped,
+                             ledger_counted_visit visit, void *context, struct buffer *next_cursor,
                              struct error *error);
 
 struct ledger_order_filter {
@@ -326,12 +326,12 @@ struct ledger_order_filter {
 };
 /* Orders are listed by expiry if the filter's state is ACTIVE, and otherwise by id. One call
  * examines a bounded number of orders, including those that do not match. If the call reaches that
- * bound, `stopped` receives the cursor to continue from. Otherwise `stopped` is empty. */
+ * bound, `next_cursor` receives the cursor to continue from. Otherwise `next_cursor` is empty. */
 typedef bool (*ledger_order_visit)(void *context, struct bytes order_id,
                                    const struct order_record *order, struct bytes cursor);
 bool ledger_list_orders(struct ledger *ledger, const struct ledger_order_filter *filter,
                         struct bytes cursor, ledger_order_visit visit, void *context,
-                        struct buffer *stopped, struct error *error);
+                        struct buffer *next_cursor, struct error *error);
 
 /* ---- the change feed ---- */
 
@@ -391,10 +391,10 @@ struct ledger_history_filter {
 typedef bool (*ledger_found_visit)(void *context, struct bytes sku, uint32_t warehouse,
                                    const struct history_record *row, struct bytes cursor);
 /* Visits the matching changes after the cursor, until the visitor returns false. One call examines
- * a bounded number of changes, and sets `stopped` as ledger_list_orders does. */
+ * a bounded number of changes, and sets `next_cursor` as ledger_list_orders does. */
 bool ledger_find_changes(struct ledger *ledger, const struct ledger_history_filter *filter,
                          struct bytes cursor, ledger_found_visit visit, void *context,
-                         struct buffer *stopped, struct error *error);
+                         struct buffer *next_cursor, struct error *error);
 /* Returns the time up to which a search from since_ms may miss changes, or 0 if it misses none.
  * Changes can be missing because they were purged. Also, for a while after an upgrade from ledger
  * version 1, that version's changes can be found only by stock level. */
@@ -418,17 +418,17 @@ typedef bool (*ledger_sums_visit)(void *context, struct bytes sku, uint32_t ware
                                   struct bytes cursor);
 /* A callback that a long read invokes every few milliseconds. The callback may sleep. If the
  * callback returns false, the read is cancelled and fails. */
-struct ledger_breaks {
-    bool (*take)(void *context);
+struct ledger_yield_hook {
+    bool (*call)(void *context);
     void *context;
 };
 /* Sums the matching changes of each stock level that has any, in order of SKU and warehouse. It may
- * read millions of rows, so do not call it on the thread that applies entries. `breaks` may be
- * NULL. After LIMIT_SUMMED_ROWS rows, it finishes the current stock level and sets `stopped` as
+ * read millions of rows, so do not call it on the thread that applies entries. `yield_hook` may be
+ * NULL. After LIMIT_SUMMED_ROWS rows, it finishes the current stock level and sets `next_cursor` as
  * ledger_list_orders does. */
 bool ledger_sum_changes(struct ledger *ledger, const struct ledger_history_filter *filter,
-                        struct bytes cursor, const struct ledger_breaks *breaks,
-                        ledger_sums_visit visit, void *context, struct buffer *stopped,
+                        struct bytes cursor, const struct ledger_yield_hook *yield_hook,
+                        ledger_sums_visit visit, void *context, struct buffer *next_cursor,
                         struct error *error);
 
 struct ledger_past_stock {
@@ -449,26 +449,27 @@ bool ledger_get_past_stocks(struct ledger *ledger, int64_t at_ms, const struct l
                             uint32_t count, ledger_past_visit visit, void *context,
                             struct error *error);
 bool ledger_list_past_stock(struct ledger *ledger, int64_t at_ms, struct bytes cursor,
-                            ledger_past_visit visit, void *context, struct buffer *stopped,
+                            ledger_past_visit visit, void *context, struct buffer *next_cursor,
                             struct error *error);
 
 /* A two-step form of ledger_list_changes, for callers that need few of the rows.
- * ledger_name_changes visits the position and stock key of each change. ledger_get_change reads one
- * row, and sets *found to false if the row was purged. */
-typedef bool (*ledger_name_visit)(void *context, struct ledger_position at, struct bytes sku,
-                                  uint32_t warehouse);
-bool ledger_name_changes(struct ledger *ledger, struct ledger_position *at, ledger_name_visit visit,
-                         void *context, struct error *error);
+ * ledger_list_change_refs visits the position and stock key of each change. ledger_get_change reads
+ * one row, and sets *found to false if the row was purged. */
+typedef bool (*ledger_change_ref_visit)(void *context, struct ledger_position at, struct bytes sku,
+                                        uint32_t warehouse);
+bool ledger_list_change_refs(struct ledger *ledger, struct ledger_position *at,
+                             ledger_change_ref_visit visit, void *context, struct error *error);
 bool ledger_get_change(struct ledger *ledger, struct ledger_position at, struct bytes sku,
                        uint32_t warehouse, struct history_record *row, bool *found,
                        struct error *error);
 /* Finds the other warehouse of an immediate Transfer, from the position of one of its two history
  * rows. A Transfer writes consecutive rows at its source and destination, and neither row names the
- * other warehouse. If `came` is true, the given row is the destination's, and *other receives the
- * source. Otherwise *other receives the destination. *other is 0 if the row is not yet in the
+ * other warehouse. If `is_inbound` is true, the given row is the destination's, and *other receives
+ * the source. Otherwise *other receives the destination. *other is 0 if the row is not yet in the
  * change feed. */
 bool ledger_find_other_end(struct ledger *ledger, struct ledger_position at, struct bytes sku,
-                           uint32_t warehouse, bool came, uint32_t *other, struct error *error);
+                           uint32_t warehouse, bool is_inbound, uint32_t *other,
+                           struct error *error);
 /* Returns the oldest position from which the change feed is complete. */
 struct ledger_position ledger_oldest_change(const struct ledger *ledger);
 /* Returns true if older changes exist that are not yet in the change feed. This is the case for a

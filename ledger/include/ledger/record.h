@@ -25,7 +25,7 @@
 #include "ledger/verdict.h"
 
 /* The ledger version that added observations, stock conditions and `available` in history rows. */
-#define LEDGER_VERSION_SHELF 4
+#define LEDGER_VERSION_OBSERVATIONS 4
 
 /* Identifies a stock level. The SKU is a valid id, and the warehouse is never 0. */
 struct stock_key {
@@ -231,7 +231,7 @@ static inline int64_t order_line_held(const struct order_line *line)
 
 /* Returns the units freed by the expiry or Release that ended the hold. A late payment can
  * reacquire them. */
-static inline int64_t order_line_regainable(const struct order_line *line)
+static inline int64_t order_line_reacquirable(const struct order_line *line)
 {
     return line->expired + line->released_last;
 }
@@ -753,8 +753,8 @@ void failed_lines_free(struct failed_lines *lines);
 void stock_record_encode(struct buffer *out, const struct stock_record *stock);
 bool stock_record_decode(struct bytes value, struct stock_record *stock, struct error *error);
 void order_record_encode(struct buffer *out, const struct order_record *order);
-bool order_record_decode(struct bytes value, struct order_record *order, struct order_lines *room,
-                         struct error *error);
+bool order_record_decode(struct bytes value, struct order_record *order,
+                         struct order_lines *line_buffer, struct error *error);
 /* Reads the creation and closing times of a valid order record, without decoding its lines. */
 void order_record_read_times(struct bytes value, int64_t *created_ms, int64_t *closed_ms);
 /* `index` and `sub` are stored in the row's key, so the decoder leaves them 0. */
@@ -762,7 +762,7 @@ void history_record_encode(struct buffer *out, const struct history_record *row)
 bool history_record_decode(struct bytes value, struct history_record *row, struct error *error);
 void request_record_encode(struct buffer *out, const struct request_record *request);
 bool request_record_decode(struct bytes value, struct request_record *request,
-                           struct failed_lines *room, struct error *error);
+                           struct failed_lines *line_buffer, struct error *error);
 void clock_record_encode(struct buffer *out, const struct clock_record *clock);
 bool clock_record_decode(struct bytes value, struct clock_record *clock, struct error *error);
 void settings_record_encode(struct buffer *out, const struct settings_record *record);
@@ -775,15 +775,15 @@ bool warehouse_record_decode(struct bytes value, struct warehouse_record *wareho
                              struct error *error);
 void transfer_record_encode(struct buffer *out, const struct transfer_record *transfer);
 bool transfer_record_decode(struct bytes value, struct transfer_record *transfer,
-                            struct transfer_lines *room, struct error *error);
+                            struct transfer_lines *line_buffer, struct error *error);
 /* An arrivals record holds the number of units expected at one time, which is never 0. */
 void arrivals_record_encode(struct buffer *out, int64_t quantity);
 bool arrivals_record_decode(struct bytes value, int64_t *quantity, struct error *error);
 void adjustment_record_encode(struct buffer *out, const struct adjustment_record *adjustment);
 bool adjustment_record_decode(struct bytes value, struct adjustment_record *adjustment,
                               struct error *error);
-void adjustments_record_encode(struct buffer *out, const struct adjustments_record *all);
-bool adjustments_record_decode(struct bytes value, struct adjustments_record *all,
+void adjustments_record_encode(struct buffer *out, const struct adjustments_record *counters);
+bool adjustments_record_decode(struct bytes value, struct adjustments_record *counters,
                                struct error *error);
 void import_record_encode(struct buffer *out, const struct import_record *import);
 bool import_record_decode(struct bytes value, struct import_record *import, struct error *error);

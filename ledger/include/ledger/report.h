@@ -6,7 +6,7 @@
  * may read millions of records, so it runs on a snapshot, off the thread that applies entries.
  * Memory: one page of rows, and for ABC classes 8 bytes for each SKU that sold.
  * Errors: ERROR_ARGUMENT for an invalid request. Any other error means that the store failed or the
- * `breaks` callback cancelled the read.
+ * `yield_hook` callback cancelled the read.
  */
 #ifndef LEDGER_REPORT_H
 #define LEDGER_REPORT_H
@@ -154,13 +154,14 @@ struct report {
     struct report_rows low_stock;
 };
 
-/* Computes a report. `breaks` may be NULL. Free the report whether or not the call succeeds. */
+/* Computes a report. `yield_hook` may be NULL. Free the report whether or not the call succeeds. */
 bool ledger_report(struct ledger *ledger, const struct report_request *request,
-                   const struct ledger_breaks *breaks, struct report *report, struct error *error);
+                   const struct ledger_yield_hook *yield_hook, struct report *report,
+                   struct error *error);
 void report_free(struct report *report);
 
 /* Sums the current metrics of all stock levels. It reads no history. */
-bool ledger_count_levels(struct ledger *ledger, const struct ledger_breaks *breaks,
-                         struct report_figures *totals, struct error *error);
+bool ledger_sum_current_levels(struct ledger *ledger, const struct ledger_yield_hook *yield_hook,
+                               struct report_figures *totals, struct error *error);
 
 #endif

@@ -65,7 +65,7 @@ struct ledger_settings {
 static inline struct ledger_settings ledger_settings_default(void)
 {
     return (struct ledger_settings){
-#define X(name, kind, normal, ...) .name = (normal),
+#define X(name, kind, default_value, ...) .name = (default_value),
         LEDGER_SETTINGS(X)
 #undef X
     };
@@ -81,7 +81,7 @@ enum ledger_setting_number {
 struct ledger_setting {
     const char *name;
     enum ledger_setting_kind kind;
-    int64_t normal;
+    int64_t default_value;
     int64_t least;
     int64_t most;
     const char *zero; /* the meaning of 0; NULL if 0 is not allowed */
@@ -102,7 +102,7 @@ bool ledger_setting_check(const char *name, int64_t value, struct error *error);
 #define LEDGER_COUNT_RETENTION_MS (90 * SETTING_DAY_MS)
 
 /* How long a pending adjustment waits for approval. */
-#define LEDGER_ADJUSTMENT_LIFE_MS (7 * SETTING_DAY_MS)
+#define LEDGER_APPROVAL_TIMEOUT_MS (7 * SETTING_DAY_MS)
 
 /* A cap on the retention of old requests, set when request_retention changes. Requests made before
  * before_ms are retained for at most retention_ms (settings.c). */

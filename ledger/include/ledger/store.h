@@ -69,7 +69,7 @@ struct store_ops {
                       store_visit visit, void *context, struct error *error);
     /* Hints that a get of this key is likely soon. The key may be any bytes. The call must not
      * block or have a visible effect. NULL if the store does not prefetch. */
-    void (*expect)(void *store, enum ledger_kind kind, struct bytes key);
+    void (*prefetch)(void *store, enum ledger_kind kind, struct bytes key);
 };
 
 struct ledger_store {

@@ -43,7 +43,8 @@ bool ledger_grant_check(const struct ledger_grant *grant, struct error *error);
 void ledger_grant_write(struct buffer *out, const struct ledger_grant *grant);
 bool ledger_grants_check(const struct ledger_grants *grants, struct error *error);
 /* Decodes all grants. Returns false if they are damaged, which cannot happen for a decoded user. */
-bool ledger_grants_read(const struct ledger_grants *grants, struct ledger_grant each[LIMIT_GRANTS]);
+bool ledger_grants_read(const struct ledger_grants *grants,
+                        struct ledger_grant decoded[LIMIT_GRANTS]);
 
 /* Returns the ledger version that the grants' roles require, or 0 if the roles have existed for as
  * long as users have. */
@@ -57,7 +58,7 @@ struct ledger_limit {
     uint32_t at_once;    /* maximum calls in flight; 0 for unlimited */
 };
 
-#define METHOD_NAME_LETTERS 64
+#define METHOD_NAME_MAX_LEN 64
 
 /* A sequence of limits, encoded as in entries and records. */
 struct ledger_limits {
@@ -69,7 +70,7 @@ bool ledger_limit_check(const struct ledger_limit *limit, struct error *error);
 void ledger_limit_write(struct buffer *out, const struct ledger_limit *limit);
 bool ledger_limits_check(const struct ledger_limits *limits, struct error *error);
 bool ledger_limits_read(const struct ledger_limits *limits,
-                        struct ledger_limit each[LIMIT_CALL_LIMITS]);
+                        struct ledger_limit decoded[LIMIT_CALL_LIMITS]);
 
 /* A token's hash is its SHA-256 in lowercase hexadecimal, as sha256sum prints it. The first digits
  * are the token's id, which is unique among the tokens of a user. */

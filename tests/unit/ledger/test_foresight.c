@@ -52,7 +52,7 @@ static void open_watched(struct fixture *fixture)
     seen.store = memory_store_interface(fixture->store);
     ops = *seen.store.ops;
     ops.get = note_get;
-    ops.expect = note_expect;
+    ops.prefetch = note_expect;
     ledger_close(fixture->ledger);
     fixture->ledger = ledger_open((struct ledger_store){&ops, seen.store.store}, &error);
     assert_non_null(fixture->ledger);

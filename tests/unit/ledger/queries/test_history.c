@@ -523,7 +523,7 @@ static void sums_of_what_orders_wait_for(void **state)
 static void huge_sums_stay_at_their_end(void **state)
 {
     struct fixture fixture;
-    const struct ledger_breaks breaks = {end_at_once, NULL};
+    const struct ledger_yield_hook breaks = {end_at_once, NULL};
     struct buffer stopped = {0};
     struct error error;
     (void)state;
