@@ -31,8 +31,8 @@ enum { PAGE_RECORDS = 4096, PAGE_BYTES = 1 << 20 };
 void audit_violation(struct audit_run *run, const char *format, ...)
 {
     struct ledger_audit *audit = run->audit;
-    size_t places = sizeof audit->violations / sizeof audit->violations[0];
-    if (audit->violation_count < places) {
+    size_t max_messages = sizeof audit->violations / sizeof audit->violations[0];
+    if (audit->violation_count < max_messages) {
         char *text = audit->violations[audit->violation_count];
         va_list arguments;
         va_start(arguments, format);
@@ -87,7 +87,7 @@ struct cursor {
     struct bytes value;
 };
 
-static struct cursor cursor_of(enum ledger_kind kind)
+static struct cursor cursor_init(enum ledger_kind kind)
 {
     return (struct cursor){.kind = kind, .page.full = true};
 }
@@ -111,11 +111,10 @@ static bool read_page(struct audit_run *run, struct cursor *cursor, struct error
     buffer_clear(&cursor->page.records);
     cursor->page.count = 0;
     cursor->page.full = false;
-    bool read =
-        run->store.ops->scan(run->store.store, cursor->kind, buffer_bytes(&cursor->next_key),
-                             bytes_of(NULL, 0), page_visit, &cursor->page, error);
+    bool ok = run->store.ops->scan(run->store.store, cursor->kind, buffer_bytes(&cursor->next_key),
+                                   bytes_of(NULL, 0), page_visit, &cursor->page, error);
     cursor->rest = reader_of(buffer_bytes(&cursor->page.records));
-    return read;
+    return ok;
 }
 
 /* Moves to the first record, or to the next one. */
@@ -143,45 +142,45 @@ static bool check_and_advance(struct audit_run *run, struct cursor *cursor, audi
 static bool check_kind(struct audit_run *run, enum ledger_kind kind, audit_record *check,
                        struct error *error)
 {
-    struct cursor cursor = cursor_of(kind);
-    bool read = advance(run, &cursor, error);
-    while (read && cursor.has_record) {
-        read = check_and_advance(run, &cursor, check, error);
+    struct cursor cursor = cursor_init(kind);
+    bool ok = advance(run, &cursor, error);
+    while (ok && cursor.has_record) {
+        ok = check_and_advance(run, &cursor, check, error);
     }
     cursor_free(&cursor);
-    return read;
+    return ok;
 }
 
-static bool count_stocks(struct audit_run *run, struct error *error)
+static bool count_stock_levels(struct audit_run *run, struct error *error)
 {
-    struct cursor cursor = cursor_of(LEDGER_KIND_STOCK);
+    struct cursor cursor = cursor_init(LEDGER_KIND_STOCK);
     uint64_t count = 0;
-    bool read;
-    while ((read = advance(run, &cursor, error)) && cursor.has_record) {
+    bool ok;
+    while ((ok = advance(run, &cursor, error)) && cursor.has_record) {
         count++;
     }
-    audit_expect_levels(run, count);
+    audit_init_level_filter(run, count);
     cursor_free(&cursor);
-    return read;
+    return ok;
 }
 
 /* Checks stock levels and history rows in merged key order. A stock level's key is a prefix of its
  * rows' keys, so it sorts just before them. */
 static bool check_stocks_and_history(struct audit_run *run, struct error *error)
 {
-    struct cursor stocks = cursor_of(LEDGER_KIND_STOCK);
-    struct cursor history = cursor_of(LEDGER_KIND_HISTORY);
-    bool read = advance(run, &stocks, error) && advance(run, &history, error);
-    while (read && (stocks.has_record || history.has_record)) {
+    struct cursor stocks = cursor_init(LEDGER_KIND_STOCK);
+    struct cursor history = cursor_init(LEDGER_KIND_HISTORY);
+    bool ok = advance(run, &stocks, error) && advance(run, &history, error);
+    while (ok && (stocks.has_record || history.has_record)) {
         bool is_stock_next = stocks.has_record &&
                              (!history.has_record || bytes_compare(stocks.key, history.key) < 0);
-        read = is_stock_next ? check_and_advance(run, &stocks, audit_stock, error)
-                             : check_and_advance(run, &history, audit_history, error);
+        ok = is_stock_next ? check_and_advance(run, &stocks, audit_stock, error)
+                           : check_and_advance(run, &history, audit_history, error);
     }
     audit_end_stock(run);
     cursor_free(&stocks);
     cursor_free(&history);
-    return read;
+    return ok;
 }
 
 bool audit_row(struct audit_run *run, const struct ledger_key *row, const char *what,
@@ -265,12 +264,12 @@ static bool check_item(struct audit_run *run, struct bytes key, struct bytes val
         return true;
     }
     item_terms_of(&item, &terms);
-    bool read = true;
-    for (size_t i = 0; read && i < terms.count; i++) {
-        read = audit_row(run, item_index_key(&row, &terms.items[i], key), "an item index row", key,
-                         error);
+    bool ok = true;
+    for (size_t i = 0; ok && i < terms.count; i++) {
+        ok = audit_row(run, item_index_key(&row, &terms.items[i], key), "an item index row", key,
+                       error);
     }
-    return read;
+    return ok;
 }
 
 static bool check_item_row(struct audit_run *run, struct bytes key, struct bytes value,
@@ -301,7 +300,7 @@ static bool count_disabled(struct audit_run *run, struct bytes key, struct bytes
     (void)key;
     (void)value;
     (void)error;
-    run->rows_of_disabled++;
+    run->disabled_rows++;
     return true;
 }
 
@@ -311,7 +310,7 @@ static bool count_expiry(struct audit_run *run, struct bytes key, struct bytes v
     (void)key;
     (void)error;
     audit_due_row_found(run, value);
-    run->rows_of_expiry++;
+    run->expiry_rows++;
     return true;
 }
 
@@ -319,7 +318,7 @@ static bool count_purge(struct audit_run *run, struct bytes key, struct bytes va
                         struct error *error)
 {
     audit_due_row_found(run, value);
-    run->rows_of_purge++;
+    run->purge_rows++;
     return audit_order_summary(run, key, value, error);
 }
 
@@ -329,40 +328,40 @@ static void check_sums(struct audit_run *run)
     audit_balances(run);
     audit_user_sums(run);
     audit_summary_sums(run);
-    if (run->rows_of_expiry != run->records_to_expire) {
+    if (run->expiry_rows != run->records_to_expire) {
         audit_violation(run, "%" PRIu64 " expiry rows for %" PRIu64 " orders with open lines",
-                        run->rows_of_expiry, run->records_to_expire);
+                        run->expiry_rows, run->records_to_expire);
     }
-    if (run->rows_of_disabled != run->disabled_warehouses) {
+    if (run->disabled_rows != run->disabled_warehouses) {
         audit_violation(run, "%" PRIu64 " disabled markers for %" PRIu64 " disabled warehouses",
-                        run->rows_of_disabled, run->disabled_warehouses);
+                        run->disabled_rows, run->disabled_warehouses);
     }
-    if (run->count_lines != run->lines_of_counts) {
-        audit_violation(run, "found %" PRIu64 " count lines, expected %" PRIu64, run->count_lines,
-                        run->lines_of_counts);
+    if (run->count_lines_found != run->count_lines_expected) {
+        audit_violation(run, "found %" PRIu64 " count lines, expected %" PRIu64,
+                        run->count_lines_found, run->count_lines_expected);
     }
     if (run->adjustments_found != run->adjustments.waiting) {
         audit_violation(run, "found %" PRIu64 " pending adjustments, expected %" PRIu32,
                         run->adjustments_found, run->adjustments.waiting);
     }
-    if (run->rows_of_pending != run->adjustments_indexed) {
+    if (run->pending_rows != run->adjustments_indexed) {
         audit_violation(run, "%" PRIu64 " index rows for %" PRIu64 " pending adjustments",
-                        run->rows_of_pending, run->adjustments_indexed);
+                        run->pending_rows, run->adjustments_indexed);
     }
-    if (run->backorder_records != run->waiting_lines) {
+    if (run->backorder_records != run->expected_backorder_records) {
         audit_violation(
             run, "%" PRIu64 " backorder records for %" PRIu64 " backordered lines and stock levels",
-            run->backorder_records, run->waiting_lines);
+            run->backorder_records, run->expected_backorder_records);
     }
-    if (run->rows_of_purge != run->records_to_purge) {
+    if (run->purge_rows != run->records_to_purge) {
         audit_violation(run,
                         "%" PRIu64 " purge rows for %" PRIu64 " records with a retention period",
-                        run->rows_of_purge, run->records_to_purge);
+                        run->purge_rows, run->records_to_purge);
     }
-    if (!hash128_equal(run->rows_named, run->rows_found)) {
+    if (!hash128_equal(run->feed_keys_hash, run->history_keys_hash)) {
         audit_violation(run, "the change feed index does not match the history");
     }
-    if (run->units_shipped != run->units_expected) {
+    if (run->transfers_hash != run->arrivals_hash) {
         audit_violation(run,
                         "expected arrivals do not match the quantities or times of the transfers");
     }
@@ -376,7 +375,7 @@ static void check_sums(struct audit_run *run)
 
 static bool check_records(struct audit_run *run, struct error *error)
 {
-    return check_kind(run, LEDGER_KIND_META, audit_meta, error) && count_stocks(run, error) &&
+    return check_kind(run, LEDGER_KIND_META, audit_meta, error) && count_stock_levels(run, error) &&
            check_kind(run, LEDGER_KIND_CHANGES, audit_changes, error) &&
            check_stocks_and_history(run, error) &&
            check_kind(run, LEDGER_KIND_ORDER, audit_order, error) &&
@@ -412,24 +411,24 @@ static bool run_once(struct ledger_store store, const atomic_bool *stop,
                             .stop = stop,
                             .balances = memory_zalloc(AUDIT_BUCKETS * sizeof *run.balances),
                             .suspects = suspects,
-                            .named_from = {UINT64_MAX, UINT32_MAX},
+                            .feed_start = {UINT64_MAX, UINT32_MAX},
                             .purged_until_ms = -1};
     *audit = (struct ledger_audit){0};
-    bool read = check_records(&run, error);
-    if (read) {
+    bool ok = check_records(&run, error);
+    if (ok) {
         check_sums(&run);
     }
-    *has_suspects = read && audit_select_suspects(&run, suspects);
+    *has_suspects = ok && audit_select_suspects(&run, suspects);
     free(run.balances);
     free(run.filter);
     free(run.levels);
     buffer_free(&run.keys);
-    buffer_free(&run.total_key);
+    buffer_free(&run.current_level_key);
     buffer_free(&run.full_key);
     order_lines_free(&run.order_lines);
     failed_lines_free(&run.failed_lines);
     transfer_lines_free(&run.transfer_lines);
-    return read;
+    return ok;
 }
 
 bool ledger_audit_run(struct ledger_store store, struct ledger_audit *audit, struct error *error)

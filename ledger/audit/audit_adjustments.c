@@ -75,6 +75,6 @@ bool audit_pending(struct audit_run *run, struct bytes key, struct bytes value, 
     (void)key;
     (void)value;
     (void)error;
-    run->rows_of_pending++;
+    run->pending_rows++;
     return true;
 }

@@ -42,9 +42,9 @@ bool audit_select_suspects(const struct audit_run *run, bool suspects[AUDIT_BUCK
 
 /* ---- rows ---- */
 
-static void add_row(struct audit_run *run, struct hash128 hash, uint64_t times)
+static void add_row(struct audit_run *run, struct hash128 hash, uint64_t factor)
 {
-    run->balances[bucket_of(hash)] += times * (hash.low | 1);
+    run->balances[bucket_of(hash)] += factor * (hash.low | 1);
 }
 
 bool audit_due_row(struct audit_run *run, const struct ledger_key *row, const char *what,
@@ -64,9 +64,9 @@ void audit_due_row_found(struct audit_run *run, struct bytes value)
 
 /* ---- stock levels ---- */
 
-static uint64_t weigh(struct hash128 hash, struct level_units units)
+static uint64_t weighted_sum(struct hash128 hash, struct level_units units)
 {
-    const uint64_t parts[] = {units.held, units.confirmed, units.waiting, units.incoming};
+    const uint64_t parts[] = {units.held, units.confirmed, units.backordered, units.incoming};
     uint64_t sum = 0;
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
         if (parts[i] != 0) {
@@ -91,7 +91,7 @@ static uint64_t filter_bits(struct hash128 hash)
     return bits;
 }
 
-void audit_expect_levels(struct audit_run *run, uint64_t count)
+void audit_init_level_filter(struct audit_run *run, uint64_t count)
 {
     uint64_t words = FILTER_MIN_WORDS + count / FILTER_LEVELS_PER_WORD;
     run->filter_words = words < FILTER_MAX_WORDS ? words : FILTER_MAX_WORDS;
@@ -104,19 +104,19 @@ void audit_level_found(struct audit_run *run, struct bytes key, const struct sto
     const struct level_units units = {(uint64_t)stock->reserved, (uint64_t)stock->confirmed,
                                       (uint64_t)stock->backordered, (uint64_t)stock->incoming};
     *filter_word(run, hash) |= filter_bits(hash);
-    run->balances[bucket_of(hash)] -= weigh(hash, units);
+    run->balances[bucket_of(hash)] -= weighted_sum(hash, units);
     if (run->suspects[bucket_of(hash)]) {
         run->levels = array_grow(run->levels, &run->level_capacity, run->level_count + 1,
                                  sizeof *run->levels);
-        run->levels[run->level_count++] =
-            (struct suspect_level){.key_at = run->keys.len, .key_len = key.len, .stated = units};
+        run->levels[run->level_count++] = (struct suspect_level){
+            .key_offset = run->keys.len, .key_len = key.len, .stated = units};
         buffer_append_bytes(&run->keys, key);
     }
 }
 
 static struct bytes key_of(const struct audit_run *run, const struct suspect_level *level)
 {
-    return bytes_of(run->keys.data + level->key_at, level->key_len);
+    return bytes_of(run->keys.data + level->key_offset, level->key_len);
 }
 
 static struct suspect_level *find_suspect(const struct audit_run *run, struct bytes key)
@@ -142,7 +142,7 @@ bool audit_refer_to_level(struct audit_run *run, struct stock_key level, struct 
     struct ledger_key stock;
     struct bytes key = ledger_key_bytes(ledger_key_stock(&stock, level));
     struct hash128 hash = hash128_of(key);
-    run->balances[bucket_of(hash)] += weigh(hash, units);
+    run->balances[bucket_of(hash)] += weighted_sum(hash, units);
     if (!run->suspects[bucket_of(hash)]) {
         return (filter_bits(hash) & ~*filter_word(run, hash)) == 0;
     }
@@ -150,7 +150,7 @@ bool audit_refer_to_level(struct audit_run *run, struct stock_key level, struct 
     if (suspect != NULL) {
         suspect->summed.held += units.held;
         suspect->summed.confirmed += units.confirmed;
-        suspect->summed.waiting += units.waiting;
+        suspect->summed.backordered += units.backordered;
         suspect->summed.incoming += units.incoming;
     }
     return suspect != NULL;
@@ -175,7 +175,8 @@ void audit_balances(struct audit_run *run)
         compare(run, key, "reserved", stated->held, "orders hold", summed->held);
         compare(run, key, "confirmed", stated->confirmed, "confirmed orders hold",
                 summed->confirmed);
-        compare(run, key, "backordered", stated->waiting, "backorders total", summed->waiting);
+        compare(run, key, "backordered", stated->backordered, "backorders total",
+                summed->backordered);
         compare(run, key, "incoming", stated->incoming, "transfers total", summed->incoming);
     }
     size_t unexamined = 0;

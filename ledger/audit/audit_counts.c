@@ -30,9 +30,9 @@ static bool check_line(void *context, struct bytes key, struct bytes value)
         audit_violation(check->run, "count %.*s: the stock level of %.*s is missing", (int)id.len,
                         (const char *)id.data, (int)sku.len, (const char *)sku.data);
     }
-    bool waits = line.is_counted && !line.is_posted;
+    bool is_unposted = line.is_counted && !line.is_posted;
     if (bytes_compare(sku, count->lines_from) < 0 ||
-        (waits && bytes_compare(sku, count->waiting_from) < 0)) {
+        (is_unposted && bytes_compare(sku, count->waiting_from) < 0)) {
         audit_violation(check->run,
                         "count %.*s: the line for %.*s is outside the count's scan range",
                         (int)id.len, (const char *)id.data, (int)sku.len, (const char *)sku.data);
@@ -56,7 +56,7 @@ static bool check_lines(struct audit_run *run, struct bytes id, const struct cou
                               ledger_key_bytes(&to), check_line, &check, error)) {
         return false;
     }
-    run->lines_of_counts += found->lines;
+    run->count_lines_expected += found->lines;
     if (stated->lines != found->lines || stated->counted != found->counted ||
         stated->posted != found->posted) {
         audit_violation(run,
@@ -76,7 +76,7 @@ bool audit_count(struct audit_run *run, struct bytes key, struct bytes value, st
     struct bytes sku;
     struct error why;
     if (key.len != 0 && key.data[0] == 0) {
-        run->count_lines++;
+        run->count_lines_found++;
         if (!ledger_key_read_count_line(key, &sku)) {
             audit_violation(run, "invalid count line key");
         } else if (!count_line_decode(value, &line, &why)) {

@@ -12,8 +12,8 @@
 /* ---- orders ---- */
 
 /* Checks that a backordered line is in its stock level's backorder queue. */
-static bool check_waiting(struct audit_run *run, struct bytes id, const struct order_line *line,
-                          struct error *error)
+static bool check_queue_entry(struct audit_run *run, struct bytes id, const struct order_line *line,
+                              struct error *error)
 {
     struct ledger_key key;
     ledger_key_backorder(&key, STOCK_KEY_OF(line), line->waits_index, line->waits_sub);
@@ -21,7 +21,7 @@ static bool check_waiting(struct audit_run *run, struct bytes id, const struct o
     struct bytes order_id;
     enum store_result result = run->store.ops->get(run->store.store, LEDGER_KIND_BACKORDER,
                                                    ledger_key_bytes(&key), &value, error);
-    run->waiting_lines++;
+    run->expected_backorder_records++;
     if (result == STORE_ERROR) {
         return false;
     }
@@ -36,9 +36,9 @@ static bool check_waiting(struct audit_run *run, struct bytes id, const struct o
     ledger_key_stock(&key, STOCK_KEY_OF(line));
     result = run->store.ops->get(run->store.store, LEDGER_KIND_STOCK, ledger_key_bytes(&key),
                                  &value, error);
-    const struct ledger_position place = {line->waits_index, line->waits_sub};
+    const struct ledger_position position = {line->waits_index, line->waits_sub};
     if (result == STORE_FOUND && stock_record_decode(value, &stock, &why) &&
-        ledger_position_is_before(place,
+        ledger_position_is_before(position,
                                   (struct ledger_position){stock.waits_index, stock.waits_sub})) {
         audit_violation(run, "order %.*s has a backorder for %.*s before the start of the queue",
                         (int)id.len, (const char *)id.data, (int)line->sku.len,
@@ -47,11 +47,12 @@ static bool check_waiting(struct audit_run *run, struct bytes id, const struct o
     return result != STORE_ERROR;
 }
 
-static bool check_waiting_lines(struct audit_run *run, struct bytes id,
+static bool check_queue_entries(struct audit_run *run, struct bytes id,
                                 const struct order_record *order, struct error *error)
 {
     for (uint32_t i = 0; i < order->line_count; i++) {
-        if (order->lines[i].backordered > 0 && !check_waiting(run, id, &order->lines[i], error)) {
+        if (order->lines[i].backordered > 0 &&
+            !check_queue_entry(run, id, &order->lines[i], error)) {
             return false;
         }
     }
@@ -71,7 +72,7 @@ static int64_t check_order_lines(struct audit_run *run, struct bytes id,
         uint64_t held = (uint64_t)order_line_held(line);
         const struct level_units units = {.held = held,
                                           .confirmed = order->confirmed_ms != 0 ? held : 0,
-                                          .waiting = (uint64_t)line->backordered};
+                                          .backordered = (uint64_t)line->backordered};
         if (!audit_refer_to_level(run, STOCK_KEY_OF(line), units)) {
             audit_violation(run, "order %.*s: line %" PRIu32 " refers to a missing stock level",
                             (int)id.len, (const char *)id.data, i + 1);
@@ -83,9 +84,9 @@ static int64_t check_order_lines(struct audit_run *run, struct bytes id,
 
 /* Returns the line's deducted, released or expired units, whichever matches the given order state.
  * Returns 1 for any other state, so that an active order passes the check. */
-static int64_t moved_by(enum order_state act, const struct order_line *line)
+static int64_t units_in_state(enum order_state state, const struct order_line *line)
 {
-    switch (act) {
+    switch (state) {
     case ORDER_DEDUCTED:
         return line->deducted;
     case ORDER_RELEASED:
@@ -98,16 +99,18 @@ static int64_t moved_by(enum order_state act, const struct order_line *line)
 }
 
 /* Checks that the order's state, times and version-specific fields are consistent. */
-static void check_past(struct audit_run *run, struct bytes id, const struct order_record *order)
+static void check_order_consistency(struct audit_run *run, struct bytes id,
+                                    const struct order_record *order)
 {
-    bool has_moved = order->tombstone;
+    bool has_units_in_state = order->tombstone;
     bool has_version_2_fields = order->expires_ms != 0 ||
                                 (order->request.id | order->request.fields) != 0 ||
                                 order->changed.len != 0;
     for (uint32_t i = 0; i < order->line_count; i++) {
-        has_moved = has_moved || moved_by(order->state, &order->lines[i]) > 0;
+        has_units_in_state =
+            has_units_in_state || units_in_state(order->state, &order->lines[i]) > 0;
     }
-    if (!has_moved) {
+    if (!has_units_in_state) {
         audit_violation(run,
                         "order %.*s: closed in state %d, but no line has a quantity in that state",
                         (int)id.len, (const char *)id.data, (int)order->state);
@@ -168,13 +171,13 @@ bool audit_order(struct audit_run *run, struct bytes id, struct bytes value, str
                         order.tombstone ? "a tombstone with lines"
                                         : "has no lines but is not a tombstone");
     }
-    check_past(run, id, &order);
+    check_order_consistency(run, id, &order);
     if (open) {
         struct ledger_key row;
         ledger_key_expiry(&row, order.expires_hold_ms, id);
         run->records_to_expire++;
         return audit_due_row(run, &row, "the expiry row of order", id, error) &&
-               check_waiting_lines(run, id, &order, error);
+               check_queue_entries(run, id, &order, error);
     }
     struct ledger_key row;
     ledger_key_purge(&row, order.purge_ms, LEDGER_KIND_ORDER, id);
@@ -199,7 +202,7 @@ bool audit_backorder(struct audit_run *run, struct bytes key, struct bytes value
 
 /* Returns the weight of a quantity in the arrival sums. The weight is linear in the quantity, so
  * the sums match even if one arrival record combines several transfers. */
-static uint64_t weigh(struct bytes arrivals_key, int64_t quantity)
+static uint64_t arrival_weight(struct bytes arrivals_key, int64_t quantity)
 {
     return (uint64_t)quantity * (hash128_of(arrivals_key).low | 1);
 }
@@ -232,7 +235,7 @@ bool audit_transfer(struct audit_run *run, struct bytes id, struct bytes value, 
         struct ledger_key arrivals;
         ledger_key_arrivals(&arrivals, (struct stock_key){line->sku, transfer.to_warehouse},
                             transfer.expected_ms);
-        run->units_shipped += weigh(ledger_key_bytes(&arrivals), line->quantity);
+        run->transfers_hash += arrival_weight(ledger_key_bytes(&arrivals), line->quantity);
     }
     return true;
 }
@@ -269,7 +272,7 @@ bool audit_arrivals(struct audit_run *run, struct bytes key, struct bytes value,
     if (!arrivals_record_decode(value, &quantity, &why)) {
         audit_violation(run, "%s", why.text);
     }
-    run->units_expected += weigh(key, quantity);
+    run->arrivals_hash += arrival_weight(key, quantity);
     return true;
 }
 

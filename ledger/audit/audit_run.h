@@ -12,7 +12,7 @@
 #include "versions.h"
 
 /* The state of one kind of alert, according to a stock level's history. */
-struct alarm {
+struct alert_state {
     bool is_on;    /* state after the last alert row; valid if is_known */
     bool is_known; /* false if the last alert row may have been purged */
 };
@@ -24,21 +24,21 @@ enum {
 
 /* The units of a stock level that orders and transfers account for. */
 struct level_units {
-    uint64_t held;      /* held by open order lines */
-    uint64_t confirmed; /* the part of `held` for confirmed orders */
-    uint64_t waiting;   /* backordered by orders */
-    uint64_t incoming;  /* in transit in transfers */
+    uint64_t held;        /* held by open order lines */
+    uint64_t confirmed;   /* the part of `held` for confirmed orders */
+    uint64_t backordered; /* backordered by orders */
+    uint64_t incoming;    /* in transit in transfers */
 };
 
 struct suspect_level {
-    size_t key_at; /* offset in audit_run.keys */
+    size_t key_offset; /* offset in audit_run.keys */
     size_t key_len;
     struct level_units stated; /* according to the stock level's record */
     struct level_units summed;
 };
 
 /* The stock level whose history is being read. */
-struct stock_total {
+struct level_totals {
     struct stock_record stock;
     /* Running values, according to the history rows read so far. */
     int64_t on_hand;
@@ -47,14 +47,14 @@ struct stock_total {
     int64_t confirmed;
     uint64_t version;
     struct row_link last_dated;
-    bool begun;
+    bool has_rows;
     /* The number of units by which the stock level may be overcommitted during the log entry
      * `index`. That entry wrote the last row checked. */
     int64_t overcommitted;
     uint64_t index;
-    bool is_cut; /* the level's oldest rows may have been purged */
-    struct alarm low;
-    struct alarm overcommitted_alarm; /* the overcommitted alert */
+    bool is_truncated; /* the level's oldest rows may have been purged */
+    struct alert_state low;
+    struct alert_state overcommitted_alert; /* the overcommitted alert */
     /* True if the last row is from ledger version 4 or later. The members below are then the values
      * after that row. */
     bool has_available;
@@ -76,8 +76,8 @@ struct audit_run {
     struct ledger_store store;
     struct ledger_audit *audit;
     const atomic_bool *stop; /* cancels the audit when set; may be NULL */
-    struct stock_total total;
-    struct buffer total_key; /* key of the stock level in `total`; empty if none */
+    struct level_totals total;
+    struct buffer current_level_key; /* key of the stock level in `total`; empty if none */
     /* State of audit_balances.c. */
     uint64_t *balances;   /* array of AUDIT_BUCKETS */
     const bool *suspects; /* per bucket: an earlier run found it unbalanced */
@@ -98,29 +98,29 @@ struct audit_run {
     int64_t purged_until_ms;        /* time of the last purged history row; -1 if none */
     bool has_clock;
     bool has_digest;
-    struct ledger_position named_from; /* position of the first row in the change feed */
-    struct hash128 rows_named;         /* hash sum of the row keys in the change feed */
-    struct hash128 rows_found;         /* the same sum over the history rows */
+    struct ledger_position feed_start; /* position of the first row in the change feed */
+    struct hash128 feed_keys_hash;     /* hash sum of the row keys in the change feed */
+    struct hash128 history_keys_hash;  /* the same sum over the history rows */
     struct audit_summaries summaries;
-    uint64_t units_shipped;   /* hash sum of the transfers' quantities and arrival times */
-    uint64_t units_expected;  /* the same sum over the arrival records */
-    uint64_t count_lines;     /* number of count line records */
-    uint64_t lines_of_counts; /* number of lines that belong to a count */
+    uint64_t transfers_hash;       /* hash sum of the transfers' quantities and arrival times */
+    uint64_t arrivals_hash;        /* the same sum over the arrival records */
+    uint64_t count_lines_found;    /* number of count line records */
+    uint64_t count_lines_expected; /* number of lines that belong to a count */
     struct adjustments_record adjustments; /* the ledger's stored totals */
     uint64_t adjustments_found;
     uint64_t adjustments_indexed; /* adjustments that should have a PENDING row */
-    uint64_t rows_of_pending;
-    int64_t import_tag;     /* tag of the last import record read */
-    uint64_t waiting_lines; /* backordered lines, plus levels with units to allocate */
+    uint64_t pending_rows;
+    int64_t import_tag;                  /* tag of the last import record read */
+    uint64_t expected_backorder_records; /* backordered lines, plus levels with units to allocate */
     uint64_t backorder_records;
     struct users_record users; /* the ledger's stored totals */
     uint64_t users_found;
     uint64_t user_tokens;
     uint64_t token_rows;
     uint64_t disabled_warehouses;
-    uint64_t rows_of_disabled;
-    uint64_t rows_of_expiry;
-    uint64_t rows_of_purge;
+    uint64_t disabled_rows;
+    uint64_t expiry_rows;
+    uint64_t purge_rows;
     uint64_t records_to_expire;
     uint64_t records_to_purge;
 };
@@ -158,9 +158,9 @@ bool audit_due_row(struct audit_run *run, const struct ledger_key *row, const ch
                    struct bytes id, struct error *error);
 /* Adds the current record, an expiry or purge row, to the balances. */
 void audit_due_row_found(struct audit_run *run, struct bytes value);
-/* Call audit_expect_levels first, then audit_level_found for each stock level in key order, and
+/* Call audit_init_level_filter first, then audit_level_found for each stock level in key order, and
  * then audit_refer_to_level for each reference to a stock level. */
-void audit_expect_levels(struct audit_run *run, uint64_t count);
+void audit_init_level_filter(struct audit_run *run, uint64_t count);
 void audit_level_found(struct audit_run *run, struct bytes key, const struct stock_record *stock);
 /* Adds an order's or transfer's units to the stock level's balance. Returns false if the stock
  * level does not exist. */

@@ -14,7 +14,7 @@ static void add_key(struct hash128 *sum, struct bytes history_key)
     *sum = hash128_add(*sum, hash128_of(history_key));
 }
 
-/* Adds the keys of the listed history rows to run->rows_named. Returns the position of the last
+/* Adds the keys of the listed history rows to run->feed_keys_hash. Returns the position of the last
  * row. */
 static struct ledger_position add_changes(struct audit_run *run, struct bytes changes)
 {
@@ -23,9 +23,9 @@ static struct ledger_position add_changes(struct audit_run *run, struct bytes ch
     while (ledger_read_change(&reader, &change)) {
         struct ledger_key row;
         ledger_key_history(&row, change.level, change.at.index, change.at.sub);
-        add_key(&run->rows_named, ledger_key_bytes(&row));
-        if (ledger_position_is_before(change.at, run->named_from)) {
-            run->named_from = change.at;
+        add_key(&run->feed_keys_hash, ledger_key_bytes(&row));
+        if (ledger_position_is_before(change.at, run->feed_start)) {
+            run->feed_start = change.at;
         }
     }
     if (!reader_finished(&reader.in)) {
@@ -50,7 +50,7 @@ bool audit_changes(struct audit_run *run, struct bytes key, struct bytes value, 
 
 /* ---- meta ---- */
 
-static void note_trimmed(struct audit_run *run, struct bytes value)
+static void read_trimmed_record(struct audit_run *run, struct bytes value)
 {
     struct error why;
     struct trimmed_record trimmed;
@@ -65,7 +65,7 @@ static void note_trimmed(struct audit_run *run, struct bytes value)
 
 /* Checks the time record against the clock record, which sorts earlier and has already been
  * read. */
-static void note_times(struct audit_run *run, struct bytes value)
+static void check_time_record(struct audit_run *run, struct bytes value)
 {
     struct error why;
     const struct time_record *times = &run->times;
@@ -109,9 +109,9 @@ bool audit_meta(struct audit_run *run, struct bytes key, struct bytes value, str
             audit_violation(run, "%s", why.text);
         }
     } else if (bytes_equal(key, BYTES_LITERAL(LEDGER_META_HISTORY))) {
-        note_trimmed(run, value);
+        read_trimmed_record(run, value);
     } else if (bytes_equal(key, BYTES_LITERAL(LEDGER_META_TIME))) {
-        note_times(run, value);
+        check_time_record(run, value);
     } else if (bytes_equal(key, BYTES_LITERAL(LEDGER_META_USERS))) {
         if (!users_record_decode(value, &run->users, &why)) {
             audit_violation(run, "%s", why.text);
@@ -126,10 +126,10 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
 {
     struct error why;
     struct stock_key level;
-    struct stock_total *total = &run->total;
+    struct level_totals *total = &run->total;
     struct stock_record *stock = &total->stock;
     audit_end_stock(run);
-    *total = (struct stock_total){0};
+    *total = (struct level_totals){0};
     run->audit->stocks++;
     if (!ledger_key_read_stock(key, &level)) {
         audit_violation(run, "invalid stock level key (%zu bytes)", key.len);
@@ -158,18 +158,18 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
                         ", after the last applied index",
                         STOCK_KEY_ARGUMENTS(level), stock->last_index);
     }
-    total->is_cut = time_from_stored(&run->times, stock->created_ms) <=
-                    time_from_stored(&run->times, run->purged_until_ms);
-    total->low.is_known = !total->is_cut;
-    total->overcommitted_alarm.is_known = !total->is_cut;
-    buffer_append_bytes(&run->total_key, key);
+    total->is_truncated = time_from_stored(&run->times, stock->created_ms) <=
+                          time_from_stored(&run->times, run->purged_until_ms);
+    total->low.is_known = !total->is_truncated;
+    total->overcommitted_alert.is_known = !total->is_truncated;
+    buffer_append_bytes(&run->current_level_key, key);
     audit_level_found(run, key, stock);
     if (!stock_is_to_cover(stock)) {
         return true;
     }
     struct ledger_key row;
     ledger_key_to_cover(&row, level);
-    run->waiting_lines++;
+    run->expected_backorder_records++;
     return audit_row(run, &row, "the backorder allocation marker", level.sku, error);
 }
 
@@ -178,7 +178,7 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
 /* Checks that only corrections, marks and write-offs make a stock level more overcommitted. The
  * comparison is with the start of the log entry, because one command may release units and hold
  * them again. */
-static void check_overcommitted(struct audit_run *run, struct stock_total *total,
+static void check_overcommitted(struct audit_run *run, struct level_totals *total,
                                 struct stock_key level, uint64_t index,
                                 const struct history_record *row)
 {
@@ -204,27 +204,27 @@ static void check_overcommitted(struct audit_run *run, struct stock_total *total
 
 /* Checks a row of a kind that moves no units. It must change no quantity, and alerts of each kind
  * must alternate between on and off. */
-static void check_non_moving_row(struct audit_run *run, struct stock_total *total,
+static void check_non_moving_row(struct audit_run *run, struct level_totals *total,
                                  struct stock_key level, uint64_t index,
                                  const struct history_record *row, bool has_moved)
 {
     bool is_on = row->op == HISTORY_LOW_STOCK || row->op == HISTORY_OVERCOMMITTED;
-    struct alarm *alarm = row->op == HISTORY_LOW_STOCK || row->op == HISTORY_RECOVERED
-                              ? &total->low
-                              : &total->overcommitted_alarm;
-    bool is_alarm = history_op_is_alarm(row->op);
-    if (has_moved || (is_alarm && alarm->is_known && alarm->is_on == is_on)) {
+    struct alert_state *alert_state = row->op == HISTORY_LOW_STOCK || row->op == HISTORY_RECOVERED
+                                          ? &total->low
+                                          : &total->overcommitted_alert;
+    bool is_alert = history_op_is_alarm(row->op);
+    if (has_moved || (is_alert && alert_state->is_known && alert_state->is_on == is_on)) {
         audit_violation(run,
                         "history of " STOCK_KEY_FORMAT ": the alert at index %" PRIu64
                         " changes quantities or repeats the previous alert",
                         STOCK_KEY_ARGUMENTS(level), index);
     }
-    if (is_alarm) {
-        *alarm = (struct alarm){is_on, true};
+    if (is_alert) {
+        *alert_state = (struct alert_state){is_on, true};
     }
 }
 
-static bool has_marks(const struct stock_total *total, struct stock_quantities quantities)
+static bool marks_match(const struct level_totals *total, struct stock_quantities quantities)
 {
 #define X(name, unused) &&total->name == quantities.name
     return true STOCK_MARKS(X, );
@@ -232,12 +232,12 @@ static bool has_marks(const struct stock_total *total, struct stock_quantities q
 }
 
 /* From ledger version 4 on, every change of `available` and of the marked units has a row. */
-static void check_availability(struct audit_run *run, struct stock_total *total,
+static void check_availability(struct audit_run *run, struct level_totals *total,
                                struct stock_key level, const struct history_record *row,
                                uint64_t index)
 {
     if (total->has_available &&
-        (row->available_before != total->available || !has_marks(total, history_before(row)))) {
+        (row->available_before != total->available || !marks_match(total, history_before(row)))) {
         audit_violation(run,
                         "history of " STOCK_KEY_FORMAT ": the available or marked units changed "
                         "without a row before index %" PRIu64,
@@ -250,12 +250,12 @@ static void check_availability(struct audit_run *run, struct stock_total *total,
 #undef X
 }
 
-static void check_history_row(struct audit_run *run, struct stock_total *total,
+static void check_history_row(struct audit_run *run, struct level_totals *total,
                               struct stock_key level, uint64_t index,
                               const struct history_record *row)
 {
-    bool is_first = !total->begun;
-    if (is_first && total->is_cut) { /* earlier rows were purged, so start from this one */
+    bool is_first = !total->has_rows;
+    if (is_first && total->is_truncated) { /* earlier rows were purged, so start from this one */
         total->on_hand = row->on_hand_before;
         total->reserved = row->reserved_before;
         total->backordered = row->backordered_before;
@@ -296,8 +296,8 @@ static void check_history_row(struct audit_run *run, struct stock_total *total,
             STOCK_KEY_ARGUMENTS(level), index);
     }
     check_overcommitted(run, total, level, index, row);
-    total->version += changed || (is_first && !total->is_cut);
-    total->begun = true;
+    total->version += changed || (is_first && !total->is_truncated);
+    total->has_rows = true;
     total->on_hand = row->on_hand_after;
     total->reserved = row->reserved_after;
     total->backordered = row->backordered_after;
@@ -306,7 +306,7 @@ static void check_history_row(struct audit_run *run, struct stock_total *total,
 
 /* Checks that a dated row (past.h) links to the previous dated row. An undated correction restarts
  * the chain. */
-static void check_dated(struct audit_run *run, struct stock_total *total, struct stock_key level,
+static void check_dated(struct audit_run *run, struct level_totals *total, struct stock_key level,
                         struct ledger_position at, const struct history_record *row)
 {
     struct row_link *last = &total->last_dated;
@@ -316,7 +316,7 @@ static void check_dated(struct audit_run *run, struct stock_total *total, struct
     }
     bool is_linked =
         (row->previous_dated.index == last->index && row->previous_dated.sub == last->sub) ||
-        (total->is_cut && last->index == 0);
+        (total->is_truncated && last->index == 0);
     if (!is_linked || row->occurred_ms > row->time_ms) {
         audit_violation(run,
                         "history of " STOCK_KEY_FORMAT ": the dated row at index %" PRIu64
@@ -326,12 +326,12 @@ static void check_dated(struct audit_run *run, struct stock_total *total, struct
     *last = (struct row_link){(int64_t)at.index, at.sub};
 }
 
-static void check_last_dated(struct audit_run *run, const struct stock_total *total,
+static void check_last_dated(struct audit_run *run, const struct level_totals *total,
                              struct stock_key level)
 {
     struct row_link link = total->stock.last_dated;
     if ((link.index != total->last_dated.index || link.sub != total->last_dated.sub) &&
-        (!total->is_cut || total->last_dated.index != 0)) {
+        (!total->is_truncated || total->last_dated.index != 0)) {
         audit_violation(
             run, "stock " STOCK_KEY_FORMAT ": it does not link to its last dated history row",
             STOCK_KEY_ARGUMENTS(level));
@@ -352,12 +352,12 @@ bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, 
     }
     struct ledger_position at = {index, sub};
     audit_summarized_row(run, at, value);
-    bool has_place = version_has(run->clock.ledger_version, FEATURE_CHANGE_FEED) &&
-                     (!ledger_position_is_before(at, run->old_end) ||
-                      bytes_compare(key, ledger_key_bytes(&run->old_from)) < 0);
-    if (has_place && !ledger_position_is_before(at, run->named_from)) {
-        add_key(&run->rows_found, key);
-    } else if (has_place) {
+    bool belongs_in_feed = version_has(run->clock.ledger_version, FEATURE_CHANGE_FEED) &&
+                           (!ledger_position_is_before(at, run->old_end) ||
+                            bytes_compare(key, ledger_key_bytes(&run->old_from)) < 0);
+    if (belongs_in_feed && !ledger_position_is_before(at, run->feed_start)) {
+        add_key(&run->history_keys_hash, key);
+    } else if (belongs_in_feed) {
         audit_violation(run,
                         "history of " STOCK_KEY_FORMAT ": the row at index %" PRIu64
                         " is older than the start of the change feed",
@@ -373,7 +373,7 @@ bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, 
     }
     run->audit->history_rows++;
     /* The stock level's key is the row's key without index (8 bytes) and sub (4 bytes). */
-    if (!bytes_equal(buffer_bytes(&run->total_key), bytes_of(key.data, key.len - 12))) {
+    if (!bytes_equal(buffer_bytes(&run->current_level_key), bytes_of(key.data, key.len - 12))) {
         audit_violation(run, "history of " STOCK_KEY_FORMAT ": the stock level is missing",
                         STOCK_KEY_ARGUMENTS(level));
         return true;
@@ -385,12 +385,12 @@ bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, 
 
 /* ---- the end of a stock level's history ---- */
 
-static void check_end(struct audit_run *run, const struct stock_total *total,
+static void check_end(struct audit_run *run, const struct level_totals *total,
                       struct stock_key level)
 {
     const struct stock_record *stock = &total->stock;
     check_last_dated(run, total, level);
-    if (total->is_cut && !total->begun) {
+    if (total->is_truncated && !total->has_rows) {
         return; /* no rows remain to compare with */
     }
     if (stock->on_hand != total->on_hand || stock->reserved != total->reserved) {
@@ -407,7 +407,7 @@ static void check_end(struct audit_run *run, const struct stock_total *total,
                         STOCK_KEY_ARGUMENTS(level), stock->backordered, total->backordered);
     }
     if (total->has_available && (stock_available_if_enabled(stock) != total->available ||
-                                 !has_marks(total, stock_quantities_of(stock)))) {
+                                 !marks_match(total, stock_quantities_of(stock)))) {
         audit_violation(run,
                         "stock " STOCK_KEY_FORMAT
                         ": the available or marked units differ from its last history row",
@@ -419,14 +419,14 @@ static void check_end(struct audit_run *run, const struct stock_total *total,
                         ": the stock level is%s low, which contradicts its last alert",
                         STOCK_KEY_ARGUMENTS(level), total->low.is_on ? " not" : "");
     }
-    if (total->overcommitted_alarm.is_known &&
-        (stock_overcommitted(stock) > 0) != total->overcommitted_alarm.is_on) {
+    if (total->overcommitted_alert.is_known &&
+        (stock_overcommitted(stock) > 0) != total->overcommitted_alert.is_on) {
         audit_violation(run,
                         "stock " STOCK_KEY_FORMAT
                         ": the stock level is%s overcommitted, which contradicts its last alert",
-                        STOCK_KEY_ARGUMENTS(level), total->overcommitted_alarm.is_on ? " not" : "");
+                        STOCK_KEY_ARGUMENTS(level), total->overcommitted_alert.is_on ? " not" : "");
     }
-    if (total->is_cut ? stock->version < total->version : stock->version != total->version) {
+    if (total->is_truncated ? stock->version < total->version : stock->version != total->version) {
         audit_violation(
             run, "stock " STOCK_KEY_FORMAT ": version %" PRIu64 ", its history implies %" PRIu64,
             STOCK_KEY_ARGUMENTS(level), stock->version, total->version);
@@ -436,8 +436,9 @@ static void check_end(struct audit_run *run, const struct stock_total *total,
 void audit_end_stock(struct audit_run *run)
 {
     struct stock_key level;
-    if (run->total_key.len != 0 && ledger_key_read_stock(buffer_bytes(&run->total_key), &level)) {
+    if (run->current_level_key.len != 0 &&
+        ledger_key_read_stock(buffer_bytes(&run->current_level_key), &level)) {
         check_end(run, &run->total, level);
     }
-    buffer_clear(&run->total_key);
+    buffer_clear(&run->current_level_key);
 }

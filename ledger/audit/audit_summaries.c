@@ -56,7 +56,7 @@ void audit_summarized_row(struct audit_run *run, struct ledger_position at, stru
 
 /* ---- orders ---- */
 
-static struct hash128 weigh(struct bytes row_key, struct order_summary summary)
+static struct hash128 summary_hash(struct bytes row_key, struct order_summary summary)
 {
     const uint64_t parts[] = {summary.hash.low, summary.hash.high, summary.bytes};
     return hash128_of_pair(row_key, bytes_of(parts, sizeof parts));
@@ -66,8 +66,8 @@ void audit_closed_order(struct audit_run *run, const struct ledger_key *row, str
 {
     if (has_summaries(run)) {
         const struct order_summary summary = {current_record_hash(run, value), (uint32_t)value.len};
-        run->summaries.orders =
-            hash128_add(run->summaries.orders, weigh(bytes_of(row->data, row->len), summary));
+        run->summaries.orders = hash128_add(run->summaries.orders,
+                                            summary_hash(bytes_of(row->data, row->len), summary));
     }
 }
 
@@ -106,8 +106,8 @@ bool audit_order_summary(struct audit_run *run, struct bytes key, struct bytes v
         summary.hash = ledger_record_hash(ledger_key_order(&order, id), value);
         summary.bytes = (uint32_t)value.len;
     }
-    run->summaries.orders =
-        hash128_subtract(run->summaries.orders, weigh(buffer_bytes(&run->full_key), summary));
+    run->summaries.orders = hash128_subtract(run->summaries.orders,
+                                             summary_hash(buffer_bytes(&run->full_key), summary));
     return true;
 }
 

@@ -12,13 +12,13 @@ static bool check_token(struct audit_run *run, struct bytes name, const struct u
     struct ledger_key key;
     ledger_key_of(&key, LEDGER_KIND_TOKEN, token->hash);
     struct bytes value;
-    struct bytes named;
+    struct bytes owner;
     struct error why;
     enum store_result result = run->store.ops->get(run->store.store, LEDGER_KIND_TOKEN,
                                                    ledger_key_bytes(&key), &value, error);
     run->user_tokens++;
     if (result == STORE_FOUND &&
-        (!token_record_decode(value, &named, &why) || !bytes_equal(named, name))) {
+        (!token_record_decode(value, &owner, &why) || !bytes_equal(owner, name))) {
         audit_violation(run, "user %.*s: a token record refers to another user", (int)name.len,
                         (const char *)name.data);
     } else if (result == STORE_ABSENT) {

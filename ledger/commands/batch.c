@@ -21,7 +21,7 @@
 #include "records/store_access.h"
 
 /* Gives a command the request id and request time of its batch. */
-static void join_batch(const struct ledger_command *batch, struct ledger_command *command)
+static void inherit_request_id(const struct ledger_command *batch, struct ledger_command *command)
 {
     assert(batch->kind == LEDGER_BATCH);
     command->request_id = batch->request_id;
@@ -32,25 +32,25 @@ struct ledger_command ledger_command_of_result(struct ledger *ledger,
                                                const struct ledger_command *command,
                                                const struct ledger_result *result)
 {
-    struct ledger_command judged = *command;
+    struct ledger_command subject = *command;
     if (command->kind == LEDGER_BATCH && result->refused != 0) {
         struct ledger_entry_reader reader = ledger_batch_open(&command->commands);
-        struct error damage;
+        struct error decode_error;
         while (reader.read < result->refused &&
-               ledger_entry_next(&reader, &judged, &ledger->command_lines, &damage)) {
+               ledger_entry_next(&reader, &subject, &ledger->command_lines, &decode_error)) {
         }
-        join_batch(command, &judged);
+        inherit_request_id(command, &subject);
     }
-    return judged;
+    return subject;
 }
 
 /* Refuses the next command and returns true if the batch has reached its work limit. A batch needs
  * its own limit because it cannot be split across entries. */
-static bool is_exhausted(const struct ledger *ledger, uint32_t touched_before,
-                         struct ledger_result *result)
+static bool refuse_if_over_limit(const struct ledger *ledger, uint32_t touched_before,
+                                 struct ledger_result *result)
 {
-    uint64_t most = (uint64_t)LIMIT_BATCH_ENTRIES * ledger->entry_lines;
-    if (ledger->touched - touched_before < most) {
+    uint64_t limit = (uint64_t)LIMIT_BATCH_ENTRIES * ledger->entry_lines;
+    if (ledger->touched - touched_before < limit) {
         return false;
     }
     result->verdict = LEDGER_LIMIT_EXCEEDED;
@@ -64,23 +64,23 @@ static void execute_all(struct ledger *ledger, const struct ledger_command *batc
 {
     struct ledger_entry_reader reader = ledger_batch_open(&batch->commands);
     struct ledger_command command;
-    struct error damage;
+    struct error decode_error;
     uint32_t touched_before = ledger->touched;
     while (result->verdict == LEDGER_OK &&
-           ledger_entry_next(&reader, &command, &ledger->command_lines, &damage)) {
-        struct ledger_result one = {0};
-        join_batch(batch, &command);
-        if (!is_exhausted(ledger, touched_before, &one)) {
+           ledger_entry_next(&reader, &command, &ledger->command_lines, &decode_error)) {
+        struct ledger_result command_result = {0};
+        inherit_request_id(batch, &command);
+        if (!refuse_if_over_limit(ledger, touched_before, &command_result)) {
             ledger_touch(ledger, 1 + command.line_count);
             record_cache_clear(&ledger->cache);
-            ledger_execute(ledger, &command, &one);
+            ledger_execute(ledger, &command, &command_result);
         }
         if (ledger_failed(ledger)) {
             error_wrap(&ledger->error, "command %" PRIu32 " of a batch", reader.read - 1);
             return;
         }
-        results_add(&ledger->batch, reader.read - 1, &one);
-        result->verdict = one.verdict;
+        results_add(&ledger->batch, reader.read - 1, &command_result);
+        result->verdict = command_result.verdict;
     }
     results_settle(&ledger->batch);
 }
@@ -109,29 +109,32 @@ void ledger_execute_batch(struct ledger *ledger, const struct ledger_command *co
 
 /* Returns the result for the command at index `at`. */
 static struct ledger_result result_at(const struct ledger *ledger,
-                                      const struct ledger_result *whole, uint32_t at)
+                                      const struct ledger_result *batch_result, uint32_t at)
 {
-    if (whole->refused != 0 && whole->refused != at + 1) {
-        return (struct ledger_result){.verdict = LEDGER_BATCH_REFUSED, .replayed = whole->replayed};
+    if (batch_result->refused != 0 && batch_result->refused != at + 1) {
+        return (struct ledger_result){.verdict = LEDGER_BATCH_REFUSED,
+                                      .replayed = batch_result->replayed};
     }
-    assert(whole->verdict != LEDGER_OK || whole->replayed || at < ledger->batch.count);
-    struct ledger_result one =
-        whole->verdict == LEDGER_OK && !whole->replayed ? ledger->batch.items[at] : *whole;
-    one.refused = 0;
-    return one;
+    assert(batch_result->verdict != LEDGER_OK || batch_result->replayed ||
+           at < ledger->batch.count);
+    struct ledger_result command_result =
+        batch_result->verdict == LEDGER_OK && !batch_result->replayed ? ledger->batch.items[at]
+                                                                      : *batch_result;
+    command_result.refused = 0;
+    return command_result;
 }
 
 uint32_t ledger_visit_batch(struct ledger *ledger, const struct ledger_command *command,
-                            const struct ledger_result *whole, uint32_t position,
+                            const struct ledger_result *batch_result, uint32_t position,
                             ledger_result_visit visit, void *context)
 {
     uint32_t count = command->commands.count;
     for (uint32_t i = 0; visit != NULL && i < count; i++) {
-        struct ledger_result one = result_at(ledger, whole, i);
-        one.log_index = whole->log_index;
-        one.log_position = whole->log_position + i;
-        one.more = i + 1 < count;
-        visit(context, position, &one);
+        struct ledger_result command_result = result_at(ledger, batch_result, i);
+        command_result.log_index = batch_result->log_index;
+        command_result.log_position = batch_result->log_position + i;
+        command_result.more = i + 1 < count;
+        visit(context, position, &command_result);
     }
     return count;
 }

@@ -7,9 +7,9 @@
 #include "state.h"
 
 /* Calls the visitor with a result for each command of the batch, and returns the number of
- * commands. `whole` is the result of the batch as a whole. */
+ * commands. `batch_result` is the result of the batch as a whole. */
 uint32_t ledger_visit_batch(struct ledger *ledger, const struct ledger_command *command,
-                            const struct ledger_result *whole, uint32_t position,
+                            const struct ledger_result *batch_result, uint32_t position,
                             ledger_result_visit visit, void *context);
 
 /* Returns the command that the result refers to. For a batch in which a command was refused, this

@@ -64,39 +64,39 @@ bool ledger_request_is_timely(const struct ledger *ledger, const struct ledger_c
                                        ledger_request_life_ms(ledger, requested_at_ms));
 }
 
-static const char *format_duration(char *room, size_t size, int64_t ms)
+static const char *format_duration(char *text, size_t size, int64_t ms)
 {
     int64_t minutes = ms / 60000;
     int64_t hours = minutes / 60;
     if (hours == 0) {
-        snprintf(room, size, "%" PRId64 " min", minutes);
+        snprintf(text, size, "%" PRId64 " min", minutes);
     } else if (hours < 48) {
-        snprintf(room, size, "%" PRId64 " h %" PRId64 " min", hours, minutes % 60);
+        snprintf(text, size, "%" PRId64 " h %" PRId64 " min", hours, minutes % 60);
     } else {
-        snprintf(room, size, "%" PRId64 " days", hours / 24);
+        snprintf(text, size, "%" PRId64 " days", hours / 24);
     }
-    return room;
+    return text;
 }
 
 void ledger_explain_untimely(struct ledger *ledger, const struct ledger_command *command,
-                             int64_t judged_ms, struct ledger_result *result)
+                             int64_t checked_at_ms, struct ledger_result *result)
 {
-    int64_t age_ms = judged_ms - command->requested_at_ms;
+    int64_t age_ms = checked_at_ms - command->requested_at_ms;
     int64_t oldest_ms =
         ledger_request_life_ms(ledger, command->requested_at_ms) - LEDGER_REQUEST_MARGIN_MS;
-    char by[40];
-    char most[40];
+    char actual[40];
+    char limit[40];
     if (age_ms > oldest_ms) {
         snprintf(ledger->message, sizeof ledger->message,
                  "the request is %s old; duplicates can be detected for only %s",
-                 format_duration(by, sizeof by, age_ms),
-                 format_duration(most, sizeof most, oldest_ms));
+                 format_duration(actual, sizeof actual, age_ms),
+                 format_duration(limit, sizeof limit, oldest_ms));
         result->message = ledger->message;
     } else if (-age_ms > LEDGER_REQUEST_MARGIN_MS) {
         snprintf(ledger->message, sizeof ledger->message,
                  "requested_at is %s ahead of ledger time (maximum: %s); check that it is in UTC",
-                 format_duration(by, sizeof by, -age_ms),
-                 format_duration(most, sizeof most, LEDGER_REQUEST_MARGIN_MS));
+                 format_duration(actual, sizeof actual, -age_ms),
+                 format_duration(limit, sizeof limit, LEDGER_REQUEST_MARGIN_MS));
         result->message = ledger->message;
     } else if (command->requested_at_ms < ledger->times.oldest_request_ms) {
         result->message = "the request is older than a correction of ledger time, so a duplicate "
@@ -104,7 +104,8 @@ void ledger_explain_untimely(struct ledger *ledger, const struct ledger_command 
     }
 }
 
-bool ledger_order_request_may_act(const struct ledger *ledger, const struct ledger_command *command)
+bool ledger_order_request_is_timely(const struct ledger *ledger,
+                                    const struct ledger_command *command)
 {
     return command->request_id.len == 0 || ledger_request_is_timely(ledger, command);
 }
@@ -170,17 +171,17 @@ static struct hash128 hash_batch_fields(struct ledger *ledger, const struct ledg
 {
     struct ledger_entry_reader reader = ledger_batch_open(&batch->commands);
     struct ledger_command command;
-    struct error damage;
+    struct error decode_error;
     struct hash128 all = {0};
-    while (ledger_entry_next(&reader, &command, &ledger->command_lines, &damage)) {
+    while (ledger_entry_next(&reader, &command, &ledger->command_lines, &decode_error)) {
         struct hash128 one =
             hash_command_fields(ledger, &command, ledger_command_lines(ledger, &command));
-        struct buffer *both = ledger_encode_buffer(ledger);
-        write_u64(both, all.low);
-        write_u64(both, all.high);
-        write_u64(both, one.low);
-        write_u64(both, one.high);
-        all = hash128_of(buffer_bytes(both));
+        struct buffer *pair = ledger_encode_buffer(ledger);
+        write_u64(pair, all.low);
+        write_u64(pair, all.high);
+        write_u64(pair, one.low);
+        write_u64(pair, one.high);
+        all = hash128_of(buffer_bytes(pair));
     }
     return all;
 }
@@ -218,7 +219,7 @@ bool ledger_replay_creating_request(const struct order_context *context,
     if (request.fields == order->request.fields) {
         context->result->verdict = LEDGER_OK;
         context->result->replayed = true;
-        ledger_show_hold(context);
+        ledger_report_hold(context);
     } else if (context->command->authenticated &&
                !bytes_equal(context->command->actor, order->actor)) {
         return false; /* another user created the order */
@@ -252,9 +253,9 @@ static void replay_result(struct ledger *ledger, const struct request_record *re
                               "time; check that requested_at is in UTC";
             return;
         }
-        int64_t judged_ms = ledger_time_of_retention(ledger, record->purge_ms) -
-                            ledger->state.settings.request_retention;
-        ledger_explain_untimely(ledger, command, judged_ms, result);
+        int64_t checked_at_ms = ledger_time_of_retention(ledger, record->purge_ms) -
+                                ledger->state.settings.request_retention;
+        ledger_explain_untimely(ledger, command, checked_at_ms, result);
     }
 }
 
@@ -316,7 +317,8 @@ bool ledger_replay_request(struct ledger *ledger, const struct ledger_command *c
     }
     replay_result(ledger, &record, command, result);
     if (ledger_is_on_count(command->kind)) {
-        ledger_show_count(ledger_load_count(ledger, command->count_id), result); /* current state */
+        ledger_report_count(ledger_load_count(ledger, command->count_id),
+                            result); /* current state */
     }
     import_update_replay(&import, command, result);
     bool shows_hold = command->kind == LEDGER_RESERVE || command->kind == LEDGER_DEDUCT_NOW ||
@@ -324,7 +326,7 @@ bool ledger_replay_request(struct ledger *ledger, const struct ledger_command *c
     if (shows_hold && record.verdict == LEDGER_OK) {
         const struct order_context context = ledger_order_context(ledger, command, result);
         if (context.order->found) {
-            ledger_show_hold(&context); /* current state */
+            ledger_report_hold(&context); /* current state */
         }
     }
     return true;
@@ -363,21 +365,21 @@ bool ledger_should_store_request(const struct ledger *ledger, const struct ledge
 static uint32_t kept_line_count(struct ledger *ledger, const struct ledger_command *command,
                                 const struct ledger_result *result)
 {
-    struct ledger_command judged = ledger_command_of_result(ledger, command, result);
-    bool has_lines = judged.line_count > 0 || result->verdict == LEDGER_OK;
-    uint32_t most = has_lines ? LIMIT_STORED_FAILED_LINES : 1;
-    return result->failed_line_count < most ? result->failed_line_count : most;
+    struct ledger_command subject = ledger_command_of_result(ledger, command, result);
+    bool has_lines = subject.line_count > 0 || result->verdict == LEDGER_OK;
+    uint32_t limit = has_lines ? LIMIT_STORED_FAILED_LINES : 1;
+    return result->failed_line_count < limit ? result->failed_line_count : limit;
 }
 
 void ledger_store_request(struct ledger *ledger, const struct ledger_command *command,
                           const struct ledger_result *result)
 {
     /* Keep the record of a pending adjustment longer, so that retries can get its final verdict. */
-    int64_t waits_ms = result->verdict == LEDGER_AWAITS_APPROVAL ? LEDGER_APPROVAL_TIMEOUT_MS : 0;
+    int64_t pending_ms = result->verdict == LEDGER_AWAITS_APPROVAL ? LEDGER_APPROVAL_TIMEOUT_MS : 0;
     struct request_record record = {
         .fields = hash_request_fields(ledger, command),
         .owner = owner_of(command),
-        .purge_ms = ledger_request_purge_ms(ledger, command) + waits_ms,
+        .purge_ms = ledger_request_purge_ms(ledger, command) + pending_ms,
         .verdict = result->verdict,
         .order_state = result->order_state,
         .existed = result->existed,

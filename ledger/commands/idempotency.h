@@ -11,12 +11,12 @@ struct order_context;
  * detected. */
 bool ledger_request_is_timely(const struct ledger *ledger, const struct ledger_command *command);
 /* Like ledger_request_is_timely, but also returns true if the command has no request id. */
-bool ledger_order_request_may_act(const struct ledger *ledger,
-                                  const struct ledger_command *command);
+bool ledger_order_request_is_timely(const struct ledger *ledger,
+                                    const struct ledger_command *command);
 /* Sets the result's message for a request that was too old, or too far in the future, at the ledger
- * time `judged_ms`. */
+ * time `checked_at_ms`. */
 void ledger_explain_untimely(struct ledger *ledger, const struct ledger_command *command,
-                             int64_t judged_ms, struct ledger_result *result);
+                             int64_t checked_at_ms, struct ledger_result *result);
 
 /* Returns the hashes that an order stores to recognize the request that created it. context->lines
  * must be the command's lines. The hashes are 0 without a request id, in a batch, and at ledger

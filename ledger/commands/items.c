@@ -45,7 +45,7 @@ static void item_record_encode(struct buffer *out, const struct item_record *ite
 /* ---- words ---- */
 
 /* Consumes one UTF-8 character and returns its code point. Sets `encoded` to its bytes. */
-static uint32_t take_character(struct bytes *text, struct bytes *encoded)
+static uint32_t read_character(struct bytes *text, struct bytes *encoded)
 {
     uint8_t first = text->data[0];
     size_t len = first < 0xc0 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
@@ -74,7 +74,7 @@ static bool is_separator(uint32_t code)
 }
 
 /* Chinese and Japanese are written without spaces, so each character counts as a word. */
-static bool stands_alone(uint32_t code)
+static bool is_single_character_word(uint32_t code)
 {
     return within(code, 0x2e80, 0x9fff);
 }
@@ -115,14 +115,14 @@ bool item_next_word(struct bytes *text, struct item_word *word)
     while (text->len > 0) {
         struct bytes rest = *text;
         struct bytes encoded;
-        uint32_t code = take_character(&rest, &encoded);
-        if (word->len > 0 && (is_separator(code) || stands_alone(code))) {
+        uint32_t code = read_character(&rest, &encoded);
+        if (word->len > 0 && (is_separator(code) || is_single_character_word(code))) {
             break;
         }
         *text = rest;
         if (!is_separator(code)) {
             append_lowercase(word, code, encoded);
-            if (stands_alone(code)) {
+            if (is_single_character_word(code)) {
                 break;
             }
         }

@@ -9,13 +9,13 @@
 
 #include "base/limits.h"
 
-void *array_grow(void *items, uint32_t *capacity, uint32_t need, size_t item_bytes)
+void *array_grow(void *items, uint32_t *capacity, uint32_t min_capacity, size_t item_bytes)
 {
-    if (need <= *capacity) {
+    if (min_capacity <= *capacity) {
         return items;
     }
     uint32_t grown = *capacity < 16 ? 16 : *capacity;
-    while (grown < need) {
+    while (grown < min_capacity) {
         assert(grown <= UINT32_MAX / 2);
         grown *= 2;
     }
@@ -70,9 +70,9 @@ void line_set_add(struct line_set *set, struct bytes sku, uint32_t warehouse, in
 
 /* Merges adjacent items for the same stock level into the first of them. Returns false if a sum
  * exceeds LIMIT_QUANTITY. */
-static bool sum_neighbours(struct line_set *set)
+static bool merge_adjacent(struct line_set *set)
 {
-    bool within = true;
+    bool within_limit = true;
     uint32_t kept = 0;
     for (uint32_t i = 0; i < set->count; i++) {
         struct summed_line *next = &set->items[i];
@@ -81,13 +81,13 @@ static bool sum_neighbours(struct line_set *set)
             set->items[kept++] = *next;
         } else if (next->quantity > LIMIT_QUANTITY - last->quantity) {
             last->quantity = LIMIT_QUANTITY + 1;
-            within = false;
+            within_limit = false;
         } else {
             last->quantity += next->quantity;
         }
     }
     set->count = kept;
-    return within;
+    return within_limit;
 }
 
 bool line_set_sum(struct line_set *set, const struct ledger_line *lines, uint32_t count)
@@ -102,7 +102,7 @@ bool line_set_sum(struct line_set *set, const struct ledger_line *lines, uint32_
     if (!sorted) {
         qsort(set->items, set->count, sizeof *set->items, compare_by_stock);
     }
-    return sum_neighbours(set);
+    return merge_adjacent(set);
 }
 
 struct summed_line *line_set_find(const struct line_set *set, struct stock_key level)
@@ -132,13 +132,13 @@ void line_set_sort_by_appearance(struct line_set *set)
     }
 }
 
-int64_t line_check_capacity(struct summed_line *line, int64_t room)
+int64_t line_check_capacity(struct summed_line *line, int64_t headroom)
 {
-    if (line->reason == LEDGER_VERDICT_UNSPECIFIED && line->quantity > room) {
+    if (line->reason == LEDGER_VERDICT_UNSPECIFIED && line->quantity > headroom) {
         line->reason = LEDGER_OVERFLOW;
-        line->available = room > 0 ? room : 0;
+        line->available = headroom > 0 ? headroom : 0;
     }
-    return line->reason == LEDGER_VERDICT_UNSPECIFIED ? room - line->quantity : room;
+    return line->reason == LEDGER_VERDICT_UNSPECIFIED ? headroom - line->quantity : headroom;
 }
 
 void line_set_free(struct line_set *set)

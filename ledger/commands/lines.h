@@ -58,14 +58,15 @@ static inline bool line_set_begins_sku(const struct line_set *set, uint32_t i)
     return i == 0 || !bytes_equal(set->items[i].sku, set->items[i - 1].sku);
 }
 
-/* Refuses a line with OVERFLOW if its quantity exceeds `room`, the number of units that the stock
- * level can still take. Returns the remaining capacity. A refused line uses none of it. */
-int64_t line_check_capacity(struct summed_line *line, int64_t room);
+/* Refuses a line with OVERFLOW if its quantity exceeds `headroom`, the number of units that the
+ * stock level can still take. Returns the remaining capacity. A refused line uses none of it. */
+int64_t line_check_capacity(struct summed_line *line, int64_t headroom);
 
 /* Compares stock keys by SKU and then by warehouse. Returns <0, 0 or >0, like strcmp. */
 int stock_compare(struct stock_key a, struct stock_key b);
 
-/* Grows an array to hold at least `need` items. Updates *capacity and returns the new address. */
-void *array_grow(void *items, uint32_t *capacity, uint32_t need, size_t item_bytes);
+/* Grows an array to hold at least `min_capacity` items. Updates *capacity and returns the new
+ * address. */
+void *array_grow(void *items, uint32_t *capacity, uint32_t min_capacity, size_t item_bytes);
 
 #endif

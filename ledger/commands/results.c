@@ -11,7 +11,7 @@
 
 /* results_clear frees the arrays if one has more items than this, so that a very large entry does
  * not keep its memory allocated. */
-#define KEPT_RESULTS 4096
+#define MAX_RETAINED_ITEMS 4096
 
 void results_free(struct results *results)
 {
@@ -24,8 +24,8 @@ void results_free(struct results *results)
 
 void results_clear(struct results *results)
 {
-    if (results->count > KEPT_RESULTS || results->line_count > KEPT_RESULTS ||
-        results->order_line_count > KEPT_RESULTS) {
+    if (results->count > MAX_RETAINED_ITEMS || results->line_count > MAX_RETAINED_ITEMS ||
+        results->order_line_count > MAX_RETAINED_ITEMS) {
         results_free(results);
     }
     results->count = 0;
@@ -96,7 +96,7 @@ void results_add(void *context, uint32_t position, const struct ledger_result *r
 
 /* Points the SKUs of `count` lines at their copies in *text, and advances *text. Returns the line
  * after the last one. */
-static struct ledger_line *settle_order_lines(struct ledger_line *line, uint32_t count,
+static struct ledger_line *relink_order_lines(struct ledger_line *line, uint32_t count,
                                               const uint8_t **text)
 {
     for (uint32_t i = 0; i < count; i++, line++) {
@@ -125,8 +125,8 @@ void results_settle(struct results *results)
             text += line->sku.len;
         }
         item->placed_lines = order_line;
-        order_line = settle_order_lines(order_line, item->placed_line_count, &text);
+        order_line = relink_order_lines(order_line, item->placed_line_count, &text);
         item->backordered_lines = order_line;
-        order_line = settle_order_lines(order_line, item->backordered_line_count, &text);
+        order_line = relink_order_lines(order_line, item->backordered_line_count, &text);
     }
 }

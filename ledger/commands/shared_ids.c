@@ -80,17 +80,18 @@ bool shared_id_find_adjustment(struct ledger_store store, uint64_t number,
                                struct error *error)
 {
     struct request_record request;
-    struct failed_lines room = {0};
+    struct failed_lines failed_lines = {0};
     struct bytes value;
     struct error unreadable; /* ignored: the caller detects and reports the mismatch */
     shared_id_result_key(key, adjustment->request_id, shared_id_owner(adjustment->actor));
     enum store_result result =
         store.ops->get(store.store, LEDGER_KIND_REQUEST, ledger_key_bytes(key), &value, error);
-    if (result != STORE_FOUND || !request_record_decode(value, &request, &room, &unreadable) ||
+    if (result != STORE_FOUND ||
+        !request_record_decode(value, &request, &failed_lines, &unreadable) ||
         request.adjustment != number) {
         ledger_key_request(key, adjustment->request_id);
     }
-    failed_lines_free(&room);
+    failed_lines_free(&failed_lines);
     return result != STORE_ERROR;
 }
 

@@ -85,8 +85,8 @@ bool ledger_get_order(struct ledger *ledger, struct bytes order_id, struct order
     if (!stored_order_decode(&ledger->times, value, order, &ledger->decoded_order_lines, error)) {
         return false;
     }
-    order->expires_ms = ledger_shown_expiry_ms(ledger, order);
-    order->state = ledger_shown_state(ledger, order);
+    order->expires_ms = ledger_reported_expiry_ms(ledger, order);
+    order->state = ledger_reported_state(ledger, order);
     return true;
 }
 
@@ -141,7 +141,7 @@ bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *rese
     if (is_id(reserve->replaces)) { /* an invalid id cannot match any order */
         ledger_load_replaced(&check);
     }
-    check.confirmed_ms = ledger_confirmation(&check);
+    check.confirmed_ms = ledger_confirmation_ms(&check);
     ledger_place_lines(&check);
     ledger_check_availability(&check, NULL, reserve->allow_backorder);
     for (uint32_t i = 0; i < check.lines->count; i++) {

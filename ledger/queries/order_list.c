@@ -57,8 +57,8 @@ static bool examine_order(struct order_list *list, uint8_t letter, struct bytes 
     }
     set_cursor(list->next_cursor, letter, key);
     list->lines += 1 + order.line_count;
-    order.expires_ms = ledger_shown_expiry_ms(list->ledger, &order);
-    order.state = ledger_shown_state(list->ledger, &order);
+    order.expires_ms = ledger_reported_expiry_ms(list->ledger, &order);
+    order.state = ledger_reported_state(list->ledger, &order);
     bool matches_state =
         list->filter->state == ORDER_STATE_NONE || list->filter->state == order.state;
     if (matches_state && matches_sku(list->filter, &order) &&

@@ -9,9 +9,9 @@
 
 /* Starts the backfill of the change feed with the existing history rows. Called when the ledger is
  * raised from version 1. */
-void ledger_note_old_changes(struct ledger *ledger);
+void ledger_start_backfill(struct ledger *ledger);
 /* Adds the next batch of old rows to the change feed, if a batch is due. */
-void ledger_place_old_changes(struct ledger *ledger);
+void ledger_continue_backfill(struct ledger *ledger);
 
 void trimmed_record_encode(struct buffer *out, const struct trimmed_record *trimmed);
 bool trimmed_record_decode(struct bytes value, struct trimmed_record *trimmed, struct error *error);

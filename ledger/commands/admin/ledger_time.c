@@ -45,7 +45,7 @@ static void save_times(struct ledger *ledger)
 }
 
 /* Returns the retention time with the purge delays added back. This value never decreases. */
-static int64_t counted_ms(const struct ledger *ledger)
+static int64_t undelayed_retention_ms(const struct ledger *ledger)
 {
     return ledger_retention_now_ms(ledger) + ledger->times.delayed_ms;
 }
@@ -53,7 +53,7 @@ static int64_t counted_ms(const struct ledger *ledger)
 void ledger_begin_times(struct ledger *ledger)
 {
     if (!ledger_has_any(ledger, LEDGER_KIND_STOCK)) {
-        ledger->times.born_ms = counted_ms(ledger);
+        ledger->times.born_ms = undelayed_retention_ms(ledger);
         save_times(ledger);
     }
 }
@@ -113,7 +113,8 @@ static int64_t time_before(const struct ledger *ledger, int64_t elapsed_ms)
 
 static bool is_younger_than(const struct ledger *ledger, int64_t age_ms)
 {
-    return ledger->times.born_ms != 0 && counted_ms(ledger) - ledger->times.born_ms <= age_ms;
+    return ledger->times.born_ms != 0 &&
+           undelayed_retention_ms(ledger) - ledger->times.born_ms <= age_ms;
 }
 
 /* The times that ledger time skipped when it went wrong: [from_ms, end_ms). */
@@ -125,7 +126,7 @@ struct time_gap {
 /* Returns the gap that explains why ledger time is lead_ms ahead of the clocks. The cause is the
  * last recent jump that is large enough, or else a recently created ledger that started with a
  * wrong clock. */
-static struct time_gap explain_lead(const struct ledger *ledger, int64_t lead_ms)
+static struct time_gap gap_causing_lead(const struct ledger *ledger, int64_t lead_ms)
 {
     for (uint32_t i = ledger->times.jump_count; i-- > 0;) {
         const struct time_jump *jump = &ledger->times.jumps[i];
@@ -185,8 +186,8 @@ bool ledger_accepts_request_time(const struct ledger *ledger, int64_t requested_
 static int64_t request_lead_ms(const struct ledger *ledger, const struct ledger_command *command)
 {
     int64_t lead_ms = accepted_lead_ms(ledger);
-    int64_t slower_ms = ledger_now_ms(ledger) - lead_ms;
-    int64_t ahead_ms = command->requested_at_ms - LEDGER_REQUEST_MARGIN_MS - slower_ms;
+    int64_t voters_now_ms = ledger_now_ms(ledger) - lead_ms;
+    int64_t ahead_ms = command->requested_at_ms - LEDGER_REQUEST_MARGIN_MS - voters_now_ms;
     return larger(smaller(ahead_ms, larger(ledger->wall_offset_ms, lead_ms)), 0);
 }
 
@@ -248,7 +249,7 @@ static void set_wall_offset(struct ledger *ledger, int64_t offset_ms, bool is_kn
     int64_t life_ms = ledger_request_life_ms(ledger, wall_ms);
     if (!is_younger_than(ledger, life_ms)) {
         int64_t oldest_ms = oldest_kept_request_ms(ledger, life_ms);
-        if (wall_ms < oldest_ms || explain_lead(ledger, -offset_ms).from_ms == 0) {
+        if (wall_ms < oldest_ms || gap_causing_lead(ledger, -offset_ms).from_ms == 0) {
             return;
         }
         refuse_requests_before(ledger, oldest_ms);
@@ -274,7 +275,7 @@ static void convert_from_ahead(const struct ledger *ledger, int64_t *time_ms, bo
 static void convert_from_behind(const struct ledger *ledger, int64_t *time_ms)
 {
     int64_t lead_ms = -ledger->wall_offset_ms;
-    if (*time_ms != 0 && *time_ms >= explain_lead(ledger, lead_ms).from_ms &&
+    if (*time_ms != 0 && *time_ms >= gap_causing_lead(ledger, lead_ms).from_ms &&
         *time_ms + lead_ms <= ledger_now_ms(ledger) + LIMIT_TIME_AHEAD_MS) {
         *time_ms += lead_ms;
     }
@@ -282,14 +283,13 @@ static void convert_from_behind(const struct ledger *ledger, int64_t *time_ms)
 
 /* Returns whether the sender's clock, as shown by requested_at, agrees with the voters' clocks
  * rather than with ledger time. Without requested_at, the result is true unless the voters' clocks
- * are behind and explain_lead finds no cause. */
-static bool sender_has_clocks_time(const struct ledger *ledger,
-                                   const struct ledger_command *command)
+ * are behind and gap_causing_lead finds no cause. */
+static bool sender_follows_voters(const struct ledger *ledger, const struct ledger_command *command)
 {
     int64_t offset_ms = ledger->wall_offset_ms;
     int64_t sender_offset_ms = command->requested_at_ms - ledger_now_ms(ledger);
     if (command->requested_at_ms == 0) {
-        return offset_ms > 0 || explain_lead(ledger, -offset_ms).from_ms != 0;
+        return offset_ms > 0 || gap_causing_lead(ledger, -offset_ms).from_ms != 0;
     }
     if (offset_ms > 0) {
         return sender_offset_ms >= offset_ms / 2;
@@ -300,7 +300,7 @@ static bool sender_has_clocks_time(const struct ledger *ledger,
 void ledger_convert_command_times(const struct ledger *ledger, struct ledger_command *command)
 {
     int64_t offset_ms = ledger->wall_offset_ms;
-    if (offset_ms == 0 || !sender_has_clocks_time(ledger, command)) {
+    if (offset_ms == 0 || !sender_follows_voters(ledger, command)) {
         return;
     }
     if (offset_ms > 0) {
@@ -328,7 +328,7 @@ static void merge_oldest_jumps(struct ledger *ledger)
     memmove(jumps, jumps + 1, --ledger->times.jump_count * sizeof *jumps);
 }
 
-static void note_jump(struct ledger *ledger, int64_t size_ms, bool is_confirmed)
+static void record_jump(struct ledger *ledger, int64_t size_ms, bool is_confirmed)
 {
     struct time_record *times = &ledger->times;
     int64_t now_ms = ledger_now_ms(ledger);
@@ -353,7 +353,7 @@ static void note_jump(struct ledger *ledger, int64_t size_ms, bool is_confirmed)
 
 /* Applies a rewind to the times that the ledger keeps in memory. Times in stored records are
  * converted when they are read. */
-static void correct_times(struct ledger *ledger, const struct time_rewind *rewind)
+static void rewind_cached_times(struct ledger *ledger, const struct time_rewind *rewind)
 {
     struct trimmed_record *trimmed = &ledger->trimmed;
     for (uint32_t i = 0; i < ledger->times.jump_count; i++) {
@@ -370,14 +370,14 @@ static void correct_times(struct ledger *ledger, const struct time_rewind *rewin
     ledger->clock.credits_ms -= rewind->by_ms;
 }
 
-static void set_back(struct ledger *ledger, int64_t by_ms)
+static void rewind_time(struct ledger *ledger, int64_t by_ms)
 {
     struct time_record *times = &ledger->times;
     int64_t to_ms = ledger_now_ms(ledger) - by_ms;
     if (!ledger_can_rewind(ledger) || to_ms < EARLIEST_MS) {
         return;
     }
-    const struct time_gap gap = explain_lead(ledger, by_ms);
+    const struct time_gap gap = gap_causing_lead(ledger, by_ms);
     int64_t pivot_ms = gap.from_ms != 0 ? smaller(gap.from_ms, to_ms) : to_ms;
     const struct time_rewind rewind = {.pivot_ms = pivot_ms,
                                        .gap_end_ms = larger(smaller(gap.end_ms, to_ms), pivot_ms),
@@ -394,11 +394,11 @@ static void set_back(struct ledger *ledger, int64_t by_ms)
     }
     times->accepted_lead_ms = 0;
 
-    correct_times(ledger, &rewind);
+    rewind_cached_times(ledger, &rewind);
     times->rewinds[times->rewind_count++] = rewind;
     times->rewound_ms += by_ms;
     save_times(ledger);
-    ledger_note_token_times(ledger);
+    ledger_invalidate_token_times(ledger);
     assert(time_from_stored(times, to_ms + times->rewound_ms) == ledger_now_ms(ledger));
 }
 
@@ -410,21 +410,21 @@ static void set_back(struct ledger *ledger, int64_t by_ms)
 void ledger_advance_time(struct ledger *ledger, const struct ledger_entry_header *header)
 {
     struct clock_record *clock = &ledger->clock;
-    bool has_rules = ledger_version(ledger) >= LEDGER_VERSION_CLOCKS;
-    int64_t rewind_ms = has_rules ? header->clocks.rewound_ms - ledger->times.rewound_ms : 0;
+    bool has_clock_rules = ledger_version(ledger) >= LEDGER_VERSION_CLOCKS;
+    int64_t rewind_ms = has_clock_rules ? header->clocks.rewound_ms - ledger->times.rewound_ms : 0;
     int64_t time_ms = larger(header->time_ms + rewind_ms, clock->time_ms);
     int64_t credit_ms =
         smaller(header->outage_credit_ms, clock->time_ms != 0 ? time_ms - clock->time_ms : 0);
     clock->credits_ms += credit_ms;
     clock->time_ms = time_ms;
-    if (!has_rules) {
+    if (!has_clock_rules) {
         return;
     }
     if (credit_ms > LIMIT_CLOCK_STEP_MS) {
-        note_jump(ledger, credit_ms, header->clocks.is_confirmed);
+        record_jump(ledger, credit_ms, header->clocks.is_confirmed);
     }
     if (rewind_ms > 0) {
-        set_back(ledger, rewind_ms);
+        rewind_time(ledger, rewind_ms);
     }
     /* A leader's first entry has no commands and carries no offset, so the offset is known only if
      * the entry has commands. */

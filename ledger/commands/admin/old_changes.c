@@ -17,7 +17,7 @@
 #include "queries/changes.h"
 #include "records/store_access.h"
 
-void ledger_note_old_changes(struct ledger *ledger)
+void ledger_start_backfill(struct ledger *ledger)
 {
     struct trimmed_record *history = &ledger->trimmed;
     if (!ledger_has_any(ledger, LEDGER_KIND_HISTORY)) {
@@ -46,7 +46,7 @@ struct old_rows {
     struct error *error;
 };
 
-static bool take_row(void *context, struct bytes key, struct bytes value)
+static bool collect_old_row(void *context, struct bytes key, struct bytes value)
 {
     struct old_rows *rows = context;
     struct ledger_position at;
@@ -75,7 +75,7 @@ static bool take_row(void *context, struct bytes key, struct bytes value)
     return true;
 }
 
-static void place_rows(struct ledger *ledger, struct bytes found)
+static void backfill_rows(struct ledger *ledger, struct bytes found)
 {
     struct reader in = reader_of(found);
     while (reader_left(&in) > 0 && !ledger_failed(ledger)) {
@@ -93,7 +93,7 @@ static void place_rows(struct ledger *ledger, struct bytes found)
 }
 
 /* Backfills up to rows->left rows, starting at ledger->old_from. */
-static void place_some(struct ledger *ledger, struct old_rows *rows)
+static void backfill_batch(struct ledger *ledger, struct old_rows *rows)
 {
     rows->next = ledger->old_from;
     rows->has_more = true;
@@ -102,12 +102,12 @@ static void place_some(struct ledger *ledger, struct old_rows *rows)
         buffer_clear(rows->found);
         rows->has_more = false;
         ledger_scan(ledger, LEDGER_KIND_HISTORY, ledger_key_bytes(&from), bytes_of(NULL, 0),
-                    take_row, rows);
-        place_rows(ledger, buffer_bytes(rows->found));
+                    collect_old_row, rows);
+        backfill_rows(ledger, buffer_bytes(rows->found));
     }
 }
 
-void ledger_place_old_changes(struct ledger *ledger)
+void ledger_continue_backfill(struct ledger *ledger)
 {
     struct trimmed_record *history = &ledger->trimmed;
     struct old_rows rows = {.ledger = ledger,
@@ -119,7 +119,7 @@ void ledger_place_old_changes(struct ledger *ledger)
     if (ledger->history_due_ms > ledger_now_ms(ledger)) {
         return;
     }
-    place_some(ledger, &rows);
+    backfill_batch(ledger, &rows);
     if (rows.has_more) {
         ledger->old_from = rows.next;
         history->old_step_ms = ledger_now_ms(ledger);

@@ -100,7 +100,7 @@ struct node_hashes {
     size_t count;
 };
 
-static bool note_node(void *context, struct bytes key, struct bytes value)
+static bool collect_node(void *context, struct bytes key, struct bytes value)
 {
     struct node_hashes *nodes = context;
     uint64_t node_id;
@@ -118,7 +118,8 @@ static bool note_node(void *context, struct bytes key, struct bytes value)
 bool ledger_remove_node_registrations(struct ledger *ledger, struct error *error)
 {
     struct node_hashes nodes = {0};
-    ledger_scan(ledger, LEDGER_KIND_NODE, bytes_of(NULL, 0), bytes_of(NULL, 0), note_node, &nodes);
+    ledger_scan(ledger, LEDGER_KIND_NODE, bytes_of(NULL, 0), bytes_of(NULL, 0), collect_node,
+                &nodes);
     for (size_t i = 0; i < nodes.count; i++) {
         struct ledger_key key;
         ledger_remove(ledger, ledger_key_node(&key, nodes.ids[i]), nodes.hashes[i]);

@@ -56,14 +56,14 @@ int64_t *ledger_setting_value(struct ledger_settings *settings, unsigned number)
 enum { VALUE_BYTES = 32 };
 
 static const char *format_setting(const struct ledger_setting *setting, int64_t value,
-                                  char room[VALUE_BYTES])
+                                  char buffer[VALUE_BYTES])
 {
     if (setting->kind == SETTING_DURATION) {
-        amount_print((uint64_t)value, amount_ms, room, VALUE_BYTES);
+        amount_print((uint64_t)value, amount_ms, buffer, VALUE_BYTES);
     } else {
-        snprintf(room, VALUE_BYTES, "%" PRId64, value);
+        snprintf(buffer, VALUE_BYTES, "%" PRId64, value);
     }
-    return room;
+    return buffer;
 }
 
 static bool is_allowed(const struct ledger_setting *setting, int64_t value)
@@ -165,9 +165,9 @@ bool settings_record_decode(struct bytes value, struct settings_record *record, 
         return false;
     }
     for (unsigned i = 0; i < LEDGER_SETTING_COUNT; i++) {
-        int64_t one = has_setting(format, i) ? read_i64(&in) : 0;
-        in.failed = in.failed || !is_allowed(&ledger_setting_table[i], one);
-        *ledger_setting_value(&record->settings, i) = one;
+        int64_t setting_value = has_setting(format, i) ? read_i64(&in) : 0;
+        in.failed = in.failed || !is_allowed(&ledger_setting_table[i], setting_value);
+        *ledger_setting_value(&record->settings, i) = setting_value;
     }
     record->floor.before_ms = read_time(&in);
     record->floor.retention_ms = read_time(&in);
@@ -251,7 +251,8 @@ static bool merge_settings(const struct ledger_command *command, struct ledger_s
 
 /* Returns a message if the settings contradict each other, and NULL otherwise. An order and its
  * tombstone must be kept for as long as a retry of its Reserve could be accepted as new. */
-static const char *contradiction(const struct ledger *ledger, const struct ledger_settings *wanted)
+static const char *find_contradiction(const struct ledger *ledger,
+                                      const struct ledger_settings *wanted)
 {
     return wanted->default_ttl > wanted->longest_ttl    ? "default_ttl must not exceed longest_ttl"
            : wanted->longest_ttl > wanted->longest_hold ? "longest_ttl must not exceed longest_hold"
@@ -268,7 +269,7 @@ static void apply(struct ledger *ledger, const struct ledger_command *command,
 {
     struct settings_record record;
     struct ledger_key key;
-    assert(contradiction(ledger, wanted) == NULL);
+    assert(find_contradiction(ledger, wanted) == NULL);
     if (!ledger_get_settings(ledger, &record, &ledger->error)) {
         return;
     }
@@ -297,7 +298,7 @@ void ledger_execute_change_settings(struct ledger *ledger, const struct ledger_c
 {
     struct ledger_settings wanted = ledger->state.settings;
     bool changes = merge_settings(command, &wanted);
-    result->message = changes ? contradiction(ledger, &wanted) : NULL;
+    result->message = changes ? find_contradiction(ledger, &wanted) : NULL;
     result->verdict = result->message != NULL ? LEDGER_LIMIT_EXCEEDED : LEDGER_OK;
     if (changes && ledger_should_apply(ledger, result)) {
         apply(ledger, command, &wanted);

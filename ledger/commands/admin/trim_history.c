@@ -229,7 +229,7 @@ static void remove_oldest(struct ledger *ledger, const struct oldest *oldest)
 
 /* Purges at least one record if one is due, and more while they fit within `left` rows. Returns
  * whether any were purged. */
-static bool trim_ordered(struct ledger *ledger, uint32_t left)
+static bool purge_due_records(struct ledger *ledger, uint32_t left)
 {
     struct oldest oldest;
     uint32_t count = 0;
@@ -258,7 +258,7 @@ void ledger_trim_history(struct ledger *ledger, uint32_t max_rows)
 {
     ledger->history_due_ms = INT64_MAX; /* lowered below if a record will become due */
     ledger->history_waits = false;
-    if (ledger->state.settings.history_retention != 0 && trim_ordered(ledger, max_rows)) {
+    if (ledger->state.settings.history_retention != 0 && purge_due_records(ledger, max_rows)) {
         ledger_save_trimmed(ledger);
     }
 }

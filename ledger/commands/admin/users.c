@@ -54,7 +54,7 @@ struct user_slot *ledger_load_user(struct ledger *ledger, struct bytes name)
 
 /* Updates the number of users, and records the index of the change so that nodes refresh their
  * caches. */
-static void note_change(struct ledger *ledger, int added)
+static void record_users_change(struct ledger *ledger, int added)
 {
     struct ledger_key key;
     struct buffer *encoded = ledger_encode_buffer(ledger);
@@ -64,10 +64,10 @@ static void note_change(struct ledger *ledger, int added)
     ledger_overwrite(ledger, ledger_key_meta(&key, LEDGER_META_USERS), buffer_bytes(encoded));
 }
 
-void ledger_note_token_times(struct ledger *ledger)
+void ledger_invalidate_token_times(struct ledger *ledger)
 {
     if (ledger->state.users.count != 0) {
-        note_change(ledger, 0);
+        record_users_change(ledger, 0);
     }
 }
 
@@ -81,11 +81,11 @@ static void save_user(struct ledger *ledger, const struct ledger_command *comman
     stored_user_encode(&ledger->times, encoded, &user->record);
     ledger_put(ledger, &user->key, user->found ? &user->hash : NULL, buffer_bytes(encoded),
                &user->hash);
-    note_change(ledger, !user->found);
+    record_users_change(ledger, !user->found);
     user->found = true;
 }
 
-static struct bytes token_row(struct ledger *ledger, const struct user_record *user)
+static struct bytes encode_token_row(struct ledger *ledger, const struct user_record *user)
 {
     struct buffer *encoded = ledger_encode_buffer(ledger);
     token_record_encode(encoded, user->name);
@@ -98,7 +98,7 @@ static void drop_token(struct ledger *ledger, struct user_record *user, uint32_t
     struct ledger_key key;
     assert(at < user->token_count);
     ledger_key_of(&key, LEDGER_KIND_TOKEN, user->tokens[at].hash);
-    ledger_remove(ledger, &key, ledger_record_hash(&key, token_row(ledger, user)));
+    ledger_remove(ledger, &key, ledger_record_hash(&key, encode_token_row(ledger, user)));
     user->token_count--;
     for (; at < user->token_count; at++) {
         user->tokens[at] = user->tokens[at + 1];
@@ -141,7 +141,7 @@ void ledger_execute_remove_user(struct ledger *ledger, const struct ledger_comma
         }
         ledger_remove(ledger, &user->key, user->hash);
         user->found = false;
-        note_change(ledger, -1);
+        record_users_change(ledger, -1);
     }
 }
 
@@ -215,7 +215,7 @@ static void apply_add_token(struct ledger *ledger, const struct ledger_command *
                             .added_ms = now_ms,
                             .expires_ms = command->has_ttl ? now_ms + command->ttl_ms : 0};
     ledger_key_of(&key, LEDGER_KIND_TOKEN, command->token_hash);
-    ledger_put(ledger, &key, NULL, token_row(ledger, user), NULL);
+    ledger_put(ledger, &key, NULL, encode_token_row(ledger, user), NULL);
     save_user(ledger, command, slot);
 }
 
@@ -256,21 +256,21 @@ void ledger_execute_remove_token(struct ledger *ledger, const struct ledger_comm
 
 /* ---- the tokens of all users ---- */
 
-static bool note_name(void *context, struct bytes key, struct bytes value)
+static bool collect_name(void *context, struct bytes key, struct bytes value)
 {
     (void)value;
     write_bytes16(context, key);
     return true;
 }
 
-/* Postpones by by_ms the expiry of each token that expires after valid_ms. Returns whether there
+/* Postpones by by_ms the expiry of each token that expires after cutoff_ms. Returns whether there
  * was such a token. */
-static bool extend_tokens(struct user_record *user, int64_t valid_ms, int64_t by_ms)
+static bool extend_tokens(struct user_record *user, int64_t cutoff_ms, int64_t by_ms)
 {
     bool extended = false;
     for (uint32_t i = 0; i < user->token_count; i++) {
         int64_t *expires_ms = &user->tokens[i].expires_ms;
-        if (*expires_ms > valid_ms) {
+        if (*expires_ms > cutoff_ms) {
             *expires_ms = *expires_ms < LIMIT_TIME_MS - by_ms ? *expires_ms + by_ms : LIMIT_TIME_MS;
             extended = true;
         }
@@ -282,7 +282,8 @@ void ledger_extend_tokens(struct ledger *ledger, int64_t jump_ms)
 {
     struct buffer names = {0};
     bool changed = false;
-    ledger_scan(ledger, LEDGER_KIND_USER, bytes_of(NULL, 0), bytes_of(NULL, 0), note_name, &names);
+    ledger_scan(ledger, LEDGER_KIND_USER, bytes_of(NULL, 0), bytes_of(NULL, 0), collect_name,
+                &names);
     for (struct reader in = reader_of(buffer_bytes(&names)); !reader_finished(&in);) {
         record_cache_clear(&ledger->cache);
         struct user_slot *user = ledger_load_user(ledger, read_bytes16(&in));
@@ -295,14 +296,15 @@ void ledger_extend_tokens(struct ledger *ledger, int64_t jump_ms)
     }
     buffer_free(&names);
     if (changed) {
-        note_change(ledger, 0);
+        record_users_change(ledger, 0);
     }
 }
 
 bool ledger_drop_tokens(struct ledger *ledger, struct error *error)
 {
     struct buffer names = {0};
-    ledger_scan(ledger, LEDGER_KIND_USER, bytes_of(NULL, 0), bytes_of(NULL, 0), note_name, &names);
+    ledger_scan(ledger, LEDGER_KIND_USER, bytes_of(NULL, 0), bytes_of(NULL, 0), collect_name,
+                &names);
     for (struct reader in = reader_of(buffer_bytes(&names)); !reader_finished(&in);) {
         record_cache_clear(&ledger->cache);
         struct user_slot *user = ledger_load_user(ledger, read_bytes16(&in));

@@ -9,7 +9,7 @@
 /* Reads ledger->state.users from the store. */
 bool ledger_load_users(struct ledger *ledger, struct error *error);
 /* Makes nodes refresh their cached token expiry times, after ledger time was set back. */
-void ledger_note_token_times(struct ledger *ledger);
+void ledger_invalidate_token_times(struct ledger *ledger);
 /* Extends the tokens that were valid before a jump of ledger time by the size of the jump. */
 void ledger_extend_tokens(struct ledger *ledger, int64_t jump_ms);
 /* Loads a user, and returns the user's slot in the record cache. */

@@ -57,7 +57,7 @@ static enum ledger_verdict check(const struct ledger *ledger, uint16_t version,
 static void apply(struct ledger *ledger, uint16_t version)
 {
     if (!ledger_has(ledger, FEATURE_CHANGE_FEED) && version_has(version, FEATURE_CHANGE_FEED)) {
-        ledger_note_old_changes(ledger);
+        ledger_start_backfill(ledger);
     }
     bool had_times = ledger->clock.ledger_version >= LEDGER_VERSION_CLOCKS;
     ledger->clock.ledger_version = version;

@@ -82,10 +82,10 @@ static void set_enabled(struct ledger *ledger, const struct ledger_command *comm
 
 /* ---- the command ---- */
 
-/* Sets *field to `value` if `named` is true. Returns whether the field changed. */
-static bool update_field(bool named, struct bytes value, struct bytes *field)
+/* Sets *field to `value` if `is_specified` is true. Returns whether the field changed. */
+static bool update_field(bool is_specified, struct bytes value, struct bytes *field)
 {
-    bool changes = named && !bytes_equal(value, *field);
+    bool changes = is_specified && !bytes_equal(value, *field);
     if (changes) {
         *field = value;
     }

@@ -39,7 +39,7 @@ static void save_count(struct ledger *ledger, struct count_slot *count, struct b
     count->found = true;
 }
 
-void ledger_show_count(const struct count_slot *count, struct ledger_result *result)
+void ledger_report_count(const struct count_slot *count, struct ledger_result *result)
 {
     result->has_count = count->found;
     result->count = count->record.totals;
@@ -104,7 +104,7 @@ void count_command_run(struct count_command *context,
         apply(context);
         save_count(context->ledger, context->count, context->command->count_id);
     }
-    ledger_show_count(context->count, context->result);
+    ledger_report_count(context->count, context->result);
 }
 
 enum ledger_verdict count_check_open(struct count_command *context)
@@ -135,7 +135,7 @@ void count_load_lines(struct count_command *context)
     }
 }
 
-static enum ledger_verdict check_open(struct count_command *open)
+static enum ledger_verdict check_open_command(struct count_command *open)
 {
     struct ledger *ledger = open->ledger;
     const struct ledger_command *command = open->command;
@@ -160,7 +160,7 @@ static enum ledger_verdict check_open(struct count_command *open)
     return ledger_lines_verdict(ledger, open->lines, open->result);
 }
 
-static void apply_open(struct count_command *open)
+static void apply_open_command(struct count_command *open)
 {
     assert(!open->count->found);
     for (uint32_t i = 0; i < open->lines->count; i++) {
@@ -175,7 +175,7 @@ void ledger_execute_open_count(struct ledger *ledger, const struct ledger_comman
                                struct ledger_result *result)
 {
     struct count_command open = {.ledger = ledger, .command = command, .result = result};
-    count_command_run(&open, check_open, apply_open);
+    count_command_run(&open, check_open_command, apply_open_command);
 }
 
 static void apply_cancel(struct count_command *cancel)
@@ -202,7 +202,7 @@ struct purged_lines {
     bool more;
 };
 
-static bool note_line(void *context, struct bytes key, struct bytes value)
+static bool collect_line(void *context, struct bytes key, struct bytes value)
 {
     struct purged_lines *lines = context;
     lines->more = lines->count == LIMIT_TRIMMED_COUNT_LINES;
@@ -216,18 +216,18 @@ static void purge_line(struct ledger *ledger, struct count_record *count, struct
                        struct bytes value)
 {
     struct count_line line;
-    struct ledger_key own;
+    struct ledger_key line_key;
     struct bytes sku;
     if (!ledger_key_read_count_line(key, &sku)) {
         ledger_inconsistent(ledger, "invalid count line key");
     } else if (stored_count_line_decode(&ledger->times, value, &line, &ledger->error)) {
-        ledger_key_count_line(&own, count, sku);
+        ledger_key_count_line(&line_key, count, sku);
         add_to_totals(&count->totals, &line, UINT32_MAX);
-        ledger_remove(ledger, &own, ledger_record_hash(&own, value));
+        ledger_remove(ledger, &line_key, ledger_record_hash(&line_key, value));
     }
 }
 
-bool ledger_trim_count(struct ledger *ledger, struct count_slot *count, struct bytes count_id)
+bool ledger_purge_count(struct ledger *ledger, struct count_slot *count, struct bytes count_id)
 {
     struct count_record *record = &count->record;
     struct purged_lines lines = {.records = ledger_encode_buffer(ledger)};
@@ -236,7 +236,7 @@ bool ledger_trim_count(struct ledger *ledger, struct count_slot *count, struct b
     struct ledger_key to;
     ledger_key_count_end(&to, record);
     ledger_scan(ledger, LEDGER_KIND_COUNT, ledger_key_bytes(&from), ledger_key_bytes(&to),
-                note_line, &lines);
+                collect_line, &lines);
     ledger_touch(ledger, lines.count);
     struct reader in = reader_of(record_cache_copy(&ledger->cache, buffer_bytes(lines.records)));
     for (uint32_t i = 0; i < lines.count && !ledger_failed(ledger); i++) {

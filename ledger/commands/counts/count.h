@@ -26,7 +26,7 @@ void count_load_lines(struct count_command *context);
 
 /* Returns the count's slot in the record cache. ledger_load_count_line does the same for a line. */
 struct count_slot *ledger_load_count(struct ledger *ledger, struct bytes count_id);
-void ledger_show_count(const struct count_slot *count, struct ledger_result *result);
+void ledger_report_count(const struct count_slot *count, struct ledger_result *result);
 struct count_line_slot *ledger_load_count_line(struct ledger *ledger,
                                                const struct count_record *count, struct bytes sku);
 /* Replaces the line in `slot`, and updates the count's totals. */
@@ -34,7 +34,7 @@ void ledger_save_count_line(struct ledger *ledger, struct count_slot *count, str
                             struct count_line_slot *slot, const struct count_line *line);
 /* Purges up to LIMIT_TRIMMED_COUNT_LINES lines, and the count itself if no lines remain. Returns
  * true if the count was purged. */
-bool ledger_trim_count(struct ledger *ledger, struct count_slot *count, struct bytes count_id);
+bool ledger_purge_count(struct ledger *ledger, struct count_slot *count, struct bytes count_id);
 
 /* Updates line->expected with the corrections and late movements that were booked since the line
  * was submitted. Returns NULL, or a message that explains why the line can no longer be posted. */

@@ -27,7 +27,7 @@ struct unposted_lines {
     uint32_t count;
 };
 
-static bool note_unposted(void *context, struct bytes key, struct bytes value)
+static bool collect_unposted(void *context, struct bytes key, struct bytes value)
 {
     struct unposted_lines *lines = context;
     struct count_line line;
@@ -55,7 +55,7 @@ static void load_unposted(struct count_command *post)
     ledger_key_count_end(&to, count);
     ledger_touch(ledger, count->totals.lines); /* the scan may visit every line of the count */
     ledger_scan(ledger, LEDGER_KIND_COUNT, ledger_key_bytes(&from), ledger_key_bytes(&to),
-                note_unposted, &found);
+                collect_unposted, &found);
     struct reader skus = reader_of(record_cache_copy(&ledger->cache, buffer_bytes(found.skus)));
     post->lines = &ledger->lines;
     line_set_start(post->lines, found.count);
@@ -91,9 +91,9 @@ const char *ledger_review_count_line(struct ledger *ledger, const struct count_r
         return "a stock level was corrected after it was counted (or changed, in a strict count); "
                "count it again";
     }
-    const char *unknown = count->observes ? ledger_sum_dated(ledger, level, range, &sums) : NULL;
-    if (unknown != NULL) {
-        return unknown;
+    const char *refusal = count->observes ? ledger_sum_dated(ledger, level, range, &sums) : NULL;
+    if (refusal != NULL) {
+        return refusal;
     }
     line->expected += sums.net;
     return sums.has_between

@@ -38,9 +38,9 @@ static const char *add_shelf(struct count_command *submit, const struct stock_sl
     line->counted_ms =
         earlier.counted_ms < line->counted_ms ? earlier.counted_ms : line->counted_ms;
     line->until_ms = earlier.until_ms > line->until_ms ? earlier.until_ms : line->until_ms;
-    const char *unknown =
+    const char *refusal =
         ledger_moved_between(submit->ledger, level, line->counted_ms, from, line->until_ms, &moved);
-    if (unknown == NULL && moved) {
+    if (refusal == NULL && moved) {
         return "units have moved since the other shelf was counted, and may have been on either; "
                "the line still holds only the first quantity, which posting would apply; count all "
                "shelves again and submit the total in its place";
@@ -48,7 +48,7 @@ static const char *add_shelf(struct count_command *submit, const struct stock_sl
     if (ledger_review_count_line(submit->ledger, &submit->count->record, level, &earlier) != NULL) {
         line->version = 0;
     }
-    return unknown;
+    return refusal;
 }
 
 static const char *observe_line(struct count_command *submit, const struct stock_slot *level,
@@ -132,14 +132,14 @@ static const char *check_line(struct submission *submit, uint32_t i)
     struct summed_line *line = &base->lines->items[i];
     const struct count_line stored =
         ledger_load_count_line(base->ledger, &base->count->record, line->sku)->record;
-    struct count_line made;
+    struct count_line new_line;
     if (base->command->add && line->quantity > LIMIT_QUANTITY - stored.counted) {
         line->reason = LEDGER_OVERFLOW;
         line->available = LIMIT_QUANTITY - stored.counted;
         return NULL;
     }
     const char *refusal =
-        base->count->record.observes ? make_line(submit, i, &stored, &made) : NULL;
+        base->count->record.observes ? make_line(submit, i, &stored, &new_line) : NULL;
     if (refusal != NULL) {
         line->reason = LEDGER_COUNT_STALE;
         line->available = line->stock->record.on_hand;
@@ -191,7 +191,7 @@ static void submit_line(struct submission *submit, uint32_t i)
 }
 
 /* Sets a message about effects that the client may not have intended, such as replaced lines. */
-static void explain(const struct submission *submit)
+static void set_warning_message(const struct submission *submit)
 {
     struct ledger *ledger = submit->base.ledger;
     int64_t given_ms = submit->base.command->counted_at_ms;
@@ -226,7 +226,7 @@ static void apply(struct count_command *base)
     for (uint32_t i = 0; i < base->lines->count; i++) {
         submit_line(submit, i);
     }
-    explain(submit);
+    set_warning_message(submit);
 }
 
 void ledger_execute_submit_count(struct ledger *ledger, const struct ledger_command *command,

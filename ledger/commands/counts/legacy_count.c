@@ -15,8 +15,8 @@ struct first_change {
     int64_t time_ms;
 };
 
-static bool note_change(void *context, struct bytes sku, uint32_t warehouse,
-                        const struct history_record *row)
+static bool read_first_change(void *context, struct bytes sku, uint32_t warehouse,
+                              const struct history_record *row)
 {
     (void)sku;
     (void)warehouse;
@@ -42,7 +42,7 @@ uint64_t legacy_count_later_index(struct ledger *ledger, const struct count_reco
         uint64_t middle = from + (to - from) / 2;
         struct ledger_position at = {middle, 0};
         struct first_change first = {.time_ms = INT64_MAX};
-        ledger_list_changes(ledger, &at, note_change, &first, &ledger->error);
+        ledger_list_changes(ledger, &at, read_first_change, &first, &ledger->error);
         if (first.time_ms > counted_ms) {
             to = middle;
         } else {
@@ -57,7 +57,7 @@ struct first_row {
     struct error *error;
 };
 
-static bool note_row(void *context, struct bytes key, struct bytes value)
+static bool read_first_row(void *context, struct bytes key, struct bytes value)
 {
     struct first_row *first = context;
     struct history_record row;
@@ -77,7 +77,7 @@ static int64_t on_hand_before(struct ledger *ledger, const struct stock_slot *le
         ledger_key_history(&from, level->key, index, 0);
         ledger_key_history_end(&to, level->key);
         ledger_scan(ledger, LEDGER_KIND_HISTORY, ledger_key_bytes(&from), ledger_key_bytes(&to),
-                    note_row, &first);
+                    read_first_row, &first);
     }
     return first.on_hand;
 }

@@ -32,28 +32,28 @@ void ledger_check_backorder(struct summed_line *line, struct own_units own)
         return;
     }
     /* A SKU that is no longer for sale accepts no new backorders, but existing ones remain. */
-    int64_t others = stock->record.backordered - own.waiting;
-    int64_t room = line->reason == LEDGER_INSUFFICIENT_STOCK
-                       ? stock->record.backorder_limit - others
-                       : own.waiting;
-    room = room > own.waiting ? room : own.waiting;
-    int64_t lacking = line->quantity - line->available;
-    if (lacking > room) {
-        line->available += room;
+    int64_t other_backorders = stock->record.backordered - own.backordered;
+    int64_t allowance = line->reason == LEDGER_INSUFFICIENT_STOCK
+                            ? stock->record.backorder_limit - other_backorders
+                            : own.backordered;
+    allowance = allowance > own.backordered ? allowance : own.backordered;
+    int64_t missing = line->quantity - line->available;
+    if (missing > allowance) {
+        line->available += allowance;
         return;
     }
     line->reason = LEDGER_VERDICT_UNSPECIFIED;
-    line->backordered = lacking;
-    assert(lacking > 0);
-    line->keeps_place = lacking <= own.waiting;
+    line->backordered = missing;
+    assert(missing > 0);
+    line->keeps_place = missing <= own.backordered;
 }
 
-void ledger_keep_backorder(struct summed_line *line, int64_t waiting)
+void ledger_keep_backorder(struct summed_line *line, int64_t backordered)
 {
-    int64_t lacking = line->quantity - line->available;
-    if (line->reason != LEDGER_VERDICT_UNSPECIFIED && lacking <= waiting) {
+    int64_t missing = line->quantity - line->available;
+    if (line->reason != LEDGER_VERDICT_UNSPECIFIED && missing <= backordered) {
         line->reason = LEDGER_VERDICT_UNSPECIFIED;
-        line->backordered = lacking;
+        line->backordered = missing;
     }
 }
 
@@ -92,8 +92,8 @@ void ledger_leave_queue(struct ledger *ledger, const struct order_slot *order,
 
 /* ---- creating backorders ---- */
 
-static void promise_at(const struct order_context *context, struct order_line *line, int64_t units,
-                       struct ledger_position place)
+static void add_backorder_at(const struct order_context *context, struct order_line *line,
+                             int64_t units, struct ledger_position position)
 {
     struct ledger *ledger = context->ledger;
     struct stock_slot *stock = ledger_load_stock(ledger, STOCK_KEY_OF(line));
@@ -102,11 +102,11 @@ static void promise_at(const struct order_context *context, struct order_line *l
                                        .ordered = units,
                                        .backordered = units};
     assert(units > 0 && context->command->allow_backorder);
-    line->waits_index = place.index;
-    line->waits_sub = place.sub;
+    line->waits_index = position.index;
+    line->waits_sub = position.sub;
     if (stock->record.backordered == 0) { /* otherwise an older backorder heads the queue */
-        stock->record.waits_index = place.index;
-        stock->record.waits_sub = place.sub;
+        stock->record.waits_index = position.index;
+        stock->record.waits_sub = position.sub;
     }
     ledger_change_line(ledger, context->order, line, &change);
     struct ledger_key key;
@@ -120,22 +120,23 @@ static struct ledger_position queue_tail(const struct ledger *ledger)
     return (struct ledger_position){ledger->index, ledger->state.sub};
 }
 
-void ledger_promise(const struct order_context *context, struct order_line *line, int64_t units)
+void ledger_add_backorder(const struct order_context *context, struct order_line *line,
+                          int64_t units)
 {
     assert(context->order->record.state == ORDER_ACTIVE);
     if (line->backordered > 0) {
         ledger_leave_queue(context->ledger, context->order, line);
     }
-    promise_at(context, line, units, queue_tail(context->ledger));
+    add_backorder_at(context, line, units, queue_tail(context->ledger));
 }
 
-void ledger_promise_lines(const struct order_context *context)
+void ledger_backorder_lines(const struct order_context *context)
 {
     uint32_t at = 0;
     uint32_t replaced_at = 0;
     for (uint32_t i = 0; i < context->lines->count; i++) {
         const struct summed_line *line = &context->lines->items[i];
-        struct ledger_position place = queue_tail(context->ledger);
+        struct ledger_position position = queue_tail(context->ledger);
         if (line->backordered == 0) {
             continue;
         }
@@ -143,10 +144,10 @@ void ledger_promise_lines(const struct order_context *context)
             const struct order_line *other =
                 ledger_order_line(context->replaced, &replaced_at, line);
             assert(other != NULL);
-            place = (struct ledger_position){other->waits_index, other->waits_sub};
+            position = (struct ledger_position){other->waits_index, other->waits_sub};
         }
-        struct order_line *of = ledger_order_line(context->order, &at, line);
-        assert(of != NULL && of->backordered == 0);
-        promise_at(context, of, line->backordered, place);
+        struct order_line *order_line = ledger_order_line(context->order, &at, line);
+        assert(order_line != NULL && order_line->backordered == 0);
+        add_backorder_at(context, order_line, line->backordered, position);
     }
 }

@@ -9,12 +9,13 @@
 void ledger_check_backorder(struct summed_line *line, struct own_units own);
 /* Like ledger_check_backorder, but accepts the line only if no more units are missing than the
  * order has already backordered. */
-void ledger_keep_backorder(struct summed_line *line, int64_t waiting);
+void ledger_keep_backorder(struct summed_line *line, int64_t backordered);
 /* Backorders the `backordered` units of context->lines. The lines must just have been added to the
  * order. */
-void ledger_promise_lines(const struct order_context *context);
+void ledger_backorder_lines(const struct order_context *context);
 /* Adds backordered units to a line of the order, which moves to the end of the queue. */
-void ledger_promise(const struct order_context *context, struct order_line *line, int64_t units);
+void ledger_add_backorder(const struct order_context *context, struct order_line *line,
+                          int64_t units);
 /* Removes the line's entry from the queue. */
 void ledger_leave_queue(struct ledger *ledger, const struct order_slot *order,
                         const struct order_line *line);

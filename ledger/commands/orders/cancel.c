@@ -54,6 +54,6 @@ void ledger_execute_cancel(struct ledger *ledger, const struct ledger_command *c
     }
     if (cancel.order->found) {
         result->existed = !cancel.order->record.tombstone;
-        result->order_state = ledger_shown_state(ledger, &cancel.order->record);
+        result->order_state = ledger_reported_state(ledger, &cancel.order->record);
     }
 }

@@ -32,7 +32,7 @@ static enum ledger_verdict check(struct order_context *confirm)
         confirm->result->replayed = true;
         return LEDGER_OK;
     }
-    if (!ledger_order_request_may_act(confirm->ledger, confirm->command)) {
+    if (!ledger_order_request_is_timely(confirm->ledger, confirm->command)) {
         return LEDGER_REQUEST_EXPIRED;
     }
     confirm->confirmed_ms = ledger_now_ms(confirm->ledger);
@@ -52,11 +52,11 @@ static void reacquire(const struct order_context *confirm)
     ledger_open_order(confirm->ledger, order, 0);
     for (uint32_t i = 0; i < confirm->lines->count; i++) {
         const struct summed_line *line = &confirm->lines->items[i];
-        struct order_line *of = line->selected;
+        struct order_line *order_line = line->selected;
         struct line_change change = {.op = HISTORY_RESERVE, .command = confirm->command};
-        assert(of != NULL && line->reason == LEDGER_VERDICT_UNSPECIFIED);
-        line_change_reacquire(&change, of, line->quantity);
-        ledger_change_line(confirm->ledger, order, of, &change);
+        assert(order_line != NULL && line->reason == LEDGER_VERDICT_UNSPECIFIED);
+        line_change_reacquire(&change, order_line, line->quantity);
+        ledger_change_line(confirm->ledger, order, order_line, &change);
     }
 }
 
@@ -81,6 +81,6 @@ void ledger_execute_confirm(struct ledger *ledger, const struct ledger_command *
         apply(&confirm);
     }
     if (confirm.order->found) {
-        ledger_show_hold(&confirm);
+        ledger_report_hold(&confirm);
     }
 }

@@ -41,13 +41,13 @@ enum { COVERED_LINE_COST = 4, ORDER_LINES_PER_COST_UNIT = 16 };
 struct covering {
     struct ledger *ledger;
     struct line_set *levels; /* the stock levels that have units for backorders */
-    uint32_t given;          /* number of lines covered */
-    uint32_t worked;         /* total cost so far, in lines touched */
+    uint32_t lines_covered;  /* number of lines covered */
+    uint32_t cost;           /* total cost so far, in lines touched */
 };
 
 /* ---- TO_COVER rows ---- */
 
-void ledger_note_to_cover(struct ledger *ledger, struct stock_slot *slot)
+void ledger_update_to_cover_row(struct ledger *ledger, struct stock_slot *slot)
 {
     struct ledger_key row;
     ledger_key_to_cover(&row, slot->key);
@@ -66,11 +66,11 @@ void ledger_note_to_cover(struct ledger *ledger, struct stock_slot *slot)
     ledger_put_row(ledger, &row);
 }
 
-/* A scan that collects up to `most` row keys, each prefixed with its length. */
+/* A scan that collects up to `max_rows` row keys, each prefixed with its length. */
 struct stock_rows {
     struct buffer *keys;
     uint32_t count;
-    uint32_t most;
+    uint32_t max_rows;
 };
 
 static bool copy_row(void *context, struct bytes key, struct bytes value)
@@ -78,13 +78,13 @@ static bool copy_row(void *context, struct bytes key, struct bytes value)
     struct stock_rows *rows = context;
     (void)value;
     write_bytes16(rows->keys, key);
-    return ++rows->count < rows->most;
+    return ++rows->count < rows->max_rows;
 }
 
-/* Replaces ledger->to_cover with the keys of up to `most` rows, starting at `from`. */
-static void find_rows(struct ledger *ledger, struct bytes from, uint32_t most)
+/* Replaces ledger->to_cover with the keys of up to `max_rows` rows, starting at `from`. */
+static void find_rows(struct ledger *ledger, struct bytes from, uint32_t max_rows)
 {
-    struct stock_rows rows = {.keys = &ledger->to_cover, .most = most};
+    struct stock_rows rows = {.keys = &ledger->to_cover, .max_rows = max_rows};
     buffer_clear(rows.keys);
     ledger_scan(ledger, LEDGER_KIND_TO_COVER, from, bytes_of(NULL, 0), copy_row, &rows);
 }
@@ -92,7 +92,7 @@ static void find_rows(struct ledger *ledger, struct bytes from, uint32_t most)
 /* Returns the stock levels in ledger->to_cover, sorted. Their SKUs point into that buffer. */
 static struct line_set *read_rows(struct ledger *ledger)
 {
-    struct ledger_command_lines *room = &ledger->command_lines;
+    struct ledger_command_lines *scratch = &ledger->command_lines;
     struct reader keys = reader_of(buffer_bytes(&ledger->to_cover));
     uint32_t count = 0;
     while (reader_left(&keys) > 0) {
@@ -101,10 +101,11 @@ static struct line_set *read_rows(struct ledger *ledger)
             ledger_inconsistent(ledger, "invalid backorder allocation key");
             break;
         }
-        room->items = array_grow(room->items, &room->capacity, count + 1, sizeof *room->items);
-        room->items[count++] = (struct ledger_line){level.sku, level.warehouse, 0};
+        scratch->items =
+            array_grow(scratch->items, &scratch->capacity, count + 1, sizeof *scratch->items);
+        scratch->items[count++] = (struct ledger_line){level.sku, level.warehouse, 0};
     }
-    line_set_sum(&ledger->lines, room->items, count);
+    line_set_sum(&ledger->lines, scratch->items, count);
     return &ledger->lines;
 }
 
@@ -126,19 +127,19 @@ void ledger_load_to_cover(struct ledger *ledger)
     defer_rows(ledger, read_rows(ledger), 0);
 }
 
-/* Loads up to `most` stock levels that have units for backorders. Skips those that were marked but
- * no longer have any. */
-static void find_stocks(struct covering *covering, uint32_t most)
+/* Loads up to `max_rows` stock levels that have units for backorders. Skips those that were marked
+ * but no longer have any. */
+static void load_marked_levels(struct covering *covering, uint32_t max_rows)
 {
     struct ledger *ledger = covering->ledger;
     const struct ledger_key from = ledger->to_cover_from;
     if (from.len != 0) {
-        find_rows(ledger, ledger_key_bytes(&from), most);
+        find_rows(ledger, ledger_key_bytes(&from), max_rows);
     }
     struct line_set *levels = read_rows(ledger);
     uint32_t kept = 0;
     covering->levels = levels;
-    for (uint32_t i = 0; i < levels->count && kept < most; i++) {
+    for (uint32_t i = 0; i < levels->count && kept < max_rows; i++) {
         struct summed_line line = levels->items[i];
         line.stock = ledger_load_stock(ledger, STOCK_KEY_OF(&line));
         if (line.stock->to_cover) {
@@ -150,19 +151,19 @@ static void find_stocks(struct covering *covering, uint32_t most)
 
 /* ---- finding the oldest backorder ---- */
 
-static struct ledger_position first_of(const struct stock_slot *stock)
+static struct ledger_position queue_head(const struct stock_slot *stock)
 {
     return (struct ledger_position){stock->record.waits_index, stock->record.waits_sub};
 }
 
-struct first_place {
+struct head_search {
     struct ledger_position at;
     bool found;
 };
 
-static bool take_first(void *context, struct bytes key, struct bytes value)
+static bool read_queue_head(void *context, struct bytes key, struct bytes value)
 {
-    struct first_place *first = context;
+    struct head_search *first = context;
     struct stock_key level;
     (void)value;
     first->found = ledger_key_read_history(key, &level, &first->at.index, &first->at.sub);
@@ -171,10 +172,10 @@ static bool take_first(void *context, struct bytes key, struct bytes value)
 
 /* Finds the exact position of the queue's head, and stores it in place of the stock level's lower
  * bound. */
-static void find_first(const struct covering *covering, struct stock_slot *stock)
+static void refresh_queue_head(const struct covering *covering, struct stock_slot *stock)
 {
     const struct stock_key level = stock->key;
-    struct first_place first = {.at = first_of(stock)};
+    struct head_search first = {.at = queue_head(stock)};
     if (stock->is_queue_head_exact) {
         return;
     }
@@ -183,7 +184,7 @@ static void find_first(const struct covering *covering, struct stock_slot *stock
     struct ledger_key to;
     ledger_key_backorder(&to, level, UINT64_MAX, 0);
     ledger_scan(covering->ledger, LEDGER_KIND_BACKORDER, ledger_key_bytes(&from),
-                ledger_key_bytes(&to), take_first, &first);
+                ledger_key_bytes(&to), read_queue_head, &first);
     stock->is_queue_head_exact = true;
     stock->record.waits_index = first.at.index;
     stock->record.waits_sub = first.at.sub;
@@ -194,9 +195,9 @@ static void find_first(const struct covering *covering, struct stock_slot *stock
     }
 }
 
-static bool is_older(const struct stock_slot *stock, const struct stock_slot *than)
+static bool is_older(const struct stock_slot *stock, const struct stock_slot *other)
 {
-    return than == NULL || ledger_position_is_before(first_of(stock), first_of(than));
+    return other == NULL || ledger_position_is_before(queue_head(stock), queue_head(other));
 }
 
 /* Returns the level with the oldest backorder among those that still have units, or NULL. */
@@ -206,7 +207,7 @@ static struct stock_slot *find_oldest(const struct covering *covering)
     for (uint32_t i = 0; i < covering->levels->count; i++) {
         struct stock_slot *stock = covering->levels->items[i].stock;
         if (stock->to_cover && is_older(stock, oldest)) {
-            find_first(covering, stock);
+            refresh_queue_head(covering, stock);
             oldest = is_older(stock, oldest) ? stock : oldest;
         }
     }
@@ -216,16 +217,16 @@ static struct stock_slot *find_oldest(const struct covering *covering)
 /* ---- allocating units ---- */
 
 /* Loads the order that is first in a level's queue. NULL after a storage error. */
-static struct order_slot *load_first(struct covering *covering, const struct stock_slot *stock)
+static struct order_slot *load_head_order(struct covering *covering, const struct stock_slot *stock)
 {
     const struct stock_key level = stock->key;
-    struct ledger_position at = first_of(stock);
+    struct ledger_position at = queue_head(stock);
     assert(stock->is_queue_head_exact);
-    struct ledger_key place;
-    ledger_key_backorder(&place, level, at.index, at.sub);
+    struct ledger_key entry_key;
+    ledger_key_backorder(&entry_key, level, at.index, at.sub);
     struct bytes value;
     struct bytes order_id;
-    if (!ledger_get(covering->ledger, &place, &value) ||
+    if (!ledger_get(covering->ledger, &entry_key, &value) ||
         !ledger_decode_queue_entry(value, &order_id)) {
         ledger_inconsistent(covering->ledger, "a backorder queue entry has no order id");
         return NULL;
@@ -243,13 +244,13 @@ static void cover_line(struct covering *covering, const struct order_slot *order
         return;
     }
     struct stock_slot *stock = level->stock;
-    find_first(covering, stock);
+    refresh_queue_head(covering, stock);
     if (line->waits_index != stock->record.waits_index ||
         line->waits_sub != stock->record.waits_sub) {
         return;
     }
-    covering->given++;
-    covering->worked += COVERED_LINE_COST;
+    covering->lines_covered++;
+    covering->cost += COVERED_LINE_COST;
     int64_t units =
         PLANTED(BACKORDER_TAKES_HELD) ? stock->record.on_hand : stock_free(&stock->record);
     units = units < line->backordered ? units : line->backordered;
@@ -263,15 +264,15 @@ static void cover_line(struct covering *covering, const struct order_slot *order
 static void cover_order(struct covering *covering, struct order_slot *order)
 {
     struct ledger *ledger = covering->ledger;
-    uint32_t given_before = covering->given;
-    covering->worked += order->record.line_count / ORDER_LINES_PER_COST_UNIT;
+    uint32_t covered_before = covering->lines_covered;
+    covering->cost += order->record.line_count / ORDER_LINES_PER_COST_UNIT;
     for (uint32_t i = 0; i < order->record.line_count; i++) {
         cover_line(covering, order, &order->lines[i]);
-        if (covering->given > given_before && covering->worked >= ledger->entry_lines) {
+        if (covering->lines_covered > covered_before && covering->cost >= ledger->entry_lines) {
             break;
         }
     }
-    if (covering->given == given_before) {
+    if (covering->lines_covered == covered_before) {
         ledger_inconsistent(ledger,
                             "order %.*s is in the backorder queue but has no backordered units",
                             (int)order->id.len, (const char *)order->id.data);
@@ -286,18 +287,19 @@ void ledger_cover(struct ledger *ledger)
     record_cache_clear(&ledger->cache);
     /* Each stock level covers at least one line, so the work limit bounds the number of levels that
      * this log entry can process. Load one extra level to detect whether any remain. */
-    find_stocks(&covering, ledger->entry_lines / COVERED_LINE_COST + 2);
-    while (covering.worked < ledger->entry_lines && !ledger_failed(ledger)) {
+    load_marked_levels(&covering, ledger->entry_lines / COVERED_LINE_COST + 2);
+    while (covering.cost < ledger->entry_lines && !ledger_failed(ledger)) {
         const struct stock_slot *oldest = find_oldest(&covering);
-        struct order_slot *order = oldest == NULL ? NULL : load_first(&covering, oldest);
+        struct order_slot *order = oldest == NULL ? NULL : load_head_order(&covering, oldest);
         if (order == NULL) {
             break;
         }
         cover_order(&covering, order);
     }
-    uint32_t left = 0;
-    while (left < covering.levels->count && !covering.levels->items[left].stock->to_cover) {
-        left++;
+    uint32_t first_remaining = 0;
+    while (first_remaining < covering.levels->count &&
+           !covering.levels->items[first_remaining].stock->to_cover) {
+        first_remaining++;
     }
-    defer_rows(ledger, covering.levels, left);
+    defer_rows(ledger, covering.levels, first_remaining);
 }

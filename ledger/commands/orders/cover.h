@@ -11,7 +11,7 @@ static inline bool stock_is_to_cover(const struct stock_record *stock)
     return stock->backordered > 0 && stock_free(stock) > 0;
 }
 /* Adds or removes the stock level's TO_COVER row. Call it when stock_is_to_cover has changed. */
-void ledger_note_to_cover(struct ledger *ledger, struct stock_slot *slot);
+void ledger_update_to_cover_row(struct ledger *ledger, struct stock_slot *slot);
 /* Initializes ledger->has_to_cover from the store. */
 void ledger_load_to_cover(struct ledger *ledger);
 /* Allocates free units to backorders, up to the entry's work limit. Call it at the end of an entry

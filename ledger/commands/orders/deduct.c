@@ -46,9 +46,9 @@ static void check_stock_levels(struct order_context *deduct, bool reacquires)
         ledger_check_line_available(line, held < present ? held : present);
         /* If the last observation did not count confirmed units, it cannot reflect their
          * shipment. */
-        bool was_left_out = deduct->order->record.confirmed_ms != 0 &&
-                            (stock->record.observed.net_of & NET_OF_CONFIRMED) != 0;
-        if (line->quantity <= held && !was_left_out) {
+        bool excluded_from_observation = deduct->order->record.confirmed_ms != 0 &&
+                                         (stock->record.observed.net_of & NET_OF_CONFIRMED) != 0;
+        if (line->quantity <= held && !excluded_from_observation) {
             ledger_allow_observed_departure(deduct->ledger, deduct->command, line);
         }
     }
@@ -64,7 +64,7 @@ static enum ledger_verdict check(struct order_context *deduct)
     if (is_closed && !(deduct->command->reacquire && ledger_can_reacquire(deduct))) {
         return ledger_check_closed(deduct, deduct->command->line_count == 0);
     }
-    if (!ledger_order_request_may_act(deduct->ledger, deduct->command)) {
+    if (!ledger_order_request_is_timely(deduct->ledger, deduct->command)) {
         return LEDGER_REQUEST_EXPIRED;
     }
     ledger_select_units(deduct, is_closed ? order_line_reacquirable : order_line_open);
@@ -87,16 +87,16 @@ static void apply(const struct order_context *deduct)
     assert(deduct->lines != NULL && (!reacquires || deduct->command->reacquire));
     for (uint32_t i = 0; i < deduct->lines->count; i++) {
         const struct summed_line *line = &deduct->lines->items[i];
-        struct order_line *of = line->selected;
-        assert(of != NULL && line->reason == LEDGER_VERDICT_UNSPECIFIED);
+        struct order_line *order_line = line->selected;
+        assert(order_line != NULL && line->reason == LEDGER_VERDICT_UNSPECIFIED);
         struct line_change change = {.op = HISTORY_DEDUCT,
                                      .command = deduct->command,
                                      .stock = line->stock,
                                      .deducted = line->quantity};
         if (reacquires) {
-            line_change_reacquire(&change, of, line->quantity);
+            line_change_reacquire(&change, order_line, line->quantity);
         }
-        ledger_change_line(deduct->ledger, order, of, &change);
+        ledger_change_line(deduct->ledger, order, order_line, &change);
     }
     if (deduct->command->final) {
         ledger_release_open_units(deduct->ledger, order, deduct->command, NULL);
@@ -113,6 +113,6 @@ void ledger_execute_deduct(struct ledger *ledger, const struct ledger_command *c
         apply(&deduct);
     }
     if (deduct.order->found) {
-        result->order_state = ledger_shown_state(ledger, &deduct.order->record);
+        result->order_state = ledger_reported_state(ledger, &deduct.order->record);
     }
 }

@@ -38,15 +38,15 @@ static enum ledger_verdict check_existing(struct order_context *sale)
 /* Returns how many of the replaced order's units stay confirmed until a backdated sale is posted.
  * They stopped being confirmed when the sale occurred, not when it is recorded. They must therefore
  * leave `confirmed` in the sale's backdated history row, as in a late Deduct. */
-static int64_t confirmed_until_sold(const struct order_context *sale, const struct order_line *of,
-                                    int64_t quantity)
+static int64_t confirmed_until_sold(const struct order_context *sale,
+                                    const struct order_line *order_line, int64_t quantity)
 {
     int64_t occurred_ms = sale->command->occurred_at_ms;
     if (sale->replaced->record.confirmed_ms == 0 || occurred_ms == 0 ||
         occurred_ms >= ledger_now_ms(sale->ledger)) {
         return 0;
     }
-    return quantity < order_line_held(of) ? quantity : order_line_held(of);
+    return quantity < order_line_held(order_line) ? quantity : order_line_held(order_line);
 }
 
 /* Makes the checks that follow ledger_check_availability. `replaced` is the replaced order's line,
@@ -147,7 +147,7 @@ void ledger_execute_deduct_now(struct ledger *ledger, const struct ledger_comman
         apply(&sale, request);
     }
     if (sale.order->found) {
-        ledger_show_hold(&sale);
+        ledger_report_hold(&sale);
     }
     if (result->replayed && request.id != 0) {
         ledger_store_request(ledger, command, result);

@@ -180,7 +180,8 @@ _Static_assert(LIMIT_LINES *(LIMIT_ID_BYTES + 46) + 1024 < LIMIT_TRIMMED_BYTES_P
 
 /* Purges a count and its lines, and charges *bytes_left for each line. A large count takes several
  * entries. *bytes_left becomes negative if work remains. */
-static void trim_count(struct ledger *ledger, int64_t when_ms, struct bytes id, int64_t *bytes_left)
+static void purge_count(struct ledger *ledger, int64_t when_ms, struct bytes id,
+                        int64_t *bytes_left)
 {
     struct ledger_key row;
     ledger_key_purge(&row, when_ms, LEDGER_KIND_COUNT, id);
@@ -196,7 +197,7 @@ static void trim_count(struct ledger *ledger, int64_t when_ms, struct bytes id, 
     if (*bytes_left < 0) {
         return;
     }
-    if (ledger_trim_count(ledger, count, id)) {
+    if (ledger_purge_count(ledger, count, id)) {
         ledger_remove_row(ledger, &row);
     } else {
         *bytes_left = -1;
@@ -205,8 +206,8 @@ static void trim_count(struct ledger *ledger, int64_t when_ms, struct bytes id, 
 
 /* Purges one record and subtracts its size from *bytes_left. If that makes *bytes_left negative,
  * the record is left for the next entry. */
-static void trim_record(struct ledger *ledger, int64_t when_ms, enum ledger_kind kind,
-                        struct bytes id, int64_t *bytes_left)
+static void purge_record(struct ledger *ledger, int64_t when_ms, enum ledger_kind kind,
+                         struct bytes id, int64_t *bytes_left)
 {
     struct ledger_key key;
     ledger_key_of(&key, kind, id);
@@ -244,10 +245,10 @@ static void trim_record(struct ledger *ledger, int64_t when_ms, enum ledger_kind
     ledger_remove_row(ledger, &key);
 }
 
-/* Like trim_record for an order, but uses the summary in its purge row instead of reading the
+/* Like purge_record for an order, but uses the summary in its purge row instead of reading the
  * order. Returns false if the row has no summary. */
-static bool trim_summarized_order(struct ledger *ledger, int64_t when_ms, struct bytes id,
-                                  struct bytes row, int64_t *bytes_left)
+static bool purge_summarized_order(struct ledger *ledger, int64_t when_ms, struct bytes id,
+                                   struct bytes row, int64_t *bytes_left)
 {
     struct ledger_key key;
     struct order_summary summary;
@@ -269,16 +270,16 @@ static void purge_by_kind(struct ledger *ledger, int64_t when_ms, enum ledger_ki
     record_cache_clear(&ledger->cache);
     switch (kind) {
     case LEDGER_KIND_COUNT:
-        trim_count(ledger, when_ms, id, bytes_left);
+        purge_count(ledger, when_ms, id, bytes_left);
         break;
     case LEDGER_KIND_ADJUSTMENT:
-        ledger_end_adjustment(ledger, when_ms, id, bytes_left);
+        ledger_expire_adjustment(ledger, when_ms, id, bytes_left);
         break;
     case LEDGER_KIND_IMPORT:
         ledger_purge_import(ledger, when_ms, id, bytes_left);
         break;
     default:
-        trim_record(ledger, when_ms, kind, id, bytes_left);
+        purge_record(ledger, when_ms, kind, id, bytes_left);
     }
 }
 
@@ -305,7 +306,7 @@ static void sweep_purge(struct ledger *ledger, uint32_t limit, int64_t byte_limi
         }
         struct bytes row = read_bytes16(&keys);
         if (kind != LEDGER_KIND_ORDER ||
-            !trim_summarized_order(ledger, when_ms, id, row, &byte_limit)) {
+            !purge_summarized_order(ledger, when_ms, id, row, &byte_limit)) {
             purge_by_kind(ledger, when_ms, kind, id, &byte_limit);
         }
         if (byte_limit < 0) {
@@ -327,7 +328,7 @@ void ledger_sweep(struct ledger *ledger, uint32_t command_count, size_t entry_by
         return;
     }
     if (ledger->trimmed.old_end.index != 0) {
-        ledger_place_old_changes(ledger);
+        ledger_continue_backfill(ledger);
     } else {
         ledger_trim_history(ledger, LIMIT_TRIMMED_ROWS_PER_ENTRY + entry_lines);
     }

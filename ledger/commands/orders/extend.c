@@ -42,7 +42,7 @@ static void apply(const struct order_context *extend)
 {
     assert(extend->order->found);
     if (!PLANTED(EXTEND_FORGOTTEN)) {
-        ledger_prolong_order(extend->ledger, extend->order, new_expiry(extend));
+        ledger_extend_order(extend->ledger, extend->order, new_expiry(extend));
         ledger_save_order(extend->ledger, extend->order);
     }
 }
@@ -56,6 +56,6 @@ void ledger_execute_extend(struct ledger *ledger, const struct ledger_command *c
         apply(&extend);
     }
     if (extend.order->found) {
-        ledger_show_hold(&extend);
+        ledger_report_hold(&extend);
     }
 }

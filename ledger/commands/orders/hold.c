@@ -13,7 +13,7 @@
 
 /* ---- checks ---- */
 
-int64_t ledger_confirmation(const struct order_context *context)
+int64_t ledger_confirmation_ms(const struct order_context *context)
 {
     const struct order_slot *replaced = context->replaced;
     if (context->order->record.confirmed_ms != 0) {
@@ -30,9 +30,10 @@ int64_t ledger_confirmation(const struct order_context *context)
 static struct own_units units_of(struct order_slot *order, uint32_t *at,
                                  const struct summed_line *line)
 {
-    const struct order_line *of = order == NULL ? NULL : ledger_order_line(order, at, line);
-    return of == NULL ? (struct own_units){0}
-                      : (struct own_units){order_line_held(of), of->backordered};
+    const struct order_line *order_line = order == NULL ? NULL : ledger_order_line(order, at, line);
+    return order_line == NULL
+               ? (struct own_units){0}
+               : (struct own_units){order_line_held(order_line), order_line->backordered};
 }
 
 static int64_t confirmed_of(const struct order_slot *order, struct own_units units)
@@ -55,7 +56,7 @@ static void check_presence(struct summed_line *line, int64_t own)
 }
 
 void ledger_check_availability(struct order_context *context, struct order_slot *edited,
-                               bool may_wait)
+                               bool may_backorder)
 {
     uint32_t replaced_at = 0;
     uint32_t edited_at = 0;
@@ -64,13 +65,13 @@ void ledger_check_availability(struct order_context *context, struct order_slot 
         struct summed_line *line = &context->lines->items[i];
         struct own_units freed = units_of(context->replaced, &replaced_at, line);
         struct own_units kept = units_of(edited, &edited_at, line);
-        struct own_units own = {freed.held + kept.held, freed.waiting + kept.waiting};
+        struct own_units own = {freed.held + kept.held, freed.backordered + kept.backordered};
         ledger_check_line_hold(line, own);
-        if (may_wait) {
+        if (may_backorder) {
             ledger_check_backorder(line, own);
-        } else if (kept.waiting > 0 && !context->command->allow_backorder &&
+        } else if (kept.backordered > 0 && !context->command->allow_backorder &&
                    ledger_has(context->ledger, FEATURE_EDITS_KEEP_BACKORDERS)) {
-            ledger_keep_backorder(line, kept.waiting);
+            ledger_keep_backorder(line, kept.backordered);
         }
         if (context->confirmed_ms != 0) {
             check_presence(line,
@@ -113,27 +114,28 @@ bool ledger_order_has_lines(const struct order_context *context, bool whole)
     struct line_set *lines = context->lines;
     bool same = true;
     uint32_t at = 0;
-    uint32_t others = 0; /* order lines that the command does not list */
+    uint32_t unlisted = 0; /* order lines that the command does not list */
     for (uint32_t i = 0; whole && i < order->line_count; i++) {
-        others += units_left(ledger, &order->lines[i]) > 0;
+        unlisted += units_left(ledger, &order->lines[i]) > 0;
     }
     for (uint32_t i = 0; i < lines->count; i++) {
         struct summed_line *line = &lines->items[i];
-        const struct order_line *of = ledger_order_line(context->order, &at, line);
-        int64_t left = of == NULL ? 0 : units_left(ledger, of);
-        int64_t there =
-            of == NULL || context->command->allow_backorder ? left : left - of->backordered;
-        if (of == NULL && !whole) {
+        const struct order_line *order_line = ledger_order_line(context->order, &at, line);
+        int64_t left = order_line == NULL ? 0 : units_left(ledger, order_line);
+        int64_t usable = order_line == NULL || context->command->allow_backorder
+                             ? left
+                             : left - order_line->backordered;
+        if (order_line == NULL && !whole) {
             continue; /* the line will be added */
         }
-        if (line->quantity > there) {
+        if (line->quantity > usable) {
             line->reason = LEDGER_ORDER_CONFLICT;
-            line->available = there;
+            line->available = usable;
         }
-        same = same && line->quantity == left && there == left;
-        others -= whole && left > 0;
+        same = same && line->quantity == left && usable == left;
+        unlisted -= whole && left > 0;
     }
-    return same && others == 0;
+    return same && unlisted == 0;
 }
 
 void ledger_drop_known_lines(const struct order_context *context)
@@ -158,11 +160,11 @@ static int64_t requested_expiry(const struct order_context *context)
 
 bool ledger_changes_hold(const struct order_context *context)
 {
-    return ledger_is_prolonged(context) || ledger_has_replaced(context) ||
+    return ledger_extends_hold(context) || ledger_must_release_replaced(context) ||
            context->confirmed_ms != context->order->record.confirmed_ms;
 }
 
-bool ledger_is_prolonged(const struct order_context *context)
+bool ledger_extends_hold(const struct order_context *context)
 {
     return ledger_has(context->ledger, FEATURE_RESERVE_PROLONGS) && context->command->has_ttl &&
            context->confirmed_ms == 0 &&
@@ -215,28 +217,29 @@ void ledger_hold(const struct order_context *context)
     const struct line_set *lines = context->lines;
     if (!context->order->found) {
         create_order(context);
-    } else if (ledger_is_prolonged(context)) {
-        ledger_prolong_order(ledger, context->order, requested_expiry(context));
+    } else if (ledger_extends_hold(context)) {
+        ledger_extend_order(ledger, context->order, requested_expiry(context));
     }
     assert(context->order->record.state == ORDER_ACTIVE);
     ledger_merge_lines(context);
     for (uint32_t i = 0; i < lines->count; i++) {
         const struct summed_line *line = &lines->items[i];
-        struct order_line *of = line->selected;
-        assert(line->reason == LEDGER_VERDICT_UNSPECIFIED && of != NULL && of->reserved == 0);
+        struct order_line *order_line = line->selected;
+        assert(line->reason == LEDGER_VERDICT_UNSPECIFIED && order_line != NULL &&
+               order_line->reserved == 0);
         assert(line->backordered == 0 || context->command->allow_backorder);
         const struct line_change change = {.op = HISTORY_RESERVE,
                                            .command = context->command,
                                            .stock = line->stock,
                                            .ordered = line->quantity - line->backordered};
         if (PLANTED(SKIPPED_LINE) && i > 0 && i + 1 == lines->count) {
-            of->reserved = change.ordered;
+            order_line->reserved = change.ordered;
         } else if (change.ordered > 0) {
-            ledger_change_line(ledger, context->order, of, &change);
+            ledger_change_line(ledger, context->order, order_line, &change);
         }
     }
     if (context->command->allow_backorder) {
-        ledger_promise_lines(context);
+        ledger_backorder_lines(context);
     }
     if (context->confirmed_ms != context->order->record.confirmed_ms) {
         ledger_confirm_order(context);

@@ -14,13 +14,13 @@
  * - the order's own confirmation time
  * - the confirmation time of the open order that it replaces
  * - the current time, if the command confirms the order */
-int64_t ledger_confirmation(const struct order_context *context);
+int64_t ledger_confirmation_ms(const struct order_context *context);
 /* Loads the stock levels, and sets a refusal reason on each line that is not available. Units of
- * the replaced order count as available, and so do those of `edited`, which may be NULL. `may_wait`
- * allows backorders. If context->confirmed_ms is set, the units to hold must also be physically
- * present. */
+ * the replaced order count as available, and so do those of `edited`, which may be NULL.
+ * `may_backorder` allows backorders. If context->confirmed_ms is set, the units to hold must also
+ * be physically present. */
 void ledger_check_availability(struct order_context *context, struct order_slot *edited,
-                               bool may_wait);
+                               bool may_backorder);
 /* Refuses to confirm an existing order if any of its held units are missing. Overwrites
  * context->lines. */
 enum ledger_verdict ledger_check_confirmable(struct order_context *context);
@@ -32,7 +32,7 @@ bool ledger_order_has_lines(const struct order_context *context, bool whole);
 /* Removes from context->lines the lines that the order already has. */
 void ledger_drop_known_lines(const struct order_context *context);
 /* Returns true if the command extends the hold of an existing order. */
-bool ledger_is_prolonged(const struct order_context *context);
+bool ledger_extends_hold(const struct order_context *context);
 /* Returns true if the command extends or confirms an existing order, or replaces another. */
 bool ledger_changes_hold(const struct order_context *context);
 
@@ -47,7 +47,7 @@ void ledger_hold(const struct order_context *context);
 void ledger_load_replaced(struct order_context *context);
 enum ledger_verdict ledger_check_replaced(const struct order_context *context);
 /* Returns true if ledger_release_replaced has anything to do. */
-bool ledger_has_replaced(const struct order_context *context);
+bool ledger_must_release_replaced(const struct order_context *context);
 /* Releases the replaced order. `more_follows` means that the caller will post to the stock levels
  * of context->lines next, so their alerts are deferred until then. */
 void ledger_release_replaced(const struct order_context *context, bool more_follows);
@@ -57,8 +57,8 @@ void ledger_release_replaced(const struct order_context *context, bool more_foll
 /* Returns true if a closed order may reacquire units that it lost when its hold ended. */
 bool ledger_can_reacquire(const struct order_context *context);
 /* Returns the verdict of a Deduct or Confirm on a closed order. This is a refusal, unless
- * `was_done` is set and the order was sold in full, in which case the result is a replay. */
-enum ledger_verdict ledger_check_closed(const struct order_context *context, bool was_done);
+ * `may_replay` is set and the order was sold in full, in which case the result is a replay. */
+enum ledger_verdict ledger_check_closed(const struct order_context *context, bool may_replay);
 /* Updates `change` so that it reopens `quantity` expired or released units of the line. */
 void line_change_reacquire(struct line_change *change, const struct order_line *line,
                            int64_t quantity);

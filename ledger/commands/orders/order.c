@@ -61,24 +61,24 @@ struct order_slot *ledger_load_order(struct ledger *ledger, struct bytes id)
 
 /* Adds a time to the order's sorted set of change times. Only the earliest LIMIT_ORDER_TIMES are
  * kept, so any omitted time is later than all stored ones. */
-static void note_time(struct ledger *ledger, struct order_slot *order, int64_t ledger_ms)
+static void add_change_time(struct ledger *ledger, struct order_slot *order, int64_t ledger_ms)
 {
     int64_t time_ms = time_to_stored(&ledger->times, ledger_ms);
     int64_t times[LIMIT_ORDER_TIMES + 1];
     uint32_t count = 0;
-    struct reader noted = reader_of(order->record.changed);
-    bool is_placed = false;
-    while (reader_left(&noted) > 0) {
-        int64_t next_ms = read_i64(&noted);
-        if (!is_placed && next_ms >= time_ms) {
-            is_placed = true;
+    struct reader stored_times = reader_of(order->record.changed);
+    bool is_inserted = false;
+    while (reader_left(&stored_times) > 0) {
+        int64_t next_ms = read_i64(&stored_times);
+        if (!is_inserted && next_ms >= time_ms) {
+            is_inserted = true;
             if (next_ms > time_ms) {
                 times[count++] = time_ms;
             }
         }
         times[count++] = next_ms;
     }
-    if (!is_placed) {
+    if (!is_inserted) {
         times[count++] = time_ms;
     }
     struct buffer *encoded = ledger_encode_buffer(ledger);
@@ -91,7 +91,7 @@ static void note_time(struct ledger *ledger, struct order_slot *order, int64_t l
 /* Returns true if `time_ms` must be added to the order's change times. The creation and closing
  * times are already stored, and a time before creation belongs to an earlier order with the same
  * id. Reads only the start of the encoded record, not its lines. */
-static bool must_note(const struct ledger *ledger, struct bytes order, int64_t time_ms)
+static bool needs_change_time(const struct ledger *ledger, struct bytes order, int64_t time_ms)
 {
     int64_t created_ms;
     int64_t closed_ms;
@@ -105,12 +105,12 @@ void ledger_note_order_time(struct ledger *ledger, struct bytes id, int64_t time
     struct ledger_key key;
     struct bytes value;
     ledger_key_order(&key, id);
-    if (!ledger_get(ledger, &key, &value) || !must_note(ledger, value, time_ms)) {
+    if (!ledger_get(ledger, &key, &value) || !needs_change_time(ledger, value, time_ms)) {
         return;
     }
     struct order_slot *order = ledger_load_order(ledger, id);
     struct bytes before = order->record.changed;
-    note_time(ledger, order, time_ms);
+    add_change_time(ledger, order, time_ms);
     if (order->found && !bytes_equal(before, order->record.changed)) {
         ledger_save_order(ledger, order);
     }
@@ -141,7 +141,7 @@ static uint32_t store_order(struct ledger *ledger, struct order_slot *order)
     int64_t now_ms = ledger_now_ms(ledger);
     if (now_ms != order->record.created_ms && now_ms != order->record.closed_ms &&
         ledger->state.sub != order->sub && ledger_has(ledger, FEATURE_ORDER_TIMES)) {
-        note_time(ledger, order, now_ms);
+        add_change_time(ledger, order, now_ms);
     }
     struct buffer *value = ledger_encode_buffer(ledger);
     assert(order->record.lines == order->lines && order->record.state != ORDER_STATE_NONE);
@@ -241,7 +241,7 @@ static int64_t confirmed_row_ms(const struct ledger *ledger, int64_t confirmed_m
 }
 
 /* Updates ledger->first_confirmed_ms when a confirmed order's expiry row is added or removed. */
-static void note_confirmed_row(struct ledger *ledger, int64_t row_ms)
+static void update_first_confirmed(struct ledger *ledger, int64_t row_ms)
 {
     int64_t confirmed_ms = row_ms - ORDER_CONFIRMED_ROWS_MS;
     if (confirmed_ms <= ledger->first_confirmed_ms) {
@@ -257,14 +257,14 @@ void ledger_open_order(struct ledger *ledger, struct order_slot *order, int64_t 
     assert(record->state != ORDER_ACTIVE && record->replaced_by.len == 0);
     if (order->found) {
         remove_purge_row(ledger, order);
-        note_time(ledger, order, record->closed_ms);
+        add_change_time(ledger, order, record->closed_ms);
         record->closed_ms = 0;
         record->purge_ms = 0;
         record->expires_ms = 0;
     }
     if (record->confirmed_ms != 0) {
         expires_hold_ms = confirmed_row_ms(ledger, record->confirmed_ms);
-        note_confirmed_row(ledger, expires_hold_ms);
+        update_first_confirmed(ledger, expires_hold_ms);
     } else if (expires_hold_ms < ledger->first_expiry_hold_ms) {
         ledger->first_expiry_hold_ms = expires_hold_ms;
     }
@@ -280,8 +280,8 @@ void ledger_confirm_order(const struct order_context *context)
     struct order_slot *order = context->order;
     assert(order->record.confirmed_ms == 0 && context->confirmed_ms != 0);
     order->record.confirmed_ms = context->confirmed_ms;
-    ledger_prolong_order(ledger, order, confirmed_row_ms(ledger, context->confirmed_ms));
-    note_confirmed_row(ledger, order->record.expires_hold_ms);
+    ledger_extend_order(ledger, order, confirmed_row_ms(ledger, context->confirmed_ms));
+    update_first_confirmed(ledger, order->record.expires_hold_ms);
     for (uint32_t i = 0; i < order->record.line_count; i++) {
         struct order_line *line = &order->lines[i];
         const struct line_change change = {
@@ -292,12 +292,14 @@ void ledger_confirm_order(const struct order_context *context)
     }
 }
 
-static void close_order(struct ledger *ledger, struct order_slot *order, enum order_state act)
+static void close_order(struct ledger *ledger, struct order_slot *order,
+                        enum order_state closed_state)
 {
     struct order_record *record = &order->record;
-    assert(act == ORDER_DEDUCTED || act == ORDER_RELEASED || act == ORDER_EXPIRED);
+    assert(closed_state == ORDER_DEDUCTED || closed_state == ORDER_RELEASED ||
+           closed_state == ORDER_EXPIRED);
     if (record->state == ORDER_ACTIVE &&
-        (act != ORDER_RELEASED || !ledger_has(ledger, FEATURE_REACQUIRE_RELEASED))) {
+        (closed_state != ORDER_RELEASED || !ledger_has(ledger, FEATURE_REACQUIRE_RELEASED))) {
         clear_reacquirable_releases(order);
     }
     /* A closed order is closed a second time when a Deduct reacquires its units. */
@@ -309,33 +311,34 @@ static void close_order(struct ledger *ledger, struct order_slot *order, enum or
         remove_purge_row(ledger, order);
     }
     if (record->state == ORDER_ACTIVE && record->confirmed_ms != 0) {
-        note_confirmed_row(ledger, record->expires_hold_ms);
+        update_first_confirmed(ledger, record->expires_hold_ms);
     }
     if (record->state == ORDER_ACTIVE && ledger_has(ledger, FEATURE_FIXED_EXPIRY)) {
-        record->expires_ms = ledger_shown_expiry_ms(ledger, record);
+        record->expires_ms = ledger_reported_expiry_ms(ledger, record);
         record->expires_hold_ms = 0;
     }
     if (record->closed_ms != 0 && ledger_has(ledger, FEATURE_ORDER_TIMES)) {
-        note_time(ledger, order, record->closed_ms); /* closed_ms is overwritten below */
+        add_change_time(ledger, order, record->closed_ms); /* closed_ms is overwritten below */
     }
     assert(order->found && !ledger_order_has_units(record, order_line_open));
-    record->state = act;
+    record->state = closed_state;
     record->closed_ms = ledger_now_ms(ledger);
     record->purge_ms = ledger_order_purge_ms(ledger, record->created_ms);
     ledger_save_closed_order(ledger, order);
 }
 
-void ledger_settle_order(struct ledger *ledger, struct order_slot *order, enum order_state act)
+void ledger_settle_order(struct ledger *ledger, struct order_slot *order,
+                         enum order_state closed_state)
 {
     if (ledger_order_has_units(&order->record, order_line_open)) {
         clear_reacquirable_releases(order);
         ledger_save_order(ledger, order);
     } else {
-        close_order(ledger, order, act);
+        close_order(ledger, order, closed_state);
     }
 }
 
-void ledger_prolong_order(struct ledger *ledger, struct order_slot *order, int64_t expires_hold_ms)
+void ledger_extend_order(struct ledger *ledger, struct order_slot *order, int64_t expires_hold_ms)
 {
     assert(order->record.state == ORDER_ACTIVE && expires_hold_ms > order->record.expires_hold_ms);
     struct ledger_key row;
@@ -358,7 +361,8 @@ enum ledger_verdict ledger_check_hold_age(const struct order_context *context, i
 
 /* ---- replies ---- */
 
-enum order_state ledger_shown_state(const struct ledger *ledger, const struct order_record *order)
+enum order_state ledger_reported_state(const struct ledger *ledger,
+                                       const struct order_record *order)
 {
     return ledger_has(ledger, FEATURE_ORDER_OUTCOME) ? order_outcome(order) : order->state;
 }
@@ -367,7 +371,7 @@ enum order_state ledger_shown_state(const struct ledger *ledger, const struct or
  * that to ledger time would need the outage credits at closing, which are unknown. The hold time is
  * therefore returned unchanged. It is a lower bound of the true expiry, and does not change between
  * reads. */
-int64_t ledger_shown_expiry_ms(const struct ledger *ledger, const struct order_record *order)
+int64_t ledger_reported_expiry_ms(const struct ledger *ledger, const struct order_record *order)
 {
     if (order->confirmed_ms != 0) {
         return ORDER_NEVER_EXPIRES_MS;
@@ -398,14 +402,14 @@ static uint32_t list_units(const struct order_record *order, line_units units,
     return count;
 }
 
-void ledger_show_hold(const struct order_context *context)
+void ledger_report_hold(const struct order_context *context)
 {
     struct ledger *ledger = context->ledger;
     struct ledger_result *result = context->result;
     const struct order_record *order = &context->order->record;
-    result->order_state = ledger_shown_state(ledger, order);
+    result->order_state = ledger_reported_state(ledger, order);
     if (order->state == ORDER_ACTIVE) {
-        result->expires_at_ms = ledger_shown_expiry_ms(ledger, order);
+        result->expires_at_ms = ledger_reported_expiry_ms(ledger, order);
     }
     if (context->command->sources.count != 0 && result->verdict == LEDGER_OK) {
         result->placed_line_count = list_units(order, placed_units, &ledger->placed);
@@ -422,9 +426,9 @@ void ledger_show_hold(const struct order_context *context)
     }
 }
 
-static enum ledger_verdict closed_verdict(enum order_state act)
+static enum ledger_verdict closed_verdict(enum order_state closed_state)
 {
-    switch (act) {
+    switch (closed_state) {
     case ORDER_DEDUCTED:
         return LEDGER_ORDER_DEDUCTED;
     case ORDER_RELEASED:
@@ -465,10 +469,10 @@ struct order_line *ledger_order_line(struct order_slot *order, uint32_t *at,
                                      const struct summed_line *line)
 {
     while (*at < order->record.line_count) {
-        struct order_line *here = &order->lines[*at];
-        int compared = stock_compare(STOCK_KEY_OF(here), STOCK_KEY_OF(line));
+        struct order_line *candidate = &order->lines[*at];
+        int compared = stock_compare(STOCK_KEY_OF(candidate), STOCK_KEY_OF(line));
         if (compared >= 0) {
-            return compared == 0 ? here : NULL;
+            return compared == 0 ? candidate : NULL;
         }
         ++*at;
     }
@@ -478,16 +482,16 @@ struct order_line *ledger_order_line(struct order_slot *order, uint32_t *at,
 const struct summed_line *ledger_wanted_line(const struct line_set *lines, uint32_t *at,
                                              const struct order_line *line)
 {
-    static const struct summed_line nothing;
+    static const struct summed_line empty_line;
     while (*at < lines->count) {
-        const struct summed_line *here = &lines->items[*at];
-        int compared = stock_compare(STOCK_KEY_OF(here), STOCK_KEY_OF(line));
+        const struct summed_line *candidate = &lines->items[*at];
+        int compared = stock_compare(STOCK_KEY_OF(candidate), STOCK_KEY_OF(line));
         if (compared >= 0) {
-            return compared == 0 ? here : &nothing;
+            return compared == 0 ? candidate : &empty_line;
         }
         ++*at;
     }
-    return &nothing;
+    return &empty_line;
 }
 
 bool ledger_order_has_units(const struct order_record *order, line_units units)

@@ -16,7 +16,7 @@ struct order_context {
     struct order_slot *replaced; /* NULL if the command replaces no order */
     struct line_set *lines;      /* the units that the command acts on */
     int64_t
-        confirmed_ms; /* the order's confirmation time after the command (ledger_confirmation) */
+        confirmed_ms; /* the order's confirmation time after the command (ledger_confirmation_ms) */
 };
 
 /* ---- loading and saving ---- */
@@ -38,8 +38,9 @@ static inline struct order_context ledger_order_context(struct ledger *ledger,
 void ledger_save_order(struct ledger *ledger, struct order_slot *order);
 /* Saves an order that has just been closed, and schedules its purge. */
 void ledger_save_closed_order(struct ledger *ledger, struct order_slot *order);
-/* Saves the order. If no unit is open any longer, closes it first with the state `act`. */
-void ledger_settle_order(struct ledger *ledger, struct order_slot *order, enum order_state act);
+/* Saves the order. If no unit is open any longer, closes it first with the state `closed_state`. */
+void ledger_settle_order(struct ledger *ledger, struct order_slot *order,
+                         enum order_state closed_state);
 /* Saves an unknown order as released, so that a Reserve that arrives late holds nothing. */
 void ledger_leave_tombstone(struct ledger *ledger, struct order_slot *order,
                             const struct ledger_command *command);
@@ -59,7 +60,7 @@ void ledger_open_order(struct ledger *ledger, struct order_slot *order, int64_t 
 /* Confirms an ACTIVE order, with the units that it holds. */
 void ledger_confirm_order(const struct order_context *context);
 /* Moves the expiry of an ACTIVE order to a later time. */
-void ledger_prolong_order(struct ledger *ledger, struct order_slot *order, int64_t expires_hold_ms);
+void ledger_extend_order(struct ledger *ledger, struct order_slot *order, int64_t expires_hold_ms);
 
 /* ---- checks ---- */
 
@@ -100,10 +101,11 @@ void ledger_select_all_units(struct order_context *context, line_units units);
 /* These two functions return an order's state and expiry as replies report them. The expiry is in
  * ledger time, and is 0 for a tombstone. At ledger version 1, the reported state is the step that
  * closed the order, and later outage credits are still added to the expiry of a closed order. */
-enum order_state ledger_shown_state(const struct ledger *ledger, const struct order_record *order);
-int64_t ledger_shown_expiry_ms(const struct ledger *ledger, const struct order_record *order);
+enum order_state ledger_reported_state(const struct ledger *ledger,
+                                       const struct order_record *order);
+int64_t ledger_reported_expiry_ms(const struct ledger *ledger, const struct order_record *order);
 /* Stores the order's state and expiry in the result. On success, also stores the placed lines if
  * the command lists sources, and the backordered lines if it can leave backorders. */
-void ledger_show_hold(const struct order_context *context);
+void ledger_report_hold(const struct order_context *context);
 
 #endif

@@ -40,7 +40,7 @@ static bool is_placed(const struct placement *placement)
 }
 
 /* Returns the first warehouse in which the order has units of the SKU, or 0 if there is none. */
-static uint32_t place_in_order(const struct order_record *order, struct bytes sku)
+static uint32_t warehouse_in_order(const struct order_record *order, struct bytes sku)
 {
     uint32_t low = 0;
     uint32_t high = order->line_count;
@@ -63,7 +63,7 @@ static uint32_t place_in_order(const struct order_record *order, struct bytes sk
 
 /* Checks the lines as if all unplaced ones came from the source, and returns true if all are
  * available. For an existing order, only the unplaced lines are checked. */
-static bool try_source(const struct placement *placement, uint32_t source, bool may_wait)
+static bool try_source(const struct placement *placement, uint32_t source, bool may_backorder)
 {
     struct order_context *context = placement->context;
     uint32_t count = 0;
@@ -75,7 +75,7 @@ static bool try_source(const struct placement *placement, uint32_t source, bool 
         }
     }
     line_set_sum(context->lines, placement->tried, count);
-    ledger_check_availability(context, NULL, may_wait);
+    ledger_check_availability(context, NULL, may_backorder);
     for (uint32_t i = 0; i < context->lines->count; i++) {
         if (context->lines->items[i].reason != LEDGER_VERDICT_UNSPECIFIED) {
             return false;
@@ -88,24 +88,24 @@ static bool try_source(const struct placement *placement, uint32_t source, bool 
  */
 static void place(const struct placement *placement, uint32_t source, bool all)
 {
-    const struct line_set *judged = placement->context->lines;
+    const struct line_set *checked = placement->context->lines;
     for (uint32_t i = 0; i < placement->count; i++) {
         struct ledger_line *line = &placement->lines[i];
         if (line->warehouse == 0 &&
-            (all || line_set_find(judged, (struct stock_key){line->sku, source})->reason ==
+            (all || line_set_find(checked, (struct stock_key){line->sku, source})->reason ==
                         LEDGER_VERDICT_UNSPECIFIED)) {
             line->warehouse = source;
         }
     }
 }
 
-static void find_sources(const struct placement *placement, bool may_wait)
+static void find_sources(const struct placement *placement, bool may_backorder)
 {
     const struct ledger_command *command = placement->context->command;
     const struct ledger_sources *sources = &command->sources;
     for (uint32_t i = 0; i < sources->count && !is_placed(placement); i++) {
         uint32_t source = ledger_warehouse(sources->warehouses[i]);
-        if (try_source(placement, source, may_wait)) {
+        if (try_source(placement, source, may_backorder)) {
             place(placement, source, true);
         }
     }
@@ -113,7 +113,7 @@ static void find_sources(const struct placement *placement, bool may_wait)
          (command->split || command->split_lines) && i < sources->count && !is_placed(placement);
          i++) {
         uint32_t source = ledger_warehouse(sources->warehouses[i]);
-        try_source(placement, source, may_wait);
+        try_source(placement, source, may_backorder);
         place(placement, source, false);
     }
 }
@@ -122,10 +122,10 @@ static void find_sources(const struct placement *placement, bool may_wait)
 
 /* The kinds of units that a source can supply to unplaced lines. */
 enum share {
-    SHARE_OWN,      /* units that the existing order already has there */
-    SHARE_IN_STOCK, /* available units */
-    SHARE_PROMISED, /* units that can be backordered */
-    SHARE_REST,     /* the rest, to be refused at a source that sells the SKU */
+    SHARE_OWN,       /* units that the existing order already has there */
+    SHARE_IN_STOCK,  /* available units */
+    SHARE_BACKORDER, /* units that can be backordered */
+    SHARE_REST,      /* the rest, to be refused at a source that sells the SKU */
 };
 
 /* Checks the unplaced lines together with those already placed at the source. Sets each summed
@@ -143,13 +143,15 @@ static void check_share(const struct placement *placement, uint32_t source, enum
         }
     }
     line_set_sum(context->lines, placement->tried, count);
-    ledger_check_availability(context, context->order, share == SHARE_PROMISED);
+    ledger_check_availability(context, context->order, share == SHARE_BACKORDER);
     for (uint32_t i = 0; i < context->lines->count; i++) {
         struct summed_line *line = &context->lines->items[i];
         if (share == SHARE_OWN) {
-            const struct order_line *of = ledger_order_line(context->order, &at, line);
-            int64_t own =
-                of == NULL ? 0 : order_line_open(of) + (edits ? 0 : of->deducted - of->returned);
+            const struct order_line *order_line = ledger_order_line(context->order, &at, line);
+            int64_t own = order_line == NULL
+                              ? 0
+                              : order_line_open(order_line) +
+                                    (edits ? 0 : order_line->deducted - order_line->returned);
             line->available = own < line->quantity ? own : line->quantity;
         } else if (line->reason == LEDGER_VERDICT_UNSPECIFIED ||
                    (share == SHARE_REST && line->reason == LEDGER_INSUFFICIENT_STOCK)) {
@@ -196,7 +198,7 @@ static void place_divided(struct placement *placement)
     find_sources(placement, false);
     divide(placement, SHARE_IN_STOCK);
     if (placement->context->command->allow_backorder) {
-        divide(placement, SHARE_PROMISED);
+        divide(placement, SHARE_BACKORDER);
     }
     divide(placement, SHARE_REST);
 }
@@ -206,7 +208,7 @@ static void place_undivided(const struct placement *placement)
     for (uint32_t i = 0; i < placement->count; i++) {
         struct ledger_line *line = &placement->lines[i];
         if (line->warehouse == 0) {
-            line->warehouse = place_in_order(&placement->context->order->record, line->sku);
+            line->warehouse = warehouse_in_order(&placement->context->order->record, line->sku);
         }
     }
     find_sources(placement, false);
@@ -225,10 +227,10 @@ void ledger_place_lines(struct order_context *context)
     }
     ledger_touch(context->ledger, count * command->sources.count);
     /* In the worst case, each kind of share at each source splits a new line off every line. */
-    uint32_t most =
+    uint32_t max_lines =
         count * (1 + (command->split_lines ? (SHARE_REST + 1) * command->sources.count : 0));
-    space->items = array_grow(space->items, &space->capacity, 2 * most, sizeof *space->items);
-    struct placement placement = {context, space->items, count, space->items + most};
+    space->items = array_grow(space->items, &space->capacity, 2 * max_lines, sizeof *space->items);
+    struct placement placement = {context, space->items, count, space->items + max_lines};
     memcpy(placement.lines, command->lines, count * sizeof *placement.lines);
     if (command->split_lines) {
         place_divided(&placement);
@@ -236,6 +238,6 @@ void ledger_place_lines(struct order_context *context)
         place_undivided(&placement);
     }
     place(&placement, ledger_warehouse(command->sources.warehouses[0]), true);
-    assert(is_placed(&placement) && placement.count <= most);
+    assert(is_placed(&placement) && placement.count <= max_lines);
     line_set_sum(context->lines, placement.lines, placement.count);
 }

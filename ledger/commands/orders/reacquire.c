@@ -19,7 +19,7 @@ static int64_t released_units(const struct order_line *line)
 
 /* Returns true if the order has units left to reacquire. Even a DEDUCTED order can have some,
  * because it may be reacquired in several partial shipments. */
-static bool has_rest(const struct order_context *context)
+static bool has_reacquirable_units(const struct order_context *context)
 {
     const struct order_record *order = &context->order->record;
     if (!ledger_has(context->ledger, FEATURE_REACQUIRE_REST) && order->state == ORDER_DEDUCTED &&
@@ -40,14 +40,14 @@ static bool is_final(const struct order_context *context)
 
 bool ledger_can_reacquire(const struct order_context *context)
 {
-    return has_rest(context) && !is_final(context);
+    return has_reacquirable_units(context) && !is_final(context);
 }
 
-enum ledger_verdict ledger_check_closed(const struct order_context *context, bool was_done)
+enum ledger_verdict ledger_check_closed(const struct order_context *context, bool may_replay)
 {
     const struct order_record *order = &context->order->record;
     assert(context->order->found && order->state != ORDER_ACTIVE);
-    if (order->state == ORDER_DEDUCTED && was_done && !has_rest(context)) {
+    if (order->state == ORDER_DEDUCTED && may_replay && !has_reacquirable_units(context)) {
         context->result->replayed = true;
         return LEDGER_OK;
     }

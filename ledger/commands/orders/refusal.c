@@ -41,13 +41,13 @@ void ledger_record_order_refusal(struct ledger *ledger, const struct ledger_comm
     if (ledger->state.settings.reserve_failed_events == 0) {
         return;
     }
-    const struct ledger_command judged = ledger_command_of_result(ledger, command, result);
-    const struct ledger_failed_line *line = line_to_record(ledger, &judged, result);
+    const struct ledger_command subject = ledger_command_of_result(ledger, command, result);
+    const struct ledger_failed_line *line = line_to_record(ledger, &subject, result);
     if (line == NULL) {
         return;
     }
     struct stock_slot *stock = ledger_load_stock(ledger, STOCK_KEY_OF(line));
     if (stock->found) { /* a stock level created by a refused batch has been rolled back */
-        ledger_record_refusal(ledger, stock, &judged, line);
+        ledger_record_refusal(ledger, stock, &subject, line);
     }
 }

@@ -32,7 +32,7 @@ static enum ledger_verdict check(struct order_context *release)
         release->result->replayed = is_whole && order->record.state != ORDER_DEDUCTED;
         return release->result->replayed ? LEDGER_OK : ledger_closed_verdict(release);
     }
-    if (!ledger_order_request_may_act(release->ledger, release->command)) {
+    if (!ledger_order_request_is_timely(release->ledger, release->command)) {
         return LEDGER_REQUEST_EXPIRED;
     }
     ledger_select_units(release, order_line_open);
@@ -50,14 +50,15 @@ static void apply(const struct order_context *release)
     assert(release->lines != NULL && order->record.state == ORDER_ACTIVE);
     for (uint32_t i = 0; i < release->lines->count; i++) {
         const struct summed_line *line = &release->lines->items[i];
-        struct order_line *of = line->selected;
-        assert(of != NULL && line->quantity <= order_line_open(of));
-        int64_t waiting = of->backordered < line->quantity ? of->backordered : line->quantity;
+        struct order_line *order_line = line->selected;
+        assert(order_line != NULL && line->quantity <= order_line_open(order_line));
+        int64_t backordered =
+            order_line->backordered < line->quantity ? order_line->backordered : line->quantity;
         const struct line_change change = {.op = HISTORY_RELEASE,
                                            .command = release->command,
                                            .released = line->quantity,
-                                           .backordered = -waiting};
-        ledger_change_line(ledger, order, of, &change);
+                                           .backordered = -backordered};
+        ledger_change_line(ledger, order, order_line, &change);
     }
     ledger_settle_order(ledger, order, ORDER_RELEASED);
 }
@@ -72,6 +73,6 @@ void ledger_execute_release(struct ledger *ledger, const struct ledger_command *
     }
     if (release.order->found) {
         result->existed = !release.order->record.tombstone;
-        result->order_state = ledger_shown_state(ledger, &release.order->record);
+        result->order_state = ledger_reported_state(ledger, &release.order->record);
     }
 }

@@ -45,7 +45,7 @@ static bool needs_successor(const struct order_context *context)
            context->replaced->record.replaced_by.len == 0;
 }
 
-bool ledger_has_replaced(const struct order_context *context)
+bool ledger_must_release_replaced(const struct order_context *context)
 {
     const struct order_slot *replaced = context->replaced;
     return replaced != NULL &&
@@ -56,7 +56,7 @@ void ledger_release_replaced(const struct order_context *context, bool more_foll
 {
     struct ledger *ledger = context->ledger;
     const struct line_set *lines = context->lines;
-    if (!ledger_has_replaced(context)) {
+    if (!ledger_must_release_replaced(context)) {
         return;
     }
     if (needs_successor(context)) {

@@ -21,7 +21,7 @@
 #include "commands/orders/order.h"
 #include "commands/stock/posting.h"
 
-static bool edits(const struct order_context *reserve)
+static bool is_edit(const struct order_context *reserve)
 {
     return reserve->order->found && reserve->command->mode == LEDGER_RESERVE_SET_LINES;
 }
@@ -36,10 +36,10 @@ static enum ledger_verdict check_existing(struct order_context *reserve)
     if (order->state != ORDER_ACTIVE) {
         return ledger_closed_verdict(reserve);
     }
-    enum ledger_verdict verdict = ledger_is_prolonged(reserve)
+    enum ledger_verdict verdict = ledger_extends_hold(reserve)
                                       ? ledger_check_hold_age(reserve, reserve->command->ttl_ms)
                                       : LEDGER_OK;
-    if (verdict != LEDGER_OK || edits(reserve)) {
+    if (verdict != LEDGER_OK || is_edit(reserve)) {
         return verdict;
     }
     if (!ledger_order_has_lines(reserve, reserve->command->mode == LEDGER_RESERVE_WHOLE)) {
@@ -64,7 +64,7 @@ static enum ledger_verdict check_confirmation(struct order_context *reserve)
 {
     const struct order_record *order = &reserve->order->record;
     if (reserve->confirmed_ms == order->confirmed_ms || order->state != ORDER_ACTIVE ||
-        edits(reserve)) {
+        is_edit(reserve)) {
         return LEDGER_OK;
     }
     enum ledger_verdict verdict = ledger_check_confirmable(reserve);
@@ -81,7 +81,7 @@ static enum ledger_verdict check(struct order_context *reserve)
         return verdict;
     }
     ledger_load_replaced(reserve);
-    reserve->confirmed_ms = ledger_confirmation(reserve);
+    reserve->confirmed_ms = ledger_confirmation_ms(reserve);
     verdict = check_confirmation(reserve);
     if (verdict != LEDGER_OK) {
         return verdict;
@@ -98,7 +98,7 @@ static enum ledger_verdict check(struct order_context *reserve)
     if (verdict != LEDGER_OK) {
         return verdict;
     }
-    if (edits(reserve)) {
+    if (is_edit(reserve)) {
         return ledger_check_set_lines(reserve);
     }
     verdict = ledger_check_line_count(ledger, reserve->lines->count, result);
@@ -112,7 +112,7 @@ static enum ledger_verdict check(struct order_context *reserve)
 static void apply(struct order_context *reserve, struct order_request request)
 {
     assert(!reserve->order->found || reserve->order->record.state == ORDER_ACTIVE);
-    if (edits(reserve)) {
+    if (is_edit(reserve)) {
         ledger_apply_set_lines(reserve);
         return;
     }
@@ -151,7 +151,7 @@ void ledger_execute_reserve(struct ledger *ledger, const struct ledger_command *
             apply(&reserve, request);
         }
         if (reserve.order->found) {
-            ledger_show_hold(&reserve);
+            ledger_report_hold(&reserve);
         }
         if (existed && request.id != 0 && result->verdict == LEDGER_OK &&
             !ledger_command_needs_request_id(command)) {

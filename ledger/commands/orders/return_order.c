@@ -35,14 +35,14 @@ void ledger_check_returns(struct order_context *context)
 {
     ledger_select_units(context, returnable_units);
     const struct ledger_command *command = context->command;
-    int64_t room = 0;
+    int64_t headroom = 0;
     for (uint32_t i = 0; i < context->lines->count; i++) {
         struct summed_line *line = &context->lines->items[i];
         const struct stock_key target = {line->sku, ledger_destination(command, line->warehouse)};
         if (!command->has_destination || line_set_begins_sku(context->lines, i)) {
-            room = LIMIT_QUANTITY - ledger_load_stock(context->ledger, target)->record.on_hand;
+            headroom = LIMIT_QUANTITY - ledger_load_stock(context->ledger, target)->record.on_hand;
         }
-        room = line_check_capacity(line, room);
+        headroom = line_check_capacity(line, headroom);
     }
 }
 
@@ -50,13 +50,13 @@ void ledger_return_units(const struct order_context *context)
 {
     for (uint32_t i = 0; i < context->lines->count; i++) {
         const struct summed_line *line = &context->lines->items[i];
-        struct order_line *of = line->selected;
-        assert(of != NULL && line->quantity <= returnable_units(of));
+        struct order_line *order_line = line->selected;
+        assert(order_line != NULL && line->quantity <= returnable_units(order_line));
         const struct line_change change = {.op = HISTORY_RETURN,
                                            .command = context->command,
                                            .returned = line->quantity,
                                            .more_follows = context->command->hold_again.len != 0};
-        ledger_change_line(context->ledger, context->order, of, &change);
+        ledger_change_line(context->ledger, context->order, order_line, &change);
     }
 }
 
@@ -104,10 +104,10 @@ static void apply(const struct order_context *context)
         struct order_context again = *context;
         again.order = ledger_load_order(context->ledger, context->command->hold_again);
         assert(!again.order->found && !context->command->has_destination);
-        again.confirmed_ms = ledger_confirmation(&again);
+        again.confirmed_ms = ledger_confirmation_ms(&again);
         ledger_hold(&again);
         context->result->expires_at_ms =
-            ledger_shown_expiry_ms(context->ledger, &again.order->record);
+            ledger_reported_expiry_ms(context->ledger, &again.order->record);
     }
 }
 
@@ -120,6 +120,6 @@ void ledger_execute_return_order(struct ledger *ledger, const struct ledger_comm
         apply(&context);
     }
     if (context.order->found) {
-        result->order_state = ledger_shown_state(ledger, &context.order->record);
+        result->order_state = ledger_reported_state(ledger, &context.order->record);
     }
 }

@@ -20,14 +20,14 @@
 /* The changes to a line's held and backordered units. */
 struct line_edit {
     int64_t held;
-    int64_t waiting;
+    int64_t backordered;
 };
 
 static struct line_edit edit_of(const struct order_line *line, const struct summed_line *wanted)
 {
     int64_t held = wanted->quantity - wanted->backordered - order_line_held(line);
     return (struct line_edit){.held = PLANTED(EDIT_GIVES_NOTHING_BACK) && held < 0 ? 0 : held,
-                              .waiting = wanted->backordered - line->backordered};
+                              .backordered = wanted->backordered - line->backordered};
 }
 
 /* Returns the number of lines that the order will have after the edit. An unlisted line remains if
@@ -51,8 +51,10 @@ static void check_overflow(const struct order_context *context)
     uint32_t at = 0;
     for (uint32_t i = 0; i < context->lines->count; i++) {
         struct summed_line *line = &context->lines->items[i];
-        const struct order_line *of = ledger_order_line(context->order, &at, line);
-        int64_t maximum = LIMIT_QUANTITY - (of != NULL ? of->reserved - order_line_open(of) : 0);
+        const struct order_line *order_line = ledger_order_line(context->order, &at, line);
+        int64_t maximum =
+            LIMIT_QUANTITY -
+            (order_line != NULL ? order_line->reserved - order_line_open(order_line) : 0);
         if (line->quantity > maximum) {
             line->reason = LEDGER_OVERFLOW;
             line->available = maximum;
@@ -64,17 +66,17 @@ static bool changes_lines(const struct order_context *context)
 {
     const struct order_record *order = &context->order->record;
     uint32_t at = 0;
-    uint32_t named = 0;
+    uint32_t listed = 0;
     for (uint32_t i = 0; i < order->line_count; i++) {
         const struct summed_line *wanted =
             ledger_wanted_line(context->lines, &at, &order->lines[i]);
         struct line_edit edit = edit_of(&order->lines[i], wanted);
-        if (edit.held != 0 || edit.waiting != 0) {
+        if (edit.held != 0 || edit.backordered != 0) {
             return true;
         }
-        named += wanted->quantity > 0;
+        listed += wanted->quantity > 0;
     }
-    return named < context->lines->count;
+    return listed < context->lines->count;
 }
 
 enum ledger_verdict ledger_check_set_lines(struct order_context *context)
@@ -98,16 +100,16 @@ enum ledger_verdict ledger_check_set_lines(struct order_context *context)
 static void edit_line(const struct order_context *context, struct order_line *line,
                       struct line_edit edit)
 {
-    int64_t fewer_waiting = edit.waiting < 0 ? -edit.waiting : 0;
+    int64_t backorder_reduction = edit.backordered < 0 ? -edit.backordered : 0;
     const struct line_change change = {.op = edit.held > 0 ? HISTORY_RESERVE : HISTORY_RELEASE,
                                        .command = context->command,
-                                       .ordered = edit.held - fewer_waiting,
-                                       .backordered = -fewer_waiting};
-    if (edit.held != 0 || fewer_waiting != 0) {
+                                       .ordered = edit.held - backorder_reduction,
+                                       .backordered = -backorder_reduction};
+    if (edit.held != 0 || backorder_reduction != 0) {
         ledger_change_line(context->ledger, context->order, line, &change);
     }
-    if (edit.waiting > 0) {
-        ledger_promise(context, line, edit.waiting);
+    if (edit.backordered > 0) {
+        ledger_add_backorder(context, line, edit.backordered);
     }
 }
 

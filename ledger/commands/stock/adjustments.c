@@ -34,7 +34,7 @@ static const char SUPERSEDED[] =
 /* Reads the next character of a UTF-8 name, and returns it in lowercase if it is Latin, Greek or
  * Cyrillic. Characters longer than two bytes are read byte by byte. Locales are not used, because
  * all nodes must agree. */
-static unsigned take_lowercase(struct reader *name)
+static unsigned read_lowercase(struct reader *name)
 {
     unsigned c = read_u8(name);
     if ((c & 0xe0) != 0xc0) {
@@ -50,7 +50,7 @@ static unsigned take_lowercase(struct reader *name)
     return c >= 0x100 && c <= 0x177 ? c | 1 : c >= 0x400 && c <= 0x40f ? c + 0x50 : c;
 }
 
-static struct reader without_spaces(struct bytes name)
+static struct reader trim_spaces(struct bytes name)
 {
     struct reader in = reader_of(name);
     while (in.next != in.end && in.next[0] == ' ') {
@@ -68,10 +68,10 @@ bool ledger_is_same_person(const struct ledger *ledger, const struct ledger_comm
     if (command->authenticated || !ledger_has(ledger, FEATURE_NORMALIZED_ACTORS)) {
         return bytes_equal(command->actor, actor);
     }
-    struct reader a = without_spaces(command->actor);
-    struct reader b = without_spaces(actor);
+    struct reader a = trim_spaces(command->actor);
+    struct reader b = trim_spaces(actor);
     while (reader_left(&a) > 0 && reader_left(&b) > 0) {
-        if (take_lowercase(&a) != take_lowercase(&b)) {
+        if (read_lowercase(&a) != read_lowercase(&b)) {
             return false;
         }
     }
@@ -280,7 +280,8 @@ static void close_pending(struct ledger *ledger, const struct adjustment_slot *s
     }
 }
 
-static void conclude(struct ledger *ledger, struct adjustment_slot *slot, struct outcome outcome)
+static void remove_adjustment(struct ledger *ledger, struct adjustment_slot *slot,
+                              struct outcome outcome)
 {
     struct ledger_key key;
     assert(slot->found);
@@ -295,7 +296,7 @@ static void conclude(struct ledger *ledger, struct adjustment_slot *slot, struct
     slot->found = false;
 }
 
-static bool note_number(void *context, struct bytes key, struct bytes value)
+static bool collect_number(void *context, struct bytes key, struct bytes value)
 {
     uint64_t number = 0; /* adjustment numbers start at 1 */
     (void)value;
@@ -332,7 +333,7 @@ void ledger_supersede_pending(struct ledger *ledger, const struct stock_slot *le
     ledger_key_pending(&first, level->key, 0);
     ledger_key_pending(&end, level->key, UINT64_MAX);
     ledger_scan(ledger, LEDGER_KIND_PENDING, ledger_key_bytes(&first), ledger_key_bytes(&end),
-                note_number, &numbers);
+                collect_number, &numbers);
     for (struct reader in = reader_of(buffer_bytes(&numbers)); reader_left(&in) > 0;) {
         struct adjustment_slot *slot = load(ledger, read_u64(&in));
         const struct adjustment_record *record = &slot->record;
@@ -353,8 +354,8 @@ void ledger_supersede_pending(struct ledger *ledger, const struct stock_slot *le
     buffer_free(&numbers);
 }
 
-void ledger_end_adjustment(struct ledger *ledger, int64_t when_ms, struct bytes id,
-                           int64_t *bytes_left)
+void ledger_expire_adjustment(struct ledger *ledger, int64_t when_ms, struct bytes id,
+                              int64_t *bytes_left)
 {
     uint64_t number = 0;
     struct adjustment_slot *slot =
@@ -366,7 +367,7 @@ void ledger_end_adjustment(struct ledger *ledger, int64_t when_ms, struct bytes 
     }
     *bytes_left -= (int64_t)slot->stored_bytes;
     if (*bytes_left >= 0) {
-        conclude(ledger, slot, (struct outcome){.verdict = LEDGER_NOT_APPROVED});
+        remove_adjustment(ledger, slot, (struct outcome){.verdict = LEDGER_NOT_APPROVED});
     }
 }
 
@@ -395,7 +396,7 @@ struct approval {
     struct observation observation;  /* used only for a SetStock */
 };
 
-static const struct stock_slot *show_stock(struct approval *approval)
+static const struct stock_slot *load_and_report_stock(struct approval *approval)
 {
     const struct adjustment_record *record = &approval->slot->record;
     const struct ledger_command requested = {.sku = record->sku, .warehouse = record->warehouse};
@@ -410,7 +411,7 @@ static enum ledger_verdict check_set(struct approval *approval)
 {
     const struct adjustment_record *record = &approval->slot->record;
     struct observation *observation = &approval->observation;
-    const struct stock_slot *level = show_stock(approval);
+    const struct stock_slot *level = load_and_report_stock(approval);
     assert(record->is_set && !record->is_superseded);
     observation->difference = record->change;
     if (record->from.index != 0) {
@@ -480,7 +481,7 @@ void ledger_execute_approve_adjustment(struct ledger *ledger, const struct ledge
     result->verdict = check_approval(&approval);
     if (!ledger_should_apply(ledger, result)) {
         if (approval.slot->found && approval.slot->record.is_superseded) {
-            show_stock(&approval);
+            load_and_report_stock(&approval);
         }
         return;
     }
@@ -491,8 +492,8 @@ void ledger_execute_approve_adjustment(struct ledger *ledger, const struct ledge
         ledger_execute_adjust_stock(ledger, &approval.requested, result);
     }
     if (ledger_should_apply(ledger, result)) {
-        conclude(ledger, approval.slot,
-                 (struct outcome){.verdict = LEDGER_OK, .stock = &result->stock});
+        remove_adjustment(ledger, approval.slot,
+                          (struct outcome){.verdict = LEDGER_OK, .stock = &result->stock});
     }
 }
 
@@ -504,7 +505,7 @@ void ledger_execute_reject_adjustment(struct ledger *ledger, const struct ledger
     result->verdict = check_is_pending(slot, result);
     if (ledger_should_apply(ledger, result)) {
         ledger_record_rejection(ledger, &slot->record, command);
-        conclude(ledger, slot,
-                 (struct outcome){.verdict = LEDGER_NOT_APPROVED, .rejection = command});
+        remove_adjustment(ledger, slot,
+                          (struct outcome){.verdict = LEDGER_NOT_APPROVED, .rejection = command});
     }
 }

@@ -35,7 +35,7 @@ void ledger_explain_adjustment(struct ledger *ledger, const struct request_recor
                                struct ledger_result *result);
 /* Expires an adjustment, and subtracts its size from *bytes_left. If *bytes_left becomes negative,
  * the adjustment is left for the next log entry. */
-void ledger_end_adjustment(struct ledger *ledger, int64_t when_ms, struct bytes id,
-                           int64_t *bytes_left);
+void ledger_expire_adjustment(struct ledger *ledger, int64_t when_ms, struct bytes id,
+                              int64_t *bytes_left);
 
 #endif

@@ -105,7 +105,7 @@ struct record_list {
     uint32_t left;
 };
 
-static bool note_record(void *context, struct bytes key, struct bytes value)
+static bool collect_record(void *context, struct bytes key, struct bytes value)
 {
     struct record_list *list = context;
     write_bytes16(list->records, key);
@@ -124,7 +124,7 @@ uint32_t ledger_list_imported(struct ledger *ledger, const struct import_slot *i
     ledger_key_imported_bound(&end, import->tag, true);
     ledger_scan(ledger, LEDGER_KIND_IMPORT,
                 import->record.next.len != 0 ? import->record.next : ledger_key_bytes(&first),
-                ledger_key_bytes(&end), note_record, &list);
+                ledger_key_bytes(&end), collect_record, &list);
     return count - list.left;
 }
 

@@ -59,7 +59,7 @@ static bool contradicts_feed(const struct stock_observed *observed, int64_t occu
 
 /* Resolves a conflict between a feed row and a late movement. If feed_wins is set, the row becomes
  * a full observation. Otherwise the row stops being the basis of on_hand. */
-static void settle_feed(struct stock_observed *observed, bool feed_wins)
+static void resolve_feed_conflict(struct stock_observed *observed, bool feed_wins)
 {
     assert(observed->basis_ms > observed->time_ms);
     observed->time_ms = feed_wins ? observed->basis_ms : observed->time_ms;
@@ -85,10 +85,10 @@ static void post_offset(struct ledger *ledger, const struct posting *movement, i
  * so that on_hand is never negative in between. */
 static void post_with_offset(struct ledger *ledger, struct posting movement, int64_t offset)
 {
-    int64_t room = LIMIT_QUANTITY - movement.stock->record.on_hand;
+    int64_t headroom = LIMIT_QUANTITY - movement.stock->record.on_hand;
     bool more_follows = movement.more_follows;
-    bool offset_first = offset > 0 && offset <= room;
-    bool offset_last = offset < 0 || (offset > room && movement.change.on_hand < room);
+    bool offset_first = offset > 0 && offset <= headroom;
+    bool offset_last = offset < 0 || (offset > headroom && movement.change.on_hand < headroom);
     if (offset_first) {
         post_offset(ledger, &movement, offset, true);
     }
@@ -114,7 +114,7 @@ void ledger_post_late_movement(struct ledger *ledger, struct posting movement)
     bool feed_wins = false;
     if (contradicts_feed(observed, movement.occurred_ms, net)) {
         feed_wins = command->approved_by.len == 0; /* an approval overrules the feed row */
-        settle_feed(observed, feed_wins);
+        resolve_feed_conflict(observed, feed_wins);
     }
     post_with_offset(ledger, movement, -already_booked);
     if (feed_wins) {

@@ -18,8 +18,8 @@ static inline bool ledger_is_backdated(const struct ledger *ledger,
         return false;
     }
     /* Units that are discarded on arrival never stood on a shelf, so their time does not matter. */
-    bool passes_through = command->discard && command->kind != LEDGER_MARK_STOCK;
-    return !passes_through &&
+    bool discarded_on_arrival = command->discard && command->kind != LEDGER_MARK_STOCK;
+    return !discarded_on_arrival &&
            (command->pending_since_ms != 0 || command->occurred_at_ms < ledger_now_ms(ledger));
 }
 

@@ -56,12 +56,12 @@ void correction_fit_marks(struct posting *correction)
     assert(missing == 0);
 }
 
-/* Returns the stock level's new `observed` state. is_weak is true if the observation is a feed row
- * that made no correction. */
+/* Returns the stock level's new `observed` state. is_unchanged_feed_row is true if the observation
+ * is a feed row that made no correction. */
 static struct stock_observed next_observed_state(const struct ledger *ledger,
                                                  const struct stock_record *stock,
                                                  const struct observation *observation,
-                                                 bool is_weak)
+                                                 bool is_unchanged_feed_row)
 {
     int64_t time_ms = observation->time_ms;
     int64_t correction = observation_correction(observation, stock);
@@ -73,7 +73,7 @@ static struct stock_observed next_observed_state(const struct ledger *ledger,
         observed.shortfall = correction - observation->difference;
         observed.shortfall_ms = observed.shortfall != 0 ? ledger_now_ms(ledger) : 0;
     }
-    observed.time_ms = is_weak ? stock_observed_ms(stock) : time_ms;
+    observed.time_ms = is_unchanged_feed_row ? stock_observed_ms(stock) : time_ms;
     observed.newest_ms = larger(observed.newest_ms, time_ms);
     observed.newest_ms = observed.newest_ms > observed.time_ms ? observed.newest_ms : 0;
     observed.basis_ms = observed.basis_ms > observed.time_ms ? observed.basis_ms : 0;
@@ -107,9 +107,9 @@ void ledger_observe(struct ledger *ledger, const struct observation *observation
     correction.change.on_hand = observation_correction(observation, stock);
     correction_fit_marks(&correction);
     bool has_row = correction.change.on_hand != 0 || !slot->found;
-    bool is_weak = observation->is_feed && !has_row;
+    bool is_unchanged_feed_row = observation->is_feed && !has_row;
     if (is_dated) {
-        stock->observed = next_observed_state(ledger, stock, observation, is_weak);
+        stock->observed = next_observed_state(ledger, stock, observation, is_unchanged_feed_row);
         correction.occurred_ms = observation->time_ms;
     }
     if (has_row && is_plain(ledger, observation, &correction)) {
@@ -125,9 +125,10 @@ void ledger_observe(struct ledger *ledger, const struct observation *observation
     } else if (is_count) {
         ledger_save_stock(ledger, slot);
     } else if (is_dated) {
-        ledger_store_stock(ledger, slot);
+        ledger_save_stock_bookkeeping(ledger, slot);
     }
     if (is_dated) {
-        ledger_supersede_pending(ledger, slot, observation->time_ms, is_weak, correction.command);
+        ledger_supersede_pending(ledger, slot, observation->time_ms, is_unchanged_feed_row,
+                                 correction.command);
     }
 }

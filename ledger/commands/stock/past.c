@@ -86,7 +86,7 @@ struct row_search {
     struct history_record row; /* its strings are invalid after the scan */
 };
 
-static bool take_later_row(void *context, struct bytes key, struct bytes value)
+static bool visit_later_row(void *context, struct bytes key, struct bytes value)
 {
     struct row_search *search = context;
     struct history_record row;
@@ -132,13 +132,13 @@ static const char *find_first_after(struct ledger *ledger, const struct stock_sl
         return PURGED;
     }
     ledger_touch(ledger, SEARCH_LINES);
-    scan_rows(ledger, level, (struct row_link){0}, true, take_later_row, search);
+    scan_rows(ledger, level, (struct row_link){0}, true, visit_later_row, search);
     if (search->rows_left == 0 && !ledger_failed(ledger)) {
         struct time_bounds place = ledger_time_bounds(ledger, time_ms + 1);
         ledger_narrow_by_stock(ledger, level->key, &place, &ledger->error);
         search->rows_left = 1;
         scan_rows(ledger, level, (struct row_link){(int64_t)place.before + 1, 0}, false,
-                  take_later_row, search);
+                  visit_later_row, search);
     }
     return search->at.index != 0 && !search->row.has_available ? TOO_OLD : NULL;
 }
@@ -149,15 +149,15 @@ const char *ledger_expected_at(struct ledger *ledger, const struct stock_slot *l
     const struct stock_record *stock = &level->record;
     struct row_search first;
     struct dated_sums sums;
-    const char *unknown = find_first_after(ledger, level, time_ms, &first);
+    const char *refusal = find_first_after(ledger, level, time_ms, &first);
     *expected = net_quantity(net_of, stock_quantities_of(stock));
-    if (unknown != NULL || first.at.index == 0) {
-        return unknown;
+    if (refusal != NULL || first.at.index == 0) {
+        return refusal;
     }
     const struct dated_range range = {.from = first.at, .time_ms = time_ms, .net_of = net_of};
-    unknown = ledger_sum_dated(ledger, level, range, &sums);
+    refusal = ledger_sum_dated(ledger, level, range, &sums);
     *expected = sums.net + net_quantity(net_of, history_before(&first.row));
-    return unknown;
+    return refusal;
 }
 
 /* ---- movements between two times ---- */
@@ -169,7 +169,7 @@ struct movement_search {
     bool found;
 };
 
-static bool find_ordinary(void *context, struct bytes key, struct bytes value)
+static bool find_undated_movement(void *context, struct bytes key, struct bytes value)
 {
     struct movement_search *search = context;
     struct history_record row;
@@ -190,17 +190,17 @@ const char *ledger_moved_between(struct ledger *ledger, const struct stock_slot 
     struct movement_search search = {.ledger = ledger, .until_ms = until_ms};
     struct row_search first;
     struct dated_sums sums;
-    const char *unknown = find_first_after(ledger, level, time_ms, &first);
-    if (unknown != NULL) {
-        return unknown;
+    const char *refusal = find_first_after(ledger, level, time_ms, &first);
+    if (refusal != NULL) {
+        return refusal;
     }
     if (first.at.index != 0 && row_is_before(first.at, from)) {
         from = first.at;
     }
-    scan_rows(ledger, level, from, false, find_ordinary, &search);
+    scan_rows(ledger, level, from, false, find_undated_movement, &search);
     ledger_touch(ledger, search.rows);
     const struct dated_range range = {.from = from, .time_ms = time_ms, .until_ms = until_ms};
-    unknown = ledger_sum_dated(ledger, level, range, &sums);
+    refusal = ledger_sum_dated(ledger, level, range, &sums);
     *moved = search.found || sums.has_between || search.rows == LIMIT_DATED_ROWS;
-    return unknown;
+    return refusal;
 }

@@ -31,7 +31,7 @@ static void apply(struct ledger *ledger, const struct ledger_command *command,
         ledger_record_edit(ledger, slot, &before, command, false);
     } else if (memcmp(stock->policy_import, before.policy_import, sizeof before.policy_import) !=
                0) {
-        ledger_store_stock(ledger, slot);
+        ledger_save_stock_bookkeeping(ledger, slot);
     }
 }
 

@@ -140,7 +140,7 @@ bool ledger_exceeds_adjustment_limit(const struct ledger *ledger, const struct p
     return is_adjustment && limit != 0 && llabs(posting->change.on_hand) > limit;
 }
 
-static inline bool are_possible(struct stock_quantities quantities)
+static inline bool quantities_are_valid(struct stock_quantities quantities)
 {
 #define X(name, unused) | quantities.name
     return (0 STOCK_QUANTITIES(X, )) >= 0 && quantities.on_hand <= LIMIT_QUANTITY &&
@@ -148,7 +148,7 @@ static inline bool are_possible(struct stock_quantities quantities)
 #undef X
 }
 
-static void report_impossible(struct ledger *ledger, const struct posting *posting)
+static void report_invalid_posting(struct ledger *ledger, const struct posting *posting)
 {
     const struct stock_key level = posting->stock->key;
     const struct stock_record *stock = &posting->stock->record;
@@ -167,8 +167,8 @@ static void apply(struct ledger *ledger, const struct posting *posting)
     struct stock_record *stock = &slot->record;
     struct history_record row;
     begin_row(&row, ledger, posting);
-    if (!are_possible(history_after(&row))) {
-        report_impossible(ledger, posting);
+    if (!quantities_are_valid(history_after(&row))) {
+        report_invalid_posting(ledger, posting);
         return;
     }
     if (!slot->found) {

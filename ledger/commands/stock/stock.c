@@ -56,10 +56,10 @@ void ledger_save_stock(struct ledger *ledger, struct stock_slot *slot)
 {
     slot->record.updated_ms = ledger_now_ms(ledger);
     slot->record.last_index = ledger->index;
-    ledger_store_stock(ledger, slot);
+    ledger_save_stock_bookkeeping(ledger, slot);
 }
 
-void ledger_store_stock(struct ledger *ledger, struct stock_slot *slot)
+void ledger_save_stock_bookkeeping(struct ledger *ledger, struct stock_slot *slot)
 {
     assert(slot->record_key != NULL);
     struct buffer *value = ledger_encode_buffer(ledger);
@@ -68,7 +68,7 @@ void ledger_store_stock(struct ledger *ledger, struct stock_slot *slot)
                &slot->hash);
     slot->found = true;
     if (slot->to_cover != stock_is_to_cover(&slot->record)) {
-        ledger_note_to_cover(ledger, slot);
+        ledger_update_to_cover_row(ledger, slot);
     }
 }
 
@@ -105,12 +105,12 @@ void ledger_check_line_available(struct summed_line *line, int64_t available)
 
 void ledger_check_line_replacing(struct summed_line *line, struct own_units own)
 {
-    assert(line->stock != NULL && own.held >= 0 && own.waiting >= 0);
-    struct stock_record without = line->stock->record;
-    without.reserved -= own.held;
-    without.backordered -= own.waiting;
-    ledger_check_line_available(line, stock_available_if_enabled(&without));
-    if (without.retired) {
+    assert(line->stock != NULL && own.held >= 0 && own.backordered >= 0);
+    struct stock_record after_release = line->stock->record;
+    after_release.reserved -= own.held;
+    after_release.backordered -= own.backordered;
+    ledger_check_line_available(line, stock_available_if_enabled(&after_release));
+    if (after_release.retired) {
         line->reason = LEDGER_SKU_NOT_FOUND;
     }
 }

@@ -21,7 +21,7 @@ void ledger_read_stock(struct ledger *ledger, struct stock_key level, struct sto
 void ledger_save_stock(struct ledger *ledger, struct stock_slot *slot);
 /* Saves internal bookkeeping. Unlike ledger_save_stock, leaves updated_ms and last_index
  * unchanged. */
-void ledger_store_stock(struct ledger *ledger, struct stock_slot *slot);
+void ledger_save_stock_bookkeeping(struct ledger *ledger, struct stock_slot *slot);
 /* Records that the stock level was counted now. The caller saves the stock level. Set `changes` if
  * the count is about to change on_hand, so that earlier counts become stale. */
 void ledger_note_counted(const struct ledger *ledger, struct stock_slot *slot, bool changes);
@@ -37,7 +37,7 @@ void ledger_check_line_available(struct summed_line *line, int64_t available);
 /* Units that an order already has in a stock level, and that its new hold replaces. */
 struct own_units {
     int64_t held;
-    int64_t waiting; /* backordered */
+    int64_t backordered; /* backordered */
 };
 /* Checks the line against the units that would be available if `own` were released. A retired SKU
  * is refused with SKU_NOT_FOUND. */

@@ -39,31 +39,32 @@ static struct stock_command begin(struct ledger *ledger, const struct ledger_com
                     .command = command}};
 }
 
-static bool has_other_version(const struct stock_command *context)
+static bool has_version_mismatch(const struct stock_command *context)
 {
     return context->command->has_expected_version &&
            context->command->expected_version != context->posting.stock->record.version;
 }
 
-static bool is_large(const struct stock_command *context)
+static bool exceeds_adjustment_limit(const struct stock_command *context)
 {
     return context->command->approved_by.len == 0 &&
            ledger_exceeds_adjustment_limit(context->ledger, &context->posting);
 }
 
-/* Applies the setting largest_adjustment, and returns the final verdict. `quantities` is the
+/* Applies the setting largest_adjustment, and returns the final verdict. `quantity_verdict` is the
  * verdict of the checks on the stock level's quantities. */
-static enum ledger_verdict check_size(struct stock_command *context, enum ledger_verdict quantities)
+static enum ledger_verdict check_size(struct stock_command *context,
+                                      enum ledger_verdict quantity_verdict)
 {
     struct ledger *ledger = context->ledger;
-    if (!is_large(context)) {
-        return quantities;
+    if (!exceeds_adjustment_limit(context)) {
+        return quantity_verdict;
     }
     if (ledger->state.settings.larger_adjustments_wait == 0) {
         return ledger_exceeds_setting(ledger, context->result, LEDGER_SETTING_largest_adjustment);
     }
-    return quantities != LEDGER_OK
-               ? quantities
+    return quantity_verdict != LEDGER_OK
+               ? quantity_verdict
                : ledger_check_pending(ledger, context->command, context->result);
 }
 
@@ -122,7 +123,7 @@ static enum ledger_verdict check_set(struct stock_command *set, const struct obs
         set->result->replayed = true;
         return LEDGER_OK;
     }
-    if (has_other_version(set)) {
+    if (has_version_mismatch(set)) {
         return command->expected_version == 0 ? LEDGER_ALREADY_EXISTS : LEDGER_VERSION_MISMATCH;
     }
     if (observation_is_stale(observation, stock)) {
@@ -151,7 +152,7 @@ static void apply_set(struct stock_command *set)
     struct ledger *ledger = set->ledger;
     struct stock_slot *stock = set->posting.stock;
     int64_t change = set->posting.change.on_hand;
-    assert(!is_large(set) && !has_other_version(set));
+    assert(!exceeds_adjustment_limit(set) && !has_version_mismatch(set));
     if (set->observation.import != 0) {
         ledger_note_imported_stock(ledger, set->command, stock, &set->observation, set->imported);
     }
@@ -198,7 +199,7 @@ static enum ledger_verdict check_adjust(struct stock_command *adjust)
     if (!adjust->posting.stock->found) {
         return LEDGER_SKU_NOT_FOUND;
     }
-    if (has_other_version(adjust)) {
+    if (has_version_mismatch(adjust)) {
         return LEDGER_VERSION_MISMATCH;
     }
     if (change < 0 && -change > stock_sellable(stock) - stock->reserved &&

@@ -13,7 +13,7 @@
 
 /* Suppose that import B overwrote the values of import A, and A is undone first. Undoing B must
  * then withdraw the values of A as well. This constant limits the length of such a chain. */
-enum { MAX_COVERED_IMPORTS = 16 };
+enum { MAX_UNDO_CHAIN = 16 };
 
 struct undo {
     struct ledger *ledger;
@@ -47,7 +47,7 @@ static void restore_policies(struct undo *undo, struct stock_slot *level,
         struct imported_level earlier = *imported;
         bool restores = (imported->flags & IMPORTED_POLICY << i) != 0 &&
                         stock->policy_import[i] == undo->import.tag;
-        for (int depth = 0; restores && depth <= MAX_COVERED_IMPORTS; depth++) {
+        for (int depth = 0; restores && depth <= MAX_UNDO_CHAIN; depth++) {
             *stock_policy(stock, i) = earlier.policies[i];
             stock->policy_import[i] = earlier.policy_import[i];
             restores = load_undone(undo->ledger, earlier.policy_import[i], level,
@@ -70,7 +70,7 @@ static enum ledger_verdict withdraw(struct undo *undo, struct imported_level imp
         return LEDGER_COUNT_STALE;
     }
     for (int depth = 0;
-         depth < MAX_COVERED_IMPORTS &&
+         depth < MAX_UNDO_CHAIN &&
          load_undone(undo->ledger, imported.before.import, level, IMPORTED_STOCK, &earlier) &&
          !row_is_before(imported.from, earlier.from);
          depth++) {
@@ -125,11 +125,12 @@ static void save_edits(struct undo *undo, struct stock_slot *level,
 static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
 {
     struct ledger *ledger = undo->ledger;
-    struct stock_key named;
+    struct stock_key level_key;
     int64_t tag;
     ledger_touch(ledger, 2);
-    struct stock_slot *level =
-        ledger_key_read_imported(key, &tag, &named) ? ledger_load_stock(ledger, named) : NULL;
+    struct stock_slot *level = ledger_key_read_imported(key, &tag, &level_key)
+                                   ? ledger_load_stock(ledger, level_key)
+                                   : NULL;
     if (level == NULL || !level->found) {
         ledger_inconsistent(ledger, "an import names a stock level that does not exist");
         return;
@@ -157,12 +158,12 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
     if (corrects) {
         ledger_post(ledger, &correction);
     } else {
-        ledger_store_stock(ledger, level);
+        ledger_save_stock_bookkeeping(ledger, level);
     }
     /* A feed row that changed nothing is not worth reporting. */
     if (verdict != LEDGER_OK && (imported.flags & IMPORTED_CHANGE) != 0) {
         ledger_add_failed_line(ledger, undo->result,
-                               (struct ledger_failed_line){named.sku, named.warehouse,
+                               (struct ledger_failed_line){level_key.sku, level_key.warehouse,
                                                            imported.quantity, level->record.on_hand,
                                                            verdict});
         undo->import.record.undo.skipped++;

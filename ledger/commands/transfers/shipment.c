@@ -50,7 +50,8 @@ static struct transfer_slot *load_transfer(struct ledger *ledger, struct bytes i
 }
 
 /* Stores a closed transfer, replacing any earlier one with the same id. */
-static void keep_closed(struct ledger *ledger, struct bytes id, struct transfer_record *transfer)
+static void store_closed_transfer(struct ledger *ledger, struct bytes id,
+                                  struct transfer_record *transfer)
 {
     struct transfer_record earlier;
     struct ledger_key key;
@@ -98,7 +99,7 @@ static void save_transfer(struct ledger *ledger, struct bytes id, struct transfe
     ledger_remove(ledger, &key, transfer->hash);
     transfer->found = false;
     if (record->has_progress) {
-        keep_closed(ledger, id, record);
+        store_closed_transfer(ledger, id, record);
     }
 }
 
@@ -225,10 +226,10 @@ static struct transfer_line *find_line(struct transfer_slot *transfer, uint32_t 
                                        const struct summed_line *line)
 {
     for (; *at < transfer->record.line_count; ++*at) {
-        struct transfer_line *here = &transfer->lines[*at];
-        int compared = stock_compare(STOCK_KEY_OF(here), STOCK_KEY_OF(line));
+        struct transfer_line *candidate = &transfer->lines[*at];
+        int compared = stock_compare(STOCK_KEY_OF(candidate), STOCK_KEY_OF(line));
         if (compared >= 0) {
-            return compared == 0 ? here : NULL;
+            return compared == 0 ? candidate : NULL;
         }
     }
     return NULL;
@@ -237,7 +238,7 @@ static struct transfer_line *find_line(struct transfer_slot *transfer, uint32_t 
 static enum ledger_verdict check_receive(struct shipment *shipment)
 {
     struct line_set *lines = shipment->lines;
-    int64_t room = 0;
+    int64_t headroom = 0;
     uint32_t at = 0;
     uint32_t to = ledger_destination(shipment->command, shipment->transfer->record.to_warehouse);
     if (!shipment->transfer->found) {
@@ -248,13 +249,13 @@ static enum ledger_verdict check_receive(struct shipment *shipment)
         const struct transfer_line *shipped = find_line(shipment->transfer, &at, line);
         if (line_set_begins_sku(lines, i)) {
             const struct stock_key target = {line->sku, to};
-            room = LIMIT_QUANTITY - ledger_load_stock(shipment->ledger, target)->record.on_hand;
+            headroom = LIMIT_QUANTITY - ledger_load_stock(shipment->ledger, target)->record.on_hand;
         }
         line->available = shipped != NULL ? shipped->quantity : 0;
         if (line->quantity > line->available) {
             line->reason = LEDGER_QUANTITY_EXCEEDS_OPEN;
         }
-        room = line_check_capacity(line, room);
+        headroom = line_check_capacity(line, headroom);
     }
     enum ledger_verdict verdict = ledger_lines_verdict(shipment->ledger, lines, shipment->result);
     if (verdict == LEDGER_QUANTITY_EXCEEDS_OPEN) {

@@ -18,7 +18,7 @@ enum ledger_verdict ledger_check_departure(struct ledger *ledger,
                                            struct line_set *lines, struct ledger_result *result)
 {
     uint32_t to = ledger_warehouse(command->to_warehouse);
-    int64_t room = 0;
+    int64_t headroom = 0;
     /* Count the destinations as work of the entry. The sources are already counted. */
     ledger_touch(ledger, lines->count);
     for (uint32_t i = 0; i < lines->count; i++) {
@@ -26,14 +26,14 @@ enum ledger_verdict ledger_check_departure(struct ledger *ledger,
         if (line_set_begins_sku(lines, i)) {
             const struct stock_record *target =
                 &ledger_load_stock(ledger, (struct stock_key){line->sku, to})->record;
-            room = LIMIT_QUANTITY - target->on_hand - target->incoming;
+            headroom = LIMIT_QUANTITY - target->on_hand - target->incoming;
         }
         if (!command->from_outside) {
             line->stock = ledger_load_stock(ledger, STOCK_KEY_OF(line));
             ledger_check_line_replacing(line, (struct own_units){0});
             ledger_allow_observed_departure(ledger, command, line);
         }
-        room = line_check_capacity(line, room);
+        headroom = line_check_capacity(line, headroom);
     }
     return ledger_lines_verdict(ledger, lines, result);
 }
