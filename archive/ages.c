@@ -25,7 +25,7 @@ static int compare_age_records(const void *left, const void *right)
                        ((const struct age_record *)right)->key);
 }
 
-static void add(struct archive_ages *ages, struct age_record age_record)
+static void add_record(struct archive_ages *ages, struct age_record age_record)
 {
     if (ages->count < MAX_AGE_RECORDS) {
         ages->items = array_grow(ages->items, ages->count, sizeof age_record);
@@ -58,13 +58,13 @@ void archive_ages_advance(struct archive_ages *ages, int64_t elapsed_ms)
 
 int64_t archive_age_of(struct archive_ages *ages, const char *name)
 {
-    const struct age_record now = {hash64_of(bytes_of_string(name)), ages->clock_ms, true};
-    struct age_record *found =
-        ages->sorted_count == 0
-            ? NULL
-            : bsearch(&now, ages->items, ages->sorted_count, sizeof now, compare_age_records);
+    const struct age_record new_record = {hash64_of(bytes_of_string(name)), ages->clock_ms, true};
+    struct age_record *found = ages->sorted_count == 0
+                                   ? NULL
+                                   : bsearch(&new_record, ages->items, ages->sorted_count,
+                                             sizeof new_record, compare_age_records);
     if (found == NULL) {
-        add(ages, now);
+        add_record(ages, new_record);
         return 0;
     }
     found->is_used = true;
@@ -87,7 +87,7 @@ void archive_ages_free(struct archive_ages *ages)
 
 /* ---- loading and storing ---- */
 
-struct tables {
+struct listing {
     struct archive_store *store;
     struct archive_ages *ages;
     const char *current; /* the name of the table that was just stored */
@@ -102,7 +102,7 @@ static void decode(struct bytes content, int64_t clock_ms, struct archive_ages *
         struct age_record age_record = {.key = read_u64(&in)};
         age_record.seen_ms = read_i64(&in);
         if (age_record.seen_ms >= 0 && age_record.seen_ms <= clock_ms) {
-            add(ages, age_record);
+            add_record(ages, age_record);
         }
     }
     sort_and_deduplicate(ages, true);
@@ -110,15 +110,15 @@ static void decode(struct bytes content, int64_t clock_ms, struct archive_ages *
 
 static bool load_if_later(void *context, const struct archive_object *object, struct error *error)
 {
-    const struct tables *tables = context;
+    const struct listing *listing = context;
     struct buffer content = {0};
     int64_t clock_ms;
-    if (!parse_ages(object->name, &clock_ms) || clock_ms < tables->ages->clock_ms) {
+    if (!parse_ages(object->name, &clock_ms) || clock_ms < listing->ages->clock_ms) {
         return true;
     }
-    bool is_read = archive_store_get(tables->store, object->name, &content, error);
+    bool is_read = archive_store_get(listing->store, object->name, &content, error);
     if (is_read) {
-        decode(buffer_bytes(&content), clock_ms, tables->ages);
+        decode(buffer_bytes(&content), clock_ms, listing->ages);
     }
     buffer_free(&content);
     return is_read || error->kind == ERROR_DAMAGED;
@@ -128,9 +128,9 @@ bool archive_ages_load(struct archive_store *store, uint64_t timeline, struct ar
                        struct error *error)
 {
     object_name folder;
-    struct tables tables = {.store = store, .ages = ages};
+    struct listing listing = {.store = store, .ages = ages};
     archive_ages_free(ages);
-    return archive_store_list(store, name_of_ages_folder(timeline, folder), load_if_later, &tables,
+    return archive_store_list(store, name_of_ages_folder(timeline, folder), load_if_later, &listing,
                               error);
 }
 
@@ -139,11 +139,11 @@ bool archive_ages_load(struct archive_store *store, uint64_t timeline, struct ar
 static bool remove_if_earlier(void *context, const struct archive_object *object,
                               struct error *error)
 {
-    const struct tables *tables = context;
+    const struct listing *listing = context;
     int64_t clock_ms;
-    return !parse_ages(object->name, &clock_ms) || strcmp(object->name, tables->current) == 0 ||
-           clock_ms > tables->ages->clock_ms ||
-           archive_store_remove(tables->store, object->name, error);
+    return !parse_ages(object->name, &clock_ms) || strcmp(object->name, listing->current) == 0 ||
+           clock_ms > listing->ages->clock_ms ||
+           archive_store_remove(listing->store, object->name, error);
 }
 
 bool archive_ages_store(struct archive_store *store, uint64_t timeline, uint64_t writer,
@@ -152,7 +152,7 @@ bool archive_ages_store(struct archive_store *store, uint64_t timeline, uint64_t
     object_name name;
     object_name folder;
     struct buffer content = {0};
-    struct tables tables = {store, ages, name_of_ages(timeline, ages->clock_ms, writer, name)};
+    struct listing listing = {store, ages, name_of_ages(timeline, ages->clock_ms, writer, name)};
     sort_and_deduplicate(ages, true);
     for (size_t i = 0; i < ages->count; i++) {
         write_u64(&content, ages->items[i].key);
@@ -161,7 +161,7 @@ bool archive_ages_store(struct archive_store *store, uint64_t timeline, uint64_t
     bool stored =
         ages->count == 0 || (archive_store_put(store, name, buffer_bytes(&content), error) &&
                              archive_store_list(store, name_of_ages_folder(timeline, folder),
-                                                remove_if_earlier, &tables, error));
+                                                remove_if_earlier, &listing, error));
     buffer_free(&content);
     return stored;
 }

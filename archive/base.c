@@ -113,7 +113,7 @@ bool archive_base_commit(struct archive_store *store, uint64_t timeline,
     struct buffer content = {0};
     bool complete = archive_chunks_list(store, &chunks, error);
     for (size_t i = 0; complete && i < manifest->file_count; i++) {
-        complete = archive_chunks_have(&chunks, &manifest->files[i], error);
+        complete = archive_chunks_require(&chunks, &manifest->files[i], error);
     }
     encode_manifest(manifest, &content);
     bool stored = complete && archive_store_put(store, name_of_base(timeline, base, name),
@@ -140,7 +140,7 @@ bool archive_chunk_put(struct archive_store *store, struct hash128 hash, struct 
 }
 
 static bool read_file(struct archive_store *store, const struct archive_file *file,
-                      struct buffer *data, archive_take_bytes take, void *context,
+                      struct buffer *data, archive_consume_bytes consume, void *context,
                       struct error *error)
 {
     uint32_t crc = 0;
@@ -156,7 +156,7 @@ static bool read_file(struct archive_store *store, const struct archive_file *fi
                                 "the chunks of %s in %s do not match the base backup's manifest",
                                 file->name, archive_store_name(store));
         }
-        if (!take(context, buffer_bytes(data), error)) {
+        if (!consume(context, buffer_bytes(data), error)) {
             return false;
         }
     }
@@ -164,12 +164,12 @@ static bool read_file(struct archive_store *store, const struct archive_file *fi
 }
 
 bool archive_base_read(struct archive_store *store, const struct archive_manifest *manifest,
-                       archive_take_bytes take, void *context, struct error *error)
+                       archive_consume_bytes consume, void *context, struct error *error)
 {
     struct buffer data = {0};
     bool is_read = true;
     for (size_t i = 0; is_read && i < manifest->file_count; i++) {
-        is_read = read_file(store, &manifest->files[i], &data, take, context, error);
+        is_read = read_file(store, &manifest->files[i], &data, consume, context, error);
     }
     buffer_free(&data);
     return is_read;
@@ -219,8 +219,8 @@ struct archive_chunk *archive_chunks_find(const struct archive_chunks *chunks, s
                : bsearch(&key, chunks->items, chunks->count, sizeof key, compare_chunks);
 }
 
-bool archive_chunks_have(const struct archive_chunks *chunks, const struct archive_file *file,
-                         struct error *error)
+bool archive_chunks_require(const struct archive_chunks *chunks, const struct archive_file *file,
+                            struct error *error)
 {
     object_name name;
     for (size_t i = 0; i < archive_chunk_count(file->size); i++) {

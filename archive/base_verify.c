@@ -15,8 +15,8 @@ struct file_reader {
     struct archive_store *store;
     const struct archive_file *file;
     struct buffer data;
-    size_t loaded; /* index of the chunk in `data`, or SIZE_MAX */
-    size_t summed; /* how many chunks `crc` covers */
+    size_t loaded_chunk;       /* index of the chunk in `data`, or SIZE_MAX */
+    size_t checksummed_chunks; /* how many chunks `crc` covers */
     uint32_t crc;
 };
 
@@ -33,19 +33,19 @@ static bool load_chunk(struct file_reader *reader, size_t chunk, struct error *e
     if (cancelled != NULL && atomic_load(cancelled)) {
         return error_set(error, "reading it was cancelled");
     }
-    if (reader->loaded != chunk) {
-        reader->loaded = SIZE_MAX;
+    if (reader->loaded_chunk != chunk) {
+        reader->loaded_chunk = SIZE_MAX;
         if (!archive_chunk_get(reader->store, reader->file->chunks[chunk], &reader->data, error)) {
             return false;
         }
         if (reader->data.len != archive_chunk_size(reader->file->size, chunk)) {
             return refuse_mismatch(reader, error);
         }
-        reader->loaded = chunk;
+        reader->loaded_chunk = chunk;
     }
-    if (reader->summed == chunk) {
+    if (reader->checksummed_chunks == chunk) {
         reader->crc = crc32c(reader->crc, reader->data.data, reader->data.len);
-        reader->summed++;
+        reader->checksummed_chunks++;
     }
     return true;
 }
@@ -88,28 +88,28 @@ static bool verify_file(struct archive_store *store, const struct archive_manife
                         const struct archive_file *file, struct copy_check *check,
                         struct error *error)
 {
-    struct file_reader reader = {.store = store, .file = file, .loaded = SIZE_MAX};
+    struct file_reader reader = {.store = store, .file = file, .loaded_chunk = SIZE_MAX};
     const struct copied_file copied = {file->name, file->size, read_range, &reader};
     enum check_result result = copy_check_file(check, &copied, error);
-    bool is_sound = result == CHECK_SOUND;
+    bool is_intact = result == CHECK_SOUND;
     if (result == CHECK_DAMAGED) {
         error->kind = ERROR_DAMAGED;
     }
-    while (is_sound && reader.summed < archive_chunk_count(file->size)) {
-        is_sound = load_chunk(&reader, reader.summed, error);
+    while (is_intact && reader.checksummed_chunks < archive_chunk_count(file->size)) {
+        is_intact = load_chunk(&reader, reader.checksummed_chunks, error);
     }
-    is_sound = is_sound && (reader.crc == file->crc || refuse_mismatch(&reader, error)) &&
-               (strcmp(file->name, "CURRENT") != 0 ||
-                check_current(manifest, buffer_bytes(&reader.data), error));
+    is_intact = is_intact && (reader.crc == file->crc || refuse_mismatch(&reader, error)) &&
+                (strcmp(file->name, "CURRENT") != 0 ||
+                 check_current(manifest, buffer_bytes(&reader.data), error));
     buffer_free(&reader.data);
-    return is_sound;
+    return is_intact;
 }
 
 bool archive_base_verify(struct archive_store *store, struct archive_manifest *manifest,
                          archive_count_bytes count, void *context, struct error *error)
 {
     struct copy_check check = {0};
-    bool is_sound = true;
+    bool is_intact = true;
     bool is_readable = true;
     /* The loop makes two passes over the files. The first checks the database's MANIFEST, which
      * describes the tables. The second checks all other files. */
@@ -123,15 +123,15 @@ bool archive_base_verify(struct archive_store *store, struct archive_manifest *m
         file->is_verified = verify_file(store, manifest, file, &check, &failure);
         if (!file->is_verified) {
             is_readable = failure.kind == ERROR_DAMAGED;
-            if (is_sound || !is_readable) {
+            if (is_intact || !is_readable) {
                 *error = failure;
             }
-            is_sound = false;
+            is_intact = false;
         }
         if (count != NULL) {
             count(context, file->size);
         }
     }
     copy_check_free(&check);
-    return is_sound;
+    return is_intact;
 }

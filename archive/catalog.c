@@ -93,7 +93,8 @@ static void raise_to(uint64_t *highest, uint64_t value)
     *highest = value > *highest ? value : *highest;
 }
 
-static bool is_too_new(const struct loading *loading, uint64_t id, uint64_t first_index)
+static bool is_beyond_first_listing(const struct loading *loading, uint64_t id,
+                                    uint64_t first_index)
 {
     if (loading->earlier == NULL) {
         return false;
@@ -130,7 +131,7 @@ static bool add_object(void *context, const struct archive_object *object, struc
                          archive_store_name(loading->store), MAX_LISTED_OBJECTS, MAX_TIMELINES);
     }
     if (parse_segment(object->name, &id, &segment) &&
-        !is_too_new(loading, id, segment.first_index)) {
+        !is_beyond_first_listing(loading, id, segment.first_index)) {
         struct archive_timeline *timeline = find_or_add(loading->catalog, id);
         segment.bytes = object->size;
         timeline->segments =
@@ -239,8 +240,8 @@ static void recover_lost_steps(struct archive_timeline *timeline)
 
 /* Extends the range to include an entry. range->last_ms stays the latest time since the last
  * step. */
-static void advance(const struct archive_timeline *timeline, struct archive_range *range,
-                    uint64_t index, int64_t time_ms)
+static void extend_to_entry(const struct archive_timeline *timeline, struct archive_range *range,
+                            uint64_t index, int64_t time_ms)
 {
     if (has_step(timeline, range->last_index, index) ||
         (time_ms > range->last_ms && !has_step(timeline, index, range->last_index))) {
@@ -267,8 +268,8 @@ static void drop_steps_outside_ranges(struct archive_timeline *timeline)
 
 /* Extends the range with consecutive segments, starting at position `next`. Returns the position of
  * the first segment that does not connect to the range. */
-static size_t extend(const struct archive_timeline *timeline, size_t next,
-                     struct archive_range *range)
+static size_t extend_with_segments(const struct archive_timeline *timeline, size_t next,
+                                   struct archive_range *range)
 {
     for (; next < timeline->segment_count; next++) {
         const struct archive_segment *segment = &timeline->segments[next];
@@ -277,7 +278,7 @@ static size_t extend(const struct archive_timeline *timeline, size_t next,
             break;
         }
         if (segment->last_index > range->last_index) {
-            advance(timeline, range, segment->last_index, segment->last_ms);
+            extend_to_entry(timeline, range, segment->last_index, segment->last_ms);
         }
     }
     return next;
@@ -291,7 +292,7 @@ static void find_ranges(struct archive_timeline *timeline)
     for (size_t i = 0; i < timeline->base_count; i++) {
         const struct archive_base *base = &timeline->bases[i];
         if (range != NULL && base->index <= range->last_index + 1) {
-            advance(timeline, range, base->index, base->time_ms);
+            extend_to_entry(timeline, range, base->index, base->time_ms);
             range->is_log_missing = false;
         } else {
             if (range != NULL) {
@@ -303,7 +304,7 @@ static void find_ranges(struct archive_timeline *timeline)
                                             .first_ms = base->time_ms,
                                             .last_ms = base->time_ms};
         }
-        next_segment = extend(timeline, next_segment, range);
+        next_segment = extend_with_segments(timeline, next_segment, range);
     }
     if (range != NULL && range->last_index < timeline->last_index) {
         range->gap_last_index = timeline->last_index;
@@ -353,7 +354,7 @@ static bool load(struct archive_store *store, const struct archive_catalog *earl
     return true;
 }
 
-static bool lacks_segments(const struct archive_catalog *catalog)
+static bool has_log_gap(const struct archive_catalog *catalog)
 {
     for (size_t i = 0; i < catalog->timeline_count; i++) {
         const struct archive_timeline *timeline = &catalog->timelines[i];
@@ -376,7 +377,7 @@ bool archive_catalog_load(struct archive_store *store, struct archive_catalog *c
                           struct error *error)
 {
     bool loaded = load(store, NULL, catalog, error);
-    if (loaded && lacks_segments(catalog)) {
+    if (loaded && has_log_gap(catalog)) {
         struct archive_catalog first = *catalog;
         loaded = load(store, &first, catalog, error);
         archive_catalog_free(&first);

@@ -14,7 +14,8 @@
 
 /* Returns a negative number if the target is before the range, 0 if it is inside, and a positive
  * number if it is after. */
-static int locate(const struct archive_target *target, const struct archive_range *range)
+static int compare_with_range(const struct archive_target *target,
+                              const struct archive_range *range)
 {
     if (target->time_ms != 0) {
         return (target->time_ms > range->last_ms) - (target->time_ms < range->first_ms);
@@ -22,12 +23,12 @@ static int locate(const struct archive_target *target, const struct archive_rang
     return (target->index > range->last_index) - (target->index < range->first_index);
 }
 
-static bool choose_in(const struct archive_timeline *timeline, const struct archive_target *target,
-                      struct archive_point *point)
+static bool choose_in_timeline(const struct archive_timeline *timeline,
+                               const struct archive_target *target, struct archive_point *point)
 {
     for (size_t i = timeline->range_count; i-- > 0;) {
         const struct archive_range *range = &timeline->ranges[i];
-        if (locate(target, range) != 0) {
+        if (compare_with_range(target, range) != 0) {
             continue;
         }
         *point = (struct archive_point){
@@ -46,8 +47,8 @@ static bool choose_in(const struct archive_timeline *timeline, const struct arch
     return false;
 }
 
-static bool refuse(const struct archive_timeline *timeline, const struct archive_target *target,
-                   struct error *error)
+static bool refuse_target(const struct archive_timeline *timeline,
+                          const struct archive_target *target, struct error *error)
 {
     char wanted[64];
     char time[ARCHIVE_TIME_TEXT_BYTES];
@@ -63,10 +64,10 @@ static bool refuse(const struct archive_timeline *timeline, const struct archive
         snprintf(wanted, sizeof wanted, "index %" PRIu64, target->index);
     }
     const struct archive_range *range = &timeline->ranges[timeline->range_count - 1];
-    while (range > timeline->ranges && locate(target, range) < 0) {
+    while (range > timeline->ranges && compare_with_range(target, range) < 0) {
         range--;
     }
-    if (locate(target, range) < 0) {
+    if (compare_with_range(target, range) < 0) {
         return error_refuse(error, ERROR_ARGUMENT,
                             "%s is before the start of the archive: timeline %016" PRIx64
                             " can be restored from %s (index %" PRIu64 ")",
@@ -91,14 +92,14 @@ static bool refuse(const struct archive_timeline *timeline, const struct archive
 }
 
 /* Returns the latest timeline that begins at or before the target, or else the oldest timeline. */
-static const struct archive_timeline *nearest(const struct archive_catalog *catalog,
-                                              const struct archive_target *target)
+static const struct archive_timeline *nearest_timeline(const struct archive_catalog *catalog,
+                                                       const struct archive_target *target)
 {
     const struct archive_timeline *found = archive_current_timeline(catalog);
     for (size_t i = catalog->timeline_count; i-- > 0;) {
         if (catalog->timelines[i].range_count > 0 && !catalog->timelines[i].is_abandoned) {
             found = &catalog->timelines[i];
-            if (locate(target, &found->ranges[0]) >= 0) {
+            if (compare_with_range(target, &found->ranges[0]) >= 0) {
                 break;
             }
         }
@@ -176,24 +177,24 @@ bool archive_choose(const struct archive_catalog *catalog, const struct archive_
         wanted.index = named->last_index;
     }
     if (named != NULL) {
-        return choose_in(named, &wanted, point) || refuse(named, &wanted, error);
+        return choose_in_timeline(named, &wanted, point) || refuse_target(named, &wanted, error);
     }
     for (size_t i = catalog->timeline_count; i-- > 0;) {
         const struct archive_timeline *timeline = &catalog->timelines[i];
         if (timeline->is_abandoned || timeline->range_count == 0) {
             continue;
         }
-        if (choose_in(timeline, &wanted, point)) {
+        if (choose_in_timeline(timeline, &wanted, point)) {
             return true;
         }
         /* The index is in a gap of this timeline. Do not fall back to an earlier timeline, which
          * would have a different entry at that index. */
         if (wanted.index > timeline->ranges[0].first_index &&
             wanted.index <= timeline->last_index) {
-            return refuse(timeline, &wanted, error);
+            return refuse_target(timeline, &wanted, error);
         }
     }
-    return refuse(nearest(catalog, &wanted), &wanted, error);
+    return refuse_target(nearest_timeline(catalog, &wanted), &wanted, error);
 }
 
 bool archive_point_use_earlier_base(struct archive_point *point)

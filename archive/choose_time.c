@@ -15,17 +15,17 @@
 
 #define MAX_CANDIDATES 8
 
-struct pass {
+struct epoch {
     uint64_t first_index;
     uint64_t last_index;
     int64_t first_ms;
     int64_t last_ms;
     /* The earliest time that any later step went back to, or INT64_MAX in the last epoch. */
-    int64_t returned_ms;
+    int64_t set_back_to_ms;
 };
 
 /* The last entry of an epoch that has a time at or before wanted_ms. */
-struct place {
+struct position {
     int64_t wanted_ms;
     uint64_t index;
     int64_t time_ms;
@@ -37,7 +37,7 @@ struct candidates {
     size_t count;
 };
 
-static void add(struct candidates *candidates, uint64_t index)
+static void add_candidate(struct candidates *candidates, uint64_t index)
 {
     size_t count = candidates->count;
     if (count < MAX_CANDIDATES && (count == 0 || candidates->indexes[count - 1] != index)) {
@@ -47,88 +47,90 @@ static void add(struct candidates *candidates, uint64_t index)
 
 static bool note_entry(void *context, const struct archive_entry *entry, struct error *error)
 {
-    struct place *place = context;
+    struct position *position = context;
     (void)error;
-    if (place->next_ms == 0 && entry->time_ms > place->wanted_ms) {
-        place->index = entry->index - 1;
-        place->next_ms = entry->time_ms;
-    } else if (place->next_ms == 0) {
-        place->time_ms = entry->time_ms;
+    if (position->next_ms == 0 && entry->time_ms > position->wanted_ms) {
+        position->index = entry->index - 1;
+        position->next_ms = entry->time_ms;
+    } else if (position->next_ms == 0) {
+        position->time_ms = entry->time_ms;
     }
     return true;
 }
 
-/* Fills in `place` for one epoch. Reads only the first segment that ends after the wanted time or
- * extends beyond the epoch. */
-static bool locate(struct archive_store *store, const struct archive_timeline *timeline,
-                   const struct pass *pass, struct place *place, struct error *error)
+/* Fills in `position` for one epoch. Reads only the first segment that ends after the wanted time
+ * or extends beyond the epoch. */
+static bool find_position(struct archive_store *store, const struct archive_timeline *timeline,
+                          const struct epoch *epoch, struct position *position, struct error *error)
 {
-    place->index = pass->last_index;
-    place->time_ms = pass->first_ms;
+    position->index = epoch->last_index;
+    position->time_ms = epoch->first_ms;
     for (size_t i = 0; i < timeline->segment_count; i++) {
         const struct archive_segment *segment = &timeline->segments[i];
-        if (segment->last_index < pass->first_index || segment->first_index > pass->last_index) {
+        if (segment->last_index < epoch->first_index || segment->first_index > epoch->last_index) {
             continue;
         }
-        if (segment->last_index <= pass->last_index && segment->last_ms <= place->wanted_ms) {
-            place->time_ms = segment->last_ms > place->time_ms ? segment->last_ms : place->time_ms;
+        if (segment->last_index <= epoch->last_index && segment->last_ms <= position->wanted_ms) {
+            position->time_ms =
+                segment->last_ms > position->time_ms ? segment->last_ms : position->time_ms;
             continue;
         }
         return archive_log_read_range(
             store, timeline,
-            segment->first_index > pass->first_index ? segment->first_index : pass->first_index,
-            segment->last_index < pass->last_index ? segment->last_index : pass->last_index,
-            note_entry, place, error);
+            segment->first_index > epoch->first_index ? segment->first_index : epoch->first_index,
+            segment->last_index < epoch->last_index ? segment->last_index : epoch->last_index,
+            note_entry, position, error);
     }
     return true;
 }
 
-static struct pass pass_of(const struct archive_timeline *timeline, size_t number)
+static struct epoch epoch_at(const struct archive_timeline *timeline, size_t number)
 {
     const struct archive_step *steps = timeline->steps;
     const struct archive_range *first = &timeline->ranges[0];
     const struct archive_range *last = &timeline->ranges[timeline->range_count - 1];
     bool is_last = number == timeline->step_count;
-    struct pass pass = {
+    struct epoch epoch = {
         .first_index = number == 0 ? first->first_index : steps[number - 1].index,
         .first_ms = number == 0 ? first->first_ms : steps[number - 1].to_ms,
         .last_index = is_last ? last->last_index : steps[number].index - 1,
         .last_ms = is_last ? last->last_ms : steps[number].from_ms,
-        .returned_ms = INT64_MAX,
+        .set_back_to_ms = INT64_MAX,
     };
     for (size_t i = number; i < timeline->step_count; i++) {
-        pass.returned_ms = steps[i].to_ms < pass.returned_ms ? steps[i].to_ms : pass.returned_ms;
+        epoch.set_back_to_ms =
+            steps[i].to_ms < epoch.set_back_to_ms ? steps[i].to_ms : epoch.set_back_to_ms;
     }
-    return pass;
+    return epoch;
 }
 
 static bool find_candidates(struct archive_store *store, const struct archive_timeline *timeline,
                             int64_t time_ms, struct candidates *candidates, struct error *error)
 {
     for (size_t number = 0; number <= timeline->step_count; number++) {
-        const struct pass pass = pass_of(timeline, number);
-        struct place place = {.wanted_ms = time_ms};
-        if (time_ms > pass.last_ms && candidates->count > 0) {
+        const struct epoch epoch = epoch_at(timeline, number);
+        struct position position = {.wanted_ms = time_ms};
+        if (time_ms > epoch.last_ms && candidates->count > 0) {
             /* The time also matched an earlier epoch, but may instead mean the end of this
              * epoch. */
-            add(candidates, pass.last_index);
+            add_candidate(candidates, epoch.last_index);
         }
-        if (time_ms < pass.first_ms || time_ms > pass.last_ms) {
+        if (time_ms < epoch.first_ms || time_ms > epoch.last_ms) {
             continue;
         }
-        if (!locate(store, timeline, &pass, &place, error)) {
+        if (!find_position(store, timeline, &epoch, &position, error)) {
             return false;
         }
-        if (time_ms < pass.returned_ms) {
-            add(candidates, place.index);
-            if (place.next_ms > pass.returned_ms) {
-                add(candidates, pass.last_index);
+        if (time_ms < epoch.set_back_to_ms) {
+            add_candidate(candidates, position.index);
+            if (position.next_ms > epoch.set_back_to_ms) {
+                add_candidate(candidates, epoch.last_index);
             }
-        } else if (place.time_ms > pass.returned_ms) {
+        } else if (position.time_ms > epoch.set_back_to_ms) {
             /* The entry at this position was itself stamped too late, so it is a candidate. If it
              * had a correct time, the clock would have jumped over the wanted time, and this epoch
              * would have no candidate. */
-            add(candidates, place.index);
+            add_candidate(candidates, position.index);
         }
     }
     return true;

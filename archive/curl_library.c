@@ -16,7 +16,7 @@ static struct error failure;
 /* Looks up a symbol and stores its address in the function pointer at `function`. It uses memcpy
  * because ISO C has no conversion from void * to a function pointer, although POSIX guarantees that
  * they are compatible. */
-static bool find(void *handle, const char *name, void *function)
+static bool load_symbol(void *handle, const char *name, void *function)
 {
     void *address = dlsym(handle, name);
     memcpy(function, (void *)&address, sizeof address);
@@ -28,17 +28,17 @@ static void load(void)
     CURLcode (*global_init)(long flags);
     curl_version_info_data *(*version_info)(CURLversion age);
     void *handle = dlopen(LIBRARY, RTLD_NOW | RTLD_LOCAL);
-    bool found = handle != NULL && find(handle, "curl_global_init", (void *)&global_init) &&
-                 find(handle, "curl_version_info", (void *)&version_info) &&
-                 find(handle, "curl_easy_init", (void *)&library.init) &&
-                 find(handle, "curl_easy_reset", (void *)&library.reset) &&
-                 find(handle, "curl_easy_cleanup", (void *)&library.cleanup) &&
-                 find(handle, "curl_easy_setopt", (void *)&library.set) &&
-                 find(handle, "curl_easy_perform", (void *)&library.perform) &&
-                 find(handle, "curl_easy_getinfo", (void *)&library.info) &&
-                 find(handle, "curl_easy_strerror", (void *)&library.describe) &&
-                 find(handle, "curl_slist_append", (void *)&library.list_append) &&
-                 find(handle, "curl_slist_free_all", (void *)&library.list_free);
+    bool found = handle != NULL && load_symbol(handle, "curl_global_init", (void *)&global_init) &&
+                 load_symbol(handle, "curl_version_info", (void *)&version_info) &&
+                 load_symbol(handle, "curl_easy_init", (void *)&library.init) &&
+                 load_symbol(handle, "curl_easy_reset", (void *)&library.reset) &&
+                 load_symbol(handle, "curl_easy_cleanup", (void *)&library.cleanup) &&
+                 load_symbol(handle, "curl_easy_setopt", (void *)&library.set) &&
+                 load_symbol(handle, "curl_easy_perform", (void *)&library.perform) &&
+                 load_symbol(handle, "curl_easy_getinfo", (void *)&library.info) &&
+                 load_symbol(handle, "curl_easy_strerror", (void *)&library.describe) &&
+                 load_symbol(handle, "curl_slist_append", (void *)&library.list_append) &&
+                 load_symbol(handle, "curl_slist_free_all", (void *)&library.list_free);
     if (!found) {
         error_refuse(&failure, ERROR_ARGUMENT,
                      "cannot load libcurl, which is needed for buckets (%s): install libcurl4",

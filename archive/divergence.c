@@ -122,8 +122,8 @@ static bool stop_at_late_command(void *context, const struct archive_entry *entr
     return !search->is_found || error_set(error, "the search has ended");
 }
 
-static bool compare(struct archive_store *store, struct archive_timeline *earlier,
-                    const struct archive_timeline *later, struct error *error)
+static bool check_divergence(struct archive_store *store, struct archive_timeline *earlier,
+                             const struct archive_timeline *later, struct error *error)
 {
     struct search search = {0};
     bool is_loaded = load_fork(store, earlier, later, &search.fork, error);
@@ -154,11 +154,11 @@ bool archive_divergence_find(struct archive_store *store, struct archive_catalog
         if (timeline->is_abandoned || timeline->sequence == 0) {
             continue;
         }
-        if (next != NULL && !compare(store, timeline, next, error)) {
+        if (next != NULL && !check_divergence(store, timeline, next, error)) {
             return false;
         }
         if (next != NULL && next != current && timeline->diverges_from == 0 &&
-            !compare(store, timeline, current, error)) {
+            !check_divergence(store, timeline, current, error)) {
             return false;
         }
         next = timeline;

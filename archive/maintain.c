@@ -55,8 +55,8 @@ bool archive_timeline_confirm(struct archive_store *store, const struct archive_
         return is_present;
     }
     bool is_listed = archive_catalog_load(store, &catalog, error);
-    const struct archive_timeline *rest = archive_catalog_find(&catalog, timeline->id);
-    bool has_base = is_listed && rest != NULL && rest->base_count > 0;
+    const struct archive_timeline *listed = archive_catalog_find(&catalog, timeline->id);
+    bool has_base = is_listed && listed != NULL && listed->base_count > 0;
     archive_catalog_free(&catalog);
     if (has_base) {
         return archive_timeline_create(store, timeline, error);
@@ -87,7 +87,8 @@ struct checks {
 
 /* Removes the record of any other check, even one with a later time, which can only come from a
  * wrong clock. */
-static bool remove_others(void *context, const struct archive_object *object, struct error *error)
+static bool remove_other_check(void *context, const struct archive_object *object,
+                               struct error *error)
 {
     const struct checks *checks = context;
     int64_t time_ms;
@@ -100,7 +101,7 @@ bool archive_check_record(struct archive_store *store, int64_t now_ms, struct er
     object_name name;
     struct checks checks = {store, now_ms};
     return archive_store_put(store, name_of_check(now_ms, name), BYTES_LITERAL(""), error) &&
-           archive_store_list(store, FOLDER_CHECKS, remove_others, &checks, error);
+           archive_store_list(store, FOLDER_CHECKS, remove_other_check, &checks, error);
 }
 
 static bool note_latest(void *context, const struct archive_object *object, struct error *error)
@@ -114,7 +115,7 @@ static bool note_latest(void *context, const struct archive_object *object, stru
     return true;
 }
 
-bool archive_check_time(struct archive_store *store, int64_t *time_ms, struct error *error)
+bool archive_last_check_time(struct archive_store *store, int64_t *time_ms, struct error *error)
 {
     *time_ms = 0;
     return archive_store_list(store, FOLDER_CHECKS, note_latest, time_ms, error);

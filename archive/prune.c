@@ -128,8 +128,8 @@ static bool may_prune(const struct pruning *pruning, const struct archive_timeli
 /* Returns the point for a trial restore of `base`. The point is the end of the segment that follows
  * `base`, because that segment has a digest to compare. A restore starts from the last base backup
  * at or before the point, so the result may refer to a later base backup than `base`. */
-static struct archive_point trial_for(const struct archive_timeline *timeline,
-                                      const struct archive_base *base)
+static struct archive_point trial_point_for(const struct archive_timeline *timeline,
+                                            const struct archive_base *base)
 {
     struct archive_point point = {.timeline = timeline, .base = base, .last_index = base->index};
     for (size_t i = 0; i < timeline->segment_count && point.last_index == base->index; i++) {
@@ -155,13 +155,13 @@ static struct plan plan_for(const struct pruning *pruning, const struct archive_
     struct plan plan = {.timeline = timeline, .is_pruned = may_prune(pruning, timeline)};
     if (plan.is_pruned && keep_ms != 0 && anchor != NULL) {
         plan.anchor = anchor;
-        plan.trial = trial_for(timeline, anchor);
+        plan.trial = trial_point_for(timeline, anchor);
     }
     return plan;
 }
 
-static bool removes(const struct pruning *pruning, const struct plan *plan,
-                    const struct archive_base *base)
+static bool will_remove_base(const struct pruning *pruning, const struct plan *plan,
+                             const struct archive_base *base)
 {
     return plan->anchor != NULL && base != plan->anchor && base != plan->trial.base &&
            age_of_base(pruning->retention, plan->timeline->id, base) >= pruning->retention->keep_ms;
@@ -169,23 +169,24 @@ static bool removes(const struct pruning *pruning, const struct plan *plan,
 
 /* ---- verifying the base backups to keep ---- */
 
-static bool keep_base(struct pruning *pruning, uint64_t timeline, const struct archive_base *base,
-                      bool verifies, struct error *error)
+static bool check_kept_base(struct pruning *pruning, uint64_t timeline,
+                            const struct archive_base *base, bool should_verify,
+                            struct error *error)
 {
     object_name name;
     struct archive_manifest manifest;
-    bool is_sound = archive_manifest_load(pruning->store, timeline, base, &manifest, error);
-    for (size_t i = 0; is_sound && i < manifest.file_count; i++) {
+    bool is_intact = archive_manifest_load(pruning->store, timeline, base, &manifest, error);
+    for (size_t i = 0; is_intact && i < manifest.file_count; i++) {
         const struct archive_file *file = &manifest.files[i];
-        is_sound = archive_chunks_have(&pruning->chunks, file, error);
-        for (size_t chunk = 0; is_sound && chunk < archive_chunk_count(file->size); chunk++) {
+        is_intact = archive_chunks_require(&pruning->chunks, file, error);
+        for (size_t chunk = 0; is_intact && chunk < archive_chunk_count(file->size); chunk++) {
             archive_chunks_find(&pruning->chunks, file->chunks[chunk])->is_marked = true;
         }
     }
-    is_sound = is_sound &&
-               (!verifies || archive_base_verify(pruning->store, &manifest, NULL, NULL, error));
+    is_intact = is_intact && (!should_verify ||
+                              archive_base_verify(pruning->store, &manifest, NULL, NULL, error));
     archive_manifest_free(&manifest);
-    return is_sound || error_wrap(error, "base backup %s", name_of_base(timeline, base, name));
+    return is_intact || error_wrap(error, "base backup %s", name_of_base(timeline, base, name));
 }
 
 /* Replaces an ERROR_DAMAGED by an ordinary error if the base backup is missing only because another
@@ -204,17 +205,18 @@ static void reclassify_if_pruned(struct archive_store *store, uint64_t id,
     archive_catalog_free(&fresh);
 }
 
-static bool keep_bases(struct pruning *pruning, const struct plan *plan, struct error *error)
+static bool check_kept_bases(struct pruning *pruning, const struct plan *plan, struct error *error)
 {
     const struct archive_timeline *timeline = plan->timeline;
     bool removes_any = false;
     for (size_t i = 0; i < timeline->base_count; i++) {
-        removes_any |= removes(pruning, plan, &timeline->bases[i]);
+        removes_any |= will_remove_base(pruning, plan, &timeline->bases[i]);
     }
     for (size_t i = 0; i < timeline->base_count; i++) {
         const struct archive_base *base = &timeline->bases[i];
-        if (!removes(pruning, plan, base) &&
-            !keep_base(pruning, timeline->id, base, removes_any && base == plan->anchor, error)) {
+        if (!will_remove_base(pruning, plan, base) &&
+            !check_kept_base(pruning, timeline->id, base, removes_any && base == plan->anchor,
+                             error)) {
             reclassify_if_pruned(pruning->store, timeline->id, base, error);
             return false;
         }
@@ -321,7 +323,7 @@ static bool prune_timeline(struct pruning *pruning, const struct plan *plan, str
     uint64_t first_base_index = 0;
     uint64_t log_end = 0;
     for (size_t i = timeline->base_count; i-- > 0;) {
-        if (!removes(pruning, plan, &timeline->bases[i])) {
+        if (!will_remove_base(pruning, plan, &timeline->bases[i])) {
             first_base_index = timeline->bases[i].index;
         } else if (!remove_base(pruning, timeline->id, &timeline->bases[i], error)) {
             return false;
@@ -378,7 +380,7 @@ bool archive_prune(struct archive_store *store, const struct archive_catalog *ca
     }
     bool ok = archive_chunks_list(store, &pruning.chunks, error);
     for (size_t i = 0; ok && i < catalog->timeline_count; i++) {
-        ok = keep_bases(&pruning, &plans[i], error);
+        ok = check_kept_bases(&pruning, &plans[i], error);
     }
     for (size_t i = 0; ok && i < catalog->timeline_count; i++) {
         ok = !plans[i].is_pruned || prune_timeline(&pruning, &plans[i], error);

@@ -85,7 +85,7 @@ static int on_progress(void *context, curl_off_t a, curl_off_t b, curl_off_t c, 
     return is_cancelled(context);
 }
 
-static const char *text_of(struct buffer *buffer)
+static const char *as_c_string(struct buffer *buffer)
 {
     buffer_append(buffer, "", 1);
     return (const char *)buffer->data;
@@ -120,11 +120,11 @@ static struct curl_slist *make_headers(const struct s3 *s3, const struct request
     for (size_t i = 0; i < sizeof hash; i++) {
         buffer_printf(&line, "%02x", hash[i]);
     }
-    struct curl_slist *list = add_header(s3, NULL, text_of(&line));
+    struct curl_slist *list = add_header(s3, NULL, as_c_string(&line));
     if (s3->config.session_token != NULL) {
         buffer_clear(&line);
         buffer_printf(&line, "x-amz-security-token: %s", s3->config.session_token);
-        list = add_header(s3, list, text_of(&line));
+        list = add_header(s3, list, as_c_string(&line));
     }
     if (request->body.len > 0) {
         list = add_header(s3, list, "Content-Type: application/octet-stream");
@@ -148,10 +148,10 @@ static void configure(struct archive_store *store, struct request *request)
     } else {
         buffer_printf(&text, "%s/%s%s", s3->config.bucket_url, s3->config.prefix, request->name);
     }
-    curl->set(handle, CURLOPT_URL, text_of(&text));
+    curl->set(handle, CURLOPT_URL, as_c_string(&text));
     buffer_clear(&text);
     buffer_printf(&text, "aws:amz:%s:s3", s3->config.region);
-    curl->set(handle, CURLOPT_AWS_SIGV4, text_of(&text));
+    curl->set(handle, CURLOPT_AWS_SIGV4, as_c_string(&text));
     buffer_free(&text);
     curl->set(handle, CURLOPT_USERNAME, s3->config.key_id);
     curl->set(handle, CURLOPT_PASSWORD, s3->config.secret);
@@ -439,7 +439,7 @@ static const char *make_query(struct buffer *query, const char *token, const cha
     buffer_printf(query, "list-type=2&prefix=");
     append_encoded(query, prefix);
     append_encoded(query, folder);
-    return text_of(query);
+    return as_c_string(query);
 }
 
 static bool list(struct archive_store *store, const char *folder, archive_visit_object visit,

@@ -20,7 +20,7 @@
 #define MAX_LINE_BYTES   16384
 #define MAX_ATTEMPTS     100000
 
-static const char *variable(const char *name)
+static const char *nonempty_env(const char *name)
 {
     const char *value = getenv(name);
     return value != NULL && value[0] != '\0' ? value : NULL;
@@ -34,16 +34,16 @@ static char *copy_text(struct bytes text)
 }
 
 /* Sets *field to a copy of `value`, unless the field is already set or the value is empty. */
-static void set(char **field, struct bytes value)
+static void set_if_unset(char **field, struct bytes value)
 {
     if (*field == NULL && value.len > 0) {
         *field = copy_text(value);
     }
 }
 
-static void set_from(char **field, const char *name)
+static void set_from_env(char **field, const char *name)
 {
-    set(field, bytes_of_string(variable(name)));
+    set_if_unset(field, bytes_of_string(nonempty_env(name)));
 }
 
 /* ---- the credentials file ---- */
@@ -70,7 +70,8 @@ static void read_setting(struct bytes line, struct s3_config *config)
     for (size_t i = 0; i < sizeof settings / sizeof settings[0]; i++) {
         if (bytes_equal(bytes_trim(bytes_of(line.data, key_len)),
                         bytes_of_string(settings[i].key))) {
-            set(settings[i].field, bytes_trim(bytes_of(equals + 1, line.len - key_len - 1)));
+            set_if_unset(settings[i].field,
+                         bytes_trim(bytes_of(equals + 1, line.len - key_len - 1)));
         }
     }
 }
@@ -95,9 +96,10 @@ static bool read_profile(FILE *file, const char *profile, struct s3_config *conf
 static bool read_credentials_file(struct s3_config *config, struct error *error)
 {
     char path[PATH_MAX];
-    const char *named = variable("AWS_SHARED_CREDENTIALS_FILE");
-    const char *home = variable("HOME");
-    const char *profile = variable("AWS_PROFILE") != NULL ? variable("AWS_PROFILE") : "default";
+    const char *named = nonempty_env("AWS_SHARED_CREDENTIALS_FILE");
+    const char *home = nonempty_env("HOME");
+    const char *profile =
+        nonempty_env("AWS_PROFILE") != NULL ? nonempty_env("AWS_PROFILE") : "default";
     if (named != NULL) {
         snprintf(path, sizeof path, "%s", named);
     } else {
@@ -126,12 +128,12 @@ static bool read_credentials_file(struct s3_config *config, struct error *error)
 
 static bool load_credentials(struct s3_config *config, struct error *error)
 {
-    set_from(&config->key_id, "AWS_ACCESS_KEY_ID");
-    set_from(&config->secret, "AWS_SECRET_ACCESS_KEY");
+    set_from_env(&config->key_id, "AWS_ACCESS_KEY_ID");
+    set_from_env(&config->secret, "AWS_SECRET_ACCESS_KEY");
     if (config->key_id == NULL && config->secret == NULL) {
         return read_credentials_file(config, error);
     }
-    set_from(&config->session_token, "AWS_SESSION_TOKEN");
+    set_from_env(&config->session_token, "AWS_SESSION_TOKEN");
     return (config->key_id != NULL && config->secret != NULL) ||
            error_refuse(error, ERROR_ARGUMENT,
                         "only one of AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY is set: set both");
@@ -139,7 +141,7 @@ static bool load_credentials(struct s3_config *config, struct error *error)
 
 /* ---- the address ---- */
 
-static bool is_one_word(const char *text)
+static bool is_visible_ascii(const char *text)
 {
     for (; text != NULL && *text != '\0'; text++) {
         if ((unsigned char)*text <= ' ' || (unsigned char)*text > '~') {
@@ -151,8 +153,8 @@ static bool is_one_word(const char *text)
 
 static bool has_valid_key(const struct s3_config *config)
 {
-    return is_one_word(config->key_id) && is_one_word(config->secret) &&
-           is_one_word(config->session_token);
+    return is_visible_ascii(config->key_id) && is_visible_ascii(config->secret) &&
+           is_visible_ascii(config->session_token);
 }
 
 static bool check_values(const struct s3_config *config, struct error *error)
@@ -168,7 +170,7 @@ static bool check_values(const struct s3_config *config, struct error *error)
                             config->region);
     }
     return endpoint == NULL ||
-           (is_one_word(endpoint) && strpbrk(endpoint, "?#@") == NULL &&
+           (is_visible_ascii(endpoint) && strpbrk(endpoint, "?#@") == NULL &&
             (strncmp(endpoint, "https://", 8) == 0 || strncmp(endpoint, "http://", 7) == 0)) ||
            error_refuse(error, ERROR_ARGUMENT,
                         "invalid endpoint: set AWS_ENDPOINT_URL to https://HOST[:PORT]");
@@ -254,7 +256,7 @@ static char *make_bucket_url(const struct s3_config *config, struct bytes bucket
 
 static bool load_max_attempts(struct s3_config *config, struct error *error)
 {
-    const char *text = variable("AWS_MAX_ATTEMPTS");
+    const char *text = nonempty_env("AWS_MAX_ATTEMPTS");
     if (text == NULL) {
         return true;
     }
@@ -272,19 +274,19 @@ bool s3_config_load(const char *destination, struct s3_config *config, struct er
     struct bytes bucket = bytes_of(name, strspn(name, NAME_CHARACTERS));
     const char *prefix = name + bucket.len;
     *config = (struct s3_config){0};
-    set_from(&config->endpoint, "AWS_ENDPOINT_URL_S3");
-    set_from(&config->endpoint, "AWS_ENDPOINT_URL");
-    set_from(&config->region, "AWS_REGION");
-    set_from(&config->region, "AWS_DEFAULT_REGION");
-    set_from(&config->ca_bundle, "AWS_CA_BUNDLE");
-    set_from(&config->addressing_style, "AWS_S3_ADDRESSING_STYLE");
+    set_from_env(&config->endpoint, "AWS_ENDPOINT_URL_S3");
+    set_from_env(&config->endpoint, "AWS_ENDPOINT_URL");
+    set_from_env(&config->region, "AWS_REGION");
+    set_from_env(&config->region, "AWS_DEFAULT_REGION");
+    set_from_env(&config->ca_bundle, "AWS_CA_BUNDLE");
+    set_from_env(&config->addressing_style, "AWS_S3_ADDRESSING_STYLE");
     if (!check_destination(destination, bucket, prefix, error) ||
         !load_credentials(config, error)) {
         return false;
     }
-    set_from(&config->ca_bundle, "SSL_CERT_FILE");
-    set(&config->region, BYTES_LITERAL("us-east-1"));
-    set(&config->addressing_style, BYTES_LITERAL("auto"));
+    set_from_env(&config->ca_bundle, "SSL_CERT_FILE");
+    set_if_unset(&config->region, BYTES_LITERAL("us-east-1"));
+    set_if_unset(&config->addressing_style, BYTES_LITERAL("auto"));
     if (!check_values(config, error) || !check_style(config, error) ||
         !load_max_attempts(config, error)) {
         return false;
@@ -298,7 +300,7 @@ bool s3_config_load(const char *destination, struct s3_config *config, struct er
 }
 
 /* Swaps two strings. Returns true if they differ. */
-static bool swap(char **a, char **b)
+static bool swap_and_compare(char **a, char **b)
 {
     char *first = *a;
     *a = *b;
@@ -313,9 +315,9 @@ bool s3_config_reload_credentials(struct s3_config *config)
     bool has_changed = false;
     if (config->has_credentials_file && read_credentials_file(&fresh, &ignored) &&
         has_valid_key(&fresh)) {
-        has_changed |= swap(&config->key_id, &fresh.key_id);
-        has_changed |= swap(&config->secret, &fresh.secret);
-        has_changed |= swap(&config->session_token, &fresh.session_token);
+        has_changed |= swap_and_compare(&config->key_id, &fresh.key_id);
+        has_changed |= swap_and_compare(&config->secret, &fresh.secret);
+        has_changed |= swap_and_compare(&config->session_token, &fresh.session_token);
     }
     s3_config_free(&fresh);
     return has_changed;

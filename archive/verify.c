@@ -15,7 +15,7 @@ struct verification {
     struct archive_store *store;
     struct archive_findings *findings;
     struct archive_chunks chunks; /* a chunk is marked once its file is verified */
-    struct archive_catalog fresh;
+    struct archive_catalog reloaded;
 };
 
 static void count_bytes(void *context, uint64_t bytes)
@@ -69,14 +69,14 @@ static bool note_failure(struct verification *run, uint64_t id, const struct arc
     if (damage.kind != ERROR_DAMAGED) {
         return false;
     }
-    if (is_pruned(&run->fresh, id, base, segment)) {
+    if (is_pruned(&run->reloaded, id, base, segment)) {
         return true;
     }
-    archive_catalog_free(&run->fresh);
-    if (!archive_catalog_load(run->store, &run->fresh, error)) {
+    archive_catalog_free(&run->reloaded);
+    if (!archive_catalog_load(run->store, &run->reloaded, error)) {
         return false;
     }
-    if (!is_pruned(&run->fresh, id, base, segment)) {
+    if (!is_pruned(&run->reloaded, id, base, segment)) {
         report(run, &damage);
     }
     return true;
@@ -84,14 +84,15 @@ static bool note_failure(struct verification *run, uint64_t id, const struct arc
 
 /* ---- base backups ---- */
 
-/* Marks the file's chunks if `marks` is set. Returns true if all of them were already marked. */
-static bool mark_chunks(struct verification *run, const struct archive_file *file, bool marks)
+/* Marks the file's chunks if `should_mark` is set. Returns true if all of them were already marked.
+ */
+static bool mark_chunks(struct verification *run, const struct archive_file *file, bool should_mark)
 {
     bool were_marked = true;
     for (size_t i = 0; i < archive_chunk_count(file->size); i++) {
         struct archive_chunk *chunk = archive_chunks_find(&run->chunks, file->chunks[i]);
         were_marked = were_marked && chunk->is_marked;
-        chunk->is_marked |= marks;
+        chunk->is_marked |= should_mark;
     }
     return were_marked;
 }
@@ -100,16 +101,16 @@ static bool verify_files(struct verification *run, struct archive_manifest *mani
                          struct error *error)
 {
     for (size_t i = 0; i < manifest->file_count; i++) {
-        if (!archive_chunks_have(&run->chunks, &manifest->files[i], error)) {
+        if (!archive_chunks_require(&run->chunks, &manifest->files[i], error)) {
             return false;
         }
         manifest->files[i].is_verified = mark_chunks(run, &manifest->files[i], false);
     }
-    bool is_sound = archive_base_verify(run->store, manifest, count_bytes, run, error);
+    bool is_intact = archive_base_verify(run->store, manifest, count_bytes, run, error);
     for (size_t i = 0; i < manifest->file_count; i++) {
         mark_chunks(run, &manifest->files[i], manifest->files[i].is_verified);
     }
-    return is_sound;
+    return is_intact;
 }
 
 static bool verify_base(struct verification *run, uint64_t id, const struct archive_base *base,
@@ -199,7 +200,7 @@ bool archive_verify(struct archive_store *store, const struct archive_catalog *c
     for (size_t i = 0; is_read && i < catalog->timeline_count; i++) {
         is_read = verify_timeline(&run, &catalog->timelines[i], error);
     }
-    archive_catalog_free(&run.fresh);
+    archive_catalog_free(&run.reloaded);
     archive_chunks_free(&run.chunks);
     return is_read;
 }

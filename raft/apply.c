@@ -22,7 +22,7 @@
 
 #define APPLY_READ_ENTRIES 64
 
-static uint64_t may_apply_up_to(const struct replica *replica)
+static uint64_t last_applicable_index(const struct replica *replica)
 {
     if (PLANTED(ACK_BEFORE_QUORUM) && replica->state == REPLICA_LEADER) {
         return replica->durable_index;
@@ -38,7 +38,7 @@ bool replica_has_more_to_apply(const struct replica *replica)
 {
     /* Rule 12: nothing is applied while a snapshot install replaces the state. */
     return !replica->install.in_progress && replica->applying == NULL && !replica->is_halted &&
-           replica->applied_index < may_apply_up_to(replica);
+           replica->applied_index < last_applicable_index(replica);
 }
 
 static void note_applied(struct replica *replica, const struct entry *entry)
@@ -82,7 +82,7 @@ bool replica_apply_committed(struct replica *replica, struct error *error)
            replica->applied_entries < limits->apply_iteration_entries &&
            replica->applied_bytes < limits->apply_iteration_bytes) {
         uint64_t first = replica->applied_index + 1;
-        uint64_t left = may_apply_up_to(replica) - first + 1;
+        uint64_t left = last_applicable_index(replica) - first + 1;
         size_t wanted = limits->apply_iteration_entries - replica->applied_entries;
         wanted = wanted < APPLY_READ_ENTRIES ? wanted : APPLY_READ_ENTRIES;
         wanted = left < wanted ? (size_t)left : wanted;

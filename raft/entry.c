@@ -17,7 +17,7 @@
 struct entry_box {
     struct entry entry;
     atomic_uint references;
-    void *taken; /* the buffer from entry_new_take; NULL if the data follows the box */
+    void *owned_data; /* the buffer from entry_new_take; NULL if the data follows the box */
 };
 
 static struct entry_box *box_of(struct entry *entry)
@@ -31,7 +31,7 @@ struct entry *entry_new_take(enum entry_type type, struct buffer *data)
     struct entry_box *box = memory_zalloc(sizeof *box);
     box->entry.type = type;
     box->entry.data = buffer_bytes(data);
-    box->taken = data->data;
+    box->owned_data = data->data;
     atomic_init(&box->references, 1);
     *data = (struct buffer){0};
     return &box->entry;
@@ -45,7 +45,7 @@ struct entry *entry_new_copy(uint64_t index, uint64_t term, enum entry_type type
         memcpy(copy, data.data, data.len);
     }
     box->entry = (struct entry){index, term, type, bytes_of(copy, data.len)};
-    box->taken = NULL;
+    box->owned_data = NULL;
     atomic_init(&box->references, 1);
     return &box->entry;
 }
@@ -68,7 +68,7 @@ void entry_release(struct entry *entry)
     unsigned before = atomic_fetch_sub_explicit(&box->references, 1, memory_order_acq_rel);
     assert(before > 0);
     if (before == 1) {
-        free(box->taken);
+        free(box->owned_data);
         free(box);
     }
 }

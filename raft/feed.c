@@ -355,10 +355,10 @@ bool replica_feed(struct replica *replica, struct raft_event *event, struct entr
     if (PLANTED(STALE_APPEND_FED)) {
         planted_poison_stack();
     }
-    struct replica_lent_vote lent;
-    replica_lend_vote(replica, event, &lent);
+    struct replica_voter_override voter_override;
+    replica_begin_voter_override(replica, event, &voter_override);
     int rv = raft_step(&replica->raft, event, &update);
-    replica_take_vote_back(replica, &lent);
+    replica_end_voter_override(replica, &voter_override);
     if (rv != 0) {
         if (event->type == RAFT_SUBMIT) {
             raft_free(event->submit.entries[0].batch);
@@ -369,9 +369,9 @@ bool replica_feed(struct replica *replica, struct raft_event *event, struct entr
     }
     bool has_entries = (update.flags & RAFT_UPDATE_ENTRIES) != 0 && update.entries.n > 0;
     void *batch = has_entries ? update.entries.batch[0].batch : NULL;
-    bool taken = process_update(replica, &update, source, source_count, error);
+    bool processed = process_update(replica, &update, source, source_count, error);
     raft_free(batch); /* the replica owns the batch, even if process_update failed */
-    return taken;
+    return processed;
 }
 
 bool replica_settle_changes(struct replica *replica, uint64_t up_to, struct error *error)

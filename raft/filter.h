@@ -38,12 +38,12 @@ struct peer_message filter_stale_offer_rejection(const struct peer_message *offe
 struct filter_reply_context {
     enum replica_state state;
     uint64_t current_term;
-    bool over_this_connection; /* a request was sent to the peer over its current connection */
-    uint64_t match_index;      /* leader only: highest index that the peer is known to have */
+    bool has_sent_request; /* a request was sent to the peer over its current connection */
+    uint64_t match_index;  /* leader only: highest index that the peer is known to have */
 };
 /* Returns true if the reply must be processed, and false if it is stale. */
 bool filter_reply_is_current(const struct peer_message *reply,
-                             const struct filter_reply_context *asked);
+                             const struct filter_reply_context *context);
 
 /* ---- filter_vote.c: rule 6 ---- */
 

@@ -66,30 +66,30 @@ struct peer_message filter_stale_offer_rejection(const struct peer_message *offe
 }
 
 bool filter_reply_is_current(const struct peer_message *reply,
-                             const struct filter_reply_context *asked)
+                             const struct filter_reply_context *context)
 {
-    if (reply->sent_term != asked->current_term && !PLANTED(OLD_ECHO_COUNTS)) {
+    if (reply->sent_term != context->current_term && !PLANTED(OLD_ECHO_COUNTS)) {
         return false;
     }
     if (reply->type == PEER_READ_INDEX_RESULT) {
-        return asked->state == REPLICA_LEADER;
+        return context->state == REPLICA_LEADER;
     }
     if (reply->type == PEER_READ_ANSWER) {
-        return asked->state == REPLICA_FOLLOWER;
+        return context->state == REPLICA_FOLLOWER;
     }
-    if (!asked->over_this_connection && !PLANTED(OLD_CONNECTION_COUNTS)) {
+    if (!context->has_sent_request && !PLANTED(OLD_CONNECTION_COUNTS)) {
         return false;
     }
     if (reply->type == PEER_REQUEST_VOTE_RESULT) {
-        return asked->state == REPLICA_CANDIDATE || PLANTED(LATE_VOTE_COUNTS);
+        return context->state == REPLICA_CANDIDATE || PLANTED(LATE_VOTE_COUNTS);
     }
     assert(reply->type == PEER_APPEND_ENTRIES_RESULT);
-    if (asked->state != REPLICA_LEADER) {
+    if (context->state != REPLICA_LEADER) {
         return false;
     }
-    if (reply->append_entries_result.term > asked->current_term) {
+    if (reply->append_entries_result.term > context->current_term) {
         return true;
     }
     uint64_t rejected = reply->append_entries_result.rejected;
-    return rejected == 0 || rejected > asked->match_index || PLANTED(LATE_REJECTION_COUNTS);
+    return rejected == 0 || rejected > context->match_index || PLANTED(LATE_REJECTION_COUNTS);
 }

@@ -60,14 +60,14 @@ static void add_moment(struct replica *replica, uint64_t ms, uint64_t commit_ind
     if (commit_index > freshness->commit_index) {
         freshness->commit_index = commit_index;
     }
-    size_t place = freshness->waiting_count == 0 ? 0 : 1;
-    freshness->waiting[place] = (struct replica_moment){ms, freshness->commit_index, replica->term};
-    freshness->waiting_count = place + 1;
+    size_t slot = freshness->waiting_count == 0 ? 0 : 1;
+    freshness->waiting[slot] = (struct replica_moment){ms, freshness->commit_index, replica->term};
+    freshness->waiting_count = slot + 1;
 }
 
 /* ---- the leader's confirmed time ---- */
 
-static int later_first(const void *a, const void *b)
+static int compare_descending(const void *a, const void *b)
 {
     uint64_t x = *(const uint64_t *)a;
     uint64_t y = *(const uint64_t *)b;
@@ -93,7 +93,7 @@ static uint64_t confirmed_ms(const struct replica *replica)
     if (PLANTED(AGE_OF_OLD_ECHO)) {
         return replica->now_ms;
     }
-    qsort(echoed_ms, count, sizeof echoed_ms[0], later_first);
+    qsort(echoed_ms, count, sizeof echoed_ms[0], compare_descending);
     return echoed_ms[count / 2];
 }
 

@@ -36,9 +36,9 @@ bool replica_postpones_campaign(const struct replica *replica)
     if (replica->abstains || PLANTED(HALTED_NEVER_CAMPAIGNS)) {
         return true;
     }
-    uint64_t since_ms = replica->leader_contact_ms > replica->leaderless_ms
+    uint64_t since_ms = replica->leader_contact_ms > replica->last_led_ms
                             ? replica->leader_contact_ms
-                            : replica->leaderless_ms;
+                            : replica->last_led_ms;
     uint64_t delay_ms = REPLICA_HALTED_ELECTION_TIMEOUTS * (uint64_t)replica->election_timeout_ms;
     return replica->now_ms - since_ms < delay_ms && !PLANTED(HALTED_CAMPAIGNS_EARLY);
 }

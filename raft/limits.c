@@ -10,31 +10,31 @@
 #include "base/limits.h"
 #include "raft/replica.h"
 
-static size_t limit_or(size_t given, size_t otherwise)
+static size_t limit_or_default(size_t given, size_t default_value)
 {
-    return given != 0 ? given : otherwise;
+    return given != 0 ? given : default_value;
 }
 
 struct replica_limits replica_limits_complete(const struct replica_limits *given)
 {
     const struct replica_limits limits = {
-        .tail_entries = limit_or(given->tail_entries, LIMIT_LOG_TAIL_ENTRIES),
-        .tail_bytes = limit_or(given->tail_bytes, LIMIT_LOG_TAIL_BYTES),
-        .unsynced_entries = limit_or(given->unsynced_entries, LIMIT_UNSYNCED_ENTRIES),
-        .unsynced_bytes = limit_or(given->unsynced_bytes, LIMIT_UNSYNCED_BYTES),
-        .inflight_entries = limit_or(given->inflight_entries, LIMIT_INFLIGHT_ENTRIES),
-        .inflight_bytes = limit_or(given->inflight_bytes, LIMIT_INFLIGHT_BYTES),
+        .tail_entries = limit_or_default(given->tail_entries, LIMIT_LOG_TAIL_ENTRIES),
+        .tail_bytes = limit_or_default(given->tail_bytes, LIMIT_LOG_TAIL_BYTES),
+        .unsynced_entries = limit_or_default(given->unsynced_entries, LIMIT_UNSYNCED_ENTRIES),
+        .unsynced_bytes = limit_or_default(given->unsynced_bytes, LIMIT_UNSYNCED_BYTES),
+        .inflight_entries = limit_or_default(given->inflight_entries, LIMIT_INFLIGHT_ENTRIES),
+        .inflight_bytes = limit_or_default(given->inflight_bytes, LIMIT_INFLIGHT_BYTES),
         .raft_inflight_entries =
-            limit_or(given->raft_inflight_entries, LIMIT_RAFT_INFLIGHT_ENTRIES),
-        .append_entries = limit_or(given->append_entries, LIMIT_APPEND_ENTRIES),
-        .append_bytes = limit_or(given->append_bytes, LIMIT_APPEND_BYTES),
+            limit_or_default(given->raft_inflight_entries, LIMIT_RAFT_INFLIGHT_ENTRIES),
+        .append_entries = limit_or_default(given->append_entries, LIMIT_APPEND_ENTRIES),
+        .append_bytes = limit_or_default(given->append_bytes, LIMIT_APPEND_BYTES),
         .append_iteration_bytes =
-            limit_or(given->append_iteration_bytes, LIMIT_APPEND_ITERATION_BYTES),
+            limit_or_default(given->append_iteration_bytes, LIMIT_APPEND_ITERATION_BYTES),
         .apply_iteration_entries =
-            limit_or(given->apply_iteration_entries, LIMIT_APPLY_ITERATION_ENTRIES),
+            limit_or_default(given->apply_iteration_entries, LIMIT_APPLY_ITERATION_ENTRIES),
         .apply_iteration_bytes =
-            limit_or(given->apply_iteration_bytes, LIMIT_APPLY_ITERATION_BYTES),
-        .trailing_entries = limit_or(given->trailing_entries, SNAPSHOT_TRAILING_ENTRIES),
+            limit_or_default(given->apply_iteration_bytes, LIMIT_APPLY_ITERATION_BYTES),
+        .trailing_entries = limit_or_default(given->trailing_entries, SNAPSHOT_TRAILING_ENTRIES),
     };
     /* Peers refuse larger appends, and the transport's queue must hold all frames of one append. */
     assert(limits.append_entries <= LIMIT_APPEND_ENTRIES);

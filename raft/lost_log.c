@@ -54,7 +54,7 @@ void replica_note_vote(struct replica *replica)
     }
 }
 
-/* Moves to the term after lost_term and becomes a follower. Unlike leave_term, this works in any
+/* Moves to the term after lost_term and becomes a follower. Unlike advance_term, this works in any
  * state and needs no known leader. It feeds libraft a synthetic vote request from a candidate with
  * an empty log, and discards libraft's reply. */
 static bool step_down(struct replica *replica, uint64_t peer_id, struct error *error)
@@ -91,7 +91,7 @@ bool replica_note_reverted(struct replica *replica, uint64_t peer_id, uint64_t t
 
 /* Moves to the next term. libraft adopts a new term only from a message, so this feeds it a
  * synthetic append. libraft rejects the append, and nothing but the term changes. */
-static bool leave_term(struct replica *replica, struct error *error)
+static bool advance_term(struct replica *replica, struct error *error)
 {
     struct raft_message message = {
         .type = RAFT_APPEND_ENTRIES,
@@ -122,17 +122,17 @@ bool replica_check_repeated_append(struct replica *replica, const struct peer_me
         return true;
     }
     if (repeated->round_trips < LOST_LOG_ROUND_TRIPS) {
-        repeated->is_asking = true;
+        repeated->awaits_read_answer = true;
         replica->reads.wanted = true;
         return true;
     }
     replica->lost_term = replica->term;
     return replica->env.log_lost(replica->env.context, replica->term, prev_index, error) &&
-           (PLANTED(LOST_TAIL_KEEPS_TERM) || leave_term(replica, error));
+           (PLANTED(LOST_TAIL_KEEPS_TERM) || advance_term(replica, error));
 }
 
 void replica_note_round_trip(struct replica *replica)
 {
-    replica->repeated.round_trips += replica->repeated.is_asking;
-    replica->repeated.is_asking = false;
+    replica->repeated.round_trips += replica->repeated.awaits_read_answer;
+    replica->repeated.awaits_read_answer = false;
 }

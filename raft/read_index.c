@@ -107,7 +107,7 @@ static void request_confirmations(struct replica *replica)
     }
 }
 
-static void end_confirmed(struct replica *replica, uint64_t index)
+static void finish_confirmed_round(struct replica *replica, uint64_t index)
 {
     struct replica_reads *reads = &replica->reads;
     reads->in_progress = false;
@@ -139,7 +139,7 @@ static void complete_if_confirmed(struct replica *replica)
             replica_send_message(replica, peer->id, &answer);
         }
     }
-    end_confirmed(replica, reads->index);
+    finish_confirmed_round(replica, reads->index);
 }
 
 static void send_round(struct replica *replica)
@@ -168,7 +168,7 @@ static void start_queued_reads(struct replica *replica)
     }
 }
 
-static bool is_due(const struct replica *replica)
+static bool is_resend_due(const struct replica *replica)
 {
     return replica->now_ms >= replica->reads.asked_ms + replica->heartbeat_ms;
 }
@@ -186,7 +186,7 @@ static void tick_as_leader(struct replica *replica)
         }
     } else if (voters_have_changed(replica)) {
         send_round(replica);
-    } else if (is_due(replica)) {
+    } else if (is_resend_due(replica)) {
         request_confirmations(replica);
     }
 }
@@ -253,7 +253,7 @@ static void tick_as_follower(struct replica *replica)
         start_queued_reads(replica);
         reads->number++;
         request_read_index(replica);
-    } else if (reads->in_progress && is_due(replica)) {
+    } else if (reads->in_progress && is_resend_due(replica)) {
         request_read_index(replica);
     }
 }
@@ -306,7 +306,7 @@ bool replica_receive_read_answer(struct replica *replica, uint64_t peer_id,
         return false;
     }
     replica_note_round_trip(replica);
-    end_confirmed(replica, index);
+    finish_confirmed_round(replica, index);
     return true;
 }
 

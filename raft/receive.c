@@ -107,8 +107,8 @@ static void note_match(struct replica *replica, const struct peer_message *appen
 /* If the part begins with a configuration change, first reports all earlier changes to libraft as
  * committed (rule 7). The previous part was accepted, so the log matches the leader's up to this
  * part. */
-static bool settle_before(struct replica *replica, const struct peer_message *append,
-                          const struct filter_append_part *part, struct error *error)
+static bool settle_earlier_changes(struct replica *replica, const struct peer_message *append,
+                                   const struct filter_append_part *part, struct error *error)
 {
     if (part->count == 0 || append->append_entries.entries[part->first]->type != ENTRY_CHANGE ||
         PLANTED(CHANGE_NOT_SETTLED)) {
@@ -151,7 +151,7 @@ static bool receive_append_entries(struct replica *replica, uint64_t peer_id,
             replica->dropped_count++;
             break;
         }
-        fed = settle_before(replica, append, &part, error) &&
+        fed = settle_earlier_changes(replica, append, &part, error) &&
               feed_append_part(replica, peer_id, append, &part, error) &&
               replica_feed_configurations(replica, error);
     }
@@ -192,7 +192,7 @@ static struct filter_reply_context reply_context(const struct replica *replica,
     return (struct filter_reply_context){
         .state = replica->state,
         .current_term = replica->term,
-        .over_this_connection = peer->asked,
+        .has_sent_request = peer->asked,
         .match_index = replica_match_index(replica, peer->id),
     };
 }

@@ -40,7 +40,7 @@ bool replica_call_begin(struct replica *replica, uint64_t now_ms, struct error *
     return true;
 }
 
-static bool submit_barrier_if_owed(struct replica *replica, struct error *error)
+static bool submit_barrier_if_needed(struct replica *replica, struct error *error)
 {
     struct buffer bytes = {0};
     if (replica->state != REPLICA_LEADER || replica->barrier_term == replica->term) {
@@ -60,7 +60,7 @@ bool replica_call_end(struct replica *replica, bool succeeded, struct error *err
 {
     /* Report configurations again after the barrier, because a sole voter commits immediately. */
     succeeded = succeeded && replica_feed_configurations(replica, error) &&
-                submit_barrier_if_owed(replica, error) &&
+                submit_barrier_if_needed(replica, error) &&
                 replica_feed_configurations(replica, error) &&
                 replica_apply_committed(replica, error) && replica_transfer_step(replica, error);
     if (succeeded) {
@@ -84,7 +84,7 @@ bool replica_start(struct replica *replica, const struct replica_disk *disk, uin
         return false;
     }
     replica->started = true;
-    replica->leaderless_ms = now_ms;
+    replica->last_led_ms = now_ms;
     return replica_call_end(replica, replica_start_from(replica, disk, error), error);
 }
 
@@ -165,7 +165,7 @@ bool replica_log_written(struct replica *replica, uint64_t generation, uint64_t 
 static bool tick(struct replica *replica, struct error *error)
 {
     if (replica->state == REPLICA_LEADER) {
-        replica->leaderless_ms = replica->now_ms;
+        replica->last_led_ms = replica->now_ms;
     }
     if (replica->now_ms < replica->timer_ms && !PLANTED(EARLY_TIMEOUT)) {
         return true; /* rule 14: never feed TIMEOUT early */
@@ -176,7 +176,7 @@ static bool tick(struct replica *replica, struct error *error)
     }
     struct raft_event event = {.type = RAFT_TIMEOUT};
     replica->last_timeout_ms = replica->now_ms;
-    replica_begin_lone_term(replica);
+    replica_begin_sole_voter_term(replica);
     return replica_feed(replica, &event, NULL, 0, error);
 }
 

@@ -111,7 +111,7 @@ struct replica_repeated_append {
     uint64_t term; /* 0 if no append is being tracked */
     uint64_t prev_index;
     uint64_t echo_ms;
-    bool is_asking;
+    bool awaits_read_answer;
     unsigned round_trips;
 };
 
@@ -194,7 +194,7 @@ struct replica {
     /* State of halt.c. */
     bool is_halted;
     bool abstains;            /* the replica neither votes nor campaigns */
-    uint64_t leaderless_ms;   /* when the replica started or was last the leader */
+    uint64_t last_led_ms;     /* when the replica started or was last the leader */
     uint64_t discarded_index; /* set by replica_discard_entries */
 
     /* State of lost_log.c. */
@@ -268,19 +268,20 @@ struct replica_peer *replica_peer_slot(struct replica *replica, uint64_t peer_id
 /* vote.c */
 /* Starts a new term if this replica is a sole voter that is about to elect itself. Call it before
  * feeding a TIMEOUT event. */
-void replica_begin_lone_term(struct replica *replica);
-struct replica_lent_vote {
-    bool is_lent;
-    struct raft_configuration own;
+void replica_begin_sole_voter_term(struct replica *replica);
+struct replica_voter_override {
+    bool is_active;
+    struct raft_configuration saved_configuration;
     struct raft_server self;
     raft_id leader_id;
 };
 /* Lets a standby or a halted voter answer a vote request, by temporarily changing libraft's state.
- * Call replica_lend_vote before raft_step, and replica_take_vote_back afterwards to restore the
- * state. */
-void replica_lend_vote(struct replica *replica, const struct raft_event *event,
-                       struct replica_lent_vote *lent);
-void replica_take_vote_back(struct replica *replica, const struct replica_lent_vote *lent);
+ * Call replica_begin_voter_override before raft_step, and replica_end_voter_override afterwards to
+ * restore the state. */
+void replica_begin_voter_override(struct replica *replica, const struct raft_event *event,
+                                  struct replica_voter_override *voter_override);
+void replica_end_voter_override(struct replica *replica,
+                                const struct replica_voter_override *voter_override);
 
 /* receive.c */
 /* Feeds a message from the peer to libraft. See replica_feed for `source`. */

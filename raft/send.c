@@ -95,11 +95,11 @@ size_t replica_entries_get(struct replica *replica, uint64_t first, size_t max_c
             error_wrap(error, "reading the log from entry %" PRIu64, first);
             return 0;
         }
-        bool sound = count <= max_count;
-        for (size_t i = 0; i < count && sound; i++) {
-            sound = out[i]->index == first + i;
+        bool is_valid = count <= max_count;
+        for (size_t i = 0; i < count && is_valid; i++) {
+            is_valid = out[i]->index == first + i;
         }
-        if (!sound) {
+        if (!is_valid) {
             error_set(error,
                       "the log on disk returned %zu entries, expected %zu from index %" PRIu64,
                       count, max_count, first);
@@ -178,7 +178,7 @@ static bool send_append_entries(struct replica *replica, uint64_t peer_id,
     return true;
 }
 
-static uint64_t echo(const struct replica *replica)
+static uint64_t term_to_echo(const struct replica *replica)
 {
     return replica->answering != NULL ? replica->answering->sent_term : replica->term;
 }
@@ -194,7 +194,7 @@ bool replica_send(struct replica *replica, const struct raft_message *message, s
         return send_append_entries(replica, message->server_id, &message->append_entries, error);
     case RAFT_APPEND_ENTRIES_RESULT:
         out.type = PEER_APPEND_ENTRIES_RESULT;
-        out.sent_term = echo(replica);
+        out.sent_term = term_to_echo(replica);
         out.append_entries_result.term = message->append_entries_result.term;
         out.append_entries_result.rejected = message->append_entries_result.rejected;
         out.append_entries_result.last_log_index = message->append_entries_result.last_log_index;
@@ -215,7 +215,7 @@ bool replica_send(struct replica *replica, const struct raft_message *message, s
         break;
     case RAFT_REQUEST_VOTE_RESULT:
         out.type = PEER_REQUEST_VOTE_RESULT;
-        out.sent_term = echo(replica);
+        out.sent_term = term_to_echo(replica);
         out.request_vote_result.term = message->request_vote_result.term;
         out.request_vote_result.vote_granted = message->request_vote_result.vote_granted;
         out.request_vote_result.pre_vote = message->request_vote_result.pre_vote;

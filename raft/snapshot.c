@@ -82,21 +82,22 @@ void replica_set_snapshot(struct replica *replica, uint64_t index, uint64_t term
 }
 
 /* Returns the position in `settled` of the configuration that is in effect at `index`. */
-static size_t settled_at(const struct replica *replica, uint64_t index)
+static size_t settled_position_at(const struct replica *replica, uint64_t index)
 {
-    size_t place = 0;
+    size_t position = 0;
     assert(replica->settled_count > 0 && replica->settled[0]->index <= index);
     if (PLANTED(SNAPSHOT_OF_LATEST_MEMBERS)) {
         return replica->settled_count - 1;
     }
-    while (place + 1 < replica->settled_count && replica->settled[place + 1]->index <= index) {
-        place++;
+    while (position + 1 < replica->settled_count &&
+           replica->settled[position + 1]->index <= index) {
+        position++;
     }
-    return place;
+    return position;
 }
 
-static struct replica_snapshot public_form(uint64_t index, uint64_t term,
-                                           const struct entry *configuration)
+static struct replica_snapshot to_public_snapshot(uint64_t index, uint64_t term,
+                                                  const struct entry *configuration)
 {
     return (struct replica_snapshot){
         .index = index,
@@ -137,15 +138,16 @@ bool replica_snapshot_at(struct replica *replica, uint64_t index, struct replica
         replica->failure = *error;
         return false;
     }
-    *snapshot = public_form(index, term, replica->settled[settled_at(replica, index)]);
+    *snapshot =
+        to_public_snapshot(index, term, replica->settled[settled_position_at(replica, index)]);
     return true;
 }
 
 static bool feed_snapshot(struct replica *replica, const struct replica_snapshot *snapshot,
                           uint64_t *trim_up_to, struct error *error)
 {
-    size_t place = settled_at(replica, snapshot->index);
-    struct entry *configuration = replica->settled[place];
+    size_t position = settled_position_at(replica, snapshot->index);
+    struct entry *configuration = replica->settled[position];
     uint64_t kept = replica->limits.trailing_entries;
     if (snapshot->index > replica->discarded_index && replica->discarded_index != 0 &&
         snapshot->index - replica->discarded_index < kept) {
@@ -183,7 +185,7 @@ static bool feed_snapshot(struct replica *replica, const struct replica_snapshot
         replica->first_index = *trim_up_to + 1;
     }
     replica_set_snapshot(replica, snapshot->index, snapshot->term, configuration);
-    drop_settled(replica, place);
+    drop_settled(replica, position);
     return true;
 }
 
@@ -285,8 +287,8 @@ void replica_receive_snapshot(struct replica *replica, uint64_t peer_id,
     replica->offer = peer_message_copy(offer);
     replica->offer_peer = peer_id;
     const struct replica_snapshot snapshot =
-        public_form(offer->install_snapshot.index, offer->install_snapshot.last_term,
-                    offer->install_snapshot.configuration);
+        to_public_snapshot(offer->install_snapshot.index, offer->install_snapshot.last_term,
+                           offer->install_snapshot.configuration);
     replica->env.fetch_snapshot(replica->env.context, peer_id, &snapshot,
                                 offer->install_snapshot.checkpoint);
 }
@@ -392,8 +394,8 @@ void replica_install_when_drained(struct replica *replica)
     install->asked = true;
     const struct peer_message *offer = &replica->offer;
     const struct replica_snapshot snapshot =
-        public_form(offer->install_snapshot.index, offer->install_snapshot.last_term,
-                    offer->install_snapshot.configuration);
+        to_public_snapshot(offer->install_snapshot.index, offer->install_snapshot.last_term,
+                           offer->install_snapshot.configuration);
     replica->env.install_snapshot(replica->env.context, &snapshot);
 }
 

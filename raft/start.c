@@ -226,30 +226,31 @@ static bool check_snapshot(const struct replica_disk *disk, struct error *error)
                          " and does not follow the snapshot at %" PRIu64 "; " ADVICE_NODE_LOST,
                          first_index_of(disk), last_index_of(disk), snapshot->index);
     }
-    const struct entry *at = entry_at(disk, snapshot->index);
-    const struct entry *behind = entry_at(disk, snapshot->index + 1);
-    bool agree = (at == NULL || at->term == snapshot->term) &&
-                 (behind == NULL || behind->term >= snapshot->term);
-    for (uint64_t i = first_index_of(disk); agree && i <= snapshot->index; i++) {
+    const struct entry *snapshot_entry = entry_at(disk, snapshot->index);
+    const struct entry *next_entry = entry_at(disk, snapshot->index + 1);
+    bool is_consistent = (snapshot_entry == NULL || snapshot_entry->term == snapshot->term) &&
+                         (next_entry == NULL || next_entry->term >= snapshot->term);
+    for (uint64_t i = first_index_of(disk); is_consistent && i <= snapshot->index; i++) {
         const struct entry *entry = entry_at(disk, i);
-        bool made_members = i == snapshot->configuration_index;
-        if (i >= snapshot->configuration_index && (entry->type == ENTRY_CHANGE) != made_members) {
-            agree = false;
+        bool is_snapshot_configuration = i == snapshot->configuration_index;
+        if (i >= snapshot->configuration_index &&
+            (entry->type == ENTRY_CHANGE) != is_snapshot_configuration) {
+            is_consistent = false;
         }
-        if (made_members && !bytes_equal(entry->data, snapshot->configuration)) {
-            agree = false;
+        if (is_snapshot_configuration && !bytes_equal(entry->data, snapshot->configuration)) {
+            is_consistent = false;
         }
     }
-    return agree || error_set(error,
-                              "the log on disk conflicts with the snapshot at %" PRIu64
-                              " of term %" PRIu64 "; " ADVICE_NODE_LOST,
-                              snapshot->index, snapshot->term);
+    return is_consistent || error_set(error,
+                                      "the log on disk conflicts with the snapshot at %" PRIu64
+                                      " of term %" PRIu64 "; " ADVICE_NODE_LOST,
+                                      snapshot->index, snapshot->term);
 }
 
 /* Sets *lone to true if this replica is the only voter in the latest configuration (rule 11). That
  * configuration comes from the log, or from the snapshot if the log contains none. */
-static bool is_lone_voter(const struct replica *replica, const struct replica_disk *disk,
-                          bool *lone, struct error *error)
+static bool check_sole_voter(const struct replica *replica, const struct replica_disk *disk,
+                             bool *is_sole_voter, struct error *error)
 {
     struct raft_configuration configuration;
     struct bytes latest = disk->snapshot.configuration;
@@ -258,7 +259,7 @@ static bool is_lone_voter(const struct replica *replica, const struct replica_di
             latest = disk->entries[i]->data;
         }
     }
-    *lone = false;
+    *is_sole_voter = false;
     if (latest.len == 0) {
         return true; /* a joining node has no configuration yet */
     }
@@ -267,8 +268,8 @@ static bool is_lone_voter(const struct replica *replica, const struct replica_di
     }
     for (unsigned k = 0; k < configuration.n; k++) {
         if (configuration.servers[k].id == replica->id) {
-            *lone = configuration.servers[k].role == RAFT_VOTER &&
-                    configuration_voter_count(&configuration) == 1;
+            *is_sole_voter = configuration.servers[k].role == RAFT_VOTER &&
+                             configuration_voter_count(&configuration) == 1;
         }
     }
     raft_configuration_close(&configuration);
@@ -336,31 +337,31 @@ static bool feed_start(struct replica *replica, const struct replica_disk *disk,
 }
 
 /* Returns a copy of `disk` whose snapshot is advanced to the applied index, for the START event. */
-static struct replica_disk as_of_applied(const struct replica_disk *disk)
+static struct replica_disk with_snapshot_at_applied(const struct replica_disk *disk)
 {
-    struct replica_disk as_of = *disk;
+    struct replica_disk advanced = *disk;
     const struct entry *applied = entry_at(disk, disk->applied_index);
     if (disk->applied_index <= disk->snapshot.index || applied == NULL ||
         PLANTED(START_FORGETS_APPLIED)) {
-        return as_of;
+        return advanced;
     }
-    as_of.snapshot.index = applied->index;
-    as_of.snapshot.term = applied->term;
+    advanced.snapshot.index = applied->index;
+    advanced.snapshot.term = applied->term;
     for (uint64_t i = first_index_of(disk); i <= applied->index; i++) {
         const struct entry *entry = entry_at(disk, i);
         if (entry->type == ENTRY_CHANGE && i > disk->snapshot.index) {
-            as_of.snapshot.configuration_index = i;
-            as_of.snapshot.configuration = entry->data;
+            advanced.snapshot.configuration_index = i;
+            advanced.snapshot.configuration = entry->data;
         }
     }
-    return as_of;
+    return advanced;
 }
 
 /* Initializes the lists of settled and pending configurations (rule 8). START treats only the
  * snapshot, or else entry 1, as committed (raft.c, stepStart). All later changes are pending. */
 static void init_configurations(struct replica *replica, const struct replica_disk *disk)
 {
-    uint64_t cursor = disk->snapshot.index > 0 ? disk->snapshot.index : 1;
+    uint64_t last_settled_index = disk->snapshot.index > 0 ? disk->snapshot.index : 1;
     if (disk->snapshot.index > 0) {
         struct entry *configuration =
             entry_new_copy(disk->snapshot.configuration_index, disk->snapshot.term, ENTRY_CHANGE,
@@ -375,7 +376,7 @@ static void init_configurations(struct replica *replica, const struct replica_di
     }
     for (size_t i = 0; i < disk->entry_count; i++) {
         struct entry *entry = disk->entries[i];
-        if (entry->type == ENTRY_CHANGE && entry->index > cursor) {
+        if (entry->type == ENTRY_CHANGE && entry->index > last_settled_index) {
             replica_add_pending_change(replica, entry);
         }
     }
@@ -386,10 +387,10 @@ static void init_configurations(struct replica *replica, const struct replica_di
 static bool start_log(struct replica *replica, const struct replica_disk *disk, bool is_new,
                       struct error *error)
 {
-    bool lone;
+    bool is_sole_voter;
     uint64_t term = replica->stored_term > 0 ? replica->stored_term : 1;
     uint64_t vote = replica->stored_vote;
-    if (!is_lone_voter(replica, disk, &lone, error)) {
+    if (!check_sole_voter(replica, disk, &is_sole_voter, error)) {
         return false;
     }
     const struct entry *last = entry_at(disk, last_index_of(disk));
@@ -400,7 +401,7 @@ static bool start_log(struct replica *replica, const struct replica_disk *disk, 
         term = replica->lost_term + 1; /* rule 16 */
         vote = 0;
     }
-    if (lone && !replica_has_lost_entries(replica) && !PLANTED(LONE_VOTER_KEEPS_TERM)) {
+    if (is_sole_voter && !replica_has_lost_entries(replica) && !PLANTED(LONE_VOTER_KEEPS_TERM)) {
         term++;
         vote = replica->id;
         replica->has_voted = true; /* in every term of its log, so term_before_vote stays 0 */
@@ -414,11 +415,12 @@ static bool start_log(struct replica *replica, const struct replica_disk *disk, 
     }
     /* The log is written after the term, because a log with a term above the stored one would be
      * rejected as damaged. */
-    uint64_t found = is_new ? 0 : last_index_of(disk);
-    tail_init(&replica->tail, found + 1, replica->limits.tail_entries, replica->limits.tail_bytes);
+    uint64_t last_stored_index = is_new ? 0 : last_index_of(disk);
+    tail_init(&replica->tail, last_stored_index + 1, replica->limits.tail_entries,
+              replica->limits.tail_bytes);
     replica->first_index = first_index_of(disk);
-    replica->last_index = found;
-    replica->durable_index = found;
+    replica->last_index = last_stored_index;
+    replica->durable_index = last_stored_index;
     if (is_new) {
         replica_write(replica, disk->entries, disk->entry_count);
     }
@@ -445,8 +447,8 @@ bool replica_start_from(struct replica *replica, const struct replica_disk *disk
             !check_applied(disk, error) || !check_initial_members(replica, disk, error)) {
             return false;
         }
-        const struct replica_disk as_of = as_of_applied(disk);
-        return start_log(replica, &as_of, false, error);
+        const struct replica_disk advanced = with_snapshot_at_applied(disk);
+        return start_log(replica, &advanced, false, error);
     }
     if (disk->applied_index > 0) {
         return error_set(error,

@@ -24,7 +24,7 @@
 
 #define WAIT_TIMEOUTS 2
 
-static const struct raft_server *find(const struct replica *replica, uint64_t id)
+static const struct raft_server *find_server(const struct replica *replica, uint64_t id)
 {
     const struct raft_configuration *configuration = &replica->raft.configuration;
     for (unsigned i = 0; i < configuration->n; i++) {
@@ -69,19 +69,19 @@ static bool may_transfer(const struct replica *replica, uint64_t to, bool is_abd
     if (to == replica->id) {
         return error_set(why, "node %" PRIu64 " is already the leader", to);
     }
-    const struct raft_server *server = find(replica, to);
+    const struct raft_server *server = find_server(replica, to);
     if (server == NULL) {
         return error_set(why, "node %" PRIu64 " is not a member", to);
     }
     if (server->role != RAFT_VOTER) {
         return error_set(why, "node %" PRIu64 " is not a voter; promote it first", to);
     }
-    uint64_t lacks = replica->last_index - replica_match_index(replica, to);
-    if (lacks > LIMIT_TRANSFER_LAG) {
+    uint64_t lag = replica->last_index - replica_match_index(replica, to);
+    if (lag > LIMIT_TRANSFER_LAG) {
         return error_set(why,
                          "node %" PRIu64 " is %" PRIu64
                          " entries behind (maximum: %d); try again when it has caught up",
-                         to, lacks, LIMIT_TRANSFER_LAG);
+                         to, lag, LIMIT_TRANSFER_LAG);
     }
     return true;
 }
@@ -136,10 +136,10 @@ bool replica_transfer_step(struct replica *replica, struct error *error)
     if (transfer->to == 0) {
         return true;
     }
-    bool over = transfer->begun
-                    ? raft_transferee(&replica->raft) == 0
-                    : replica->now_ms >= transfer->deadline_ms && !PLANTED(TRANSFER_NEVER_ENDS);
-    if (replica->state != REPLICA_LEADER || over) {
+    bool has_ended =
+        transfer->begun ? raft_transferee(&replica->raft) == 0
+                        : replica->now_ms >= transfer->deadline_ms && !PLANTED(TRANSFER_NEVER_ENDS);
+    if (replica->state != REPLICA_LEADER || has_ended) {
         *transfer = (struct replica_transfer){0};
         return true;
     }

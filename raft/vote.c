@@ -28,7 +28,7 @@
 #include "configuration.h"
 #include "replica_internal.h"
 
-static bool has_vote(const struct replica *replica)
+static bool is_voter(const struct replica *replica)
 {
     const struct raft_configuration *configuration = &replica->raft.configuration;
     for (unsigned i = 0; i < configuration->n; i++) {
@@ -39,41 +39,42 @@ static bool has_vote(const struct replica *replica)
     return false;
 }
 
-void replica_lend_vote(struct replica *replica, const struct raft_event *event,
-                       struct replica_lent_vote *lent)
+void replica_begin_voter_override(struct replica *replica, const struct raft_event *event,
+                                  struct replica_voter_override *voter_override)
 {
     struct raft *raft = &replica->raft;
     /* A halted voter delays becoming a candidate, so its silent leader must be cleared here too. */
-    lent->is_lent = event->type == RAFT_RECEIVE &&
-                    event->receive.message->type == RAFT_REQUEST_VOTE &&
-                    raft_state(raft) == RAFT_FOLLOWER &&
-                    (!has_vote(replica) || replica->is_halted) && !PLANTED(NO_VOTE_LENT);
-    if (!lent->is_lent) {
+    voter_override->is_active =
+        event->type == RAFT_RECEIVE && event->receive.message->type == RAFT_REQUEST_VOTE &&
+        raft_state(raft) == RAFT_FOLLOWER && (!is_voter(replica) || replica->is_halted) &&
+        !PLANTED(NO_VOTE_LENT);
+    if (!voter_override->is_active) {
         return;
     }
-    lent->own = raft->configuration;
-    lent->leader_id = raft->follower_state.current_leader.id;
-    lent->self =
+    voter_override->saved_configuration = raft->configuration;
+    voter_override->leader_id = raft->follower_state.current_leader.id;
+    voter_override->self =
         (struct raft_server){.id = replica->id, .address = raft->address, .role = RAFT_VOTER};
-    raft->configuration = (struct raft_configuration){.servers = &lent->self, .n = 1};
+    raft->configuration = (struct raft_configuration){.servers = &voter_override->self, .n = 1};
     if (replica->now_ms - replica->leader_contact_ms >= replica->election_timeout_ms) {
         raft->follower_state.current_leader.id = 0;
     }
 }
 
-void replica_take_vote_back(struct replica *replica, const struct replica_lent_vote *lent)
+void replica_end_voter_override(struct replica *replica,
+                                const struct replica_voter_override *voter_override)
 {
-    if (lent->is_lent) {
-        replica->raft.configuration = lent->own;
-        replica->raft.follower_state.current_leader.id = lent->leader_id;
+    if (voter_override->is_active) {
+        replica->raft.configuration = voter_override->saved_configuration;
+        replica->raft.follower_state.current_leader.id = voter_override->leader_id;
     }
 }
 
-void replica_begin_lone_term(struct replica *replica)
+void replica_begin_sole_voter_term(struct replica *replica)
 {
     struct raft *raft = &replica->raft;
     /* These are libraft's conditions for turning a follower into a candidate (timeout.c). */
-    bool will_campaign = raft_state(raft) == RAFT_FOLLOWER && has_vote(replica) &&
+    bool will_campaign = raft_state(raft) == RAFT_FOLLOWER && is_voter(replica) &&
                          replica->now_ms >= raft_timeout(raft) &&
                          raft->last_stored == raft_last_index(raft);
     if (will_campaign && configuration_voter_count(&raft->configuration) == 1 &&

@@ -4,7 +4,7 @@
  *
  * on_connection accepts the socket. pending_on_frame receives the hello and validates it with
  * admit_hello. `establish` sends the answer and closes the peer's previous connection. From then
- * on, member_on_frame passes each message to the `received` callback.
+ * on, established_on_frame passes each message to the `received` callback.
  *
  * Invariants:
  * - At most LIMIT_UNIDENTIFIED_PEERS connections are pending. Each has a deadline and a receive
@@ -69,8 +69,8 @@ void transport_report(struct transport *transport, const char *who, const char *
 
 /* ---- established connections ---- */
 
-static bool member_on_frame(struct connection *connection, struct frame_content *content,
-                            struct error *error)
+static bool established_on_frame(struct connection *connection, struct frame_content *content,
+                                 struct error *error)
 {
     struct peer *peer = connection->owner;
     if (content->kind == FRAME_MEMBER_HOSTS) {
@@ -99,8 +99,8 @@ static bool member_on_frame(struct connection *connection, struct frame_content 
     return true;
 }
 
-static void member_on_end(struct connection *connection, enum connection_end how,
-                          const char *reason)
+static void established_on_end(struct connection *connection, enum connection_end how,
+                               const char *reason)
 {
     struct peer *peer = connection->owner;
     struct transport *transport = peer->transport;
@@ -116,9 +116,9 @@ static void member_on_end(struct connection *connection, enum connection_end how
     }
 }
 
-static const struct connection_handler member_handler = {
-    .on_frame = member_on_frame,
-    .on_end = member_on_end,
+static const struct connection_handler established_handler = {
+    .on_frame = established_on_frame,
+    .on_end = established_on_end,
 };
 
 /* ---- pending connections ---- */
@@ -135,7 +135,7 @@ static bool lacks_tls(const struct connection *connection)
     return connection->tls == NULL && connection->transport->tls.is_required;
 }
 
-static bool is_of_ancestor(const struct transport *transport, const struct hello *theirs)
+static bool is_from_ancestor_cluster(const struct transport *transport, const struct hello *theirs)
 {
     const struct transport_events *events = &transport->events;
     return hello_is_successor(&transport->self, theirs) ||
@@ -152,7 +152,7 @@ static struct frame *answer(const struct connection *connection, const struct he
     if (!lacks_tls(connection)) {
         ours = connection->transport->self;
         ours.to_node_id = theirs->node_id;
-        ours.succeeds_caller = is_of_ancestor(connection->transport, theirs);
+        ours.succeeds_caller = is_from_ancestor_cluster(connection->transport, theirs);
     }
     if (refusal[0] == '\0') {
         ours.seen_mark = marks_recall(connection->transport, theirs->node_id);
@@ -181,13 +181,14 @@ static void refuse(struct connection *connection, const struct hello *theirs, co
 static void refuse_certificate(struct connection *connection, const struct hello *theirs,
                                const char *reason)
 {
-    static const struct hello nobody = {.protocol_version = PEER_PROTOCOL_VERSION};
+    static const struct hello anonymous_hello = {.protocol_version = PEER_PROTOCOL_VERSION};
     struct transport *transport = connection->transport;
     char who[128];
     snprintf(who, sizeof who, "an unidentified peer from %s",
              address_plain(connection->remote_host));
     if (theirs->checks_hosts) {
-        bool queued = connection_send(connection, frame_of_temporary_refusal(&nobody, reason));
+        bool queued =
+            connection_send(connection, frame_of_temporary_refusal(&anonymous_hello, reason));
         assert(queued); /* the queue is still empty */
         connection->refused = true;
     } else {
@@ -217,11 +218,11 @@ static void establish(struct connection *connection, struct peer *peer, const st
     peer->incoming_session = theirs->session;
     peer->incoming_number = theirs->connection;
     peer->incoming_incarnation = theirs->incarnation;
-    connection->handler = &member_handler;
+    connection->handler = &established_handler;
     connection->owner = peer;
     send_acceptance(connection, peer, theirs);
     dial_skip_backoff(peer);
-    marks_remind(peer, theirs);
+    marks_report_remembered(peer, theirs);
 }
 
 static void establish_bulk(struct connection *connection, struct peer *peer,
@@ -273,7 +274,7 @@ static bool was_removed(const struct transport *transport, const struct hello *t
  * know its ancestors' hosts. Any certificate that passes the TLS handshake can therefore trigger
  * the met_predecessor callback. That is acceptable, because the callback fences no node and the
  * connection is never admitted. */
-static void refuse_predecessor(struct connection *connection, const struct hello *theirs)
+static void refuse_ancestor(struct connection *connection, const struct hello *theirs)
 {
     struct transport *transport = connection->transport;
     const struct transport_events *events = &transport->events;
@@ -306,8 +307,9 @@ static bool pending_on_frame(struct connection *connection, struct frame_content
     if (connection->refused) {
         return error_set(error, "the peer kept sending after it was refused");
     }
-    if (!lacks_tls(connection) && is_of_ancestor(connection->transport, &content->hello)) {
-        refuse_predecessor(connection, &content->hello);
+    if (!lacks_tls(connection) &&
+        is_from_ancestor_cluster(connection->transport, &content->hello)) {
+        refuse_ancestor(connection, &content->hello);
         return true;
     }
     struct peer *peer = NULL;
@@ -365,10 +367,10 @@ static bool pending_on_other_protocol(struct connection *connection, struct byte
     if (first == FIRST_BYTES_OTHER || first == FIRST_BYTES_TOO_FEW) {
         return false;
     }
-    const char *clients = connection->transport->self.client_address;
+    const char *address_for_clients = connection->transport->self.client_address;
     struct error explanation;
     error_set(&explanation, "this is the peer port of a Holdfast node%s%s",
-              clients[0] != '\0' ? "; clients connect to " : "", clients);
+              address_for_clients[0] != '\0' ? "; clients connect to " : "", address_for_clients);
     struct buffer answer = {0};
     first_bytes_refuse(&answer, input, explanation.text);
     connection_send_final(connection, buffer_bytes(&answer));

@@ -4,8 +4,9 @@
  * parts over the same connection.
  *
  * Fetching side: bulk_send_request opens the connection (BULK_CONNECTING), and bulk_on_connect
- * sends the hello (BULK_GREETING). When dialled_on_frame receives the answer (BULK_CONNECTED), the
- * waiting request is sent. The connection is closed after PEER_BULK_IDLE_MS without a request.
+ * sends the hello (BULK_AWAITING_ANSWER). When dialled_on_frame receives the answer
+ * (BULK_CONNECTED), the waiting request is sent. The connection is closed after PEER_BULK_IDLE_MS
+ * without a request.
  *
  * Serving side: accept.c validates the hello and passes the connection to bulk_accept. Requests go
  * to the `received` callback, and bulk_send_part sends the parts.
@@ -31,10 +32,11 @@ static uint64_t now_ms(const struct peer *peer)
     return uv_now(peer->transport->loop);
 }
 
-static void enter(struct bulk *bulk, struct peer *peer, enum bulk_state state, uint64_t for_ms)
+static void enter_state(struct bulk *bulk, struct peer *peer, enum bulk_state state,
+                        uint64_t timeout_ms)
 {
     bulk->state = state;
-    bulk->deadline_ms = state == BULK_NONE ? NO_DEADLINE : now_ms(peer) + for_ms;
+    bulk->deadline_ms = state == BULK_NONE ? NO_DEADLINE : now_ms(peer) + timeout_ms;
     transport_arm_timer(peer->transport);
 }
 
@@ -55,18 +57,20 @@ static void clear_outgoing(struct peer *peer)
         frame_free(bulk->request_frame);
         bulk->request_frame = NULL;
     }
-    enter(bulk, peer, BULK_NONE, 0);
+    enter_state(bulk, peer, BULK_NONE, 0);
 }
 
 static void bulk_on_connect(struct connection *connection)
 {
     struct peer *peer = connection->owner;
     if (dial_send_hello(connection, HELLO_BULK)) {
-        enter(&peer->bulk, peer, BULK_GREETING, dial_hello_timeout_ms(peer->transport));
+        enter_state(&peer->bulk, peer, BULK_AWAITING_ANSWER,
+                    dial_hello_timeout_ms(peer->transport));
     }
 }
 
-static bool take_answer(struct peer *peer, const struct frame_content *content, struct error *error)
+static bool handle_answer(struct peer *peer, const struct frame_content *content,
+                          struct error *error)
 {
     struct bulk *bulk = &peer->bulk;
     struct connection *connection = bulk->outgoing;
@@ -83,7 +87,7 @@ static bool take_answer(struct peer *peer, const struct frame_content *content, 
     struct frame *request_frame = bulk->request_frame;
     bulk->request_frame = NULL;
     connection_allow_full_frames(connection);
-    enter(bulk, peer, BULK_CONNECTED, PEER_BULK_IDLE_MS);
+    enter_state(bulk, peer, BULK_CONNECTED, PEER_BULK_IDLE_MS);
     bool queued = connection_send(connection, request_frame);
     assert(queued); /* only the hello was queued before, and it has been sent */
     return true;
@@ -95,8 +99,8 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
     struct peer *peer = connection->owner;
     struct transport *transport = peer->transport;
     bool is_message = content->kind == FRAME_MESSAGE;
-    if (peer->bulk.state == BULK_GREETING && content->kind == FRAME_ANSWER) {
-        return take_answer(peer, content, error);
+    if (peer->bulk.state == BULK_AWAITING_ANSWER && content->kind == FRAME_ANSWER) {
+        return handle_answer(peer, content, error);
     }
     if (peer->bulk.state == BULK_CONNECTED && is_message &&
         content->message.type == PEER_CHECKPOINT_PART) {
@@ -129,7 +133,7 @@ static const struct connection_handler dialled_handler = {
 bool bulk_send_request(struct peer *peer, struct frame *request_frame)
 {
     struct bulk *bulk = &peer->bulk;
-    const struct sockaddr *address = dial_reached(peer);
+    const struct sockaddr *address = dial_connected_address(peer);
     if (bulk->state == BULK_CONNECTED) {
         bulk->deadline_ms = now_ms(peer) + PEER_BULK_IDLE_MS;
         return connection_send(bulk->outgoing, request_frame);
@@ -146,7 +150,7 @@ bool bulk_send_request(struct peer *peer, struct frame *request_frame)
     }
     bulk->request_frame = request_frame;
     bulk->outgoing = connection_new(peer->transport, &dialled_handler, peer);
-    enter(bulk, peer, BULK_CONNECTING, PEER_CONNECT_TIMEOUT_MS);
+    enter_state(bulk, peer, BULK_CONNECTING, PEER_CONNECT_TIMEOUT_MS);
     if (connection_connect(bulk->outgoing, address) < 0) {
         /* Drop the request silently, because a send must not invoke callbacks. */
         connection_close(bulk->outgoing);

@@ -129,29 +129,29 @@ static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out)
 static void fit_buffer(struct connection *connection, size_t need_bytes)
 {
     struct buffer *received = &connection->received;
-    size_t least = min_capacity(connection);
-    size_t capacity = need_bytes > least ? need_bytes : least;
+    size_t minimum = min_capacity(connection);
+    size_t capacity = need_bytes > minimum ? need_bytes : minimum;
     if (connection->tls != NULL) {
         capacity += PEER_TLS_EXTRA_BYTES; /* a read may extend beyond the frame */
     }
     if (capacity > received->capacity) {
         set_capacity(received, capacity);
     } else if (received->len == 0 && received->capacity > LIMIT_PEER_RECEIVE_KEPT_BYTES) {
-        set_capacity(received, least);
+        set_capacity(received, minimum);
     }
 }
 
 /* Passes each complete frame to on_frame. Stores the number of bytes consumed in *taken, and the
  * total size of the next frame, if known, in *need_bytes. Returns false if the connection has ended
  * or its input is being discarded. */
-static bool take_frames(struct connection *connection, size_t *taken, size_t *need_bytes)
+static bool dispatch_frames(struct connection *connection, size_t *consumed, size_t *need_bytes)
 {
     struct error error;
     struct frame_content content;
-    *taken = 0;
+    *consumed = 0;
     for (;;) {
         struct bytes rest =
-            bytes_of(connection->received.data + *taken, connection->received.len - *taken);
+            bytes_of(connection->received.data + *consumed, connection->received.len - *consumed);
         if (!frame_measure(rest, connection->limit_bytes, need_bytes, &error)) {
             if (connection->tls == NULL && connection->handler->on_other_protocol != NULL &&
                 connection->handler->on_other_protocol(connection, rest)) {
@@ -167,13 +167,13 @@ static bool take_frames(struct connection *connection, size_t *taken, size_t *ne
             connection_fail(connection, CONNECTION_PROTOCOL_ERROR, error.text);
             return false;
         }
-        *taken += *need_bytes;
+        *consumed += *need_bytes;
         connection->transport->statistics.bytes_received += *need_bytes;
-        bool belongs = connection->handler->on_frame(connection, &content, &error);
+        bool is_expected = connection->handler->on_frame(connection, &content, &error);
         if (connection->ended) {
             return false;
         }
-        if (!belongs) {
+        if (!is_expected) {
             connection_fail(connection, CONNECTION_PROTOCOL_ERROR, error.text);
             return false;
         }
@@ -183,14 +183,14 @@ static bool take_frames(struct connection *connection, size_t *taken, size_t *ne
 void connection_deliver_frames(struct connection *connection)
 {
     struct buffer *received = &connection->received;
-    size_t taken;
+    size_t consumed;
     size_t need_bytes;
-    if (!take_frames(connection, &taken, &need_bytes)) {
+    if (!dispatch_frames(connection, &consumed, &need_bytes)) {
         return;
     }
-    if (taken > 0) {
-        received->len -= taken;
-        memmove(received->data, received->data + taken, received->len);
+    if (consumed > 0) {
+        received->len -= consumed;
+        memmove(received->data, received->data + consumed, received->len);
     }
     fit_buffer(connection, need_bytes);
 }
@@ -238,7 +238,7 @@ void connection_send_final(struct connection *connection, struct bytes response)
     buffer_clear(&connection->received);
 }
 
-void connection_wake(struct connection *connection)
+void connection_schedule_flush(struct connection *connection)
 {
     struct transport *transport = connection->transport;
     if (!connection->dirty) {
@@ -262,7 +262,7 @@ bool connection_send(struct connection *connection, struct frame *frame)
     connection->queued_bytes += frame->total_bytes;
     transport->statistics.queued_frames++;
     transport->statistics.queued_bytes += frame->total_bytes;
-    connection_wake(connection);
+    connection_schedule_flush(connection);
     return true;
 }
 
@@ -348,31 +348,31 @@ static void write_rest(struct connection *connection, uv_buf_t *parts, struct ga
 
 /* Like `gather`, but encrypts the frames into a single buffer. Until the TLS handshake is complete,
  * that buffer contains only handshake data and no frames. */
-static struct gathered gather_sealed(struct connection *connection, uv_buf_t *parts)
+static struct gathered gather_encrypted(struct connection *connection, uv_buf_t *parts)
 {
     struct gathered gathered = {0};
     if (connection_tls_is_open(connection)) {
         gathered = gather(connection, parts);
     }
-    parts[0] = connection_tls_seal(connection, parts, gathered.parts);
+    parts[0] = connection_tls_encrypt(connection, parts, gathered.parts);
     gathered.parts = 1;
     gathered.bytes = parts[0].len;
     return gathered;
 }
 
-static bool has_to_write(const struct connection *connection)
+static bool has_pending_output(const struct connection *connection)
 {
-    return connection->tls != NULL ? connection_tls_has_to_write(connection)
+    return connection->tls != NULL ? connection_tls_has_output(connection)
                                    : connection->queued_frames > 0;
 }
 
 void connection_flush(struct connection *connection)
 {
     struct transport *transport = connection->transport;
-    while (!connection->ended && !connection->writing && has_to_write(connection)) {
+    while (!connection->ended && !connection->writing && has_pending_output(connection)) {
         uv_buf_t *parts = transport->parts;
-        struct gathered gathered =
-            connection->tls != NULL ? gather_sealed(connection, parts) : gather(connection, parts);
+        struct gathered gathered = connection->tls != NULL ? gather_encrypted(connection, parts)
+                                                           : gather(connection, parts);
         int status = uv_try_write((uv_stream_t *)&connection->tcp, parts, (unsigned)gathered.parts);
         if (status < 0 && status != UV_EAGAIN) {
             connection_fail(connection, CONNECTION_LOST, uv_strerror(status));
@@ -439,7 +439,7 @@ static bool set_option(uv_os_fd_t fd, int level, int option, int value, const ch
 /* Sets the socket options. TCP_NODELAY avoids latency, and connection_flush already batches frames.
  * The other options make the kernel detect a peer that vanishes silently (RFC 5482), for example
  * after a power failure, a pulled cable or an expired firewall entry. */
-static bool tune(struct connection *connection, struct error *error)
+static bool set_socket_options(struct connection *connection, struct error *error)
 {
     uv_os_fd_t fd;
     int status = uv_fileno((uv_handle_t *)&connection->tcp, &fd);
@@ -462,7 +462,7 @@ int connection_read(struct connection *connection)
 
 bool connection_start(struct connection *connection, struct error *error)
 {
-    if (!tune(connection, error)) {
+    if (!set_socket_options(connection, error)) {
         return false;
     }
     int status = connection_read(connection);

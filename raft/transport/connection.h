@@ -104,7 +104,7 @@ void connection_allow_full_frames(struct connection *connection);
  * iteration. If the queue is full, frees the frame and returns false. */
 bool connection_send(struct connection *connection, struct frame *frame);
 /* Schedules connection_flush for the end of this event-loop iteration. */
-void connection_wake(struct connection *connection);
+void connection_schedule_flush(struct connection *connection);
 /* Writes a final response to a client that uses another protocol, as far as the socket accepts it
  * immediately. All further input is discarded. */
 void connection_send_final(struct connection *connection, struct bytes response);

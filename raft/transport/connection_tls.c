@@ -5,7 +5,7 @@
  * On an accepted connection, connection_tls_receive queues the input of each handshake step, and
  * connection_tls_run_handshakes processes it later. A dialed connection processes its handshake
  * immediately. After the handshake, connection_tls_receive decrypts each read and
- * connection_tls_seal encrypts each write.
+ * connection_tls_encrypt encrypts each write.
  *
  * Invariants: reading is paused exactly while a connection is in transport->handshakes, so at most
  * one read is buffered for it. A handshake may exceed LIMIT_PEER_HANDSHAKE_BYTES by at most one
@@ -28,11 +28,11 @@
 
 struct connection_tls {
     struct tls_session *session;
-    struct tls_target *target; /* NULL on an accepted connection */
-    struct buffer waiting;     /* handshake input that is queued for processing */
-    size_t handshake_bytes;    /* bytes received during the handshake */
-    struct buffer out;         /* ciphertext for the next write */
-    struct buffer leaving;     /* ciphertext of the write in progress */
+    struct tls_target *target;  /* NULL on an accepted connection */
+    struct buffer queued_input; /* handshake input that is queued for processing */
+    size_t handshake_bytes;     /* bytes received during the handshake */
+    struct buffer out;          /* ciphertext for the next write */
+    struct buffer in_flight;    /* ciphertext of the write in progress */
     bool has_received;
 };
 
@@ -42,9 +42,9 @@ void connection_tls_free(struct connection *connection)
     if (tls != NULL) {
         tls_session_free(tls->session);
         tls_target_free(tls->target);
-        buffer_free(&tls->waiting);
+        buffer_free(&tls->queued_input);
         buffer_free(&tls->out);
-        buffer_free(&tls->leaving);
+        buffer_free(&tls->in_flight);
         free(tls);
     }
 }
@@ -70,7 +70,7 @@ bool connection_tls_is_unanswered(const struct connection *connection)
 uv_buf_t connection_tls_read_buffer(struct connection *connection)
 {
     struct transport *transport = connection->transport;
-    return uv_buf_init((char *)transport->sealed, sizeof transport->sealed);
+    return uv_buf_init((char *)transport->ciphertext, sizeof transport->ciphertext);
 }
 
 static void fail(struct connection *connection, const char *reason)
@@ -90,7 +90,7 @@ static void fail(struct connection *connection, const char *reason)
 }
 
 /* Decrypts `input` and delivers the complete frames in it. */
-static void unseal(struct connection *connection, struct bytes input)
+static void decrypt_and_deliver(struct connection *connection, struct bytes input)
 {
     struct connection_tls *tls = connection->tls;
     struct error error;
@@ -104,8 +104,8 @@ static void unseal(struct connection *connection, struct bytes input)
         fail(connection, "the TLS handshake is too large");
         return;
     }
-    if (connection_tls_has_to_write(connection)) {
-        connection_wake(connection);
+    if (connection_tls_has_output(connection)) {
+        connection_schedule_flush(connection);
     }
     if (connection->received.len > before) {
         connection_deliver_frames(connection);
@@ -118,10 +118,10 @@ void connection_tls_receive(struct connection *connection, struct bytes input)
     struct transport *transport = connection->transport;
     tls->has_received = true;
     if (tls->target != NULL || tls_session_is_open(tls->session)) {
-        unseal(connection, input);
+        decrypt_and_deliver(connection, input);
         return;
     }
-    buffer_append_bytes(&tls->waiting, input);
+    buffer_append_bytes(&tls->queued_input, input);
     uv_read_stop((uv_stream_t *)&connection->tcp);
     TAILQ_INSERT_TAIL(&transport->handshakes, connection, next_handshake);
     connection->handshake_queued = true;
@@ -147,57 +147,57 @@ void connection_tls_run_handshakes(struct transport *transport)
     uint64_t end_ns = uv_hrtime() + LOOP_HANDSHAKE_BUDGET_MS * UINT64_C(1000000);
     while (!transport->closing && !TAILQ_EMPTY(&transport->handshakes) && uv_hrtime() < end_ns) {
         struct connection *connection = TAILQ_FIRST(&transport->handshakes);
-        struct buffer waiting = connection->tls->waiting;
-        connection->tls->waiting = (struct buffer){0};
+        struct buffer queued_input = connection->tls->queued_input;
+        connection->tls->queued_input = (struct buffer){0};
         connection_tls_leave_queue(connection);
         int status = connection_read(connection);
         assert(status == 0); /* cannot fail, because reading was started before */
-        unseal(connection, buffer_bytes(&waiting));
-        buffer_free(&waiting);
+        decrypt_and_deliver(connection, buffer_bytes(&queued_input));
+        buffer_free(&queued_input);
     }
 }
 
 /* ---- output ---- */
 
-bool connection_tls_has_to_write(const struct connection *connection)
+bool connection_tls_has_output(const struct connection *connection)
 {
     return connection->tls->out.len > 0 ||
            (connection->queued_frames > 0 && connection_tls_is_open(connection));
 }
 
-static void seal(struct connection_tls *tls, struct bytes plain)
+static void encrypt_part(struct connection_tls *tls, struct bytes plain)
 {
     struct error error;
-    bool is_sealed = plain.len == 0 || tls_session_send(tls->session, plain, &tls->out, &error);
-    assert(is_sealed); /* cannot fail on an open session */
+    bool is_encrypted = plain.len == 0 || tls_session_send(tls->session, plain, &tls->out, &error);
+    assert(is_encrypted); /* cannot fail on an open session */
 }
 
-uv_buf_t connection_tls_seal(struct connection *connection, const uv_buf_t *parts, size_t count)
+uv_buf_t connection_tls_encrypt(struct connection *connection, const uv_buf_t *parts, size_t count)
 {
     struct connection_tls *tls = connection->tls;
-    struct buffer *small = &connection->transport->unsealed;
+    struct buffer *coalesced = &connection->transport->plaintext;
     for (size_t i = 0; i < count; i++) {
         struct bytes part = bytes_of(parts[i].base, parts[i].len);
-        if (small->len + part.len > GATHER_BYTES) {
-            seal(tls, buffer_bytes(small));
-            buffer_clear(small);
+        if (coalesced->len + part.len > GATHER_BYTES) {
+            encrypt_part(tls, buffer_bytes(coalesced));
+            buffer_clear(coalesced);
         }
         if (part.len > GATHER_BYTES) {
-            seal(tls, part);
+            encrypt_part(tls, part);
         } else {
-            buffer_append_bytes(small, part);
+            buffer_append_bytes(coalesced, part);
         }
     }
-    seal(tls, buffer_bytes(small));
-    buffer_clear(small);
-    struct buffer written = tls->leaving;
-    tls->leaving = tls->out;
+    encrypt_part(tls, buffer_bytes(coalesced));
+    buffer_clear(coalesced);
+    struct buffer written = tls->in_flight;
+    tls->in_flight = tls->out;
     tls->out = written;
     buffer_clear(&tls->out);
     if (tls->out.capacity > LIMIT_PEER_RECEIVE_KEPT_BYTES) {
         buffer_free(&tls->out);
     }
-    return uv_buf_init((char *)tls->leaving.data, (unsigned)tls->leaving.len);
+    return uv_buf_init((char *)tls->in_flight.data, (unsigned)tls->in_flight.len);
 }
 
 /* ---- opening ---- */
@@ -232,5 +232,5 @@ void connection_tls_dial(struct connection *connection, const char *host)
     (void)tls_context_poll(context, uv_now(connection->transport->loop), &ignored);
     tls->target = tls_target_new(context, host);
     tls->session = tls_session_connect(tls->target, &tls->out);
-    connection_wake(connection);
+    connection_schedule_flush(connection);
 }

@@ -42,10 +42,10 @@ void connection_tls_leave_queue(struct connection *connection); /* does nothing 
 /* ---- output ---- */
 
 bool connection_tls_is_open(const struct connection *connection);
-bool connection_tls_has_to_write(const struct connection *connection);
+bool connection_tls_has_output(const struct connection *connection);
 /* Encrypts `parts` and returns all pending output. The connection owns the result, which is valid
  * until the next call. Must not be called while a write is in progress. */
-uv_buf_t connection_tls_seal(struct connection *connection, const uv_buf_t *parts, size_t count);
+uv_buf_t connection_tls_encrypt(struct connection *connection, const uv_buf_t *parts, size_t count);
 
 struct tls_session *connection_tls_session(const struct connection *connection);
 

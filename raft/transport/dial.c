@@ -7,7 +7,7 @@
  *   DIAL_WAITING     until the deadline set by dial_begin or by the backoff
  *   DIAL_RESOLVING   only for a host name; ends in on_resolved
  *   DIAL_CONNECTING  ends in dialled_on_connect, which sends the hello
- *   DIAL_GREETING    ends in dialled_on_frame, which checks the answer
+ *   DIAL_AWAITING_ANSWER    ends in dialled_on_frame, which checks the answer
  *   DIAL_CONNECTED   reported through the `connected` callback
  *
  * The addresses of a host name are tried in order. If the lookup or all addresses fail, or the peer
@@ -15,8 +15,9 @@
  * lookup. An incoming connection from the peer shows that it is alive, and ends the wait.
  *
  * Invariants: only the transitions in `states` occur. `outgoing` is set in DIAL_CONNECTING,
- * DIAL_GREETING and DIAL_CONNECTED, and in no other state. The loss of an established connection is
- * always reported. A failed attempt is reported only if its reason differs from the previous one.
+ * DIAL_AWAITING_ANSWER and DIAL_CONNECTED, and in no other state. The loss of an established
+ * connection is always reported. A failed attempt is reported only if its reason differs from the
+ * previous one.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -36,13 +37,15 @@ static const struct {
     [DIAL_WAITING] = {"waiting", 1u << DIAL_RESOLVING | 1u << DIAL_CONNECTING, false},
     [DIAL_RESOLVING] = {"resolving", 1u << DIAL_CONNECTING | 1u << DIAL_WAITING, false},
     [DIAL_CONNECTING] = {"connecting",
-                         1u << DIAL_CONNECTING | 1u << DIAL_GREETING | 1u << DIAL_WAITING, true},
-    [DIAL_GREETING] = {"greeting",
-                       1u << DIAL_CONNECTING | 1u << DIAL_CONNECTED | 1u << DIAL_WAITING, true},
+                         1u << DIAL_CONNECTING | 1u << DIAL_AWAITING_ANSWER | 1u << DIAL_WAITING,
+                         true},
+    [DIAL_AWAITING_ANSWER] = {"greeting",
+                              1u << DIAL_CONNECTING | 1u << DIAL_CONNECTED | 1u << DIAL_WAITING,
+                              true},
     [DIAL_CONNECTED] = {"connected", 1u << DIAL_WAITING, true},
 };
 
-static void enter(struct peer *peer, enum dial_state state, uint64_t deadline_ms)
+static void enter_state(struct peer *peer, enum dial_state state, uint64_t deadline_ms)
 {
     assert((states[peer->state].next & 1u << state) != 0);
     assert(states[state].has_connection == (peer->outgoing != NULL));
@@ -58,11 +61,11 @@ static uint64_t now_ms(const struct peer *peer)
 
 /* ---- failures and backoff ---- */
 
-/* Returns a random delay between half of whole_ms and whole_ms. The jitter keeps nodes that lost
- * their connections at the same time from reconnecting at the same time. */
-static uint64_t jitter(struct peer *peer, uint64_t whole_ms)
+/* Returns a random delay between half of max_delay_ms and max_delay_ms. The jitter keeps nodes that
+ * lost their connections at the same time from reconnecting at the same time. */
+static uint64_t jitter(struct peer *peer, uint64_t max_delay_ms)
 {
-    return whole_ms / 2 + random_next(&peer->transport->random) % (whole_ms / 2 + 1);
+    return max_delay_ms / 2 + random_next(&peer->transport->random) % (max_delay_ms / 2 + 1);
 }
 
 /* Schedules the next attempt with exponential backoff. The delay is measured from the start of the
@@ -70,17 +73,17 @@ static uint64_t jitter(struct peer *peer, uint64_t whole_ms)
  * always applies. */
 static void wait_and_retry(struct peer *peer)
 {
-    uint64_t whole_ms = PEER_BACKOFF_FIRST_MS;
-    for (unsigned i = 0; i < peer->failures && whole_ms < PEER_BACKOFF_LAST_MS; i++) {
-        whole_ms *= 2;
+    uint64_t max_delay_ms = PEER_BACKOFF_FIRST_MS;
+    for (unsigned i = 0; i < peer->failures && max_delay_ms < PEER_BACKOFF_LAST_MS; i++) {
+        max_delay_ms *= 2;
     }
-    if (whole_ms > PEER_BACKOFF_LAST_MS) {
-        whole_ms = PEER_BACKOFF_LAST_MS;
+    if (max_delay_ms > PEER_BACKOFF_LAST_MS) {
+        max_delay_ms = PEER_BACKOFF_LAST_MS;
     }
     peer->failures++;
-    uint64_t spread_out_ms = peer->attempt_ms + jitter(peer, whole_ms);
+    uint64_t backoff_end_ms = peer->attempt_ms + jitter(peer, max_delay_ms);
     uint64_t soonest_ms = now_ms(peer) + jitter(peer, PEER_BACKOFF_FIRST_MS);
-    enter(peer, DIAL_WAITING, spread_out_ms > soonest_ms ? spread_out_ms : soonest_ms);
+    enter_state(peer, DIAL_WAITING, backoff_end_ms > soonest_ms ? backoff_end_ms : soonest_ms);
 }
 
 static void set_last_reason(struct peer *peer, const char *reason)
@@ -99,7 +102,7 @@ static bool is_new_reason(struct peer *peer, const char *reason)
 static void connect_next(struct peer *peer);
 
 /* Ends an attempt that has no addresses left to try, and schedules the next one. */
-static void give_up(struct peer *peer, const char *reason)
+static void fail_attempt(struct peer *peer, const char *reason)
 {
     wait_and_retry(peer);
     const struct transport_events *events = &peer->transport->events;
@@ -110,12 +113,12 @@ static void give_up(struct peer *peer, const char *reason)
 }
 
 /* Tries the next address after a failure, or gives up if there is none. */
-static void try_another(struct peer *peer, const char *reason)
+static void try_next_address(struct peer *peer, const char *reason)
 {
     if (peer->candidate_next < peer->candidate_count) {
         connect_next(peer);
     } else {
-        give_up(peer, reason);
+        fail_attempt(peer, reason);
     }
 }
 
@@ -129,7 +132,7 @@ static void dialled_on_end(struct connection *connection, enum connection_end ho
     char text[LIMIT_PEER_REASON_BYTES + 1];
     snprintf(text, sizeof text, "%s: %s", peer->dialled_text, reason);
     if (state != DIAL_CONNECTED) {
-        try_another(peer, text);
+        try_next_address(peer, text);
         return;
     }
     if (now_ms(peer) - peer->connected_ms >= PEER_STABLE_MS) {
@@ -175,7 +178,8 @@ static void dialled_on_connect(struct connection *connection)
 {
     struct peer *peer = connection->owner;
     if (dial_send_hello(connection, HELLO_MESSAGES)) {
-        enter(peer, DIAL_GREETING, now_ms(peer) + dial_hello_timeout_ms(peer->transport));
+        enter_state(peer, DIAL_AWAITING_ANSWER,
+                    now_ms(peer) + dial_hello_timeout_ms(peer->transport));
     }
 }
 
@@ -247,7 +251,7 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
     if (content->kind == FRAME_MESSAGE) {
         peer_message_free(&content->message);
     }
-    if (content->kind != FRAME_ANSWER || peer->state != DIAL_GREETING) {
+    if (content->kind != FRAME_ANSWER || peer->state != DIAL_AWAITING_ANSWER) {
         return error_set(error, "the peer sent something other than a handshake response");
     }
     if (content->is_temporary) {
@@ -265,8 +269,8 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
     if (connection->ended || !acceptable) {
         return acceptable; /* if the connection has ended, a callback closed the transport */
     }
-    marks_remind(peer, &content->hello);
-    enter(peer, DIAL_CONNECTED, NO_DEADLINE);
+    marks_report_remembered(peer, &content->hello);
+    enter_state(peer, DIAL_CONNECTED, NO_DEADLINE);
     peer->connected_ms = now_ms(peer);
     peer->last_reason[0] = '\0';
     peer->checks_hosts = content->hello.checks_hosts;
@@ -292,7 +296,7 @@ static void connect_next(struct peer *peer)
     assert(peer->candidate_next < peer->candidate_count);
     const struct sockaddr_storage *address = &peer->candidates[peer->candidate_next++];
     peer->outgoing = connection_new(peer->transport, &dialled_handler, peer);
-    enter(peer, DIAL_CONNECTING, now_ms(peer) + PEER_CONNECT_TIMEOUT_MS);
+    enter_state(peer, DIAL_CONNECTING, now_ms(peer) + PEER_CONNECT_TIMEOUT_MS);
     int status = connection_connect(peer->outgoing, (const struct sockaddr *)address);
     if (status < 0) {
         connection_fail(peer->outgoing, CONNECTION_LOST, uv_strerror(status));
@@ -336,9 +340,9 @@ static void on_resolved(uv_getaddrinfo_t *request, int status, struct addrinfo *
         snprintf(text, sizeof text, "cannot resolve %s: %s", peer->dialled_text,
                  status < 0 ? uv_strerror(status) : "no address found");
         if (status < 0) {
-            give_up(peer, text);
+            fail_attempt(peer, text);
         } else {
-            try_another(peer, text);
+            try_next_address(peer, text);
         }
     }
     transport_unref(transport);
@@ -353,7 +357,7 @@ static void resolve(struct peer *peer)
     lookup->request.data = lookup;
     lookup->transport = peer->transport;
     lookup->peer = peer;
-    enter(peer, DIAL_RESOLVING, NO_DEADLINE);
+    enter_state(peer, DIAL_RESOLVING, NO_DEADLINE);
     int status = uv_getaddrinfo(peer->transport->loop, &lookup->request, on_resolved,
                                 peer->dialled.host, NULL, &hints);
     if (status < 0) {
@@ -361,7 +365,7 @@ static void resolve(struct peer *peer)
         char text[LIMIT_PEER_REASON_BYTES + 1];
         snprintf(text, sizeof text, "cannot resolve %s: %s", peer->dialled_text,
                  uv_strerror(status));
-        give_up(peer, text);
+        fail_attempt(peer, text);
         return;
     }
     peer->lookup = lookup;
@@ -390,11 +394,12 @@ static void dial(struct peer *peer)
         resolve(peer);
         return;
     }
-    struct sockaddr_storage *only = &peer->candidates[0];
-    int status =
-        peer->dialled.kind == ADDRESS_IPV4
-            ? uv_ip4_addr(peer->dialled.host, peer->dialled.port, (struct sockaddr_in *)only)
-            : uv_ip6_addr(peer->dialled.host, peer->dialled.port, (struct sockaddr_in6 *)only);
+    struct sockaddr_storage *literal_address = &peer->candidates[0];
+    int status = peer->dialled.kind == ADDRESS_IPV4
+                     ? uv_ip4_addr(peer->dialled.host, peer->dialled.port,
+                                   (struct sockaddr_in *)literal_address)
+                     : uv_ip6_addr(peer->dialled.host, peer->dialled.port,
+                                   (struct sockaddr_in6 *)literal_address);
     assert(status == 0); /* address_parse has checked the literal */
     peer->candidate_count = 1;
     peer->candidate_next = 0;
@@ -403,7 +408,7 @@ static void dial(struct peer *peer)
 
 /* ---- called by the transport ---- */
 
-const struct sockaddr *dial_reached(const struct peer *peer)
+const struct sockaddr *dial_connected_address(const struct peer *peer)
 {
     return peer->state == DIAL_CONNECTED
                ? (const struct sockaddr *)&peer->candidates[peer->candidate_next - 1]
@@ -429,7 +434,7 @@ void dial_expire(struct peer *peer, uint64_t now)
     case DIAL_CONNECTING:
         connection_fail(peer->outgoing, CONNECTION_LOST, "connection timed out");
         break;
-    case DIAL_GREETING:
+    case DIAL_AWAITING_ANSWER:
         connection_fail(peer->outgoing, CONNECTION_LOST,
                         connection_tls_is_unanswered(peer->outgoing)
                             ? NO_ANSWER_IN_TLS

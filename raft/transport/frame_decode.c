@@ -300,7 +300,7 @@ static bool decode_digest_differs(const DigestDiffers *proto, struct peer_messag
            error_set(error, "a digest mismatch has the invalid index %" PRIu64, proto->index);
 }
 
-static bool decode_digest_borne_out(const DigestBorneOut *proto, struct peer_message *message,
+static bool decode_digest_confirmed(const DigestBorneOut *proto, struct peer_message *message,
                                     struct error *error)
 {
     message->type = PEER_DIGEST_BORNE_OUT;
@@ -442,7 +442,7 @@ static bool decode_message(const Header *header, struct bytes body, struct peer_
         return decode_digest_differs(header->digest_differs, message, error);
     }
     if (header->body_case == HOLDFAST__PEER__V1__HEADER__BODY_DIGEST_BORNE_OUT) {
-        return decode_digest_borne_out(header->digest_borne_out, message, error);
+        return decode_digest_confirmed(header->digest_borne_out, message, error);
     }
     return header->body_case != HOLDFAST__PEER__V1__HEADER__BODY_INSTALL_SNAPSHOT ||
            decode_install_snapshot(header->install_snapshot, message, error);

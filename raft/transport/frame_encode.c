@@ -343,14 +343,14 @@ static struct frame *build_digest_report(Header *header, const struct peer_messa
     return build(header, NULL, 0);
 }
 
-static struct frame *build_digest_borne_out(Header *header, const struct peer_message *message)
+static struct frame *build_digest_confirmed(Header *header, const struct peer_message *message)
 {
-    DigestBorneOut borne_out = HOLDFAST__PEER__V1__DIGEST_BORNE_OUT__INIT;
-    borne_out.index = message->digest_borne_out.index;
-    borne_out.digest_low = message->digest_borne_out.digest.low;
-    borne_out.digest_high = message->digest_borne_out.digest.high;
+    DigestBorneOut confirmed = HOLDFAST__PEER__V1__DIGEST_BORNE_OUT__INIT;
+    confirmed.index = message->digest_borne_out.index;
+    confirmed.digest_low = message->digest_borne_out.digest.low;
+    confirmed.digest_high = message->digest_borne_out.digest.high;
     header->body_case = HOLDFAST__PEER__V1__HEADER__BODY_DIGEST_BORNE_OUT;
-    header->digest_borne_out = &borne_out;
+    header->digest_borne_out = &confirmed;
     return build(header, NULL, 0);
 }
 
@@ -422,7 +422,7 @@ struct frame *frame_of_message(const struct peer_message *message)
     case PEER_DIGEST_DIFFERS:
         return build_digest_differs(&header, message);
     case PEER_DIGEST_BORNE_OUT:
-        return build_digest_borne_out(&header, message);
+        return build_digest_confirmed(&header, message);
     case PEER_PING:
         return build_ping(&header, message);
     case PEER_PONG:

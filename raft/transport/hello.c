@@ -51,16 +51,16 @@ bool hello_check(const struct hello *ours, const struct hello *theirs, struct er
                          theirs->node_id, theirs->purpose, ours->node_id);
     }
     struct address address;
-    struct error bad;
+    struct error parse_error;
     if (theirs->client_address[0] != '\0' &&
-        !address_parse(theirs->client_address, ADDRESS_TO_CONNECT, &address, &bad)) {
+        !address_parse(theirs->client_address, ADDRESS_TO_CONNECT, &address, &parse_error)) {
         return error_set(why, "node %" PRIu64 " advertises an invalid client address: %s",
-                         theirs->node_id, bad.text);
+                         theirs->node_id, parse_error.text);
     }
     if (theirs->peer_address[0] != '\0' &&
-        !address_parse(theirs->peer_address, ADDRESS_TO_CONNECT, &address, &bad)) {
+        !address_parse(theirs->peer_address, ADDRESS_TO_CONNECT, &address, &parse_error)) {
         return error_set(why, "node %" PRIu64 " advertises an invalid peer address: %s",
-                         theirs->node_id, bad.text);
+                         theirs->node_id, parse_error.text);
     }
     return true;
 }

@@ -16,7 +16,7 @@ struct peer_mark marks_recall(const struct transport *transport, uint64_t peer_i
                                        : (struct peer_mark){0};
 }
 
-void marks_remind(const struct peer *peer, const struct hello *theirs)
+void marks_report_remembered(const struct peer *peer, const struct hello *theirs)
 {
     const struct transport *transport = peer->transport;
     const struct peer_mark *seen = &theirs->seen_mark;

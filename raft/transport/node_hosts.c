@@ -164,9 +164,9 @@ static bool is_accepted_unlisted(const struct transport *transport, struct tls_s
                                  const struct hello *theirs)
 {
     const struct node_hosts *hosts = &transport->node_hosts;
-    bool joins_blindly = !hosts->is_member && hosts->to_join == NULL;
+    bool is_joining_unknown_hosts = !hosts->is_member && hosts->to_join == NULL;
     return hosts->allowed == NULL && tls_session_is_dedicated_node(session) &&
-           (joins_blindly || has_moved(transport, session, theirs));
+           (is_joining_unknown_hosts || has_moved(transport, session, theirs));
 }
 
 bool node_hosts_admit(const struct connection *connection, const struct hello *theirs,

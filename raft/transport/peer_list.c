@@ -41,7 +41,7 @@ struct peer *transport_find_peer(const struct transport *transport, uint64_t id)
     return NULL;
 }
 
-static void make_free(struct peer *peer, struct transport *transport)
+static void reset_slot(struct peer *peer, struct transport *transport)
 {
     *peer = (struct peer){.transport = transport, .deadline_ms = NO_DEADLINE};
     bulk_begin(peer);
@@ -52,7 +52,7 @@ void peers_open(struct transport *transport)
     transport->peer_count = LIMIT_PEERS_KNOWN;
     transport->peers = memory_zalloc(transport->peer_count * sizeof *transport->peers);
     for (size_t i = 0; i < transport->peer_count; i++) {
-        make_free(&transport->peers[i], transport);
+        reset_slot(&transport->peers[i], transport);
     }
 }
 
@@ -63,7 +63,7 @@ static void release(struct peer *peer)
     if (peer->incoming != NULL) {
         connection_close(peer->incoming);
     }
-    make_free(peer, peer->transport);
+    reset_slot(peer, peer->transport);
     transport_arm_timer(peer->transport);
 }
 
@@ -84,17 +84,17 @@ void peer_release_if_idle(struct peer *peer)
  * connection. Returns NULL if all slots hold members. */
 static struct peer *find_slot(struct transport *transport)
 {
-    struct peer *place = NULL;
+    struct peer *slot = NULL;
     for (size_t i = 0; i < transport->peer_count; i++) {
         struct peer *peer = &transport->peers[i];
         if (peer->id == 0) {
             return peer;
         }
-        if (!peer->is_member && (place == NULL || peer->state != DIAL_CONNECTED)) {
-            place = peer;
+        if (!peer->is_member && (slot == NULL || peer->state != DIAL_CONNECTED)) {
+            slot = peer;
         }
     }
-    return place;
+    return slot;
 }
 
 static struct peer *peer_new(struct transport *transport, uint64_t id)

@@ -5,7 +5,7 @@
  * flushes the send queues just before the loop polls, when all messages of the current iteration
  * have been queued.
  *
- * `held` counts the active libuv handles and requests. After transport_close, the transport is
+ * `ref_count` counts the active libuv handles and requests. After transport_close, the transport is
  * freed when that count reaches 0.
  */
 #include "raft/transport.h"
@@ -208,7 +208,7 @@ struct transport *transport_open(uv_loop_t *loop, const struct transport_config 
     uv_prepare_init(loop, &transport->prepare);
     transport->timer.data = transport;
     transport->prepare.data = transport;
-    transport->held = 2;
+    transport->ref_count = 2;
     if (!copy_identity(transport, config, error) || !check_members(config, error) ||
         !accept_begin(transport, config->listen_address, error)) {
         transport_close(transport, NULL, NULL);
@@ -319,19 +319,19 @@ void transport_statistics_get(const struct transport *transport,
 
 void transport_ref(struct transport *transport)
 {
-    transport->held++;
+    transport->ref_count++;
 }
 
 void transport_unref(struct transport *transport)
 {
-    assert(transport->held > 0);
-    if (--transport->held == 0) {
+    assert(transport->ref_count > 0);
+    if (--transport->ref_count == 0) {
         assert(transport->closing);
         void (*closed)(void *context) = transport->closed;
         void *context = transport->closed_context;
         free(transport->peers);
         node_hosts_free(&transport->node_hosts);
-        buffer_free(&transport->unsealed);
+        buffer_free(&transport->plaintext);
         free(transport);
         if (closed != NULL) {
             closed(context);

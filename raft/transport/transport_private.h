@@ -26,18 +26,18 @@
 
 /* The state of the outgoing connection to a peer. dial.c lists the allowed transitions. */
 enum dial_state {
-    DIAL_WAITING = 1, /* waiting until deadline_ms for the next attempt */
-    DIAL_RESOLVING,   /* resolving the host name; only the resolver's timeout applies */
-    DIAL_CONNECTING,  /* connecting to candidates[candidate_next - 1] */
-    DIAL_GREETING,    /* hello sent, waiting for the answer */
-    DIAL_CONNECTED,   /* handshake complete; messages may be sent */
+    DIAL_WAITING = 1,     /* waiting until deadline_ms for the next attempt */
+    DIAL_RESOLVING,       /* resolving the host name; only the resolver's timeout applies */
+    DIAL_CONNECTING,      /* connecting to candidates[candidate_next - 1] */
+    DIAL_AWAITING_ANSWER, /* hello sent, waiting for the answer */
+    DIAL_CONNECTED,       /* handshake complete; messages may be sent */
 };
 
 /* The state of the outgoing bulk connection, over which this node fetches a checkpoint (bulk.c). */
 enum bulk_state {
     BULK_NONE,
     BULK_CONNECTING,
-    BULK_GREETING, /* hello sent, waiting for the answer */
+    BULK_AWAITING_ANSWER, /* hello sent, waiting for the answer */
     BULK_CONNECTED,
 };
 
@@ -125,9 +125,9 @@ struct transport {
 
     struct transport_tls tls;
     struct node_hosts node_hosts;
-    struct connection_list handshakes;  /* connections queued for a TLS handshake step */
-    uint8_t sealed[PEER_RECEIVE_BYTES]; /* shared buffer for the ciphertext of one read */
-    struct buffer unsealed;             /* shared buffer for the plaintext of one write */
+    struct connection_list handshakes;      /* connections queued for a TLS handshake step */
+    uint8_t ciphertext[PEER_RECEIVE_BYTES]; /* shared buffer for the ciphertext of one read */
+    struct buffer plaintext;                /* shared buffer for the plaintext of one write */
 
     /* Accepted connections that have not completed the handshake, ordered by deadline. */
     struct connection_list pending;
@@ -142,7 +142,7 @@ struct transport {
     struct transport_statistics statistics;
 
     bool closing;
-    size_t held; /* libuv handles and requests that are still active */
+    size_t ref_count; /* libuv handles and requests that are still active */
     void (*closed)(void *context);
     void *closed_context;
 
@@ -201,13 +201,13 @@ bool dial_send_hello(struct connection *connection, enum hello_purpose purpose);
  * admitted. */
 bool dial_accepts(struct peer *peer, const struct hello *theirs, struct error *why);
 /* Returns the socket address of the outgoing connection, or NULL if the peer is not connected. */
-const struct sockaddr *dial_reached(const struct peer *peer);
+const struct sockaddr *dial_connected_address(const struct peer *peer);
 
 /* marks.c */
 struct peer_mark marks_recall(const struct transport *transport, uint64_t peer_id);
 /* Passes the seen_mark of an accepted hello or answer to the owner, if this node announced that
  * mark in an earlier run. */
-void marks_remind(const struct peer *peer, const struct hello *theirs);
+void marks_report_remembered(const struct peer *peer, const struct hello *theirs);
 void marks_learn(const struct peer *peer, const struct peer_mark *mark);
 void marks_announce(struct peer *peer);
 

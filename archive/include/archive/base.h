@@ -48,11 +48,11 @@ bool archive_manifest_load(struct archive_store *store, uint64_t timeline,
 void archive_manifest_free(struct archive_manifest *manifest);
 
 /* Receives the bytes of all files in order. A piece is never empty, and never spans two files. */
-typedef bool (*archive_take_bytes)(void *context, struct bytes data, struct error *error);
+typedef bool (*archive_consume_bytes)(void *context, struct bytes data, struct error *error);
 /* Downloads every file, verifies its size and CRC against the manifest, and passes its bytes to
- * `take`. */
+ * `consume`. */
 bool archive_base_read(struct archive_store *store, const struct archive_manifest *manifest,
-                       archive_take_bytes take, void *context, struct error *error);
+                       archive_consume_bytes consume, void *context, struct error *error);
 
 typedef void (*archive_count_bytes)(void *context, uint64_t bytes);
 /* Downloads each file that is not yet verified, and verifies both the archive's checksums and the
@@ -88,8 +88,8 @@ bool archive_chunks_list(struct archive_store *store, struct archive_chunks *chu
 void archive_chunks_free(struct archive_chunks *chunks);
 struct archive_chunk *archive_chunks_find(const struct archive_chunks *chunks, struct hash128 hash);
 /* Fails with ERROR_DAMAGED unless every chunk of the file is listed with the right size. */
-bool archive_chunks_have(const struct archive_chunks *chunks, const struct archive_file *file,
-                         struct error *error);
+bool archive_chunks_require(const struct archive_chunks *chunks, const struct archive_file *file,
+                            struct error *error);
 
 /* Completes a base backup by storing its manifest, after checking that all its chunks exist. */
 bool archive_base_commit(struct archive_store *store, uint64_t timeline,

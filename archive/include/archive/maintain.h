@@ -40,6 +40,6 @@ bool archive_verify(struct archive_store *store, const struct archive_catalog *c
 /* Records the time of a successful check, and removes the records of all other checks. */
 bool archive_check_record(struct archive_store *store, int64_t now_ms, struct error *error);
 /* Sets *time_ms to the time of the last successful check, or to 0 if none is recorded. */
-bool archive_check_time(struct archive_store *store, int64_t *time_ms, struct error *error);
+bool archive_last_check_time(struct archive_store *store, int64_t *time_ms, struct error *error);
 
 #endif

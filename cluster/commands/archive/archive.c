@@ -80,12 +80,13 @@ static void serve_until_stopped(int signals, const struct listening *listening)
 
 static void run_threads(int signals, const struct listening *listening)
 {
-    void *(*const runs[])(void *) = {log_stream_run, sources_run, bases_run};
-    pthread_t threads[sizeof runs / sizeof runs[0]];
+    void *(*const thread_functions[])(void *) = {log_stream_run, sources_run, bases_run};
+    pthread_t threads[sizeof thread_functions / sizeof thread_functions[0]];
     size_t started = 0;
     int code = 0;
-    while (started < sizeof runs / sizeof runs[0] &&
-           (code = pthread_create(&threads[started], NULL, runs[started], &archiver)) == 0) {
+    while (started < sizeof thread_functions / sizeof thread_functions[0] &&
+           (code = pthread_create(&threads[started], NULL, thread_functions[started], &archiver)) ==
+               0) {
         started++;
     }
     if (code == 0) {

@@ -9,14 +9,14 @@
 #include "open_archive.h"
 #include "output/table.h"
 
-static bool undoes;
+static bool is_undo;
 static uint64_t timeline_id;
 
 static void put_result(struct json *json, const char *timeline, const char *current)
 {
     json_object_begin(json);
     json_field_text(json, "timeline", timeline);
-    json_field_bool(json, "abandoned", !undoes);
+    json_field_bool(json, "abandoned", !is_undo);
     json_field_text(json, "default_timeline", current);
     json_object_end(json);
 }
@@ -36,7 +36,7 @@ static void print_result(struct cli *cli, const struct archive_catalog *catalog)
         PRINT_JSON(put_result, id, current);
         return;
     }
-    printf("Timeline %s is %sabandoned.\n", id, undoes ? "no longer " : "");
+    printf("Timeline %s is %sabandoned.\n", id, is_undo ? "no longer " : "");
     if (current[0] != '\0') {
         printf("A restore uses timeline %s by default.\n", current);
     }
@@ -47,7 +47,7 @@ static void abandon(struct cli *cli, struct archive_store *store,
 {
     struct archive_catalog after = {0};
     struct error error;
-    if (archive_abandon(store, catalog, timeline_id, !undoes, &error) &&
+    if (archive_abandon(store, catalog, timeline_id, !is_undo, &error) &&
         archive_catalog_load(store, &after, &error) &&
         archive_divergence_find(store, &after, &error)) {
         print_result(cli, &after);
@@ -75,6 +75,6 @@ const struct subcommand archive_abandon_subcommand = {
                "restores the timeline if --timeline names it. An archiver with --keep prunes it to "
                "its last point once it has not been written for that long.",
     .examples = "holdfast archive abandon /mnt/backup/holdfast 3f2a9c0d11aa22bb\n",
-    .options = OPTIONS(FLAG_OPTION("undo", &undoes, "Remove the mark")),
+    .options = OPTIONS(FLAG_OPTION("undo", &is_undo, "Remove the mark")),
     .run = run_abandon,
 };

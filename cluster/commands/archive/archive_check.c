@@ -109,20 +109,20 @@ static void print_result(const struct check *check)
 static void fail_damaged(const struct check *check, const struct error *failure)
 {
     size_t count = check->findings.damage_count;
-    const char *latest = "";
+    const char *restore_outcome = "";
     if (failure != NULL) {
         cli_note(check->cli, "%s", failure->text);
-        latest = ", and its latest point was not restored";
+        restore_outcome = ", and its latest point was not restored";
     } else if (!trial.is_skipped) {
         print_result(check);
         stdout_flush();
-        latest = ", but its latest point was restored and verified";
+        restore_outcome = ", but its latest point was restored and verified";
     }
     cli_fail(check->cli, EXIT_CODE_REFUSED,
              "the archive is damaged (%zu %s)%s. Replace the damaged objects from a copy, or "
              "delete them and the base backups named above, and restart the archiver, which then "
              "takes a new base backup if it needs one",
-             count, readable_plural(count, "problem", "problems"), latest);
+             count, readable_plural(count, "problem", "problems"), restore_outcome);
 }
 
 static void check_archive(struct cli *cli, struct archive_store *store,

@@ -85,13 +85,13 @@ void archiver_stop(struct archiver *archiver)
 void archiver_task_failed(struct archiver *archiver, enum task task, const struct error *error)
 {
     struct error *last = &archiver->failures[task].last;
-    int64_t passed_ms = archiver_now_ms() - archiver->failures[task].logged_ms;
+    int64_t elapsed_ms = archiver_now_ms() - archiver->failures[task].logged_ms;
     bool is_changed = strcmp(last->text, error->text) != 0;
     struct archiver_state *state = archiver_lock(archiver);
     state->errors[task]++;
     state->damage_count += error->kind == ERROR_DAMAGED;
     archiver_unlock(archiver);
-    if (last->text[0] == '\0' || passed_ms >= (is_changed ? REPEAT_CHANGED_MS : REPEAT_MS)) {
+    if (last->text[0] == '\0' || elapsed_ms >= (is_changed ? REPEAT_CHANGED_MS : REPEAT_MS)) {
         cli_note(archiver->cli, "%s failed%s: %s", task_names[task],
                  atomic_load(&archiver->is_stopping) ? "" : " and will be retried", error->text);
         *last = *error;
@@ -99,11 +99,12 @@ void archiver_task_failed(struct archiver *archiver, enum task task, const struc
     }
 }
 
-void archiver_found_damage(struct archiver *archiver, const struct error *damage, const char *next)
+void archiver_found_damage(struct archiver *archiver, const struct error *damage,
+                           const char *remedy)
 {
     archiver_lock(archiver)->damage_count++;
     archiver_unlock(archiver);
-    cli_note(archiver->cli, "%s; %s", damage->text, next);
+    cli_note(archiver->cli, "%s; %s", damage->text, remedy);
 }
 
 void archiver_task_succeeded(struct archiver *archiver, enum task task)

@@ -127,9 +127,10 @@ void archiver_stop(struct archiver *archiver);
 
 /* Counts the failure, and logs it unless the task has logged a failure recently. */
 void archiver_task_failed(struct archiver *archiver, enum task task, const struct error *error);
-/* Logs and counts damage that the archiver can work around. `next` is appended to the message, and
- * describes the remedy. */
-void archiver_found_damage(struct archiver *archiver, const struct error *damage, const char *next);
+/* Logs and counts damage that the archiver can work around. `remedy` is appended to the message,
+ * and describes the remedy. */
+void archiver_found_damage(struct archiver *archiver, const struct error *damage,
+                           const char *remedy);
 void archiver_task_succeeded(struct archiver *archiver, enum task task);
 
 /* Returns true if the end of the log can be restored from the latest base backup. */

@@ -11,10 +11,10 @@
 #define ATTEMPTS         25
 #define PAUSE_MS         200
 
-struct copying {
+struct copy_attempt {
     struct base_copy *copy;
     hf_client *client;
-    hf_incremental_backup *begun;
+    hf_incremental_backup *node_backup;
     struct archive_manifest manifest;
     hf_skipped_file *skipped;
     size_t skipped_count;
@@ -22,24 +22,24 @@ struct copying {
     struct buffer pending; /* bytes read from the node but not yet stored as a chunk */
 };
 
-static bool pause_briefly(const struct copying *copying)
+static bool pause_briefly(const struct copy_attempt *copy_attempt)
 {
-    return archiver_sleep_until(copying->copy->archiver, archiver_now_ms() + PAUSE_MS);
+    return archiver_sleep_until(copy_attempt->copy->archiver, archiver_now_ms() + PAUSE_MS);
 }
 
 /* Sets base.time_ms, an upper bound on the time of the backup's last entry. It is the node's ledger
  * time once the node has applied that entry. Also checks that the node belongs to the archived
  * cluster. */
-static bool find_time(struct copying *copying, struct error *error)
+static bool set_base_time(struct copy_attempt *copy_attempt, struct error *error)
 {
-    struct base_copy *copy = copying->copy;
+    struct base_copy *copy = copy_attempt->copy;
     const hf_call_options options = {.timeout_ms = NODE_TIMEOUT_MS};
     bool is_found = false;
     bool may_retry = true;
-    for (int i = 0; !is_found && may_retry && i < ATTEMPTS && (i == 0 || pause_briefly(copying));
-         i++) {
+    for (int i = 0;
+         !is_found && may_retry && i < ATTEMPTS && (i == 0 || pause_briefly(copy_attempt)); i++) {
         hf_log *log;
-        if (hf_read_log(copying->client, copy->endpoint, 0, NULL, &options, &log) != HF_OK) {
+        if (hf_read_log(copy_attempt->client, copy->endpoint, 0, NULL, &options, &log) != HF_OK) {
             may_retry = node_call_failed(copy->endpoint, log->verdict, log->message, error);
         } else if (is_other_cluster(&copy->identity, copy->base.index, log) ||
                    copy->base.index < copy->min_index) {
@@ -58,27 +58,28 @@ static bool find_time(struct copying *copying, struct error *error)
 
 /* ---- files ---- */
 
-static bool read_part(struct copying *copying, uint32_t file, uint64_t offset, struct error *error)
+static bool read_part(struct copy_attempt *copy_attempt, uint32_t file, uint64_t offset,
+                      struct error *error)
 {
     const hf_call_options options = {.timeout_ms = READ_TIMEOUT_MS};
-    const char *endpoint = copying->copy->endpoint;
+    const char *endpoint = copy_attempt->copy->endpoint;
     for (int attempt = 1;; attempt++) {
         hf_backup_part *part;
-        if (atomic_load(&copying->copy->archiver->is_stopping)) {
+        if (atomic_load(&copy_attempt->copy->archiver->is_stopping)) {
             return error_set(error, "the archiver is stopping");
         }
-        hf_verdict verdict =
-            hf_read_backup(copying->client, endpoint, copying->begun->backup.backup_id, file,
-                           offset, &options, &part);
+        hf_verdict verdict = hf_read_backup(copy_attempt->client, endpoint,
+                                            copy_attempt->node_backup->backup.backup_id, file,
+                                            offset, &options, &part);
         if (verdict == HF_OK) {
-            buffer_append(&copying->pending, part->data, part->size);
-            copying->copy->bytes_read += part->size;
+            buffer_append(&copy_attempt->pending, part->data, part->size);
+            copy_attempt->copy->bytes_read += part->size;
         } else {
             node_call_failed(endpoint, verdict, part->message, error);
         }
         hf_free(part);
         bool is_transient = verdict == HF_UNREACHABLE || verdict == HF_OVERLOADED;
-        if (!is_transient || attempt == ATTEMPTS || !pause_briefly(copying)) {
+        if (!is_transient || attempt == ATTEMPTS || !pause_briefly(copy_attempt)) {
             return verdict == HF_OK;
         }
     }
@@ -106,20 +107,21 @@ static bool store_chunk(struct base_copy *copy, struct bytes data, struct hash12
     return true;
 }
 
-static bool copy_file(struct copying *copying, uint32_t number, struct error *error)
+static bool copy_file(struct copy_attempt *copy_attempt, uint32_t number, struct error *error)
 {
-    struct archive_file *file = &copying->manifest.files[number];
-    struct buffer *pending = &copying->pending;
+    struct archive_file *file = &copy_attempt->manifest.files[number];
+    struct buffer *pending = &copy_attempt->pending;
     buffer_clear(pending);
     for (size_t i = 0; i < archive_chunk_count(file->size); i++) {
         size_t size = archive_chunk_size(file->size, i);
         while (pending->len < size) {
-            if (!read_part(copying, number, (uint64_t)i * ARCHIVE_CHUNK_BYTES + pending->len,
+            if (!read_part(copy_attempt, number, (uint64_t)i * ARCHIVE_CHUNK_BYTES + pending->len,
                            error)) {
                 return false;
             }
         }
-        if (!store_chunk(copying->copy, bytes_of(pending->data, size), &file->chunks[i], error)) {
+        if (!store_chunk(copy_attempt->copy, bytes_of(pending->data, size), &file->chunks[i],
+                         error)) {
             return false;
         }
         file->crc = crc32c(file->crc, pending->data, size);
@@ -129,10 +131,10 @@ static bool copy_file(struct copying *copying, uint32_t number, struct error *er
     return true;
 }
 
-static bool share_file(struct copying *copying, uint32_t number)
+static bool try_share_file(struct copy_attempt *copy_attempt, uint32_t number)
 {
-    const struct base_copy *copy = copying->copy;
-    struct archive_file *file = &copying->manifest.files[number];
+    const struct base_copy *copy = copy_attempt->copy;
+    struct archive_file *file = &copy_attempt->manifest.files[number];
     struct error ignored; /* the file is copied again instead */
     if (hash128_equal(file->identity, (struct hash128){0})) {
         return false;
@@ -140,25 +142,26 @@ static bool share_file(struct copying *copying, uint32_t number)
     for (size_t i = 0; i < copy->previous->file_count; i++) {
         const struct archive_file *earlier = &copy->previous->files[i];
         if (hash128_equal(earlier->identity, file->identity) && earlier->size == file->size &&
-            archive_chunks_have(copy->chunks, earlier, &ignored)) {
+            archive_chunks_require(copy->chunks, earlier, &ignored)) {
             file->crc = earlier->crc;
             memcpy(file->chunks, earlier->chunks,
                    archive_chunk_count(file->size) * sizeof *file->chunks);
-            copying->skipped[copying->skipped_count++] = (hf_skipped_file){number, file->crc};
+            copy_attempt->skipped[copy_attempt->skipped_count++] =
+                (hf_skipped_file){number, file->crc};
             return true;
         }
     }
     return false;
 }
 
-static bool copy_files(struct copying *copying, struct error *error)
+static bool copy_files(struct copy_attempt *copy_attempt, struct error *error)
 {
-    const hf_backup *backup = &copying->begun->backup;
-    struct archive_manifest *manifest = &copying->manifest;
+    const hf_backup *backup = &copy_attempt->node_backup->backup;
+    struct archive_manifest *manifest = &copy_attempt->manifest;
     manifest->files = memory_zalloc(backup->file_count * sizeof *manifest->files);
-    copying->skipped = memory_alloc(backup->file_count * sizeof *copying->skipped);
+    copy_attempt->skipped = memory_alloc(backup->file_count * sizeof *copy_attempt->skipped);
     for (uint32_t i = 0; i < backup->file_count; i++) {
-        const hf_file_identity *identity = &copying->begun->identities[i];
+        const hf_file_identity *identity = &copy_attempt->node_backup->identities[i];
         struct reader in = reader_of(bytes_of(identity->bytes, sizeof identity->bytes));
         struct archive_file *file = &manifest->files[manifest->file_count++];
         snprintf(file->name, sizeof file->name, "%s", backup->files[i].name);
@@ -166,8 +169,8 @@ static bool copy_files(struct copying *copying, struct error *error)
         file->identity.low = read_u64(&in);
         file->identity.high = read_u64(&in);
         file->chunks = memory_zalloc((archive_chunk_count(file->size) + 1) * sizeof *file->chunks);
-        copying->copy->base.bytes += file->size;
-        if (!share_file(copying, i) && !copy_file(copying, i, error)) {
+        copy_attempt->copy->base.bytes += file->size;
+        if (!try_share_file(copy_attempt, i) && !copy_file(copy_attempt, i, error)) {
             return false;
         }
     }
@@ -176,16 +179,16 @@ static bool copy_files(struct copying *copying, struct error *error)
 
 /* ---- the whole backup ---- */
 
-static bool finish(struct copying *copying, struct error *error)
+static bool finish(struct copy_attempt *copy_attempt, struct error *error)
 {
     const hf_call_options options = {.timeout_ms = READ_TIMEOUT_MS};
-    const char *endpoint = copying->copy->endpoint;
+    const char *endpoint = copy_attempt->copy->endpoint;
     hf_backup_part *part;
-    hf_verdict verdict =
-        hf_finish_incremental_backup(copying->client, endpoint, copying->begun->backup.backup_id,
-                                     copying->skipped, copying->skipped_count, &options, &part);
+    hf_verdict verdict = hf_finish_incremental_backup(
+        copy_attempt->client, endpoint, copy_attempt->node_backup->backup.backup_id,
+        copy_attempt->skipped, copy_attempt->skipped_count, &options, &part);
     if (verdict == HF_OK) {
-        buffer_append(&copying->manifest.description, part->data, part->size);
+        buffer_append(&copy_attempt->manifest.description, part->data, part->size);
     } else {
         node_call_failed(endpoint, verdict, part->message, error);
     }
@@ -193,20 +196,20 @@ static bool finish(struct copying *copying, struct error *error)
     return verdict == HF_OK;
 }
 
-static void mark_shared_files(struct copying *copying, bool is_verified)
+static void mark_shared_files(struct copy_attempt *copy_attempt, bool is_verified)
 {
-    for (size_t i = 0; i < copying->skipped_count; i++) {
-        copying->manifest.files[copying->skipped[i].file].is_verified = is_verified;
+    for (size_t i = 0; i < copy_attempt->skipped_count; i++) {
+        copy_attempt->manifest.files[copy_attempt->skipped[i].file].is_verified = is_verified;
     }
 }
 
 /* Clears the identities of unverified files in the previous manifest, so that the next attempt
  * copies those files from the node instead of sharing them. */
-static void stop_sharing_damaged_files(const struct copying *copying)
+static void stop_sharing_damaged_files(const struct copy_attempt *copy_attempt)
 {
-    struct archive_manifest *previous = copying->copy->previous;
-    for (size_t i = 0; i < copying->manifest.file_count; i++) {
-        const struct archive_file *file = &copying->manifest.files[i];
+    struct archive_manifest *previous = copy_attempt->copy->previous;
+    for (size_t i = 0; i < copy_attempt->manifest.file_count; i++) {
+        const struct archive_file *file = &copy_attempt->manifest.files[i];
         for (size_t at = 0; !file->is_verified && at < previous->file_count; at++) {
             if (hash128_equal(previous->files[at].identity, file->identity)) {
                 previous->files[at].identity = (struct hash128){0};
@@ -217,67 +220,69 @@ static void stop_sharing_damaged_files(const struct copying *copying)
 
 /* Reads the backup back from the archive and verifies it. Newly copied files are verified first, so
  * that a node with damaged files is detected before the shared files are downloaded. */
-static bool verify(struct copying *copying, struct error *error)
+static bool verify(struct copy_attempt *copy_attempt, struct error *error)
 {
-    struct base_copy *copy = copying->copy;
+    struct base_copy *copy = copy_attempt->copy;
     struct archive_store *store = copy->archiver->base_store;
-    mark_shared_files(copying, true);
-    bool are_copies_sound = archive_base_verify(store, &copying->manifest, NULL, NULL, error);
-    mark_shared_files(copying, false);
-    if (are_copies_sound && (copying->skipped_count == 0 ||
-                             archive_base_verify(store, &copying->manifest, NULL, NULL, error))) {
+    mark_shared_files(copy_attempt, true);
+    bool are_copies_intact = archive_base_verify(store, &copy_attempt->manifest, NULL, NULL, error);
+    mark_shared_files(copy_attempt, false);
+    if (are_copies_intact &&
+        (copy_attempt->skipped_count == 0 ||
+         archive_base_verify(store, &copy_attempt->manifest, NULL, NULL, error))) {
         return true;
     }
     if (error->kind != ERROR_DAMAGED) {
         copy->has_store_failed = true;
         return false;
     }
-    if (!are_copies_sound) {
+    if (!are_copies_intact) {
         copy->has_damaged_source = true;
         return error_wrap(error, "the base backup from node %" PRIu64 " was discarded",
                           copy->base.node_id);
     }
-    stop_sharing_damaged_files(copying);
-    for (size_t i = 0; i < copying->skipped_count; i++) {
-        copying->has_shared_damage |=
-            !copying->manifest.files[copying->skipped[i].file].is_verified;
+    stop_sharing_damaged_files(copy_attempt);
+    for (size_t i = 0; i < copy_attempt->skipped_count; i++) {
+        copy_attempt->has_shared_damage |=
+            !copy_attempt->manifest.files[copy_attempt->skipped[i].file].is_verified;
     }
     return error_wrap(error, "a file of the previous base backup cannot be shared");
 }
 
-static bool copy_begun(struct copying *copying, struct error *error)
+static bool copy_and_commit(struct copy_attempt *copy_attempt, struct error *error)
 {
-    struct base_copy *copy = copying->copy;
-    const hf_backup *backup = &copying->begun->backup;
+    struct base_copy *copy = copy_attempt->copy;
+    const hf_backup *backup = &copy_attempt->node_backup->backup;
     copy->base = (struct archive_base){
         .index = backup->log_index, .taken_ms = clock_wall_ms(), .node_id = backup->node_id};
-    if (!find_time(copying, error) || !copy_files(copying, error) || !finish(copying, error) ||
-        !verify(copying, error)) {
+    if (!set_base_time(copy_attempt, error) || !copy_files(copy_attempt, error) ||
+        !finish(copy_attempt, error) || !verify(copy_attempt, error)) {
         const hf_call_options options = {.timeout_ms = NODE_TIMEOUT_MS};
         /* If this fails too, the backup expires on the node. */
-        (void)hf_abandon_backup(copying->client, copy->endpoint, backup->backup_id, &options);
+        (void)hf_abandon_backup(copy_attempt->client, copy->endpoint, backup->backup_id, &options);
         return false;
     }
     copy->has_store_failed =
         !archive_base_commit(copy->archiver->base_store, copy->identity.timeline, &copy->base,
-                             &copying->manifest, error);
+                             &copy_attempt->manifest, error);
     return !copy->has_store_failed;
 }
 
 static bool attempt_copy(struct base_copy *copy, bool *has_shared_damage, struct error *error)
 {
     const hf_call_options options = {.timeout_ms = BEGIN_TIMEOUT_MS};
-    struct copying copying = {.copy = copy, .client = copy->archiver->cli->client};
-    hf_verdict verdict =
-        hf_begin_incremental_backup(copying.client, copy->endpoint, &options, &copying.begun);
-    bool copied = verdict == HF_OK ? copy_begun(&copying, error)
-                                   : node_call_failed(copy->endpoint, verdict,
-                                                      copying.begun->backup.message, error);
-    hf_free(copying.begun);
-    archive_manifest_free(&copying.manifest);
-    free(copying.skipped);
-    buffer_free(&copying.pending);
-    *has_shared_damage = copying.has_shared_damage;
+    struct copy_attempt copy_attempt = {.copy = copy, .client = copy->archiver->cli->client};
+    hf_verdict verdict = hf_begin_incremental_backup(copy_attempt.client, copy->endpoint, &options,
+                                                     &copy_attempt.node_backup);
+    bool copied = verdict == HF_OK
+                      ? copy_and_commit(&copy_attempt, error)
+                      : node_call_failed(copy->endpoint, verdict,
+                                         copy_attempt.node_backup->backup.message, error);
+    hf_free(copy_attempt.node_backup);
+    archive_manifest_free(&copy_attempt.manifest);
+    free(copy_attempt.skipped);
+    buffer_free(&copy_attempt.pending);
+    *has_shared_damage = copy_attempt.has_shared_damage;
     return copied;
 }
 

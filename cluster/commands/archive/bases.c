@@ -40,9 +40,9 @@ struct bases {
 
     uint64_t timeline; /* the timeline that the members below refer to, or 0 */
     struct archive_ages ages;
-    int64_t aged_ms;             /* monotonic time when the ages were last advanced */
-    bool has_checked_inherited;  /* true once the base backup found at startup was checked */
-    struct archive_base damaged; /* that base backup, if the check found damage */
+    int64_t ages_advanced_ms;      /* monotonic time when the ages were last advanced */
+    bool has_checked_startup_base; /* true once the base backup found at startup was checked */
+    struct archive_base damaged;   /* that base backup, if the check found damage */
 
     struct error trial_failure;
     int64_t trial_retry_ms; /* monotonic time of the next trial after a failed one */
@@ -53,8 +53,8 @@ struct bases {
 static void advance_ages(struct bases *bases)
 {
     int64_t now_ms = archiver_now_ms();
-    archive_ages_advance(&bases->ages, now_ms - bases->aged_ms);
-    bases->aged_ms = now_ms;
+    archive_ages_advance(&bases->ages, now_ms - bases->ages_advanced_ms);
+    bases->ages_advanced_ms = now_ms;
 }
 
 static bool update_ages(struct bases *bases, uint64_t id, struct error *error)
@@ -66,8 +66,8 @@ static bool update_ages(struct bases *bases, uint64_t id, struct error *error)
             return false;
         }
         bases->timeline = id;
-        bases->aged_ms = archiver_now_ms();
-        bases->has_checked_inherited = false;
+        bases->ages_advanced_ms = archiver_now_ms();
+        bases->has_checked_startup_base = false;
         bases->damaged = (struct archive_base){0};
         return true;
     }
@@ -131,10 +131,10 @@ static void note_divergence(const struct bases *bases, const struct archive_time
 static void report_damaged_base(const struct bases *bases, const struct archive_base *base,
                                 const struct error *damage)
 {
-    char next[96];
-    snprintf(next, sizeof next,
+    char remedy[96];
+    snprintf(remedy, sizeof remedy,
              "the base backup at index %" PRIu64 " is damaged, so a new one is taken", base->index);
-    archiver_found_damage(bases->archiver, damage, next);
+    archiver_found_damage(bases->archiver, damage, remedy);
 }
 
 /* Loads the manifest of the latest base backup into bases->previous, and sets *base. If that backup
@@ -150,7 +150,7 @@ static bool load_latest_base(struct bases *bases, const struct archive_timeline 
         archive_manifest_free(&bases->previous);
     }
     for (size_t i = 0; complete && i < bases->previous.file_count; i++) {
-        complete = archive_chunks_have(&bases->chunks, &bases->previous.files[i], error);
+        complete = archive_chunks_require(&bases->chunks, &bases->previous.files[i], error);
     }
     if (complete &&
         (latest->index != bases->damaged.index || latest->taken_ms != bases->damaged.taken_ms)) {
@@ -173,7 +173,7 @@ static bool review(struct bases *bases, struct error *error)
     if (!archive_catalog_load(store, &bases->catalog, error) ||
         !archive_divergence_find(store, &bases->catalog, error) ||
         !archive_chunks_list(store, &bases->chunks, error) ||
-        !archive_check_time(store, &checked_ms, error)) {
+        !archive_last_check_time(store, &checked_ms, error)) {
         return false;
     }
     const struct archive_timeline *timeline = archive_catalog_find(&bases->catalog, id);
@@ -203,7 +203,7 @@ static bool review(struct bases *bases, struct error *error)
     if (state->identity.timeline == id) {
         state->base = base;
         state->durable_index = timeline->base_count > 0 ? state->durable_index : 0;
-        state->base_seen_ms = bases->aged_ms - age_ms;
+        state->base_seen_ms = bases->ages_advanced_ms - age_ms;
         state->run_first_index =
             run_first_index > state->run_first_index ? run_first_index : state->run_first_index;
         bases->state = *state;
@@ -214,10 +214,10 @@ static bool review(struct bases *bases, struct error *error)
 
 /* Verifies the base backup found at startup, which an earlier archiver may have stored without
  * verification. This can take a long time, so the backup is assumed to be intact meanwhile. */
-static bool check_inherited_base(struct bases *bases, struct error *error)
+static bool check_startup_base(struct bases *bases, struct error *error)
 {
     struct archiver *archiver = bases->archiver;
-    if (!bases->has_checked_inherited && bases->state.base.index != 0 &&
+    if (!bases->has_checked_startup_base && bases->state.base.index != 0 &&
         !archive_base_verify(archiver->base_store, &bases->previous, NULL, NULL, error)) {
         if (error->kind != ERROR_DAMAGED) {
             return false;
@@ -227,7 +227,7 @@ static bool check_inherited_base(struct bases *bases, struct error *error)
         bases->state.base = archiver_lock(archiver)->base = (struct archive_base){0};
         archiver_unlock(archiver);
     }
-    bases->has_checked_inherited = true;
+    bases->has_checked_startup_base = true;
     return true;
 }
 
@@ -349,7 +349,7 @@ static void prune(struct bases *bases, bool has_new_base)
  * backup fails, because a full destination may need the space. */
 static bool maintain(struct bases *bases, struct error *error)
 {
-    bool ok = review(bases, error) && check_inherited_base(bases, error);
+    bool ok = review(bases, error) && check_startup_base(bases, error);
     if (ok) {
         bool is_due = is_base_due(bases->archiver, &bases->state);
         ok = !is_due || take_base(bases, error);

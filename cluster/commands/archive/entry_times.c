@@ -2,34 +2,35 @@
 #include "entry_times.h"
 
 static int64_t time_after(const struct entry_times *times, const hf_log *log,
-                          const hf_log_entry *entry, uint64_t index, bool follows)
+                          const hf_log_entry *entry, uint64_t index, bool has_previous)
 {
     bool has_stamp = entry->time_ms != 0;
-    bool is_node_earlier = log->ledger_time_ms < times->last_ms;
+    bool has_node_time_dropped = log->ledger_time_ms < times->last_ms;
     if (index == log->applied_index) {
         return log->ledger_time_ms;
     }
     if (!has_stamp) {
-        return follows ? times->last_ms : log->ledger_time_ms;
+        return has_previous ? times->last_ms : log->ledger_time_ms;
     }
-    bool has_dropped =
-        follows && entry->term == times->stamp_term && entry->time_ms < times->stamp_ms;
-    return entry->time_ms > times->last_ms || has_dropped || is_node_earlier ? entry->time_ms
-                                                                             : times->last_ms;
+    bool has_stamp_dropped =
+        has_previous && entry->term == times->stamp_term && entry->time_ms < times->stamp_ms;
+    return entry->time_ms > times->last_ms || has_stamp_dropped || has_node_time_dropped
+               ? entry->time_ms
+               : times->last_ms;
 }
 
 bool entry_times_is_step(const struct entry_times *times, const hf_log *log,
-                         const hf_log_entry *entry, uint64_t index, bool follows)
+                         const hf_log_entry *entry, uint64_t index, bool has_previous)
 {
-    return time_after(times, log, entry, index, follows) < times->last_ms;
+    return time_after(times, log, entry, index, has_previous) < times->last_ms;
 }
 
 int64_t entry_times_next(struct entry_times *times, const hf_log *log, const hf_log_entry *entry,
-                         uint64_t index, bool follows)
+                         uint64_t index, bool has_previous)
 {
     const struct archive_step step = {.index = index,
                                       .from_ms = times->last_ms,
-                                      .to_ms = time_after(times, log, entry, index, follows)};
+                                      .to_ms = time_after(times, log, entry, index, has_previous)};
     if (step.to_ms < step.from_ms) {
         buffer_append(&times->steps, &step, sizeof step);
     }

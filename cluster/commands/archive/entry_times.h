@@ -21,10 +21,10 @@ struct entry_times {
 
 /* Returns true if entry_times_next would record a step for these arguments. Changes nothing. */
 bool entry_times_is_step(const struct entry_times *times, const hf_log *log,
-                         const hf_log_entry *entry, uint64_t index, bool follows);
+                         const hf_log_entry *entry, uint64_t index, bool has_previous);
 /* Advances to `entry`, which is part of the reply `log`, and returns the ledger time after it.
- * `follows` is true if the preceding entry was read too. */
+ * `has_previous` is true if the preceding entry was read too. */
 int64_t entry_times_next(struct entry_times *times, const hf_log *log, const hf_log_entry *entry,
-                         uint64_t index, bool follows);
+                         uint64_t index, bool has_previous);
 
 #endif

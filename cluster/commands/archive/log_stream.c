@@ -113,7 +113,7 @@ static enum outcome check_reply(const struct stream *stream, const char *endpoin
     return READ_OK;
 }
 
-static struct hash128 digest_of(const char *text)
+static struct hash128 parse_digest(const char *text)
 {
     char high[17];
     snprintf(high, sizeof high, "%.16s", text);
@@ -127,28 +127,29 @@ static struct hash128 digest_of(const char *text)
 static void add_entries(struct stream *stream, uint64_t from_index, const hf_log *log)
 {
     for (size_t i = 0; i < log->entry_count && !stream->ends_at_step; i++) {
-        const hf_log_entry *read = &log->entries[i];
-        bool follows = stream->batch.last.index != 0;
+        const hf_log_entry *log_entry = &log->entries[i];
+        bool has_previous = stream->batch.last.index != 0;
         stream->ends_at_step =
-            entry_times_is_step(&stream->times, log, read, from_index + i, follows);
+            entry_times_is_step(&stream->times, log, log_entry, from_index + i, has_previous);
         if (stream->ends_at_step && stream->batch.count > 0) {
             break;
         }
         const struct archive_entry entry = {
             .index = from_index + i,
-            .term = read->term,
-            .type = (uint8_t)read->type,
-            .time_ms = entry_times_next(&stream->times, log, read, from_index + i, follows),
+            .term = log_entry->term,
+            .type = (uint8_t)log_entry->type,
+            .time_ms =
+                entry_times_next(&stream->times, log, log_entry, from_index + i, has_previous),
             .has_digest = from_index + i == log->applied_index,
-            .digest = digest_of(log->digest),
-            .data = bytes_of(read->data, read->size),
+            .digest = parse_digest(log->digest),
+            .data = bytes_of(log_entry->data, log_entry->size),
         };
         archive_batch_add(&stream->batch, &entry);
     }
 }
 
-static enum outcome take_reply(struct stream *stream, const char *endpoint, uint64_t from_index,
-                               const hf_log *log, int64_t asked_ms, struct error *error)
+static enum outcome process_reply(struct stream *stream, const char *endpoint, uint64_t from_index,
+                                  const hf_log *log, int64_t requested_ms, struct error *error)
 {
     add_entries(stream, from_index, log);
     stream->is_caught_up = stream->batch.last.index >= log->applied_index;
@@ -156,7 +157,7 @@ static enum outcome take_reply(struct stream *stream, const char *endpoint, uint
         /* The span of ledger time that is still unread. It is negative if ledger time was set back
          * among the unread entries. */
         int64_t unread_ms = stream->is_caught_up ? 0 : log->ledger_time_ms - stream->times.last_ms;
-        int64_t complete_ms = asked_ms - (int64_t)log->age_ms - llabs(unread_ms);
+        int64_t complete_ms = requested_ms - (int64_t)log->age_ms - llabs(unread_ms);
         stream->complete_ms = complete_ms > stream->complete_ms ? complete_ms : stream->complete_ms;
     }
     if (log->age_known && log->age_ms <= STALE_MS) {
@@ -189,11 +190,11 @@ static enum outcome read_from(struct stream *stream, const char *endpoint, struc
         return outcome;
     }
     hf_log *log;
-    int64_t asked_ms = archiver_now_ms();
+    int64_t requested_ms = archiver_now_ms();
     read_log(stream, endpoint, from_index, &log);
     outcome = check_reply(stream, endpoint, from_index, log, error);
     if (outcome == READ_OK) {
-        outcome = take_reply(stream, endpoint, from_index, log, asked_ms, error);
+        outcome = process_reply(stream, endpoint, from_index, log, requested_ms, error);
     }
     hf_free(log);
     return outcome;
@@ -216,7 +217,7 @@ static void start_new_run(struct stream *stream)
     archiver_unlock(stream->archiver);
 }
 
-static bool has_lost_entries(struct stream *stream, bool have_all_answered)
+static bool should_accept_gap(struct stream *stream, bool have_all_answered)
 {
     if (stream->trimmed_since_ms == 0) {
         stream->trimmed_since_ms = archiver_now_ms();
@@ -228,13 +229,13 @@ static bool has_lost_entries(struct stream *stream, bool have_all_answered)
 static bool read_from_any(struct stream *stream, struct error *error)
 {
     struct archiver_state state;
-    char tried[sizeof stream->source];
+    char preferred[sizeof stream->source];
     unsigned seen = 0; /* bit mask of the outcomes seen */
     archiver_copy_state(stream->archiver, &state);
-    memcpy(tried, stream->source, sizeof tried);
+    memcpy(preferred, stream->source, sizeof preferred);
     for (size_t i = 0; i <= state.sources.count; i++) {
-        const char *endpoint = i == 0 ? tried : state.sources.items[i - 1].endpoint;
-        if (endpoint[0] == '\0' || (i > 0 && strcmp(endpoint, tried) == 0)) {
+        const char *endpoint = i == 0 ? preferred : state.sources.items[i - 1].endpoint;
+        if (endpoint[0] == '\0' || (i > 0 && strcmp(endpoint, preferred) == 0)) {
             continue;
         }
         struct error why;
@@ -257,7 +258,7 @@ static bool read_from_any(struct stream *stream, struct error *error)
     /* The list of nodes may be incomplete until a node has responded to sources.c, which discovers
      * the other members. */
     bool have_all_answered = seen == 1u << READ_TRIMMED && state.sources.items[0].node_id != 0;
-    if ((seen & 1u << READ_TRIMMED) != 0 && has_lost_entries(stream, have_all_answered)) {
+    if ((seen & 1u << READ_TRIMMED) != 0 && should_accept_gap(stream, have_all_answered)) {
         start_new_run(stream);
         stream->is_caught_up = false;
         return true;
@@ -267,7 +268,8 @@ static bool read_from_any(struct stream *stream, struct error *error)
 
 /* ---- storing ---- */
 
-static bool put(struct stream *stream, const struct archive_batch *batch, struct error *error)
+static bool put_segment(struct stream *stream, const struct archive_batch *batch,
+                        struct error *error)
 {
     struct archiver *archiver = stream->archiver;
     struct archive_segment segment;
@@ -285,13 +287,13 @@ static bool put(struct stream *stream, const struct archive_batch *batch, struct
 static void store_merged(struct stream *stream)
 {
     struct error error;
-    if (stream->merged_parts > 1 && !put(stream, &stream->merged, &error)) {
+    if (stream->merged_parts > 1 && !put_segment(stream, &stream->merged, &error)) {
         archiver_task_failed(stream->archiver, TASK_LOG, &error);
     }
     stream->merged_parts = 0;
 }
 
-static void merge(struct stream *stream)
+static void add_to_merged(struct stream *stream)
 {
     const struct archive_batch *batch = &stream->batch;
     bool is_small = batch->entries.len < SMALL_BATCH_BYTES && !stream->ends_at_step;
@@ -326,7 +328,7 @@ static bool store_steps(struct stream *stream, struct error *error)
 static bool store_batch(struct stream *stream, struct error *error)
 {
     struct archive_batch *batch = &stream->batch;
-    if (batch->count > 0 && !(store_steps(stream, error) && put(stream, batch, error))) {
+    if (batch->count > 0 && !(store_steps(stream, error) && put_segment(stream, batch, error))) {
         return false;
     }
     struct archiver_state *state = archiver_lock(stream->archiver);
@@ -345,7 +347,7 @@ static bool store_batch(struct stream *stream, struct error *error)
     }
     archiver_unlock(stream->archiver);
     if (batch->count > 0) {
-        merge(stream);
+        add_to_merged(stream);
         archive_batch_reset(batch, batch->last);
         stream->ends_at_step = false;
     }

@@ -38,7 +38,7 @@ static void probe_node(void *item)
     }
 }
 
-static void add(struct sources *sources, const struct source *source)
+static void add_source(struct sources *sources, const struct source *source)
 {
     for (size_t i = 0; i < sources->count; i++) {
         if (strcmp(sources->items[i].endpoint, source->endpoint) == 0) {
@@ -50,28 +50,28 @@ static void add(struct sources *sources, const struct source *source)
     }
 }
 
-static bool is_member(const hf_status *authority, const char *endpoint)
+static bool is_member(const hf_status *newest_status, const char *endpoint)
 {
-    for (size_t i = 0; i < authority->member_count; i++) {
-        if (strcmp(authority->members[i].client_address, endpoint) == 0) {
+    for (size_t i = 0; i < newest_status->member_count; i++) {
+        if (strcmp(newest_status->members[i].client_address, endpoint) == 0) {
             return true;
         }
     }
     return false;
 }
 
-static void add_members(struct sources *sources, const hf_status *authority)
+static void add_members(struct sources *sources, const hf_status *newest_status)
 {
-    for (size_t i = 0; i < authority->member_count; i++) {
+    for (size_t i = 0; i < newest_status->member_count; i++) {
         struct source source = {0};
         bool is_known = false;
         for (size_t other = 0; other < sources->count; other++) {
-            is_known |= sources->items[other].node_id == authority->members[i].node_id;
+            is_known |= sources->items[other].node_id == newest_status->members[i].node_id;
         }
         snprintf(source.endpoint, sizeof source.endpoint, "%s",
-                 authority->members[i].client_address);
+                 newest_status->members[i].client_address);
         if (!is_known) {
-            add(sources, &source);
+            add_source(sources, &source);
         }
     }
 }
@@ -85,7 +85,7 @@ static int rank_of(const struct source *source)
 
 static void update_sources(struct archiver_state *state, struct probe *probes, size_t count)
 {
-    const hf_status *authority = NULL;
+    const hf_status *newest_status = NULL;
     state->has_successor = false;
     for (struct probe *probe = probes; probe < probes + count; probe++) {
         const hf_log *log = probe->log;
@@ -99,22 +99,22 @@ static void update_sources(struct archiver_state *state, struct probe *probes, s
             state->cluster_index = log->applied_index;
         }
         if (is_ours && !is_non_member(probe->status) &&
-            (authority == NULL || probe->status->commit_index > authority->commit_index)) {
-            authority = probe->status;
+            (newest_status == NULL || probe->status->commit_index > newest_status->commit_index)) {
+            newest_status = probe->status;
         }
     }
     state->sources.count = 0;
     for (int rank = 0; rank <= 2; rank++) {
         for (const struct probe *probe = probes; probe < probes + count; probe++) {
             const struct source *source = &probe->source;
-            if (rank_of(source) == rank && (source->is_configured || authority == NULL ||
-                                            is_member(authority, source->endpoint))) {
-                add(&state->sources, source);
+            if (rank_of(source) == rank && (source->is_configured || newest_status == NULL ||
+                                            is_member(newest_status, source->endpoint))) {
+                add_source(&state->sources, source);
             }
         }
     }
-    if (authority != NULL) {
-        add_members(&state->sources, authority);
+    if (newest_status != NULL) {
+        add_members(&state->sources, newest_status);
     }
 }
 

@@ -175,9 +175,9 @@ static bool restore_into(struct trial_restore *trial, const struct archive_point
         "--data", directory,   "--id",      "1",          "--peer-address", "127.0.0.1:7071", NULL};
     /* Ctrl-C also reaches holdfastd. This process must survive it, to remove the copy of the
      * ledger. */
-    void (*before)(int) = signal(SIGINT, ignore_signal);
+    void (*previous_handler)(int) = signal(SIGINT, ignore_signal);
     bool restored = backup_run_holdfastd(argv, trial->cancelled, &trial->summary, error);
-    signal(SIGINT, before);
+    signal(SIGINT, previous_handler);
     return restored;
 }
 

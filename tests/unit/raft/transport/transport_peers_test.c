@@ -237,7 +237,7 @@ static void a_name_may_be_looked_up_when_nobody_wants_it_any_more(void **state)
     size_t before = a->disconnected[3];
     transport_set_members(a->transport, &named, 1);
     wait_for(fixture, a->disconnected[3] > before); /* and it can be dialled again */
-    assert_true(a->transport->held >= 3);
+    assert_true(a->transport->ref_count >= 3);
 }
 
 static void a_member_whose_address_is_none_is_told_of(void **state)
