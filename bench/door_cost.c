@@ -118,14 +118,15 @@ int main(int argc, char **argv)
         return 2;
     }
     uv_loop_init(&bench.loop);
-    bench.server = rpc_server_open(&bench.loop,
-                                   &(struct rpc_server_config){.address = "127.0.0.1:0",
-                                                               .methods = methods,
-                                                               .method_count = 2,
-                                                               .context = &bench,
-                                                               .admit = admit,
-                                                               .let_go = cached_caller_release},
-                                   &error);
+    bench.server =
+        rpc_server_open(&bench.loop,
+                        &(struct rpc_server_config){.address = "127.0.0.1:0",
+                                                    .methods = methods,
+                                                    .method_count = 2,
+                                                    .context = &bench,
+                                                    .admit = admit,
+                                                    .release_caller = cached_caller_release},
+                        &error);
     must(bench.server, error.text);
     snprintf(address, sizeof address, "127.0.0.1:%u", rpc_server_port(bench.server));
     hf_options options;

@@ -166,7 +166,8 @@ static void end_trace(void *context, void *trace)
     free(traced);
 }
 
-static const struct rpc_call_tracer follower = {begin_trace, pass_trace, pass_outcome, end_trace};
+static const struct rpc_call_tracer call_tracer = {begin_trace, pass_trace, pass_outcome,
+                                                   end_trace};
 
 /* ---- TLS ---- */
 
@@ -236,7 +237,7 @@ int main(int argc, char **argv)
                                                                .methods = methods,
                                                                .method_count = 2,
                                                                .context = &bench,
-                                                               .follower = &follower,
+                                                               .call_tracer = &call_tracer,
                                                                .tls = bench.server_tls},
                                    &error);
     must(bench.server != NULL, &error);

@@ -199,7 +199,7 @@ static void end_trace(void *context, void *trace)
     traces_end(gateway->tracer, trace);
 }
 
-static const struct rpc_call_tracer follower = {
+static const struct rpc_call_tracer call_tracer = {
     .begin = begin_trace, .returned = leave_trace, .answered = note_answer, .end = end_trace};
 
 /* ---- metrics ---- */
@@ -371,16 +371,17 @@ static struct rpc_server *open_server(struct gateway *gateway,
         .needs = json_needs,
         .host_names = options->host_names,
         .host_names_option = "--host-names",
-        .introduction = "this is holdfast-gateway, which serves the methods listed in "
-                        "docs/reference/gateway.md. Send Ledger calls to the cluster's nodes",
+        .unknown_method_hint =
+            "this is holdfast-gateway, which serves the methods listed in "
+            "docs/reference/gateway.md. Send Ledger calls to the cluster's nodes",
         .tls = gateway->tls,
         .tls_only = options->tls == GATEWAY_TLS_REQUIRE,
         .context = gateway,
         .admit = options->access ? admit : NULL,
-        .let_go = cached_caller_release,
+        .release_caller = cached_caller_release,
         .on_notice = on_notice,
         .on_outcome = on_outcome,
-        .follower = &follower,
+        .call_tracer = &call_tracer,
     };
     gateway->call_times = call_times_new(methods, method_count, 0);
     struct rpc_server *server = rpc_server_open(gateway->loop, &config, error);

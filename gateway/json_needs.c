@@ -7,7 +7,7 @@
 #include "proto/inventory_service.pb-c.h"
 #include "proto/product_service.pb-c.h"
 
-const struct message_need json_needs[] = {
+const struct json_requirement json_needs[] = {
     {&inventory__set_inventory_request__descriptor, NULL, "stock"},
     {&inventory__set_stock_request__descriptor, NULL, "count"},
     {&update_inventory_request__descriptor, NULL, "quantity"},

@@ -7,6 +7,6 @@
 
 #include "message_json.h"
 
-extern const struct message_need json_needs[];
+extern const struct json_requirement json_needs[];
 
 #endif

@@ -368,7 +368,8 @@ static void on_admitted(void *context, struct rpc_call *call,
     cluster_guard_label(&node->guard, call, errand, !access_is_undecided(&node->access, call));
 }
 
-static bool count_in(void *context, struct rpc_call *call, size_t method, struct rpc_denial *denial)
+static bool acquire_call_slot(void *context, struct rpc_call *call, size_t method,
+                              struct rpc_denial *denial)
 {
     return call_limits_count_in(((struct node *)context)->ledger.limits, call, method, denial);
 }
@@ -540,8 +541,8 @@ static void connect_parts(struct node *node)
 
 static bool open_network(struct node *node, struct error *error)
 {
-    static const struct rpc_call_tracer follower = {begin_trace, call_trace_returned,
-                                                    call_trace_answered, call_trace_end};
+    static const struct rpc_call_tracer call_tracer = {begin_trace, call_trace_returned,
+                                                       call_trace_answered, call_trace_end};
     if (!peers_start(&node->peers, node->loop, error)) {
         return false;
     }
@@ -564,8 +565,9 @@ static bool open_network(struct node *node, struct error *error)
         .needs = json_needs,
         .host_names = node->options->host_names,
         .host_names_option = "--host-names",
-        .introduction = "this is a Holdfast node, which does not serve the gateway's inventory "
-                        "APIs. Send this call to the address of holdfast-gateway",
+        .unknown_method_hint =
+            "this is a Holdfast node, which does not serve the gateway's inventory "
+            "APIs. Send this call to the address of holdfast-gateway",
         .tls = node->certificates.server,
         .tls_only = node->options->tls == TLS_STEP_REQUIRE,
         .context = node,
@@ -576,10 +578,10 @@ static bool open_network(struct node *node, struct error *error)
         .check_destination = check_destination,
         .on_admitted = on_admitted,
         .on_fallback_denial = on_fallback_denial,
-        .let_go = caller_release,
-        .count_in = node->ledger.limits != NULL ? count_in : NULL,
-        .count_out = call_limits_count_out,
-        .follower = &follower,
+        .release_caller = caller_release,
+        .acquire_call_slot = node->ledger.limits != NULL ? acquire_call_slot : NULL,
+        .release_call_slot = call_limits_count_out,
+        .call_tracer = &call_tracer,
     };
     node->server = rpc_server_open(node->loop, &server, error);
     if (node->server == NULL) {

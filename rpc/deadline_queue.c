@@ -17,7 +17,7 @@
 static void put(struct deadline_queue *queue, size_t at, struct deadline_entry *entry)
 {
     queue->heap[at] = entry;
-    entry->place = at + 1;
+    entry->heap_position = at + 1;
 }
 
 static void sift_up(struct deadline_queue *queue, size_t at)
@@ -53,7 +53,7 @@ static void sift_down(struct deadline_queue *queue, size_t at)
 
 void deadline_queue_add(struct deadline_queue *queue, struct deadline_entry *entry, uint64_t due_ms)
 {
-    assert(entry->place == 0);
+    assert(entry->heap_position == 0);
     if (queue->count == queue->capacity) {
         queue->capacity = queue->capacity != 0 ? 2 * queue->capacity : 64;
         queue->heap = memory_realloc(queue->heap, queue->capacity * sizeof(void *));
@@ -66,12 +66,12 @@ void deadline_queue_add(struct deadline_queue *queue, struct deadline_entry *ent
 
 void deadline_queue_remove(struct deadline_queue *queue, struct deadline_entry *entry)
 {
-    if (entry->place == 0) {
+    if (entry->heap_position == 0) {
         return;
     }
-    size_t at = entry->place - 1;
+    size_t at = entry->heap_position - 1;
     assert(at < queue->count && queue->heap[at] == entry);
-    entry->place = 0;
+    entry->heap_position = 0;
     queue->count--;
     if (at == queue->count) {
         return;
@@ -79,7 +79,7 @@ void deadline_queue_remove(struct deadline_queue *queue, struct deadline_entry *
     struct deadline_entry *last = queue->heap[queue->count];
     put(queue, at, last);
     sift_down(queue, at);
-    sift_up(queue, last->place - 1);
+    sift_up(queue, last->heap_position - 1);
 }
 
 struct deadline_entry *deadline_queue_first(const struct deadline_queue *queue)

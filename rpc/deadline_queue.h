@@ -11,7 +11,7 @@
 
 struct deadline_entry {
     uint64_t due_ms;
-    size_t place; /* 1-based position in the heap; 0 if not queued */
+    size_t heap_position; /* 1-based position in the heap; 0 if not queued */
 };
 
 struct deadline_queue {

@@ -9,14 +9,14 @@
 
 #include <assert.h>
 
-static void run_items(struct deferred_queue *turn)
+static void run_items(struct deferred_queue *queue)
 {
     /* Run only the items that are already queued. Otherwise two items that add each other would
      * block the loop forever. */
-    turn->pass++;
-    while (turn->first != NULL && turn->first->pass < turn->pass) {
-        struct deferred_item *item = turn->first;
-        deferred_queue_remove(turn, item);
+    queue->pass++;
+    while (queue->first != NULL && queue->first->pass < queue->pass) {
+        struct deferred_item *item = queue->first;
+        deferred_queue_remove(queue, item);
         item->run(item);
     }
 }
@@ -37,40 +37,40 @@ static void on_idle(uv_idle_t *handle)
     (void)handle;
 }
 
-void deferred_queue_open(struct deferred_queue *turn, uv_loop_t *loop)
+void deferred_queue_open(struct deferred_queue *queue, uv_loop_t *loop)
 {
-    *turn = (struct deferred_queue){.handles = 3};
-    uv_prepare_init(loop, &turn->prepare);
-    uv_check_init(loop, &turn->check);
-    uv_idle_init(loop, &turn->idle);
-    turn->prepare.data = turn;
-    turn->check.data = turn;
-    turn->idle.data = turn;
+    *queue = (struct deferred_queue){.open_handles = 3};
+    uv_prepare_init(loop, &queue->prepare);
+    uv_check_init(loop, &queue->check);
+    uv_idle_init(loop, &queue->idle);
+    queue->prepare.data = queue;
+    queue->check.data = queue;
+    queue->idle.data = queue;
 }
 
-void deferred_queue_add(struct deferred_queue *turn, struct deferred_item *item)
+void deferred_queue_add(struct deferred_queue *queue, struct deferred_item *item)
 {
-    if (item->queued || turn->closing) {
+    if (item->queued || queue->closing) {
         return;
     }
-    if (turn->first == NULL) {
-        uv_prepare_start(&turn->prepare, on_prepare);
-        uv_check_start(&turn->check, on_check);
-        uv_idle_start(&turn->idle, on_idle);
+    if (queue->first == NULL) {
+        uv_prepare_start(&queue->prepare, on_prepare);
+        uv_check_start(&queue->check, on_check);
+        uv_idle_start(&queue->idle, on_idle);
     }
     item->queued = true;
-    item->pass = turn->pass;
+    item->pass = queue->pass;
     item->next = NULL;
-    item->previous = turn->last;
-    if (turn->last != NULL) {
-        turn->last->next = item;
+    item->previous = queue->last;
+    if (queue->last != NULL) {
+        queue->last->next = item;
     } else {
-        turn->first = item;
+        queue->first = item;
     }
-    turn->last = item;
+    queue->last = item;
 }
 
-void deferred_queue_remove(struct deferred_queue *turn, struct deferred_item *item)
+void deferred_queue_remove(struct deferred_queue *queue, struct deferred_item *item)
 {
     if (!item->queued) {
         return;
@@ -79,40 +79,41 @@ void deferred_queue_remove(struct deferred_queue *turn, struct deferred_item *it
     if (item->previous != NULL) {
         item->previous->next = item->next;
     } else {
-        turn->first = item->next;
+        queue->first = item->next;
     }
     if (item->next != NULL) {
         item->next->previous = item->previous;
     } else {
-        turn->last = item->previous;
+        queue->last = item->previous;
     }
-    if (turn->first == NULL && !turn->closing) {
-        uv_prepare_stop(&turn->prepare);
-        uv_check_stop(&turn->check);
-        uv_idle_stop(&turn->idle);
+    if (queue->first == NULL && !queue->closing) {
+        uv_prepare_stop(&queue->prepare);
+        uv_check_stop(&queue->check);
+        uv_idle_stop(&queue->idle);
     }
 }
 
 static void on_closed(uv_handle_t *handle)
 {
-    struct deferred_queue *turn = handle->data;
-    assert(turn->handles > 0);
-    turn->handles--;
-    if (turn->handles == 0) {
-        turn->closed(turn->context);
+    struct deferred_queue *queue = handle->data;
+    assert(queue->open_handles > 0);
+    queue->open_handles--;
+    if (queue->open_handles == 0) {
+        queue->closed(queue->context);
     }
 }
 
-void deferred_queue_close(struct deferred_queue *turn, void (*closed)(void *context), void *context)
+void deferred_queue_close(struct deferred_queue *queue, void (*closed)(void *context),
+                          void *context)
 {
-    assert(!turn->closing);
-    turn->closing = true;
-    turn->closed = closed;
-    turn->context = context;
-    while (turn->first != NULL) {
-        deferred_queue_remove(turn, turn->first);
+    assert(!queue->closing);
+    queue->closing = true;
+    queue->closed = closed;
+    queue->context = context;
+    while (queue->first != NULL) {
+        deferred_queue_remove(queue, queue->first);
     }
-    uv_close((uv_handle_t *)&turn->prepare, on_closed);
-    uv_close((uv_handle_t *)&turn->check, on_closed);
-    uv_close((uv_handle_t *)&turn->idle, on_closed);
+    uv_close((uv_handle_t *)&queue->prepare, on_closed);
+    uv_close((uv_handle_t *)&queue->check, on_closed);
+    uv_close((uv_handle_t *)&queue->idle, on_closed);
 }

@@ -30,18 +30,18 @@ struct deferred_queue {
     struct deferred_item *last;
     uint64_t pass;
     bool closing;
-    unsigned handles;
+    unsigned open_handles;
     void (*closed)(void *context);
     void *context;
 };
 
-void deferred_queue_open(struct deferred_queue *turn, uv_loop_t *loop);
-void deferred_queue_add(struct deferred_queue *turn,
+void deferred_queue_open(struct deferred_queue *queue, uv_loop_t *loop);
+void deferred_queue_add(struct deferred_queue *queue,
                         struct deferred_item *item); /* no-op if already queued */
-void deferred_queue_remove(struct deferred_queue *turn,
+void deferred_queue_remove(struct deferred_queue *queue,
                            struct deferred_item *item); /* no-op if not queued */
 /* Closes the handles, then calls `closed`. Queued items are dropped without running. */
-void deferred_queue_close(struct deferred_queue *turn, void (*closed)(void *context),
+void deferred_queue_close(struct deferred_queue *queue, void (*closed)(void *context),
                           void *context);
 
 #endif

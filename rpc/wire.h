@@ -15,10 +15,10 @@
 struct wire {
     uv_stream_t *stream;
     struct buffer gathered; /* the owner appends here, then calls wire_write */
-    struct buffer leaving;
+    struct buffer in_flight;
     uv_write_t request;
     bool busy;
-    uint64_t handed_bytes; /* total bytes passed to libuv */
+    uint64_t submitted_bytes; /* total bytes passed to libuv */
     /* Called when an asynchronous write succeeds (status 0) or fails. Not called if closing the
      * handle cancelled the write. */
     void (*done)(struct wire *wire, int status);

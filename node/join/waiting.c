@@ -329,7 +329,7 @@ static bool open_server(struct waiting *waiting, struct error *error)
         .name = "empty",
         .host_names = options->host_names,
         .host_names_option = "--host-names",
-        .introduction = NOT_A_MEMBER,
+        .unknown_method_hint = NOT_A_MEMBER,
         .tls = waiting->certificates.server,
         .tls_only = options->tls == TLS_STEP_REQUIRE,
         .context = waiting,

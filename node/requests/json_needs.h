@@ -10,7 +10,7 @@
 #include "method_list.h"
 
 #define X(name, list, field) {&holdfast__v1__##name##_request__descriptor, list, field},
-static const struct message_need json_needs[] = {JSON_NEEDS(X){0}};
+static const struct json_requirement json_needs[] = {JSON_NEEDS(X){0}};
 #undef X
 
 #endif

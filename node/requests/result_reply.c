@@ -25,11 +25,11 @@ static void put_text(struct buffer *out, uint32_t field, struct bytes text)
     }
 }
 
-/* Begins a nested message. Returns its offset, which the caller passes to wire_end_part. */
+/* Begins a nested message. Returns its offset, which the caller passes to wire_end_delimited. */
 static size_t begin_message(struct buffer *out, uint32_t field)
 {
     wire_put_tag(out, field, WIRE_BYTES);
-    return wire_begin_part(out);
+    return wire_begin_delimited(out);
 }
 
 static void put_time(struct buffer *out, uint32_t field, int64_t ms)
@@ -38,7 +38,7 @@ static void put_time(struct buffer *out, uint32_t field, int64_t ms)
         size_t began = begin_message(out, field);
         put_number(out, 1, (uint64_t)ms / 1000);
         put_number(out, 2, (uint64_t)ms % 1000 * 1000000);
-        wire_end_part(out, began);
+        wire_end_delimited(out, began);
     }
 }
 
@@ -52,7 +52,7 @@ static void put_failed_lines(struct buffer *out, uint32_t field,
         put_number(out, 3, (uint64_t)lines[i].requested);
         put_number(out, 4, (uint64_t)lines[i].available);
         put_number(out, 5, lines[i].reason);
-        wire_end_part(out, began);
+        wire_end_delimited(out, began);
     }
 }
 
@@ -64,7 +64,7 @@ static void put_lines(struct buffer *out, uint32_t field, const struct ledger_li
         put_text(out, 1, lines[i].sku);
         put_number(out, 2, lines[i].warehouse);
         put_number(out, 3, (uint64_t)lines[i].quantity);
-        wire_end_part(out, began);
+        wire_end_delimited(out, began);
     }
 }
 
@@ -74,7 +74,7 @@ static void put_count(struct buffer *out, uint32_t field, const struct count_tot
     put_number(out, 1, totals->lines);
     put_number(out, 2, totals->counted);
     put_number(out, 3, totals->posted);
-    wire_end_part(out, began);
+    wire_end_delimited(out, began);
 }
 
 void result_reply_pack(struct buffer *out, struct arena *arena, const struct ledger_result *result)
@@ -107,7 +107,7 @@ void result_reply_pack(struct buffer *out, struct arena *arena, const struct led
         put_number(out, 1, result->undo.restored);
         put_number(out, 2, result->undo.skipped);
         put_number(out, 3, result->undo.done);
-        wire_end_part(out, began);
+        wire_end_delimited(out, began);
     }
 }
 
@@ -116,5 +116,5 @@ void result_reply_pack_item(struct buffer *out, struct arena *arena,
 {
     size_t began = begin_message(out, 1);
     result_reply_pack(out, arena, result);
-    wire_end_part(out, began);
+    wire_end_delimited(out, began);
 }

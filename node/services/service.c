@@ -168,7 +168,7 @@ static void add_reflection(struct service *service, const char *version,
         .context = reflection,
         .input = &grpc__reflection__v1__server_reflection_request__descriptor,
         .output = &grpc__reflection__v1__server_reflection_response__descriptor,
-        .takes_many = true,
+        .client_streaming = true,
         .streams = true,
         .reads = true,
     };

@@ -29,8 +29,8 @@
 #define DEFAULT_KEEPALIVE_MS       5000
 /* The maximum length of the free list, and the maximum capacity of each buffer of a request in that
  * list. */
-#define FREE_REQUESTS_KEPT 1024
-#define FREE_BYTES_KEPT    4096
+#define MAX_FREE_REQUESTS         1024
+#define MAX_RETAINED_BUFFER_BYTES 4096
 /* The fixed memory charge of a request, so that empty requests count too. */
 #define REQUEST_OVERHEAD_BYTES 1024
 
@@ -53,7 +53,7 @@ struct rpc_client {
     struct rpc_request *free_requests;
     size_t free_count;
     /* How many of the timer and the deferred-work queue are still open. */
-    size_t open_parts;
+    size_t open_resources;
     bool closing;
     void (*closed)(void *context);
     void *closed_context;
@@ -111,7 +111,7 @@ void request_list_remove(struct rpc_request *request)
 }
 
 /* Removes and returns the first request, or returns NULL if the list is empty. */
-static struct rpc_request *request_list_take(struct request_list *list)
+static struct rpc_request *request_list_pop(struct request_list *list)
 {
     struct rpc_request *request = list->first;
     if (request == NULL) {
@@ -147,10 +147,10 @@ static struct rpc_request *request_new(struct rpc_client *client)
     return request;
 }
 
-static void keep_small(struct buffer *buffer)
+static void clear_and_trim(struct buffer *buffer)
 {
     buffer_clear(buffer);
-    if (buffer->capacity > FREE_BYTES_KEPT) {
+    if (buffer->capacity > MAX_RETAINED_BUFFER_BYTES) {
         buffer_free(buffer);
     }
 }
@@ -169,17 +169,17 @@ static void recycle(struct rpc_request *request)
 {
     struct rpc_client *client = request->client;
     request_stream_free(request->stream);
-    if (client->free_count >= FREE_REQUESTS_KEPT) {
+    if (client->free_count >= MAX_FREE_REQUESTS) {
         request_free(request);
         return;
     }
     header_list_clear(&request->headers);
     header_list_clear(&request->reply_headers);
-    keep_small(&request->path);
-    keep_small(&request->message);
-    keep_small(&request->reply.body);
-    keep_small(&request->headers.text);
-    keep_small(&request->reply_headers.text);
+    clear_and_trim(&request->path);
+    clear_and_trim(&request->message);
+    clear_and_trim(&request->reply.body);
+    clear_and_trim(&request->headers.text);
+    clear_and_trim(&request->reply_headers.text);
     *request = (struct rpc_request){
         .client = client,
         .path = request->path,
@@ -193,7 +193,7 @@ static void recycle(struct rpc_request *request)
     client->free_count++;
 }
 
-bool request_hold(struct rpc_request *request, size_t bytes)
+bool request_charge(struct rpc_request *request, size_t bytes)
 {
     struct rpc_client *client = request->client;
     if (bytes > LIMIT_CLIENT_CALL_BYTES || client->held_bytes > LIMIT_CLIENT_CALL_BYTES - bytes) {
@@ -204,7 +204,7 @@ bool request_hold(struct rpc_request *request, size_t bytes)
     return true;
 }
 
-void request_unhold(struct rpc_request *request, size_t bytes)
+void request_uncharge(struct rpc_request *request, size_t bytes)
 {
     assert(bytes <= request->held_bytes);
     request->held_bytes -= bytes;
@@ -242,8 +242,8 @@ uint32_t rpc_outcome_retry_delay_ms(const struct rpc_outcome *outcome)
 {
     const char *text = rpc_outcome_metadata(outcome, RPC_RETRY_PUSHBACK);
     bool is_number = text != NULL && *text != '\0' && text[strspn(text, "0123456789")] == '\0';
-    unsigned long long pause_ms = is_number ? strtoull(text, NULL, 10) : 0;
-    return pause_ms < UINT32_MAX ? (uint32_t)pause_ms : UINT32_MAX;
+    unsigned long long delay_ms = is_number ? strtoull(text, NULL, 10) : 0;
+    return delay_ms < UINT32_MAX ? (uint32_t)delay_ms : UINT32_MAX;
 }
 
 /* Ends a request from the client's side, whether it is queued or submitted. */
@@ -260,7 +260,7 @@ static void end_locally(struct rpc_request *request, enum rpc_status status, con
 
 /* ---- timers ---- */
 
-static void arm(struct rpc_client *client);
+static void arm_timer(struct rpc_client *client);
 
 static struct rpc_request *request_of_deadline(struct deadline_entry *entry)
 {
@@ -288,15 +288,15 @@ static void on_timer(uv_timer_t *timer)
     struct client_connection *at = client->host.connections;
     while (at != NULL) {
         struct client_connection *next = client_connection_next(at);
-        client_connection_sweep(at); /* freeing is deferred, so `next` stays valid */
+        client_connection_check_timeouts(at); /* freeing is deferred, so `next` stays valid */
         at = next;
     }
-    arm(client);
+    arm_timer(client);
 }
 
 /* Ensures that the timer fires no later than the earliest deadline or connection timeout. Firing
  * early is harmless. */
-static void arm(struct rpc_client *client)
+static void arm_timer(struct rpc_client *client)
 {
     if (client->closing) {
         return;
@@ -305,8 +305,8 @@ static void arm(struct rpc_client *client)
     uint64_t due = first != NULL ? first->due_ms : UINT64_MAX;
     for (struct client_connection *at = client->host.connections; at != NULL;
          at = client_connection_next(at)) {
-        uint64_t its = client_connection_due_ms(at);
-        due = its < due ? its : due;
+        uint64_t connection_due_ms = client_connection_due_ms(at);
+        due = connection_due_ms < due ? connection_due_ms : due;
     }
     if (due >= client->timer_armed_ms) {
         return;
@@ -332,7 +332,7 @@ static void ensure_connection(struct rpc_client *client)
     }
     client->current = client_connection_open(&client->host);
     set_state(client, RPC_CLIENT_CONNECTING, NULL);
-    arm(client);
+    arm_timer(client);
 }
 
 static void submit(struct rpc_client *client, struct rpc_request *request)
@@ -357,9 +357,9 @@ static void on_ready(struct client_connection_host *host, struct client_connecti
     client->current_ready = true;
     set_state(client, RPC_CLIENT_CONNECTED, NULL);
     while (client->waiting.first != NULL && client->current_ready) {
-        submit(client, request_list_take(&client->waiting));
+        submit(client, request_list_pop(&client->waiting));
     }
-    arm(client);
+    arm_timer(client);
 }
 
 static void on_goaway(struct client_connection_host *host, struct client_connection *connection)
@@ -384,13 +384,13 @@ static void on_lost(struct client_connection_host *host, struct client_connectio
     client->current_ready = false;
     /* Fail only the requests that are waiting now. Callbacks may start new ones, which wait for the
      * next connection. */
-    struct request_list ending = {0};
+    struct request_list failing = {0};
     struct rpc_request *request;
-    while ((request = request_list_take(&client->waiting)) != NULL) {
-        request_list_add(&ending, request);
+    while ((request = request_list_pop(&client->waiting)) != NULL) {
+        request_list_add(&failing, request);
     }
     set_state(client, RPC_CLIENT_DISCONNECTED, reason);
-    while ((request = request_list_take(&ending)) != NULL) {
+    while ((request = request_list_pop(&failing)) != NULL) {
         request_end(request, RPC_UNAVAILABLE, REQUEST_NEVER_SENT, reason);
     }
 }
@@ -409,19 +409,20 @@ static void end_refused(struct deferred_item *item)
     /* Fail only the requests refused so far, because callbacks may start calls that are refused
      * again. */
     for (size_t left = client->refused.count; left > 0 && client->refused.first != NULL; left--) {
-        struct rpc_request *request = request_list_take(&client->refused);
+        struct rpc_request *request = request_list_pop(&client->refused);
         request_end(request, RPC_RESOURCE_EXHAUSTED, REQUEST_NEVER_SENT,
                     "the client's limit on pending calls or bytes is reached");
     }
     if (client->refused.first != NULL) {
-        deferred_queue_add(&client->host.turn, &client->refuse_item);
+        deferred_queue_add(&client->host.deferred_work, &client->refuse_item);
     }
 }
 
-static struct rpc_request *begin(struct rpc_client *client, const char *path, struct bytes message,
-                                 uint64_t deadline_ms, const struct rpc_metadata *metadata,
-                                 size_t metadata_count, rpc_message_callback on_message,
-                                 rpc_callback callback, void *context)
+static struct rpc_request *start_call(struct rpc_client *client, const char *path,
+                                      struct bytes message, uint64_t deadline_ms,
+                                      const struct rpc_metadata *metadata, size_t metadata_count,
+                                      rpc_message_callback on_message, rpc_callback callback,
+                                      void *context)
 {
     assert(!client->closing && metadata_count <= LIMIT_REPLY_HEADERS);
     bool too_many = client->call_count >= LIMIT_CLIENT_CALLS;
@@ -430,12 +431,12 @@ static struct rpc_request *begin(struct rpc_client *client, const char *path, st
     request->context = context;
     if (on_message != NULL) {
         request->stream =
-            request_stream_new(request, on_message, &client->host.turn, &client->answered);
+            request_stream_new(request, on_message, &client->host.deferred_work, &client->answered);
     }
     if (too_many || message.len > LIMIT_CLIENT_CALL_BYTES ||
-        !request_hold(request, REQUEST_OVERHEAD_BYTES + message.len)) {
+        !request_charge(request, REQUEST_OVERHEAD_BYTES + message.len)) {
         request_list_add(&client->refused, request);
-        deferred_queue_add(&client->host.turn, &client->refuse_item);
+        deferred_queue_add(&client->host.deferred_work, &client->refuse_item);
         return request;
     }
     buffer_append_bytes(&request->path, bytes_of_string(path));
@@ -458,7 +459,7 @@ static struct rpc_request *begin(struct rpc_client *client, const char *path, st
         request_list_add(&client->waiting, request);
         ensure_connection(client);
     }
-    arm(client);
+    arm_timer(client);
     return request;
 }
 
@@ -467,8 +468,8 @@ struct rpc_request *rpc_client_call(struct rpc_client *client, const char *path,
                                     const struct rpc_metadata *metadata, size_t metadata_count,
                                     rpc_callback callback, void *context)
 {
-    return begin(client, path, message, deadline_ms, metadata, metadata_count, NULL, callback,
-                 context);
+    return start_call(client, path, message, deadline_ms, metadata, metadata_count, NULL, callback,
+                      context);
 }
 
 struct rpc_request *rpc_client_call_stream(struct rpc_client *client, const char *path,
@@ -478,8 +479,8 @@ struct rpc_request *rpc_client_call_stream(struct rpc_client *client, const char
                                            rpc_callback callback, void *context)
 {
     assert(on_message != NULL);
-    return begin(client, path, message, deadline_ms, metadata, metadata_count, on_message, callback,
-                 context);
+    return start_call(client, path, message, deadline_ms, metadata, metadata_count, on_message,
+                      callback, context);
 }
 
 void rpc_client_cancel(struct rpc_request *request)
@@ -495,9 +496,9 @@ size_t rpc_client_call_count(const struct rpc_client *client)
 
 /* ---- opening and closing ---- */
 
-static void finish_if_over(struct rpc_client *client)
+static void free_if_closed(struct rpc_client *client)
 {
-    if (!client->closing || client->open_parts > 0 || client->host.connections != NULL) {
+    if (!client->closing || client->open_resources > 0 || client->host.connections != NULL) {
         return;
     }
     assert(client->call_count == 0 && client->held_bytes == 0);
@@ -519,22 +520,22 @@ static void finish_if_over(struct rpc_client *client)
     }
 }
 
-static void on_part_closed(void *context)
+static void on_resource_closed(void *context)
 {
     struct rpc_client *client = context;
-    assert(client->open_parts > 0);
-    client->open_parts--;
-    finish_if_over(client);
+    assert(client->open_resources > 0);
+    client->open_resources--;
+    free_if_closed(client);
 }
 
 static void on_timer_closed(uv_handle_t *handle)
 {
-    on_part_closed(handle->data);
+    on_resource_closed(handle->data);
 }
 
 static void on_connection_closed(struct client_connection_host *host)
 {
-    finish_if_over(client_of_host(host));
+    free_if_closed(client_of_host(host));
 }
 
 struct rpc_client *rpc_client_open(uv_loop_t *loop, const struct rpc_client_config *config,
@@ -567,15 +568,15 @@ struct rpc_client *rpc_client_open(uv_loop_t *loop, const struct rpc_client_conf
     client->timer_armed_ms = UINT64_MAX;
     uv_timer_init(loop, &client->timer);
     client->timer.data = client;
-    deferred_queue_open(&client->host.turn, loop);
-    client->open_parts = 2;
+    deferred_queue_open(&client->host.deferred_work, loop);
+    client->open_resources = 2;
     return client;
 }
 
 static void cancel_all(struct request_list *list)
 {
     struct rpc_request *request;
-    while ((request = request_list_take(list)) != NULL) {
+    while ((request = request_list_pop(list)) != NULL) {
         request_end(request, RPC_CANCELLED, request_fate_without_answer(request),
                     "the client was closed");
     }
@@ -599,5 +600,5 @@ void rpc_client_close(struct rpc_client *client, void (*closed)(void *context), 
         at = next;
     }
     uv_close((uv_handle_t *)&client->timer, on_timer_closed);
-    deferred_queue_close(&client->host.turn, on_part_closed, client);
+    deferred_queue_close(&client->host.deferred_work, on_resource_closed, client);
 }

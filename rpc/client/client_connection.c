@@ -34,7 +34,7 @@
 enum connection_state {
     CONNECTION_LOOKING_UP,
     CONNECTION_CONNECTING,
-    CONNECTION_GREETING,
+    CONNECTION_HANDSHAKING,
     CONNECTION_READY,
     CONNECTION_RETIRED,
     CONNECTION_CLOSING,
@@ -70,7 +70,7 @@ static uint64_t now_ms(const struct client_connection *connection)
 
 /* ---- closing ---- */
 
-static void free_if_over(struct client_connection *connection)
+static void free_if_closed(struct client_connection *connection)
 {
     if (connection->state != CONNECTION_CLOSING || connection->looking_up || connection->tcp_open) {
         return;
@@ -97,7 +97,7 @@ static void on_tcp_closed(uv_handle_t *handle)
     struct client_connection *connection = handle->data;
     connection->tcp_open = false;
     connection->tcp_closing = false;
-    free_if_over(connection);
+    free_if_closed(connection);
 }
 
 static void close_tcp(struct client_connection *connection, uv_close_cb closed)
@@ -109,14 +109,14 @@ static void close_tcp(struct client_connection *connection, uv_close_cb closed)
 }
 
 /* The lookup callback or the close callback frees the connection. If neither is pending, the caller
- * must call free_if_over. */
+ * must call free_if_closed. */
 void client_connection_close(struct client_connection *connection, const char *reason)
 {
     if (connection->state == CONNECTION_CLOSING) {
         return;
     }
     connection->state = CONNECTION_CLOSING;
-    deferred_queue_remove(&connection->host->turn, &connection->item);
+    deferred_queue_remove(&connection->host->deferred_work, &connection->item);
     if (connection->looking_up) {
         (void)uv_cancel((uv_req_t *)&connection->lookup); /* if this fails, the lookup completes */
     }
@@ -182,12 +182,12 @@ static void flush(struct client_connection *connection)
             break;
         }
         if (i == WRITES_PER_FLUSH - 1) {
-            deferred_queue_add(&connection->host->turn, &connection->item);
+            deferred_queue_add(&connection->host->deferred_work, &connection->item);
         }
     }
 }
 
-static void close_if_over(struct client_connection *connection)
+static void close_if_finished(struct client_connection *connection)
 {
     if (connection->wire.busy) {
         return;
@@ -197,7 +197,7 @@ static void close_if_over(struct client_connection *connection)
         fail_connection(connection, "the server closed the connection (GOAWAY)", NULL);
     } else if (http2_client_session_is_finished(connection->session)) {
         fail_connection(connection,
-                        connection->state == CONNECTION_GREETING
+                        connection->state == CONNECTION_HANDSHAKING
                             ? "the endpoint is not a gRPC server"
                             : "the server violated the protocol",
                         NULL);
@@ -207,13 +207,13 @@ static void close_if_over(struct client_connection *connection)
 static void on_deferred(struct deferred_item *item)
 {
     struct client_connection *connection = connection_of_item(item);
-    assert(connection->state == CONNECTION_GREETING || connection->state == CONNECTION_READY ||
+    assert(connection->state == CONNECTION_HANDSHAKING || connection->state == CONNECTION_READY ||
            connection->state == CONNECTION_RETIRED);
     if (!connection->wire.busy) {
         flush(connection);
     }
     if (connection->state != CONNECTION_CLOSING) {
-        close_if_over(connection);
+        close_if_finished(connection);
     }
 }
 
@@ -221,10 +221,10 @@ static void wake(void *owner)
 {
     struct client_connection *connection = owner;
     switch (connection->state) {
-    case CONNECTION_GREETING:
+    case CONNECTION_HANDSHAKING:
     case CONNECTION_READY:
     case CONNECTION_RETIRED:
-        deferred_queue_add(&connection->host->turn, &connection->item);
+        deferred_queue_add(&connection->host->deferred_work, &connection->item);
         return;
     case CONNECTION_LOOKING_UP:
     case CONNECTION_CONNECTING: /* on_connect triggers the first flush */
@@ -290,10 +290,10 @@ static bool read_tls(struct client_connection *connection, struct bytes *input)
 
 static void on_eof(struct client_connection *connection)
 {
-    bool began_tls = connection->tls != NULL && !tls_session_is_open(connection->tls);
+    bool in_handshake = connection->tls != NULL && !tls_session_is_open(connection->tls);
     fail_connection(
         connection,
-        began_tls
+        in_handshake
             ? "the server closed the connection during the TLS handshake and may not support TLS"
             : "the server closed the connection",
         NULL);
@@ -321,7 +321,7 @@ static void on_read(uv_stream_t *stream, ssize_t len, const uv_buf_t *buffer)
         return;
     }
     const char *mismatch =
-        connection->state == CONNECTION_GREETING ? describe_wrong_protocol(input) : NULL;
+        connection->state == CONNECTION_HANDSHAKING ? describe_wrong_protocol(input) : NULL;
     if (mismatch != NULL) {
         fail_connection(connection, mismatch, NULL);
         return;
@@ -336,7 +336,7 @@ static void on_read(uv_stream_t *stream, ssize_t len, const uv_buf_t *buffer)
 static void on_ready(void *owner)
 {
     struct client_connection *connection = owner;
-    assert(connection->state == CONNECTION_GREETING);
+    assert(connection->state == CONNECTION_HANDSHAKING);
     connection->state = CONNECTION_READY;
     connection->host->on_ready(connection->host, connection);
 }
@@ -346,7 +346,7 @@ static void on_goaway(void *owner)
     struct client_connection *connection = owner;
     if (connection->state == CONNECTION_READY) {
         connection->host->on_goaway(connection->host, connection);
-    } else if (connection->state == CONNECTION_GREETING) {
+    } else if (connection->state == CONNECTION_HANDSHAKING) {
         fail_connection(connection, "the server is not accepting calls", NULL);
     }
 }
@@ -368,7 +368,7 @@ static void on_attempt_closed(uv_handle_t *handle)
         }
         fail_connection(connection, "cannot connect", uv_strerror(connection->connect_error));
     }
-    free_if_over(connection);
+    free_if_closed(connection);
 }
 
 /* Closes the socket of a failed attempt. The close callback tries the next address or reports the
@@ -392,7 +392,7 @@ static void on_connect(uv_connect_t *request, int status)
     (void)uv_tcp_nodelay(&connection->tcp, 1); /* only tuning, so errors are ignored */
     int result = uv_read_start((uv_stream_t *)&connection->tcp, on_alloc, on_read);
     assert(result == 0); /* the socket is connected and not being read */
-    connection->state = CONNECTION_GREETING;
+    connection->state = CONNECTION_HANDSHAKING;
     if (connection->host->tls != NULL) {
         connection->tls = tls_session_connect(connection->host->tls, &connection->wire.gathered);
     }
@@ -431,10 +431,10 @@ static void on_lookup(uv_getaddrinfo_t *request, int status, struct addrinfo *fo
                                         uv_strerror(status), &why);
         fail_connection(connection, "not found", why.text);
     }
-    free_if_over(connection);
+    free_if_closed(connection);
 }
 
-static void begin(struct client_connection *connection)
+static void resolve_address(struct client_connection *connection)
 {
     struct client_connection_host *host = connection->host;
     bool numeric = host->address.kind != ADDRESS_NAME;
@@ -472,9 +472,9 @@ struct client_connection *client_connection_open(struct client_connection_host *
     }
     host->connections = connection;
     const struct http2_client_session_events events = {
-        .owner = connection, .wake = wake, .ready = on_ready, .goodbye = on_goaway};
+        .owner = connection, .wake = wake, .ready = on_ready, .goaway = on_goaway};
     connection->session = http2_client_session_new(host->authority, &events);
-    begin(connection);
+    resolve_address(connection);
     return connection;
 }
 
@@ -503,7 +503,7 @@ uint64_t client_connection_due_ms(const struct client_connection *connection)
     switch (connection->state) {
     case CONNECTION_LOOKING_UP:
     case CONNECTION_CONNECTING:
-    case CONNECTION_GREETING:
+    case CONNECTION_HANDSHAKING:
         return connection->started_ms + host->connect_timeout_ms;
     case CONNECTION_READY:
     case CONNECTION_RETIRED:
@@ -519,7 +519,7 @@ uint64_t client_connection_due_ms(const struct client_connection *connection)
     return UINT64_MAX;
 }
 
-void client_connection_sweep(struct client_connection *connection)
+void client_connection_check_timeouts(struct client_connection *connection)
 {
     if (client_connection_due_ms(connection) > now_ms(connection)) {
         return;
@@ -531,7 +531,7 @@ void client_connection_sweep(struct client_connection *connection)
     case CONNECTION_CONNECTING:
         fail_connection(connection, "cannot connect: timed out", NULL);
         return;
-    case CONNECTION_GREETING:
+    case CONNECTION_HANDSHAKING:
         fail_connection(connection, "connected, but no HTTP/2 server answered in time", NULL);
         return;
     case CONNECTION_READY:

@@ -18,7 +18,7 @@ struct client_connection;
  * callback runs from within client_connection_open. */
 struct client_connection_host {
     uv_loop_t *loop;
-    struct deferred_queue turn;
+    struct deferred_queue deferred_work;
     struct address address;
     char authority[LIMIT_ADDRESS_BYTES + 1];
     uint64_t connect_timeout_ms;
@@ -51,9 +51,10 @@ bool client_connection_submit(struct client_connection *connection, struct rpc_r
                               uint64_t timeout_ms);
 /* Stops accepting requests, and closes the connection when the last one has ended. */
 void client_connection_retire(struct client_connection *connection);
-/* Returns when client_connection_sweep should next be called, or UINT64_MAX if it is not needed. */
+/* Returns when client_connection_check_timeouts should next be called, or UINT64_MAX if it is not
+ * needed. */
 uint64_t client_connection_due_ms(const struct client_connection *connection);
-void client_connection_sweep(struct client_connection *connection);
+void client_connection_check_timeouts(struct client_connection *connection);
 struct client_connection *client_connection_next(struct client_connection *connection);
 
 #endif

@@ -56,9 +56,9 @@ struct rpc_request {
     bool reply_complete;
     struct header_list reply_headers;
     size_t reply_header_bytes;
-    int http_status;  /* 0 until received */
-    long grpc_status; /* -1 until received */
-    bool is_marked;   /* the latest header block contained RPC_SERVER_MARK */
+    int http_status;      /* 0 until received */
+    long grpc_status;     /* -1 until received */
+    bool has_server_mark; /* the latest header block contained RPC_SERVER_MARK */
 };
 
 struct request_list {
@@ -82,8 +82,8 @@ static inline enum request_fate request_fate_without_answer(const struct rpc_req
 }
 
 /* Charges `bytes` to the request. Returns false if that would exceed the client's memory limit. */
-bool request_hold(struct rpc_request *request, size_t bytes);
-void request_unhold(struct rpc_request *request, size_t bytes);
+bool request_charge(struct rpc_request *request, size_t bytes);
+void request_uncharge(struct rpc_request *request, size_t bytes);
 /* Ends the request with the outcome of its response. The response must be complete, and the request
  * already removed from its session. */
 void request_conclude(struct rpc_request *request);

@@ -35,17 +35,18 @@ static enum rpc_status status_of_http(int http_status)
 
 /* Returns whether the status can be attributed to the server. Only UNAVAILABLE and
  * RESOURCE_EXHAUSTED need proof, because only they guarantee that nothing was executed. */
-static bool is_servers_own(const struct rpc_request *request, enum rpc_status status,
+static bool is_from_server(const struct rpc_request *request, enum rpc_status status,
                            const char *message)
 {
-    bool is_promise = status == RPC_UNAVAILABLE || status == RPC_RESOURCE_EXHAUSTED;
-    return !is_promise || request->is_marked || strstr(message, UNMARKED_PROMISE) != NULL;
+    bool implies_not_executed = status == RPC_UNAVAILABLE || status == RPC_RESOURCE_EXHAUSTED;
+    return !implies_not_executed || request->has_server_mark ||
+           strstr(message, UNMARKED_PROMISE) != NULL;
 }
 
 /* Returns whether a unary reply is complete, or a stream ended at a message boundary. */
-static bool is_whole(const struct rpc_request *request)
+static bool is_reply_complete(const struct rpc_request *request)
 {
-    return request->stream != NULL ? request_stream_is_whole(request) : request->reply_complete;
+    return request->stream != NULL ? request_stream_is_drained(request) : request->reply_complete;
 }
 
 void request_conclude(struct rpc_request *request)
@@ -63,7 +64,7 @@ void request_conclude(struct rpc_request *request)
         return;
     }
     enum rpc_status status = rpc_status_of_number(request->grpc_status);
-    if (status == RPC_OK && !is_whole(request)) {
+    if (status == RPC_OK && !is_reply_complete(request)) {
         request_end(request, RPC_INTERNAL, REQUEST_LOST,
                     "the server returned OK without a complete reply");
         return;
@@ -74,7 +75,7 @@ void request_conclude(struct rpc_request *request)
     buffer_append(&message, "", 1);
     const char *status_message = (const char *)message.data;
     request_end(request, status,
-                is_servers_own(request, status, status_message)
+                is_from_server(request, status, status_message)
                     ? REQUEST_ANSWERED
                     : request_fate_without_answer(request),
                 status_message);

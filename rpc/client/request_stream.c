@@ -19,12 +19,12 @@
 #include "http/http2_client_session.h"
 
 /* The maximum capacity that the message buffer keeps between messages. */
-#define KEPT_BYTES (64u << 10)
+#define MAX_RETAINED_BUFFER_BYTES (64u << 10)
 
 /* ---- delivering messages ---- */
 
-static void end_broken(struct rpc_request *request, enum rpc_status status,
-                       const char *status_message)
+static void fail_request(struct rpc_request *request, enum rpc_status status,
+                         const char *status_message)
 {
     if (request->session != NULL) {
         http2_client_session_drop(request);
@@ -38,17 +38,17 @@ static void end_broken(struct rpc_request *request, enum rpc_status status,
 static bool deliver_message(struct rpc_request *request)
 {
     struct request_stream *stream = request->stream;
-    bool gone = false;
+    bool ended_flag = false;
     stream->wanted--;
-    stream->gone = &gone;
+    stream->ended_flag = &ended_flag;
     stream->on_message(request->context, request, buffer_bytes(&request->reply.body));
-    if (gone) {
+    if (ended_flag) {
         return false;
     }
-    stream->gone = NULL;
-    request_unhold(request, GRPC_PREFIX_BYTES + request->reply.body.len);
+    stream->ended_flag = NULL;
+    request_uncharge(request, GRPC_PREFIX_BYTES + request->reply.body.len);
     grpc_message_reader_reset(&request->reply);
-    if (request->reply.body.capacity > KEPT_BYTES) {
+    if (request->reply.body.capacity > MAX_RETAINED_BUFFER_BYTES) {
         buffer_free(&request->reply.body);
     }
     return true;
@@ -73,15 +73,15 @@ static bool deliver(struct rpc_request *request, struct bytes data, size_t *used
             }
             break;
         case GRPC_MESSAGE_TOO_LARGE:
-            end_broken(request, RPC_INTERNAL, "a message exceeds the client's size limit");
+            fail_request(request, RPC_INTERNAL, "a message exceeds the client's size limit");
             return false;
         case GRPC_MESSAGE_COMPRESSED:
-            end_broken(request, RPC_INTERNAL,
-                       "received a compressed message, but compression was not requested");
+            fail_request(request, RPC_INTERNAL,
+                         "received a compressed message, but compression was not requested");
             return false;
         case GRPC_MESSAGE_BAD_FLAG:
-        case GRPC_MESSAGE_SECOND: /* impossible: at most one message is fed */
-            end_broken(request, RPC_INTERNAL, "a message has an invalid compression flag");
+        case GRPC_MESSAGE_EXTRA_DATA: /* impossible: at most one message is fed */
+            fail_request(request, RPC_INTERNAL, "a message has an invalid compression flag");
             return false;
         }
         *used += part;
@@ -98,12 +98,12 @@ static void consume(struct rpc_request *request, size_t bytes)
 
 /* ---- buffered input ---- */
 
-bool request_stream_is_whole(const struct rpc_request *request)
+bool request_stream_is_drained(const struct rpc_request *request)
 {
     return request->stream->waiting.len == 0 && !grpc_message_reader_begun(&request->reply);
 }
 
-static void conclude_if_taken(struct rpc_request *request)
+static void conclude_if_delivered(struct rpc_request *request)
 {
     struct request_stream *stream = request->stream;
     if (stream->finished && !grpc_begins_with_message(buffer_bytes(&stream->waiting))) {
@@ -129,16 +129,16 @@ static void deliver_buffered(struct deferred_item *item)
         buffer_free(&stream->waiting);
     }
     consume(request, used);
-    conclude_if_taken(request);
+    conclude_if_delivered(request);
 }
 
-void request_stream_take(struct rpc_request *request, struct bytes data)
+void request_stream_feed(struct rpc_request *request, struct bytes data)
 {
     struct request_stream *stream = request->stream;
     size_t used = 0;
-    if (!request_hold(request, data.len)) {
-        end_broken(request, RPC_RESOURCE_EXHAUSTED,
-                   "the client's buffer is full; read messages faster");
+    if (!request_charge(request, data.len)) {
+        fail_request(request, RPC_RESOURCE_EXHAUSTED,
+                     "the client's buffer is full; read messages faster");
         return;
     }
     if (stream->waiting.len == 0 && !deliver(request, data, &used)) {
@@ -151,8 +151,8 @@ void request_stream_take(struct rpc_request *request, struct bytes data)
 void request_stream_finish(struct rpc_request *request)
 {
     request->stream->finished = true;
-    request_list_add(request->stream->answered, request);
-    conclude_if_taken(request);
+    request_list_add(request->stream->finished_streams, request);
+    conclude_if_delivered(request);
 }
 
 void rpc_client_want(struct rpc_request *request, size_t messages)
@@ -161,7 +161,7 @@ void rpc_client_want(struct rpc_request *request, size_t messages)
     assert(stream != NULL && request->state != REQUEST_ENDED);
     stream->wanted = messages > SIZE_MAX - stream->wanted ? SIZE_MAX : stream->wanted + messages;
     if (stream->waiting.len != 0) {
-        deferred_queue_add(stream->turn, &stream->item);
+        deferred_queue_add(stream->deferred_work, &stream->item);
     }
 }
 
@@ -169,15 +169,15 @@ void rpc_client_want(struct rpc_request *request, size_t messages)
 
 struct request_stream *request_stream_new(struct rpc_request *request,
                                           rpc_message_callback on_message,
-                                          struct deferred_queue *turn,
-                                          struct request_list *answered)
+                                          struct deferred_queue *deferred_work,
+                                          struct request_list *finished_streams)
 {
     struct request_stream *stream = memory_zalloc(sizeof *stream);
     stream->request = request;
     stream->on_message = on_message;
-    stream->turn = turn;
+    stream->deferred_work = deferred_work;
     stream->item.run = deliver_buffered;
-    stream->answered = answered;
+    stream->finished_streams = finished_streams;
     return stream;
 }
 
@@ -186,10 +186,10 @@ void request_stream_free(struct request_stream *stream)
     if (stream == NULL) {
         return;
     }
-    if (stream->gone != NULL) {
-        *stream->gone = true;
+    if (stream->ended_flag != NULL) {
+        *stream->ended_flag = true;
     }
-    deferred_queue_remove(stream->turn, &stream->item);
+    deferred_queue_remove(stream->deferred_work, &stream->item);
     buffer_free(&stream->waiting);
     free(stream);
 }

@@ -91,7 +91,7 @@ static void append_head(struct buffer *out, const struct answer_fields *head)
 {
     buffer_printf(out, "HTTP/1.1 %d %s\r\n", head->http_status, reason_of(head->http_status));
     for (size_t i = 0; i < head->count; i++) {
-        append_field(out, head->own[i].name, head->own[i].value);
+        append_field(out, head->server_fields[i].name, head->server_fields[i].value);
     }
     if (head->metadata != NULL) {
         for (struct header_cursor at = {0}; header_list_next(head->metadata, &at);) {
@@ -105,25 +105,26 @@ void http1_server_answer(struct server_session *base, int32_t stream_id,
 {
     struct http1_server_session *session = http1_server_of(base);
     bool is_stream = has_body && session->call->stream != NULL;
-    bool takes_on = session->call != NULL && session->call->intake != NULL;
+    bool keeps_receiving = session->call != NULL && session->call->intake != NULL;
     (void)stream_id;
     assert(!base->disconnected && session->answer == HTTP1_NO_ANSWER);
     session->answer = !has_body                          ? HTTP1_HEAD_ONLY
                       : is_stream && !session->is_http10 ? HTTP1_CHUNKS
                                                          : HTTP1_PLAIN;
-    session->discards_input = !session->is_whole && !takes_on;
-    session->ends = session->ends || session->discards_input || !session->keeps_alive || is_stream;
+    session->discards_input = !session->body_complete && !keeps_receiving;
+    session->will_close =
+        session->will_close || session->discards_input || !session->keeps_alive || is_stream;
     append_head(&session->header_out, head);
     if (session->answer == HTTP1_CHUNKS) {
         append_field(&session->header_out, BYTES_LITERAL("transfer-encoding"),
                      BYTES_LITERAL("chunked"));
     }
-    if (session->ends || session->is_http10) {
+    if (session->will_close || session->is_http10) {
         append_field(&session->header_out, BYTES_LITERAL("connection"),
-                     session->ends ? BYTES_LITERAL("close") : BYTES_LITERAL("keep-alive"));
+                     session->will_close ? BYTES_LITERAL("close") : BYTES_LITERAL("keep-alive"));
     }
     buffer_append(&session->header_out, "\r\n", 2);
-    if (session->ends && session->pending.len != 0) {
+    if (session->will_close && session->pending.len != 0) {
         base->has_input = true; /* so that the pipelined input is discarded */
     }
     base->wake(base->owner);
@@ -133,7 +134,7 @@ void http1_server_refuse_call(struct http1_server_session *session)
 {
     struct call_registry *registry = session->base.registry;
     struct answer_fields head;
-    const char *body = web_fill_exhausted(&head, registry);
+    const char *body = web_fill_call_limit_error(&head, registry);
     registry->stats.calls_refused++;
     registry->stats.calls_overloaded++;
     http1_server_answer(&session->base, 0, &head, false);
@@ -157,16 +158,17 @@ void http1_server_resume(struct server_session *session, struct rpc_call *call)
 void http1_server_abort_response(struct server_session *session, int32_t stream_id)
 {
     (void)stream_id;
-    server_session_fault(session, "is not reading the stream that it requested");
+    server_session_fail(session, "is not reading the stream that it requested");
 }
 
 /* ---- bodies ---- */
 
 /* Appends up to `space` bytes of the response body, framed as a chunk if needed. Returns the number
  * of body bytes. */
-static size_t read_part(struct http1_server_session *session, struct buffer *out, size_t space)
+static size_t append_body_part(struct http1_server_session *session, struct buffer *out,
+                               size_t space)
 {
-    size_t ready = call_answer_ready(session->call);
+    size_t ready = call_answer_available_bytes(session->call);
     bool is_chunk = session->answer == HTTP1_CHUNKS;
     size_t limit = is_chunk && space > LARGEST_CHUNK ? LARGEST_CHUNK : space;
     size_t before = is_chunk ? CHUNK_HEAD_BYTES : 0;
@@ -203,35 +205,35 @@ static bool should_keep_open(const struct http1_server_session *session)
 /* Appends the next part of the response, and finishes the request after the last part. Returns
  * false if there is nothing more to send for now. */
 static bool write_next_part(struct http1_server_session *session, struct buffer *out,
-                            size_t enough_bytes)
+                            size_t target_bytes)
 {
     if (session->answer == HTTP1_NO_ANSWER) {
         return false;
     }
     if (session->answer != HTTP1_HEAD_ONLY) {
-        size_t len = read_part(session, out, enough_bytes - out->len);
-        bool is_over = call_answer_is_over(session->call);
-        if (!is_over && (len != 0 || should_keep_open(session))) {
+        size_t len = append_body_part(session, out, target_bytes - out->len);
+        bool is_complete = call_answer_is_complete(session->call);
+        if (!is_complete && (len != 0 || should_keep_open(session))) {
             return len != 0;
         }
-        if (is_over && session->answer == HTTP1_CHUNKS) {
+        if (is_complete && session->answer == HTTP1_CHUNKS) {
             buffer_append_bytes(out, BYTES_LITERAL("0\r\n\r\n"));
         }
         call_abandon(session->call);
     }
-    http1_server_next(session);
+    http1_server_next_request(session);
     return false;
 }
 
-bool http1_server_gather(struct server_session *base, struct buffer *out, size_t enough_bytes,
+bool http1_server_gather(struct server_session *base, struct buffer *out, size_t target_bytes,
                          struct error *error)
 {
     struct http1_server_session *session = http1_server_of(base);
     assert(!base->disconnected);
     buffer_append_bytes(out, buffer_bytes(&session->header_out));
     buffer_free(&session->header_out);
-    while (!base->failed && out->len < enough_bytes &&
-           write_next_part(session, out, enough_bytes)) {
+    while (!base->failed && out->len < target_bytes &&
+           write_next_part(session, out, target_bytes)) {
     }
     return base->failed ? error_set(error, "%s", base->fault) : true;
 }

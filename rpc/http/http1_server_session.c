@@ -7,8 +7,8 @@
  * - on_url_complete and on_header_value_complete call call_take_header.
  * - on_headers_complete calls call_end_headers, and on_body calls call_take_body.
  * - on_message_complete calls call_end_request, which runs the handler, and pauses the parser.
- * - http1_server_answer and http1_server_gather send the reply, and http1_server_next resumes the
- *   parser.
+ * - http1_server_answer and http1_server_gather send the reply, and http1_server_next_request
+ * resumes the parser.
  *
  * call_request.c answers invalid requests. Malformed HTTP gets an error and closes the connection.
  * Any response sent before the end of its request also closes the connection, because the start of
@@ -41,9 +41,9 @@ static struct http1_server_session *session_of(llhttp_t *parser)
 static int refuse(struct http1_server_session *session, enum rpc_status status, int http_status,
                   const char *status_message, const char *detail)
 {
-    session->ends = true;
-    bool is_open = session->call != NULL && session->call->intake != NULL;
-    if ((session->answer == HTTP1_NO_ANSWER && session->call != NULL) || is_open) {
+    session->will_close = true;
+    bool has_client_stream = session->call != NULL && session->call->intake != NULL;
+    if ((session->answer == HTTP1_NO_ANSWER && session->call != NULL) || has_client_stream) {
         struct call_refusal why;
         call_refuse(&why, status, "%s%s", status_message, detail);
         why.http_status = http_status;
@@ -61,10 +61,10 @@ static int refuse(struct http1_server_session *session, enum rpc_status status, 
 static int on_message_begin(llhttp_t *parser)
 {
     struct http1_server_session *session = session_of(parser);
-    session->is_whole = false;
+    session->body_complete = false;
     session->keeps_alive = true;
-    session->hosts = 0;
-    session->codings = 0;
+    session->host_headers = 0;
+    session->transfer_encodings = 0;
     session->head_bytes = 0;
     struct rpc_call *call = call_begin(&session->base, 0);
     if (call != NULL) {
@@ -97,7 +97,8 @@ static int on_text(llhttp_t *parser, const char *at, size_t len)
     return 0;
 }
 
-static void take_header(struct http1_server_session *session, struct bytes name, struct bytes value)
+static void forward_header(struct http1_server_session *session, struct bytes name,
+                           struct bytes value)
 {
     if (session->call != NULL && !session->call->headers.complete) {
         call_take_header(session->call, name, value);
@@ -107,7 +108,7 @@ static void take_header(struct http1_server_session *session, struct bytes name,
 /* Passes the request target to the call as pseudo-headers. The target may be an absolute URL, which
  * clients send to proxies and every server must accept (RFC 9112, section 3.2.2). The host in an
  * absolute URL overrides the Host header. */
-static void take_url(struct http1_server_session *session, struct bytes url)
+static void forward_url(struct http1_server_session *session, struct bytes url)
 {
     static const char scheme[] = "http://";
     size_t len = sizeof scheme - 1;
@@ -117,19 +118,19 @@ static void take_url(struct http1_server_session *session, struct bytes url)
         while (host_len < rest.len && rest.data[host_len] != '/' && rest.data[host_len] != '?') {
             host_len++;
         }
-        take_header(session, BYTES_LITERAL(":authority"), bytes_of(rest.data, host_len));
+        forward_header(session, BYTES_LITERAL(":authority"), bytes_of(rest.data, host_len));
         url = host_len < rest.len ? bytes_of(rest.data + host_len, rest.len - host_len)
                                   : BYTES_LITERAL("/");
     }
-    take_header(session, BYTES_LITERAL(":path"), url);
+    forward_header(session, BYTES_LITERAL(":path"), url);
 }
 
 static int on_url_complete(llhttp_t *parser)
 {
     struct http1_server_session *session = session_of(parser);
     const char *method = llhttp_method_name((llhttp_method_t)parser->method);
-    take_header(session, BYTES_LITERAL(":method"), bytes_of_string(method));
-    take_url(session, buffer_bytes(&session->text));
+    forward_header(session, BYTES_LITERAL(":method"), bytes_of_string(method));
+    forward_url(session, buffer_bytes(&session->text));
     buffer_clear(&session->text);
     return 0;
 }
@@ -163,12 +164,13 @@ static int on_header_value_complete(llhttp_t *parser)
     while (value.len > 0 && strchr(" \t", value.data[value.len - 1]) != NULL) {
         value.len--;
     }
-    if (bytes_equal(name, BYTES_LITERAL("host")) && session->hosts < 2) {
-        session->hosts++;
-    } else if (bytes_equal(name, BYTES_LITERAL("transfer-encoding")) && session->codings < 2) {
-        session->codings += is_chunked(value) ? 1u : 2u;
+    if (bytes_equal(name, BYTES_LITERAL("host")) && session->host_headers < 2) {
+        session->host_headers++;
+    } else if (bytes_equal(name, BYTES_LITERAL("transfer-encoding")) &&
+               session->transfer_encodings < 2) {
+        session->transfer_encodings += is_chunked(value) ? 1u : 2u;
     }
-    take_header(session, name, value);
+    forward_header(session, name, value);
     buffer_clear(&session->text);
     return session->call == NULL || !session->call->headers.too_large
                ? 0
@@ -180,15 +182,15 @@ static int on_header_value_complete(llhttp_t *parser)
 static bool awaits_continue(const struct http1_server_session *session)
 {
     const char *expect = header_list_find(&session->call->headers.list, "expect");
-    return expect != NULL && !session->is_http10 && !session->is_whole &&
+    return expect != NULL && !session->is_http10 && !session->body_complete &&
            strcasecmp(expect, "100-continue") == 0;
 }
 
 /* Returns whether the method is client-streaming. Such a request has no size limit, and its handler
  * runs before the body arrives. */
-static bool takes_many(const struct http1_server_session *session)
+static bool client_streaming(const struct http1_server_session *session)
 {
-    return session->call->target != NULL && session->call->target->method.takes_many;
+    return session->call->target != NULL && session->call->target->method.client_streaming;
 }
 
 static int on_headers_complete(llhttp_t *parser)
@@ -198,16 +200,16 @@ static int on_headers_complete(llhttp_t *parser)
     parser->upgrade = 0;         /* ignore any offer to upgrade the protocol */
     session->is_http10 = parser->http_minor == 0;
     session->keeps_alive = llhttp_should_keep_alive(parser) != 0;
-    session->is_whole = (parser->flags & F_CHUNKED) == 0 && parser->content_length == 0;
+    session->body_complete = (parser->flags & F_CHUNKED) == 0 && parser->content_length == 0;
     if (parser->http_major != 1) {
         return refuse(session, RPC_UNIMPLEMENTED, 505,
                       "this port supports only HTTP/1.1 and HTTP/2", "");
     }
-    if (session->hosts != 1 && !(session->is_http10 && session->hosts == 0)) {
+    if (session->host_headers != 1 && !(session->is_http10 && session->host_headers == 0)) {
         return refuse(session, RPC_INVALID_ARGUMENT, 400,
                       "the request must have exactly one Host header", "");
     }
-    if (session->codings > (session->is_http10 ? 0u : 1u)) {
+    if (session->transfer_encodings > (session->is_http10 ? 0u : 1u)) {
         return refuse(
             session, RPC_INVALID_ARGUMENT, 400,
             "unsupported Transfer-Encoding: only a single chunked encoding in HTTP/1.1 is allowed",
@@ -216,9 +218,9 @@ static int on_headers_complete(llhttp_t *parser)
     if (session->call == NULL) {
         return refuse(session, RPC_RESOURCE_EXHAUSTED, 0, CALLS_EXHAUSTED, "");
     }
-    bool has_many = takes_many(session);
-    bool is_awaited = awaits_continue(session);
-    if (is_awaited && has_many) {
+    bool is_client_stream = client_streaming(session);
+    bool expects_continue = awaits_continue(session);
+    if (expects_continue && is_client_stream) {
         http1_server_send_continue(session); /* before the handler can start its response */
     }
     call_end_headers(session->call);
@@ -226,14 +228,15 @@ static int on_headers_complete(llhttp_t *parser)
         return STOP;
     }
     size_t limit = session->base.registry->limits.message_bytes;
-    if (!has_many && session->call != NULL && parser->content_length > limit + GRPC_PREFIX_BYTES) {
+    if (!is_client_stream && session->call != NULL &&
+        parser->content_length > limit + GRPC_PREFIX_BYTES) {
         char sizes[80];
         snprintf(sizes, sizeof sizes, "%" PRIu64 " bytes (maximum: %zu)", parser->content_length,
                  limit);
         return refuse(session, RPC_RESOURCE_EXHAUSTED, web_too_large_status(session->call),
                       "the request is too large: ", sizes);
     }
-    if (is_awaited && !has_many) {
+    if (expects_continue && !is_client_stream) {
         http1_server_send_continue(session);
     }
     return 0;
@@ -247,7 +250,7 @@ static int on_body(llhttp_t *parser, const char *at, size_t len)
         return call_take_body(call, bytes_of(at, len)) ? 0 : STOP;
     }
     if (call != NULL && call->intake != NULL) {
-        call_intake_take(call, bytes_of(at, len));
+        call_intake_feed(call, bytes_of(at, len));
     }
     return session->discards_input || session->base.disconnected ? STOP : 0;
 }
@@ -255,7 +258,7 @@ static int on_body(llhttp_t *parser, const char *at, size_t len)
 static int on_message_complete(llhttp_t *parser)
 {
     struct http1_server_session *session = session_of(parser);
-    session->is_whole = true;
+    session->body_complete = true;
     session->is_paused = true;
     if (session->call != NULL && session->call->state == CALL_RECEIVING) {
         call_end_request(session->call);
@@ -312,11 +315,11 @@ static bool receive(struct server_session *base, struct bytes data, struct error
     base->has_input = false;
     size_t used = 0;
     if (!session->discards_input && !session->is_paused && input.len != 0) {
-        base->entered = true;
+        base->in_callback = true;
         used = parse(session, input);
-        base->entered = false;
+        base->in_callback = false;
     }
-    if (used < input.len && !session->discards_input && !session->ends) {
+    if (used < input.len && !session->discards_input && !session->will_close) {
         buffer_append(&session->pending, input.data + used, input.len - used);
     }
     buffer_free(&earlier);
@@ -331,10 +334,10 @@ static bool receive(struct server_session *base, struct bytes data, struct error
     return base->failed ? error_set(error, "%s", base->fault) : true;
 }
 
-void http1_server_next(struct http1_server_session *session)
+void http1_server_next_request(struct http1_server_session *session)
 {
     session->answer = HTTP1_NO_ANSWER;
-    if (session->ends) {
+    if (session->will_close) {
         session->discards_input = true;
         buffer_free(&session->pending);
         return;
@@ -383,7 +386,7 @@ static size_t queued_bytes(const struct server_session *base)
 static void begin_shutdown(struct server_session *base)
 {
     struct http1_server_session *session = http1_server_of(base);
-    session->ends = true;
+    session->will_close = true;
     if (base->calls == NULL && session->answer == HTTP1_NO_ANSWER && session->pending.len == 0) {
         session->discards_input = true;
     }
@@ -412,7 +415,7 @@ static void free_session(struct server_session *base)
 }
 
 /* HTTP/1.1 has no flow-control windows, so this only resumes reading if it was paused. */
-static void taken(struct server_session *base, int32_t stream_id, size_t bytes)
+static void consumed(struct server_session *base, int32_t stream_id, size_t bytes)
 {
     (void)stream_id;
     (void)bytes;
@@ -436,7 +439,7 @@ static const struct server_session_type http1 = {
     .assign = assign,
     .answer = http1_server_answer,
     .resume = http1_server_resume,
-    .taken = taken,
+    .consumed = consumed,
     .abort_response = http1_server_abort_response,
 };
 
@@ -448,7 +451,7 @@ struct server_session *http1_server_session_new(struct call_registry *registry,
                                             .registry = registry,
                                             .wake = wake,
                                             .owner = owner,
-                                            .greeted = true,
+                                            .received_preface = true,
                                             .frees_buffers = true};
     llhttp_init(&session->parser, HTTP_REQUEST, &callbacks);
     session->parser.data = session;

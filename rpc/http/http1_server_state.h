@@ -29,16 +29,17 @@ struct http1_server_session {
     llhttp_t parser;
     struct rpc_call *call; /* the current request's call, or NULL */
     enum http1_answer answer;
-    bool is_whole;       /* the current request has no more body data to come */
-    bool is_paused;      /* the parser is paused until the current request is answered */
-    bool is_http10;      /* HTTP/1.0, which has no chunked encoding */
-    bool keeps_alive;    /* the client asked for a persistent connection */
-    bool ends;           /* close after the current response, or at once if idle */
-    bool discards_input; /* further input is discarded */
-    bool is_half_closed; /* the client has half-closed the connection */
-    uint8_t hosts;       /* number of Host headers in the current request */
-    unsigned codings;    /* number of Transfer-Encoding headers; unsupported ones count twice */
-    size_t head_bytes;   /* size of the request's URL, headers and chunk extensions */
+    bool body_complete;   /* the current request has no more body data to come */
+    bool is_paused;       /* the parser is paused until the current request is answered */
+    bool is_http10;       /* HTTP/1.0, which has no chunked encoding */
+    bool keeps_alive;     /* the client asked for a persistent connection */
+    bool will_close;      /* close after the current response, or at once if idle */
+    bool discards_input;  /* further input is discarded */
+    bool is_half_closed;  /* the client has half-closed the connection */
+    uint8_t host_headers; /* number of Host headers in the current request */
+    unsigned
+        transfer_encodings; /* number of Transfer-Encoding headers; unsupported ones count twice */
+    size_t head_bytes;      /* size of the request's URL, headers and chunk extensions */
     size_t name_len;
     struct buffer text;       /* the header being parsed: its name, then its value */
     struct buffer pending;    /* pipelined input that is not parsed yet */
@@ -51,7 +52,7 @@ static inline struct http1_server_session *http1_server_of(struct server_session
 }
 
 /* Implementations of the server_session_type operations. */
-bool http1_server_gather(struct server_session *session, struct buffer *out, size_t enough_bytes,
+bool http1_server_gather(struct server_session *session, struct buffer *out, size_t target_bytes,
                          struct error *error);
 void http1_server_answer(struct server_session *session, int32_t stream_id,
                          const struct answer_fields *head, bool has_body);
@@ -64,6 +65,6 @@ void http1_server_refuse_call(struct http1_server_session *session);
 void http1_server_send_continue(struct http1_server_session *session);
 
 /* Finishes the current request and moves on to the next. Called by http1_server_response.c. */
-void http1_server_next(struct http1_server_session *session);
+void http1_server_next_request(struct http1_server_session *session);
 
 #endif

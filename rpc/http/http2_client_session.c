@@ -39,7 +39,7 @@ struct http2_client_session {
 
 /* ---- ending a request ---- */
 
-static void take_out(struct rpc_request *request)
+static void detach_request(struct rpc_request *request)
 {
     nghttp2_session_set_stream_user_data(request->session->h2, request->stream_id, NULL);
     request_list_remove(request);
@@ -57,14 +57,14 @@ void http2_client_session_drop(struct rpc_request *request)
 {
     struct http2_client_session *session = request->session;
     int32_t stream_id = request->stream_id;
-    take_out(request);
+    detach_request(request);
     if (!session->disconnected) {
         reset_stream(session, stream_id, NGHTTP2_CANCEL);
     }
 }
 
 /* Ends a request whose response is unusable. */
-static void end_broken(struct rpc_request *request, enum rpc_status status, const char *message)
+static void fail_request(struct rpc_request *request, enum rpc_status status, const char *message)
 {
     http2_client_session_drop(request);
     request_end(request, status, REQUEST_LOST, message);
@@ -195,12 +195,12 @@ static int on_begin_headers(nghttp2_session *h2, const nghttp2_frame *frame, voi
     (void)user_data;
     struct rpc_request *request = request_of_stream(h2, frame->hd.stream_id);
     if (request != NULL) {
-        request->is_marked = false;
+        request->has_server_mark = false;
     }
     return 0;
 }
 
-static void take_header(struct rpc_request *request, struct bytes name, struct bytes value)
+static void store_header(struct rpc_request *request, struct bytes name, struct bytes value)
 {
     if (IS(name, ":status")) {
         request->http_status = (int)parse_number(value, 3);
@@ -211,7 +211,7 @@ static void take_header(struct rpc_request *request, struct bytes name, struct b
         request->grpc_status = number >= 0 ? number : RPC_UNKNOWN;
         return;
     }
-    request->is_marked |= IS(name, RPC_SERVER_MARK);
+    request->has_server_mark |= IS(name, RPC_SERVER_MARK);
     /* Headers beyond the limits are dropped. gRPC's own headers come early enough to fit. */
     request->reply_header_bytes += name.len + value.len;
     if (request->reply_headers.count < LIMIT_HEADERS &&
@@ -228,18 +228,18 @@ static int on_header(nghttp2_session *h2, const nghttp2_frame *frame, const uint
     (void)user_data;
     struct rpc_request *request = request_of_stream(h2, frame->hd.stream_id);
     if (request != NULL) {
-        take_header(request, bytes_of(name, name_len), bytes_of(value, value_len));
+        store_header(request, bytes_of(name, name_len), bytes_of(value, value_len));
     }
     return 0;
 }
 
-static void take_reply_bytes(struct rpc_request *request, struct bytes data)
+static void receive_reply_bytes(struct rpc_request *request, struct bytes data)
 {
     if (request->http_status != 200) {
         return; /* ignore the error page of a non-gRPC server */
     }
-    if (!request_hold(request, data.len)) {
-        end_broken(request, RPC_UNKNOWN, "the reply does not fit in the client's buffer");
+    if (!request_charge(request, data.len)) {
+        fail_request(request, RPC_UNKNOWN, "the reply does not fit in the client's buffer");
         return;
     }
     switch (grpc_message_reader_feed(&request->reply, data, LIMIT_REPLY_BYTES)) {
@@ -249,17 +249,17 @@ static void take_reply_bytes(struct rpc_request *request, struct bytes data)
         request->reply_complete = true;
         return;
     case GRPC_MESSAGE_COMPRESSED:
-        end_broken(request, RPC_INTERNAL,
-                   "the reply is compressed, but compression was not requested");
+        fail_request(request, RPC_INTERNAL,
+                     "the reply is compressed, but compression was not requested");
         return;
     case GRPC_MESSAGE_BAD_FLAG:
-        end_broken(request, RPC_INTERNAL, "the reply has an invalid compression flag");
+        fail_request(request, RPC_INTERNAL, "the reply has an invalid compression flag");
         return;
     case GRPC_MESSAGE_TOO_LARGE:
-        end_broken(request, RPC_INTERNAL, "the reply exceeds the client's size limit");
+        fail_request(request, RPC_INTERNAL, "the reply exceeds the client's size limit");
         return;
-    case GRPC_MESSAGE_SECOND:
-        end_broken(request, RPC_INTERNAL, "the server sent a second reply to a unary call");
+    case GRPC_MESSAGE_EXTRA_DATA:
+        fail_request(request, RPC_INTERNAL, "the server sent a second reply to a unary call");
         return;
     }
 }
@@ -267,11 +267,11 @@ static void take_reply_bytes(struct rpc_request *request, struct bytes data)
 /* Consumes data of a response stream. The connection's window is replenished at once, so that a
  * slow receiver does not block other calls. The stream's window is replenished as messages are
  * delivered. */
-static int take_stream_bytes(struct http2_client_session *session, struct rpc_request *request,
-                             struct bytes data)
+static int receive_stream_bytes(struct http2_client_session *session, struct rpc_request *request,
+                                struct bytes data)
 {
     int result = nghttp2_session_consume_connection(session->h2, data.len);
-    request_stream_take(request, data);
+    request_stream_feed(request, data);
     return result == 0 && !session->disconnected ? 0 : NGHTTP2_ERR_CALLBACK_FAILURE;
 }
 
@@ -293,10 +293,10 @@ static int on_data_chunk_recv(nghttp2_session *h2, uint8_t flags, int32_t stream
     }
     struct rpc_request *request = request_of_stream(h2, stream_id);
     if (request != NULL && request->stream != NULL && request->http_status == 200) {
-        return take_stream_bytes(session, request, bytes_of(data, len));
+        return receive_stream_bytes(session, request, bytes_of(data, len));
     }
     if (request != NULL) {
-        take_reply_bytes(request, bytes_of(data, len));
+        receive_reply_bytes(request, bytes_of(data, len));
         if (session->disconnected) {
             return NGHTTP2_ERR_CALLBACK_FAILURE;
         }
@@ -310,7 +310,7 @@ static int on_data_chunk_recv(nghttp2_session *h2, uint8_t flags, int32_t stream
 static void on_end_stream(struct http2_client_session *session, struct rpc_request *request)
 {
     int32_t stream_id = request->stream_id;
-    take_out(request);
+    detach_request(request);
     if (!request_is_sent(request)) {
         reset_stream(session, stream_id, NGHTTP2_NO_ERROR); /* stop sending the request */
     }
@@ -354,7 +354,7 @@ static int on_frame_recv(nghttp2_session *h2, const nghttp2_frame *frame, void *
             session->received_goaway = true;
             save_goaway_text(session,
                              bytes_of(frame->goaway.opaque_data, frame->goaway.opaque_data_len));
-            session->events.goodbye(session->events.owner);
+            session->events.goaway(session->events.owner);
         }
         break;
     case NGHTTP2_HEADERS:
@@ -389,7 +389,7 @@ static int on_stream_close(nghttp2_session *h2, int32_t stream_id, uint32_t erro
                  nghttp2_http2_strerror(error_code));
     }
     enum request_fate fate = refused ? REQUEST_NEVER_SENT : request_fate_without_answer(request);
-    take_out(request);
+    detach_request(request);
     request_end(request, status_of_reset(error_code), fate, text);
     return 0;
 }
@@ -410,7 +410,7 @@ static int on_frame_not_send(nghttp2_session *h2, const nghttp2_frame *frame, in
             char text[sizeof session->goaway_text + 40];
             snprintf(text, sizeof text, "the server is no longer accepting calls%s",
                      session->goaway_text);
-            take_out(at);
+            detach_request(at);
             request_end(at, RPC_UNAVAILABLE, REQUEST_NEVER_SENT, text);
             break;
         }
@@ -468,7 +468,7 @@ void http2_client_session_disconnect(struct http2_client_session *session, const
     while (session->requests.first != NULL) {
         struct rpc_request *request = session->requests.first;
         enum request_fate fate = request_fate_without_answer(request);
-        take_out(request);
+        detach_request(request);
         request_end(request, reason != NULL ? RPC_UNAVAILABLE : RPC_CANCELLED, fate,
                     reason != NULL ? reason : "the client was closed");
     }
@@ -490,9 +490,9 @@ bool http2_client_session_receive(struct http2_client_session *session, struct b
 }
 
 bool http2_client_session_gather(struct http2_client_session *session, struct buffer *out,
-                                 size_t enough_bytes, struct error *error)
+                                 size_t target_bytes, struct error *error)
 {
-    while (!session->disconnected && out->len < enough_bytes) {
+    while (!session->disconnected && out->len < target_bytes) {
         const uint8_t *data;
         ssize_t len = nghttp2_session_mem_send(session->h2, &data);
         if (len < 0) {

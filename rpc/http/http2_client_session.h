@@ -16,9 +16,9 @@ struct http2_client_session;
 
 struct http2_client_session_events {
     void *owner;
-    void (*wake)(void *owner);    /* the session may have output, or may have finished */
-    void (*ready)(void *owner);   /* the server's SETTINGS frame has arrived */
-    void (*goodbye)(void *owner); /* the server sent GOAWAY and accepts no new calls */
+    void (*wake)(void *owner);   /* the session may have output, or may have finished */
+    void (*ready)(void *owner);  /* the server's SETTINGS frame has arrived */
+    void (*goaway)(void *owner); /* the server sent GOAWAY and accepts no new calls */
 };
 
 /* `authority` must outlive the session. */
@@ -43,7 +43,7 @@ void http2_client_session_ping(struct http2_client_session *session);
 bool http2_client_session_receive(struct http2_client_session *session, struct bytes data,
                                   struct error *error);
 bool http2_client_session_gather(struct http2_client_session *session, struct buffer *out,
-                                 size_t enough_bytes, struct error *error);
+                                 size_t target_bytes, struct error *error);
 /* Returns whether the session has nothing left to read or send. */
 bool http2_client_session_is_finished(const struct http2_client_session *session);
 size_t http2_client_session_request_count(const struct http2_client_session *session);

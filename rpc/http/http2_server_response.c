@@ -16,7 +16,7 @@
 /* ---- fields ---- */
 
 struct field_list {
-    nghttp2_nv fields[1 + ANSWER_OWN_FIELDS + 2 * LIMIT_REPLY_HEADERS]; /* headers and trailers */
+    nghttp2_nv fields[1 + ANSWER_MAX_FIELDS + 2 * LIMIT_REPLY_HEADERS]; /* headers and trailers */
     size_t count;
     char status[4];
 };
@@ -40,7 +40,7 @@ static void fill(struct field_list *out, const struct answer_fields *from)
         add_status(out, from->http_status);
     }
     for (size_t i = 0; i < from->count; i++) {
-        const struct answer_field *field = &from->own[i];
+        const struct answer_field *field = &from->server_fields[i];
         out->fields[out->count++] = (nghttp2_nv){
             .name = (uint8_t *)field->name.data,
             .value = (uint8_t *)field->value.data,
@@ -71,11 +71,11 @@ static ssize_t read_answer(nghttp2_session *h2, int32_t stream_id, uint8_t *out,
         return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
     }
     size_t used = call_answer_read(call, out, length);
-    if (call_answer_is_over(call)) {
+    if (call_answer_is_complete(call)) {
         *flags |= NGHTTP2_DATA_FLAG_EOF;
-        if (call->protocol->trail != NULL) {
+        if (call->protocol->send_trailers != NULL) {
             *flags |= NGHTTP2_DATA_FLAG_NO_END_STREAM;
-            call->protocol->trail(call);
+            call->protocol->send_trailers(call);
         }
     } else if (used == 0) {
         call->stream->deferred = true;
@@ -114,8 +114,8 @@ void http2_server_resume(struct server_session *session, struct rpc_call *call)
 }
 
 /* Trailers overtake any DATA that is blocked by flow control, and close the stream. */
-void http2_server_trail(struct server_session *session, int32_t stream_id,
-                        const struct answer_fields *trailers)
+void http2_server_send_trailers(struct server_session *session, int32_t stream_id,
+                                const struct answer_fields *trailers)
 {
     struct field_list fields;
     fill(&fields, trailers);
@@ -158,13 +158,13 @@ void http2_server_refuse_call(struct http2_server_session *session, int32_t stre
     registry->stats.calls_refused++;
     registry->stats.calls_overloaded++;
     if (session->refused_is_grpc) {
-        struct buffer space = {0};
-        grpc_fill_failure(&head, registry, RPC_RESOURCE_EXHAUSTED, CALLS_EXHAUSTED, NULL, &space);
+        struct buffer storage = {0};
+        grpc_fill_failure(&head, registry, RPC_RESOURCE_EXHAUSTED, CALLS_EXHAUSTED, NULL, &storage);
         submit(session, stream_id, &head, NULL);
-        buffer_free(&space);
+        buffer_free(&storage);
         return;
     }
-    const char *status_message = web_fill_exhausted(&head, registry);
+    const char *status_message = web_fill_call_limit_error(&head, registry);
     const nghttp2_data_provider body = {.source.ptr = (char *)(uintptr_t)status_message,
                                         .read_callback = read_literal};
     submit(session, stream_id, &head, session->refused_is_head ? NULL : &body);

@@ -88,7 +88,7 @@ static int on_data_chunk_recv(nghttp2_session *h2, uint8_t flags, int32_t stream
         !call_take_body(call, bytes_of(data, len))) {
         call = NULL;
     } else if (call != NULL && call->intake != NULL) {
-        call_intake_take(call, bytes_of(data, len)); /* replenishes the stream's window itself */
+        call_intake_feed(call, bytes_of(data, len)); /* replenishes the stream's window itself */
         call = NULL;
     }
     int result = call != NULL ? nghttp2_session_consume(h2, stream_id, len)
@@ -119,7 +119,7 @@ static int on_frame_recv(nghttp2_session *h2, const nghttp2_frame *frame, void *
         }
         break;
     case NGHTTP2_SETTINGS:
-        session->base.greeted = true;
+        session->base.received_preface = true;
         return 0;
     case NGHTTP2_PING:
         if ((frame->hd.flags & NGHTTP2_FLAG_ACK) != 0 && session->is_shutting_down &&
@@ -183,19 +183,20 @@ static int on_error(nghttp2_session *h2, int code, const char *text, size_t len,
     (void)h2;
     (void)code;
     struct http2_server_session *session = user_data;
-    snprintf(session->base.complaint, sizeof session->base.complaint, "%.*s", (int)len, text);
+    snprintf(session->base.protocol_error, sizeof session->base.protocol_error, "%.*s", (int)len,
+             text);
     return 0;
 }
 
-static int on_frame_to_send(nghttp2_session *h2, const nghttp2_frame *frame, void *user_data)
+static int before_frame_send(nghttp2_session *h2, const nghttp2_frame *frame, void *user_data)
 {
     (void)h2;
     struct http2_server_session *session = user_data;
     if (frame->hd.type == NGHTTP2_GOAWAY && frame->goaway.error_code != NGHTTP2_NO_ERROR) {
-        session->base.complained = true;
-        if (session->base.complaint[0] == '\0') {
-            snprintf(session->base.complaint, sizeof session->base.complaint, "HTTP/2 error %s",
-                     nghttp2_http2_strerror(frame->goaway.error_code));
+        session->base.has_protocol_error = true;
+        if (session->base.protocol_error[0] == '\0') {
+            snprintf(session->base.protocol_error, sizeof session->base.protocol_error,
+                     "HTTP/2 error %s", nghttp2_http2_strerror(frame->goaway.error_code));
         }
     }
     return 0;
@@ -212,7 +213,7 @@ static nghttp2_session *open_h2(struct http2_server_session *session)
     nghttp2_session_callbacks_set_on_header_callback(callbacks, on_header);
     nghttp2_session_callbacks_set_on_data_chunk_recv_callback(callbacks, on_data_chunk_recv);
     nghttp2_session_callbacks_set_on_frame_recv_callback(callbacks, on_frame_recv);
-    nghttp2_session_callbacks_set_before_frame_send_callback(callbacks, on_frame_to_send);
+    nghttp2_session_callbacks_set_before_frame_send_callback(callbacks, before_frame_send);
     nghttp2_session_callbacks_set_on_frame_send_callback(callbacks, on_frame_send);
     nghttp2_session_callbacks_set_on_stream_close_callback(callbacks, on_stream_close);
     nghttp2_session_callbacks_set_error_callback2(callbacks, on_error);
@@ -232,9 +233,9 @@ static nghttp2_session *open_h2(struct http2_server_session *session)
 static bool receive(struct server_session *base, struct bytes data, struct error *error)
 {
     assert(!base->disconnected);
-    base->entered = true;
+    base->in_callback = true;
     ssize_t used = nghttp2_session_mem_recv(http2_server_of(base)->h2, data.data, data.len);
-    base->entered = false;
+    base->in_callback = false;
     if (base->failed) {
         return error_set(error, "%s", base->fault);
     }
@@ -245,15 +246,15 @@ static bool receive(struct server_session *base, struct bytes data, struct error
     return true;
 }
 
-static bool gather(struct server_session *base, struct buffer *out, size_t enough_bytes,
+static bool gather(struct server_session *base, struct buffer *out, size_t target_bytes,
                    struct error *error)
 {
     assert(!base->disconnected);
-    while (!base->failed && out->len < enough_bytes) {
+    while (!base->failed && out->len < target_bytes) {
         const uint8_t *data;
-        base->entered = true;
+        base->in_callback = true;
         ssize_t len = nghttp2_session_mem_send(http2_server_of(base)->h2, &data);
-        base->entered = false;
+        base->in_callback = false;
         if (len < 0) {
             return error_set(error, "%s", nghttp2_strerror((int)len));
         }
@@ -323,7 +324,7 @@ static void assign(struct server_session *base, int32_t stream_id, struct rpc_ca
     nghttp2_session_set_stream_user_data(session->h2, stream_id, call);
 }
 
-static void taken(struct server_session *base, int32_t stream_id, size_t bytes)
+static void consumed(struct server_session *base, int32_t stream_id, size_t bytes)
 {
     int result = nghttp2_session_consume_stream(http2_server_of(base)->h2, stream_id, bytes);
     assert(result == 0);
@@ -348,8 +349,8 @@ static const struct server_session_type http2 = {
     .assign = assign,
     .answer = http2_server_answer,
     .resume = http2_server_resume,
-    .taken = taken,
-    .trail = http2_server_trail,
+    .consumed = consumed,
+    .send_trailers = http2_server_send_trailers,
     .abort_response = http2_server_abort_response,
 };
 

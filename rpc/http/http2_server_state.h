@@ -31,8 +31,8 @@ static inline struct http2_server_session *http2_server_of(struct server_session
 void http2_server_answer(struct server_session *session, int32_t stream_id,
                          const struct answer_fields *head, bool has_body);
 void http2_server_resume(struct server_session *session, struct rpc_call *call);
-void http2_server_trail(struct server_session *session, int32_t stream_id,
-                        const struct answer_fields *trailers);
+void http2_server_send_trailers(struct server_session *session, int32_t stream_id,
+                                const struct answer_fields *trailers);
 void http2_server_abort_response(struct server_session *session, int32_t stream_id);
 
 /* Answers a stream that has no call because the call limit is reached. */

@@ -68,14 +68,14 @@ bool field_is_map(const ProtobufCFieldDescriptor *field)
         return false;
     }
     const char *letters = field->name;
-    const char *made = entry->short_name;
+    const char *entry_name = entry->short_name;
     char first = next_letter(&letters);
-    if (*made++ != (first >= 'a' && first <= 'z' ? (char)(first - 'a' + 'A') : first)) {
+    if (*entry_name++ != (first >= 'a' && first <= 'z' ? (char)(first - 'a' + 'A') : first)) {
         return false;
     }
     char letter;
-    while ((letter = next_letter(&letters)) != '\0' && letter == *made) {
-        made++;
+    while ((letter = next_letter(&letters)) != '\0' && letter == *entry_name) {
+        entry_name++;
     }
-    return letter == '\0' && strcmp(made, "Entry") == 0;
+    return letter == '\0' && strcmp(entry_name, "Entry") == 0;
 }

@@ -11,7 +11,7 @@ static void skip(struct json_input *input, size_t len)
     input->left = bytes_of(input->left.data + len, input->left.len - len);
 }
 
-static void skip_blanks(struct json_input *input)
+static void skip_whitespace(struct json_input *input)
 {
     size_t len = 0;
     const struct bytes left = input->left;
@@ -23,10 +23,10 @@ static void skip_blanks(struct json_input *input)
 }
 
 /* Records a syntax error, unless one is already recorded. Always returns false. */
-static bool want(struct json_input *input, const char *what)
+static bool set_syntax_error(struct json_input *input, const char *what)
 {
-    if (input->wanted == NULL) {
-        input->wanted = what;
+    if (input->expected == NULL) {
+        input->expected = what;
     }
     return false;
 }
@@ -35,8 +35,8 @@ static bool want(struct json_input *input, const char *what)
  * error. */
 static uint8_t peek(struct json_input *input)
 {
-    skip_blanks(input);
-    return input->left.len > 0 && input->wanted == NULL ? input->left.data[0] : 0;
+    skip_whitespace(input);
+    return input->left.len > 0 && input->expected == NULL ? input->left.data[0] : 0;
 }
 
 static bool take(struct json_input *input, char c)
@@ -62,7 +62,7 @@ static int hex_digit(uint8_t c)
 }
 
 /* Consumes an escape such as "\u00e9", and returns its UTF-16 code unit, or -1 if it is invalid. */
-static int32_t take_unit(struct json_input *input)
+static int32_t take_code_unit(struct json_input *input)
 {
     int32_t unit = 0;
     if (input->left.len < 6 || memcmp(input->left.data, "\\u", 2) != 0) {
@@ -113,12 +113,12 @@ static bool take_escape(struct json_input *input)
             return true;
         }
     }
-    int32_t unit = take_unit(input);
+    int32_t unit = take_code_unit(input);
     bool is_pair = unit >= 0xd800 && unit < 0xdc00;
-    int32_t second = is_pair ? take_unit(input) : 0xdc00;
+    int32_t second = is_pair ? take_code_unit(input) : 0xdc00;
     if (unit < 0 || (unit >= 0xdc00 && unit < 0xe000) || second < 0xdc00 || second >= 0xe000) {
         input->left = left;
-        return want(input, "a valid escape sequence");
+        return set_syntax_error(input, "a valid escape sequence");
     }
     uint32_t code = (uint32_t)unit;
     if (is_pair) {
@@ -175,11 +175,11 @@ static bool take_text(struct json_input *input, struct bytes *text)
         return false;
     }
     if (input->left.len == 0 || input->left.data[0] != '"') {
-        return want(input, "a closing quote");
+        return set_syntax_error(input, "a closing quote");
     }
     if (bits >= 0x80 && !bytes_is_utf8(*text)) {
         input->left = begin;
-        return want(input, "UTF-8");
+        return set_syntax_error(input, "UTF-8");
     }
     skip(input, 1);
     return true;
@@ -226,7 +226,7 @@ bool json_text_is_number(struct bytes text)
     return text.len > 0 && number_len(text) == text.len;
 }
 
-static bool take_word(struct json_input *input, struct json_value *value)
+static bool take_literal(struct json_input *input, struct json_value *value)
 {
     static const struct {
         const char *word;
@@ -240,7 +240,7 @@ static bool take_word(struct json_input *input, struct json_value *value)
             return true;
         }
     }
-    return want(input, "a value");
+    return set_syntax_error(input, "a value");
 }
 
 /* ---- values ---- */
@@ -261,7 +261,7 @@ bool json_take_value(struct json_input *input, struct json_value *value)
     }
     size_t len = c == '-' || (c >= '0' && c <= '9') ? number_len(input->left) : 0;
     if (len == 0) {
-        return take_word(input, value);
+        return take_literal(input, value);
     }
     value->kind = VALUE_NUMBER;
     value->text = bytes_of(input->left.data, len);
@@ -275,12 +275,12 @@ bool json_take_key(struct json_input *input, size_t count, struct bytes *key)
         return false;
     }
     if (count > 0 && !take(input, ',')) {
-        return want(input, "a comma or }");
+        return set_syntax_error(input, "a comma or }");
     }
     if (!take(input, '"')) {
-        return want(input, count > 0 ? "a quoted key" : "a quoted key or }");
+        return set_syntax_error(input, count > 0 ? "a quoted key" : "a quoted key or }");
     }
-    return take_text(input, key) && (take(input, ':') || want(input, "a colon"));
+    return take_text(input, key) && (take(input, ':') || set_syntax_error(input, "a colon"));
 }
 
 bool json_take_element(struct json_input *input, size_t count)
@@ -289,10 +289,10 @@ bool json_take_element(struct json_input *input, size_t count)
         return false;
     }
     if (count > 0 && !take(input, ',')) {
-        return want(input, "a comma or ]");
+        return set_syntax_error(input, "a comma or ]");
     }
     /* json_take_value rejects a bracket that follows a trailing comma. */
-    return input->wanted == NULL;
+    return input->expected == NULL;
 }
 
 bool json_skip_value(struct json_input *input, const struct json_value *value)
@@ -304,7 +304,7 @@ bool json_skip_value(struct json_input *input, const struct json_value *value)
         size_t count = 1; /* 0 if the innermost container has just been opened */
         if (inner.kind == VALUE_OBJECT || inner.kind == VALUE_LIST) {
             if (depth == LIMIT_JSON_DEPTH) {
-                return want(input, "fewer levels of nesting");
+                return set_syntax_error(input, "fewer levels of nesting");
             }
             open[depth++] = inner.kind;
             count = 0;
@@ -312,7 +312,7 @@ bool json_skip_value(struct json_input *input, const struct json_value *value)
         struct bytes key;
         while (depth > 0 && !(open[depth - 1] == VALUE_OBJECT ? json_take_key(input, count, &key)
                                                               : json_take_element(input, count))) {
-            if (input->wanted != NULL) {
+            if (input->expected != NULL) {
                 return false;
             }
             depth--;
@@ -329,10 +329,10 @@ bool json_skip_value(struct json_input *input, const struct json_value *value)
 
 bool json_is_at_end(struct json_input *input)
 {
-    return peek(input) == 0 && input->left.len == 0 && input->wanted == NULL;
+    return peek(input) == 0 && input->left.len == 0 && input->expected == NULL;
 }
 
 bool json_take_end(struct json_input *input)
 {
-    return json_is_at_end(input) || want(input, "the end of the input");
+    return json_is_at_end(input) || set_syntax_error(input, "the end of the input");
 }

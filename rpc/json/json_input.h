@@ -5,7 +5,7 @@
  * of arrays. The parser builds no tree and does not recurse, so it needs little memory even for a
  * large input.
  *
- * Errors: a syntax error sets `wanted`, and leaves the input positioned at the error. All later
+ * Errors: a syntax error sets `expected`, and leaves the input positioned at the error. All later
  * reads fail.
  *
  * Ownership: strings point into the input, or into `decoded` if they contained escapes. They are
@@ -35,7 +35,7 @@ struct json_input {
     struct bytes left;
     struct bytes all;
     struct buffer decoded;
-    const char *wanted; /* after a syntax error, what was expected at `left`; else NULL */
+    const char *expected; /* after a syntax error, what was expected at `left`; else NULL */
 };
 
 static inline struct json_input json_input_of(struct bytes json)
@@ -54,7 +54,7 @@ bool json_take_value(struct json_input *input, struct json_value *value);
 
 /* Advance to the next member of an object or the next element of an array. The caller must then
  * read its value. `count` is the number of members or elements read so far. Both return false at
- * the closing bracket, or after an error, which sets `wanted`. */
+ * the closing bracket, or after an error, which sets `expected`. */
 bool json_take_key(struct json_input *input, size_t count, struct bytes *key);
 bool json_take_element(struct json_input *input, size_t count);
 

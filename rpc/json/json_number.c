@@ -8,64 +8,65 @@
 #include <math.h>
 #include <stdlib.h>
 
-struct whole {
+struct integer {
     uint64_t magnitude;
     bool is_negative;
     bool overflowed; /* the magnitude overflowed 64 bits */
 };
 
-static void add_digit(struct whole *whole, uint64_t digit)
+static void add_digit(struct integer *integer, uint64_t digit)
 {
-    whole->overflowed = whole->overflowed ||
-                        __builtin_mul_overflow(whole->magnitude, UINT64_C(10), &whole->magnitude) ||
-                        __builtin_add_overflow(whole->magnitude, digit, &whole->magnitude);
+    integer->overflowed =
+        integer->overflowed ||
+        __builtin_mul_overflow(integer->magnitude, UINT64_C(10), &integer->magnitude) ||
+        __builtin_add_overflow(integer->magnitude, digit, &integer->magnitude);
 }
 
 /* Multiplies by 10 to the power `places`, which may be negative. Returns false if the result is not
  * an integer. */
-static bool shift(struct whole *whole, long places)
+static bool scale_by_power_of_ten(struct integer *integer, long places)
 {
-    for (; places > 0 && whole->magnitude != 0 && !whole->overflowed; places--) {
-        add_digit(whole, 0);
+    for (; places > 0 && integer->magnitude != 0 && !integer->overflowed; places--) {
+        add_digit(integer, 0);
     }
-    for (; places < 0 && whole->magnitude != 0; places++) {
-        if (whole->magnitude % 10 != 0 || whole->overflowed) {
+    for (; places < 0 && integer->magnitude != 0; places++) {
+        if (integer->magnitude % 10 != 0 || integer->overflowed) {
             return false;
         }
-        whole->magnitude /= 10;
+        integer->magnitude /= 10;
     }
     return true;
 }
 
 /* Parses a valid JSON number. Returns false if it is not an integer. */
-static bool parse_whole(struct bytes text, struct whole *whole)
+static bool parse_integer(struct bytes text, struct integer *integer)
 {
-    *whole = (struct whole){.is_negative = text.data[0] == '-'};
+    *integer = (struct integer){.is_negative = text.data[0] == '-'};
     long places = 0; /* digits after the decimal point */
     bool is_fraction = false;
-    size_t i = whole->is_negative;
+    size_t i = integer->is_negative;
     for (; i < text.len && (text.data[i] | 0x20) != 'e'; i++) {
         if (text.data[i] == '.') {
             is_fraction = true;
         } else {
-            add_digit(whole, (uint64_t)(text.data[i] - '0'));
+            add_digit(integer, (uint64_t)(text.data[i] - '0'));
             places += is_fraction;
         }
     }
     long exponent = 0;
-    bool is_small = i + 1 < text.len && text.data[i + 1] == '-';
-    for (i += 1 + is_small; i < text.len; i++) {
+    bool exponent_is_negative = i + 1 < text.len && text.data[i + 1] == '-';
+    for (i += 1 + exponent_is_negative; i < text.len; i++) {
         if (text.data[i] != '+' && exponent < 10000) {
             exponent = exponent * 10 + (text.data[i] - '0');
         }
     }
-    return shift(whole, (is_small ? -exponent : exponent) - places);
+    return scale_by_power_of_ten(integer, (exponent_is_negative ? -exponent : exponent) - places);
 }
 
 /* Returns NULL if the value fits the type, or else a description of the type's range. */
-static const char *check_range(ProtobufCType type, struct whole whole)
+static const char *check_range(ProtobufCType type, struct integer integer)
 {
-    bool is_negative = whole.is_negative && whole.magnitude > 0;
+    bool is_negative = integer.is_negative && integer.magnitude > 0;
     uint64_t max = (uint64_t)INT32_MAX + is_negative;
     const char *range = "an integer from -2147483648 to 2147483647";
     switch (type) {
@@ -88,28 +89,28 @@ static const char *check_range(ProtobufCType type, struct whole whole)
     default:
         break;
     }
-    return whole.magnitude <= max && !whole.overflowed ? NULL : range;
+    return integer.magnitude <= max && !integer.overflowed ? NULL : range;
 }
 
 const char *json_to_integer(const struct json_value *value, ProtobufCType type, uint64_t *bits)
 {
-    struct whole whole;
+    struct integer integer;
     bool is_number = value->kind == VALUE_NUMBER ||
                      (value->kind == VALUE_TEXT && json_text_is_number(value->text));
-    if (!is_number || !parse_whole(value->text, &whole)) {
+    if (!is_number || !parse_integer(value->text, &integer)) {
         return "an integer";
     }
-    *bits = whole.is_negative ? 0 - whole.magnitude : whole.magnitude;
+    *bits = integer.is_negative ? 0 - integer.magnitude : integer.magnitude;
     if (type == PROTOBUF_C_TYPE_SINT32 || type == PROTOBUF_C_TYPE_SINT64) {
         *bits = *bits << 1 ^ (0 - (*bits >> 63)); /* zigzag */
     }
-    return check_range(type, whole);
+    return check_range(type, integer);
 }
 
 /* ---- floating point ---- */
 
 /* Parses the three special values that JSON cannot write as numbers. */
-static bool parse_name(struct bytes text, double *real)
+static bool parse_non_finite(struct bytes text, double *real)
 {
     static const struct {
         const char *name;
@@ -145,7 +146,7 @@ const char *json_to_float(const struct json_value *value, ProtobufCType type, ui
             return type == PROTOBUF_C_TYPE_FLOAT ? "a number up to 3.4e38"
                                                  : "a number up to 1.7e308";
         }
-    } else if (!is_text || !parse_name(value->text, &real)) {
+    } else if (!is_text || !parse_non_finite(value->text, &real)) {
         return "a number";
     }
     if (type == PROTOBUF_C_TYPE_DOUBLE) {

@@ -10,7 +10,7 @@
 #include "json_input.h"
 
 /* The largest integer that every JSON parser reads exactly, including those that use doubles. */
-#define JSON_EXACT ((INT64_C(1) << 53) - 1)
+#define JSON_MAX_EXACT_INTEGER ((INT64_C(1) << 53) - 1)
 
 /* Converts an integer or an enum number, and stores its wire representation in `bits`. Returns NULL
  * on success, or a description of the expected value. */

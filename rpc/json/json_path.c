@@ -14,28 +14,28 @@
 #define LIST_BYTES 240 /* a list and a path together fit in a struct error */
 
 /* Writes one step, such as ".key" or "[2]", and returns its length. */
-static size_t write_step(const struct json_path *place, char out[KEY_BYTES])
+static size_t write_step(const struct json_path *location, char out[KEY_BYTES])
 {
-    if (place->key.data == NULL) {
-        return (size_t)snprintf(out, KEY_BYTES, "[%zu]", place->index);
+    if (location->key.data == NULL) {
+        return (size_t)snprintf(out, KEY_BYTES, "[%zu]", location->index);
     }
-    struct bytes left = place->key;
+    struct bytes left = location->key;
     size_t len = json_write_text(out, KEY_BYTES, &left) - 1; /* drop the closing quote */
     out[0] = '.';
     return len;
 }
 
 /* Writes the path at the end of `path`, and returns a pointer to its start. */
-static const char *write_path(const struct json_path *place, char path[PATH_BYTES])
+static const char *write_path(const struct json_path *location, char path[PATH_BYTES])
 {
-    if (place->up == NULL) {
+    if (location->up == NULL) {
         return "the message";
     }
     char step[KEY_BYTES];
     size_t at = PATH_BYTES - 1;
     path[at] = '\0';
-    for (; place->up != NULL; place = place->up) {
-        size_t len = write_step(place, step);
+    for (; location->up != NULL; location = location->up) {
+        size_t len = write_step(location, step);
         if (len + 3 > at) {
             at -= 3;
             memcpy(path + at, "...", 3);
@@ -47,7 +47,7 @@ static const char *write_path(const struct json_path *place, char path[PATH_BYTE
     return path + at + (path[at] == '.');
 }
 
-bool json_path_error(const struct json_path *place, struct error *error, const char *format, ...)
+bool json_path_error(const struct json_path *location, struct error *error, const char *format, ...)
 {
     char path[PATH_BYTES];
     va_list arguments;
@@ -55,7 +55,7 @@ bool json_path_error(const struct json_path *place, struct error *error, const c
     vsnprintf(error->text, sizeof error->text, format, arguments);
     va_end(arguments);
     error->kind = ERROR_ARGUMENT;
-    return error_wrap(error, "%s", write_path(place, path));
+    return error_wrap(error, "%s", write_path(location, path));
 }
 
 bool json_error_list_add(struct buffer *list, size_t len)

@@ -14,7 +14,7 @@ struct json_path {
 };
 
 /* Sets `error` to "path: message", and returns false. A long path is truncated at its start. */
-bool json_path_error(const struct json_path *place, struct error *error, const char *format, ...)
+bool json_path_error(const struct json_path *location, struct error *error, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
 /* Prepares a list such as "a, b, c" in an error message for another item of `len` bytes, by

@@ -16,7 +16,7 @@
 #include "wire_write.h"
 
 /* Returns the text before the next `end`, or all of it, and advances `text` past the delimiter. */
-static struct bytes cut(struct bytes *text, char end)
+static struct bytes split_at(struct bytes *text, char end)
 {
     const uint8_t *at = text->len > 0 ? memchr(text->data, end, text->len) : NULL;
     struct bytes part = bytes_of(text->data, at != NULL ? (size_t)(at - text->data) : text->len);
@@ -62,131 +62,133 @@ static struct json_value value_of(ProtobufCType type, struct bytes text)
 }
 
 /* Appends one element of a repeated field, or the entire value of a field. */
-static bool read_part(const struct reading *reading, const ProtobufCFieldDescriptor *field,
-                      const struct json_path *place, const struct json_value *value)
+static bool read_field_or_element(const struct decoder *decoder,
+                                  const ProtobufCFieldDescriptor *field,
+                                  const struct json_path *location, const struct json_value *value)
 {
     if (field->label != PROTOBUF_C_LABEL_REPEATED || field_is_map(field) ||
         value->kind == VALUE_LIST) {
-        return value->kind == VALUE_NULL || read_field(reading, field, place, value);
+        return value->kind == VALUE_NULL || read_field(decoder, field, location, value);
     }
-    wire_put_tag(reading->out, field->id, wire_type_of(field->type));
-    return read_value(reading, field, place, value);
+    wire_put_tag(decoder->out, field->id, wire_type_of(field->type));
+    return read_value(decoder, field, location, value);
 }
 
 /* Appends a message field, whose parameter value is a JSON document. */
-static bool read_json(struct reading reading, const ProtobufCFieldDescriptor *field,
-                      const struct json_path *place, struct bytes text)
+static bool read_json(struct decoder decoder, const ProtobufCFieldDescriptor *field,
+                      const struct json_path *location, struct bytes text)
 {
     struct json_input input = json_input_of(text);
     struct json_value value;
-    reading.input = &input;
-    bool good = json_take_value(&input, &value)
-                    ? read_part(&reading, field, place, &value) && json_take_end(&input)
-                    : false;
-    if (!good && input.wanted != NULL) {
-        read_refuse_input(&reading, place);
+    decoder.input = &input;
+    bool ok =
+        json_take_value(&input, &value)
+            ? read_field_or_element(&decoder, field, location, &value) && json_take_end(&input)
+            : false;
+    if (!ok && input.expected != NULL) {
+        read_syntax_error(&decoder, location);
     }
     json_input_close(&input);
-    return good;
+    return ok;
 }
 
-static bool read_pair(const struct reading *reading, const ProtobufCMessageDescriptor *type,
-                      struct given *given, struct bytes key, struct bytes text)
+static bool read_parameter(const struct decoder *decoder, const ProtobufCMessageDescriptor *type,
+                           struct supplied *supplied, struct bytes key, struct bytes text)
 {
-    const struct json_path whole = {.up = NULL};
-    const struct json_path member = {.up = &whole, .key = key};
+    const struct json_path root = {.up = NULL};
+    const struct json_path member = {.up = &root, .key = key};
     unsigned next = 0;
-    if (read_skips_key(reading, type, key, next)) {
+    if (read_skips_key(decoder, type, key, next)) {
         return true;
     }
     const ProtobufCFieldDescriptor *field = field_by_name(type, key, &next);
-    bool may_come_again =
+    bool may_repeat =
         field != NULL && field->label == PROTOBUF_C_LABEL_REPEATED && !field_is_map(field);
-    if (!may_come_again) {
-        field = read_key(reading, type, &whole, given, key, &next);
+    if (!may_repeat) {
+        field = read_key(decoder, type, &root, supplied, key, &next);
     }
     if (field == NULL) {
         return false;
     }
-    if (reading->is_common && text.len == 0) {
+    if (decoder->is_common && text.len == 0) {
         return true; /* an empty value counts as absent, which for a string equals "" */
     }
     if (field->type == PROTOBUF_C_TYPE_MESSAGE &&
         well_known_of(field->descriptor) == WELL_KNOWN_NONE) {
-        return read_json(*reading, field, &member, text);
+        return read_json(*decoder, field, &member, text);
     }
     const struct json_value value = value_of(field->type, text);
-    return bytes_is_utf8(text) ? read_part(reading, field, &member, &value)
-                               : json_path_error(&member, reading->error, "not valid UTF-8");
+    return bytes_is_utf8(text) ? read_field_or_element(decoder, field, &member, &value)
+                               : json_path_error(&member, decoder->error, "not valid UTF-8");
 }
 
-static bool read_query(const struct reading *reading, const ProtobufCMessageDescriptor *type,
+static bool read_query(const struct decoder *decoder, const ProtobufCMessageDescriptor *type,
                        struct bytes query)
 {
-    const struct json_path whole = {.up = NULL};
-    struct given given[LIMIT_MESSAGE_FIELDS] = {0};
+    const struct json_path root = {.up = NULL};
+    struct supplied supplied[LIMIT_MESSAGE_FIELDS] = {0};
     struct buffer decoded = {0};
-    size_t before = reading->out->len;
-    bool good = true;
+    size_t before = decoder->out->len;
+    bool ok = true;
     assert(type->n_fields <= LIMIT_MESSAGE_FIELDS);
     buffer_reserve(&decoded, query.len);
-    while (good && query.len > 0) {
-        struct bytes text = cut(&query, '&');
-        struct bytes key = cut(&text, '=');
+    while (ok && query.len > 0) {
+        struct bytes text = split_at(&query, '&');
+        struct bytes key = split_at(&text, '=');
         if (key.len == 0 && text.len == 0) {
             continue;
         }
-        good = (decode(key, ' ', &decoded, &key) && decode(text, ' ', &decoded, &text)) ||
-               json_path_error(&whole, reading->error, "invalid percent-encoding in the query");
-        good = good && read_pair(reading, type, given, key, text);
+        ok = (decode(key, ' ', &decoded, &key) && decode(text, ' ', &decoded, &text)) ||
+             json_path_error(&root, decoder->error, "invalid percent-encoding in the query");
+        ok = ok && read_parameter(decoder, type, supplied, key, text);
     }
     buffer_free(&decoded);
-    reading->out->len = good ? reading->out->len : before;
-    return good;
+    decoder->out->len = ok ? decoder->out->len : before;
+    return ok;
 }
 
 bool message_from_query(const ProtobufCMessageDescriptor *type, struct bytes query,
                         struct buffer *out, struct error *error)
 {
-    const struct reading reading = {.out = out, .error = error};
-    return read_query(&reading, type, query);
+    const struct decoder decoder = {.out = out, .error = error};
+    return read_query(&decoder, type, query);
 }
 
 bool message_from_common_query(const ProtobufCMessageDescriptor *type, struct bytes query,
                                struct buffer *out, struct error *error)
 {
-    const struct reading reading = {.out = out, .error = error, .is_common = true};
-    return read_query(&reading, type, query);
+    const struct decoder decoder = {.out = out, .error = error, .is_common = true};
+    return read_query(&decoder, type, query);
 }
 
 /* ---- path segments ---- */
 
 /* Appends the field even if it has its default value, because it must override any earlier
  * value. */
-static bool add_text(const struct reading *reading, const ProtobufCFieldDescriptor *field,
-                     const struct json_path *place, struct bytes text)
+static bool add_text(const struct decoder *decoder, const ProtobufCFieldDescriptor *field,
+                     const struct json_path *location, struct bytes text)
 {
     const struct json_value value = value_of(field->type, text);
     if (!bytes_is_utf8(text)) {
-        return json_path_error(place, reading->error, "not valid UTF-8");
+        return json_path_error(location, decoder->error, "not valid UTF-8");
     }
-    wire_put_tag(reading->out, field->id, wire_type_of(field->type));
-    return read_value(reading, field, place, &value);
+    wire_put_tag(decoder->out, field->id, wire_type_of(field->type));
+    return read_value(decoder, field, location, &value);
 }
 
-bool message_add_path_part(const ProtobufCFieldDescriptor *field, struct bytes part,
-                           struct buffer *out, struct error *error)
+bool message_add_path_segment(const ProtobufCFieldDescriptor *field, struct bytes part,
+                              struct buffer *out, struct error *error)
 {
-    const struct json_path whole = {.up = NULL};
-    const struct json_path place = {.up = &whole, .key = bytes_of_string(field->name)};
-    const struct reading reading = {.out = out, .error = error, .is_common = true};
+    const struct json_path root = {.up = NULL};
+    const struct json_path location = {.up = &root, .key = bytes_of_string(field->name)};
+    const struct decoder decoder = {.out = out, .error = error, .is_common = true};
     struct buffer decoded = {0};
     size_t before = out->len;
     assert(field->label != PROTOBUF_C_LABEL_REPEATED && field->type != PROTOBUF_C_TYPE_MESSAGE);
-    bool good = decode(part, '+', &decoded, &part)
-                    ? add_text(&reading, field, &place, part)
-                    : json_path_error(&place, error, "invalid percent-encoding");
+    bool ok = decode(part, '+', &decoded, &part)
+                  ? add_text(&decoder, field, &location, part)
+                  : json_path_error(&location, error, "invalid percent-encoding");
     buffer_free(&decoded);
-    out->len = good ? out->len : before;
-    return good;
+    out->len = ok ? out->len : before;
+    return ok;
 }

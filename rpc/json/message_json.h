@@ -42,7 +42,7 @@ bool message_from_json(const ProtobufCMessageDescriptor *type, struct bytes json
  * `field` names a field of `type`. If `list` is set, `field` instead names a field of the elements
  * of the repeated field `list` of `type`.
  */
-struct message_need {
+struct json_requirement {
     const ProtobufCMessageDescriptor *type;
     const char *list; /* may be NULL */
     const char *field;
@@ -51,8 +51,8 @@ struct message_need {
 /* Like message_from_json, but also enforces `needs` at every level of nesting. The array ends with
  * an entry whose type is NULL. Do not use this for generated clients, which cannot distinguish an
  * absent field from 0 or an empty list. */
-bool message_from_json_needing(const ProtobufCMessageDescriptor *type,
-                               const struct message_need *needs, struct bytes json,
+bool message_from_json_checked(const ProtobufCMessageDescriptor *type,
+                               const struct json_requirement *needs, struct bytes json,
                                struct buffer *out, struct error *error);
 
 /* Like message_from_json, but reads a percent-encoded query string such as
@@ -76,15 +76,15 @@ bool message_to_json(const ProtobufCMessageDescriptor *type, struct bytes messag
  */
 
 bool message_from_common_json(const ProtobufCMessageDescriptor *type,
-                              const struct message_need *needs, struct bytes json,
+                              const struct json_requirement *needs, struct bytes json,
                               struct buffer *out, struct error *error);
 /* Like message_from_query, but ignores unknown keys and parameters with an empty value. */
 bool message_from_common_query(const ProtobufCMessageDescriptor *type, struct bytes query,
                                struct buffer *out, struct error *error);
 /* Appends a singular field whose value is a percent-encoded URL path segment. It overrides any
  * earlier value of that field in the message. */
-bool message_add_path_part(const ProtobufCFieldDescriptor *field, struct bytes part,
-                           struct buffer *out, struct error *error);
+bool message_add_path_segment(const ProtobufCFieldDescriptor *field, struct bytes part,
+                              struct buffer *out, struct error *error);
 bool message_to_common_json(const ProtobufCMessageDescriptor *type, struct bytes message,
                             struct buffer *out, struct error *error);
 

@@ -16,7 +16,7 @@
 #include "wire_fields.h"
 #include "write_number.h"
 
-struct writing {
+struct encoder {
     struct buffer *out;
     struct error *error;
     size_t max_len; /* maximum for out->len */
@@ -48,14 +48,14 @@ static char *copy_name(char *out, const char *name)
 }
 
 /* Appends a key and its colon: "onHand":, or "on_hand": in common JSON. */
-static void put_key(const struct writing *writing, const char *name)
+static void put_key(const struct encoder *encoder, const char *name)
 {
-    struct buffer *out = writing->out;
+    struct buffer *out = encoder->out;
     put_comma(out);
     char *begin = (char *)buffer_reserve(out, strlen(name) + 3);
     char *at = begin;
     *at++ = '"';
-    at = writing->is_common ? copy_name(at, name) : field_name_write(at, name);
+    at = encoder->is_common ? copy_name(at, name) : field_name_write(at, name);
     *at++ = '"';
     *at++ = ':';
     out->len += (size_t)(at - begin);
@@ -63,12 +63,13 @@ static void put_key(const struct writing *writing, const char *name)
 
 /* ---- values ---- */
 
-static bool write_message(struct writing *writing, const ProtobufCMessageDescriptor *type,
+static bool write_message(struct encoder *encoder, const ProtobufCMessageDescriptor *type,
                           struct bytes message);
 
-static bool refuse(const struct writing *writing, const ProtobufCMessageDescriptor *type)
+static bool invalid_message_error(const struct encoder *encoder,
+                                  const ProtobufCMessageDescriptor *type)
 {
-    return error_set(writing->error, "the data is not a valid %s", type->name);
+    return error_set(encoder->error, "the data is not a valid %s", type->name);
 }
 
 /* Returns the field's first record, or a record with the default value if the field is absent. */
@@ -82,114 +83,114 @@ static struct wire_record first_record(const ProtobufCFieldDescriptor *field,
     return record;
 }
 
-static bool write_well_known(struct writing *writing, const ProtobufCMessageDescriptor *type,
+static bool write_well_known(struct encoder *encoder, const ProtobufCMessageDescriptor *type,
                              enum well_known known, struct bytes message)
 {
     struct wire_field parts[2];
     if (!wire_find_fields(type, message, parts)) {
-        return refuse(writing, type);
+        return invalid_message_error(encoder, type);
     }
     const struct instant instant = {
         .seconds = (int64_t)first_record(&type->fields[0], parts[0]).value,
         .nanos = (int32_t)first_record(&type->fields[1], parts[1]).value,
     };
-    put(writing->out, '"');
-    bool good = well_known_append(known, instant, writing->out);
-    put(writing->out, '"');
-    return good || error_set(writing->error, "a %s is out of range", type->name);
+    put(encoder->out, '"');
+    bool ok = well_known_append(known, instant, encoder->out);
+    put(encoder->out, '"');
+    return ok || error_set(encoder->error, "a %s is out of range", type->name);
 }
 
-static bool write_value(struct writing *writing, const ProtobufCFieldDescriptor *field,
+static bool write_value(struct encoder *encoder, const ProtobufCFieldDescriptor *field,
                         const struct wire_record *record)
 {
     if (field->type == PROTOBUF_C_TYPE_MESSAGE) {
         enum well_known known = well_known_of(field->descriptor);
         return known != WELL_KNOWN_NONE
-                   ? write_well_known(writing, field->descriptor, known, record->part)
-                   : write_message(writing, field->descriptor, record->part);
+                   ? write_well_known(encoder, field->descriptor, known, record->part)
+                   : write_message(encoder, field->descriptor, record->part);
     }
     if (field->type == PROTOBUF_C_TYPE_STRING) {
-        json_append_text(writing->out, record->part);
+        json_append_text(encoder->out, record->part);
     } else if (field->type == PROTOBUF_C_TYPE_BYTES) {
-        put(writing->out, '"');
-        base64_append(writing->out, record->part);
-        put(writing->out, '"');
+        put(encoder->out, '"');
+        base64_append(encoder->out, record->part);
+        put(encoder->out, '"');
     } else {
-        write_number(writing->out, field, record->value, writing->is_common);
+        write_number(encoder->out, field, record->value, encoder->is_common);
     }
     return true;
 }
 
 /* ---- fields ---- */
 
-static bool write_packed(struct writing *writing, const ProtobufCFieldDescriptor *field,
+static bool write_packed(struct encoder *encoder, const ProtobufCFieldDescriptor *field,
                          struct bytes part)
 {
     struct wire_record record;
     while (part.len > 0) {
         if (!wire_take_value(&part, wire_type_of(field->type), &record)) {
-            return error_set(writing->error, "%s is truncated", field->name);
+            return error_set(encoder->error, "%s is truncated", field->name);
         }
-        put_comma(writing->out);
-        write_number(writing->out, field, record.value, writing->is_common);
+        put_comma(encoder->out);
+        write_number(encoder->out, field, record.value, encoder->is_common);
     }
     return true;
 }
 
-static bool write_list(struct writing *writing, const ProtobufCFieldDescriptor *field,
+static bool write_list(struct encoder *encoder, const ProtobufCFieldDescriptor *field,
                        struct wire_field found)
 {
     struct wire_record record;
-    put(writing->out, '[');
+    put(encoder->out, '[');
     for (; found.count > 0; found.count--) {
         wire_next_record(field, &found.from, &record);
         if (record.type != wire_type_of(field->type)) {
-            if (!write_packed(writing, field, record.part)) {
+            if (!write_packed(encoder, field, record.part)) {
                 return false;
             }
             continue;
         }
-        put_comma(writing->out);
-        if (!write_value(writing, field, &record)) {
+        put_comma(encoder->out);
+        if (!write_value(encoder, field, &record)) {
             return false;
         }
     }
-    put(writing->out, ']');
+    put(encoder->out, ']');
     return true;
 }
 
-static bool write_map(struct writing *writing, const ProtobufCFieldDescriptor *field,
+static bool write_map(struct encoder *encoder, const ProtobufCFieldDescriptor *field,
                       struct wire_field found)
 {
     const ProtobufCMessageDescriptor *type = field->descriptor;
     struct wire_field parts[2];
     struct wire_record entry;
-    put(writing->out, '{');
+    put(encoder->out, '{');
     for (; found.count > 0; found.count--) {
         wire_next_record(field, &found.from, &entry);
         if (!wire_find_fields(type, entry.part, parts)) {
-            return refuse(writing, type);
+            return invalid_message_error(encoder, type);
         }
         struct wire_record key = first_record(&type->fields[0], parts[0]);
         struct wire_record value = first_record(&type->fields[1], parts[1]);
-        put_comma(writing->out);
+        put_comma(encoder->out);
         if (type->fields[0].type == PROTOBUF_C_TYPE_STRING) {
-            json_append_text(writing->out, key.part);
+            json_append_text(encoder->out, key.part);
         } else {
-            write_number_key(writing->out, &type->fields[0], key.value);
+            write_number_key(encoder->out, &type->fields[0], key.value);
         }
-        put(writing->out, ':');
-        if (!write_value(writing, &type->fields[1], &value)) {
+        put(encoder->out, ':');
+        if (!write_value(encoder, &type->fields[1], &value)) {
             return false;
         }
     }
-    put(writing->out, '}');
+    put(encoder->out, '}');
     return true;
 }
 
 /* Writes a singular message field that occurs in several records. Protobuf merges such records
  * (protobuf.dev, "Encoding", "Last One Wins"). */
-static bool write_merged(struct writing *writing, const ProtobufCFieldDescriptor *field,
+static bool write_merged(struct encoder *encoder, const ProtobufCFieldDescriptor *field,
                          struct wire_field found)
 {
     struct buffer parts = {0};
@@ -199,81 +200,81 @@ static bool write_merged(struct writing *writing, const ProtobufCFieldDescriptor
         buffer_append_bytes(&parts, record.part);
     }
     record.part = buffer_bytes(&parts);
-    bool good = write_value(writing, field, &record);
+    bool ok = write_value(encoder, field, &record);
     buffer_free(&parts);
-    return good;
+    return ok;
 }
 
-static bool write_field(struct writing *writing, const ProtobufCFieldDescriptor *field,
+static bool write_field(struct encoder *encoder, const ProtobufCFieldDescriptor *field,
                         struct wire_field found)
 {
     if (field->label == PROTOBUF_C_LABEL_REPEATED) {
-        return field_is_map(field) ? write_map(writing, field, found)
-                                   : write_list(writing, field, found);
+        return field_is_map(field) ? write_map(encoder, field, found)
+                                   : write_list(encoder, field, found);
     }
     if (field->type == PROTOBUF_C_TYPE_MESSAGE && found.count > 1) {
-        return write_merged(writing, field, found);
+        return write_merged(encoder, field, found);
     }
     struct wire_record record = first_record(field, found);
-    return write_value(writing, field, &record);
+    return write_value(encoder, field, &record);
 }
 
 /* ---- messages ---- */
 
-static bool write_message(struct writing *writing, const ProtobufCMessageDescriptor *type,
+static bool write_message(struct encoder *encoder, const ProtobufCMessageDescriptor *type,
                           struct bytes message)
 {
     struct wire_field found[LIMIT_MESSAGE_FIELDS];
-    struct buffer *out = writing->out;
+    struct buffer *out = encoder->out;
     assert(type->n_fields <= LIMIT_MESSAGE_FIELDS);
-    if (writing->depth == LIMIT_JSON_DEPTH) {
-        return error_set(writing->error, "messages are nested more than %d levels deep",
+    if (encoder->depth == LIMIT_JSON_DEPTH) {
+        return error_set(encoder->error, "messages are nested more than %d levels deep",
                          LIMIT_JSON_DEPTH);
     }
     if (!wire_find_fields(type, message, found)) {
-        return refuse(writing, type);
+        return invalid_message_error(encoder, type);
     }
-    writing->depth++;
+    encoder->depth++;
     put(out, '{');
     for (unsigned i = 0; i < type->n_fields; i++) {
         const ProtobufCFieldDescriptor *field = &type->fields[i];
         bool is_absent = found[i].count == 0 && field_has_presence(field);
-        if (is_absent && !writing->is_common) {
+        if (is_absent && !encoder->is_common) {
             continue;
         }
-        put_key(writing, field->name);
+        put_key(encoder, field->name);
         if (is_absent) {
             buffer_append(out, "null", 4);
-        } else if (!write_field(writing, field, found[i])) {
+        } else if (!write_field(encoder, field, found[i])) {
             return false;
         }
     }
     put(out, '}');
-    writing->depth--;
-    return out->len <= writing->max_len ||
-           error_set(writing->error, "the response exceeds %u MiB as JSON; request less data",
+    encoder->depth--;
+    return out->len <= encoder->max_len ||
+           error_set(encoder->error, "the response exceeds %u MiB as JSON; request less data",
                      LIMIT_JSON_BYTES >> 20);
 }
 
-static bool write_whole(struct writing writing, const ProtobufCMessageDescriptor *type,
-                        struct bytes message)
+static bool write_document(struct encoder encoder, const ProtobufCMessageDescriptor *type,
+                           struct bytes message)
 {
-    size_t before = writing.out->len;
-    writing.max_len = before + LIMIT_JSON_BYTES;
-    bool good = write_message(&writing, type, message);
-    writing.out->len = good ? writing.out->len : before;
-    return good;
+    size_t before = encoder.out->len;
+    encoder.max_len = before + LIMIT_JSON_BYTES;
+    bool ok = write_message(&encoder, type, message);
+    encoder.out->len = ok ? encoder.out->len : before;
+    return ok;
 }
 
 bool message_to_json(const ProtobufCMessageDescriptor *type, struct bytes message,
                      struct buffer *out, struct error *error)
 {
-    return write_whole((struct writing){.out = out, .error = error}, type, message);
+    return write_document((struct encoder){.out = out, .error = error}, type, message);
 }
 
 bool message_to_common_json(const ProtobufCMessageDescriptor *type, struct bytes message,
                             struct buffer *out, struct error *error)
 {
-    return write_whole((struct writing){.out = out, .error = error, .is_common = true}, type,
-                       message);
+    return write_document((struct encoder){.out = out, .error = error, .is_common = true}, type,
+                          message);
 }

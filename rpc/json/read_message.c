@@ -14,14 +14,14 @@
 /* ---- fields ---- */
 
 /* Appends a singular field. A default value is omitted, unless the field tracks presence. */
-static bool read_single(const struct reading *reading, const ProtobufCFieldDescriptor *field,
-                        const struct json_path *place, const struct json_value *value)
+static bool read_single(const struct decoder *decoder, const ProtobufCFieldDescriptor *field,
+                        const struct json_path *location, const struct json_value *value)
 {
-    struct buffer *out = reading->out;
+    struct buffer *out = decoder->out;
     size_t before = out->len;
     wire_put_tag(out, field->id, wire_type_of(field->type));
     size_t at = out->len;
-    if (!read_value(reading, field, place, value)) {
+    if (!read_value(decoder, field, location, value)) {
         return false;
     }
     if (!field_has_presence(field)) {
@@ -33,30 +33,30 @@ static bool read_single(const struct reading *reading, const ProtobufCFieldDescr
     return true;
 }
 
-static bool read_list(const struct reading *reading, const ProtobufCFieldDescriptor *field,
-                      const struct json_path *place)
+static bool read_list(const struct decoder *decoder, const ProtobufCFieldDescriptor *field,
+                      const struct json_path *location)
 {
-    struct json_path element = {.up = place};
+    struct json_path element = {.up = location};
     struct json_value value;
     bool is_packed = (field->flags & PROTOBUF_C_FIELD_FLAG_PACKED) != 0;
-    size_t began = 0;
-    for (; json_take_element(reading->input, element.index); element.index++) {
-        if (!json_take_value(reading->input, &value)) {
+    size_t value_offset = 0;
+    for (; json_take_element(decoder->input, element.index); element.index++) {
+        if (!json_take_value(decoder->input, &value)) {
             break;
         }
         if (!is_packed || element.index == 0) {
-            wire_put_tag(reading->out, field->id,
+            wire_put_tag(decoder->out, field->id,
                          is_packed ? WIRE_BYTES : wire_type_of(field->type));
-            began = is_packed ? wire_begin_part(reading->out) : 0;
+            value_offset = is_packed ? wire_begin_delimited(decoder->out) : 0;
         }
-        if (!read_value(reading, field, &element, &value)) {
+        if (!read_value(decoder, field, &element, &value)) {
             return false;
         }
     }
-    if (began > 0) {
-        wire_end_part(reading->out, began);
+    if (value_offset > 0) {
+        wire_end_delimited(decoder->out, value_offset);
     }
-    return reading->input->wanted == NULL || read_refuse_input(reading, &element);
+    return decoder->input->expected == NULL || read_syntax_error(decoder, &element);
 }
 
 /* Returns a map key as a JSON value. JSON keys are always strings, so bool keys need converting. */
@@ -71,108 +71,110 @@ static struct json_value key_of_map(const ProtobufCFieldDescriptor *field, struc
     return value;
 }
 
-static bool read_map(const struct reading *reading, const ProtobufCFieldDescriptor *field,
-                     const struct json_path *place)
+static bool read_map(const struct decoder *decoder, const ProtobufCFieldDescriptor *field,
+                     const struct json_path *location)
 {
     const ProtobufCMessageDescriptor *type = field->descriptor;
     struct bytes text;
     struct json_value value;
-    for (size_t count = 0; json_take_key(reading->input, count, &text); count++) {
-        const struct json_path entry = {.up = place, .key = text};
+    for (size_t count = 0; json_take_key(decoder->input, count, &text); count++) {
+        const struct json_path entry = {.up = location, .key = text};
         const struct json_value key = key_of_map(&type->fields[0], text);
-        if (!json_take_value(reading->input, &value)) {
-            return read_refuse_input(reading, &entry);
+        if (!json_take_value(decoder->input, &value)) {
+            return read_syntax_error(decoder, &entry);
         }
-        wire_put_tag(reading->out, field->id, WIRE_BYTES);
-        size_t began = wire_begin_part(reading->out);
-        if (!read_single(reading, &type->fields[0], &entry, &key) ||
-            !read_single(reading, &type->fields[1], &entry, &value)) {
+        wire_put_tag(decoder->out, field->id, WIRE_BYTES);
+        size_t value_offset = wire_begin_delimited(decoder->out);
+        if (!read_single(decoder, &type->fields[0], &entry, &key) ||
+            !read_single(decoder, &type->fields[1], &entry, &value)) {
             return false;
         }
-        wire_end_part(reading->out, began);
+        wire_end_delimited(decoder->out, value_offset);
     }
-    return reading->input->wanted == NULL || read_refuse_input(reading, place);
+    return decoder->input->expected == NULL || read_syntax_error(decoder, location);
 }
 
-bool read_field(const struct reading *reading, const ProtobufCFieldDescriptor *field,
-                const struct json_path *place, const struct json_value *value)
+bool read_field(const struct decoder *decoder, const ProtobufCFieldDescriptor *field,
+                const struct json_path *location, const struct json_value *value)
 {
     if (field->label != PROTOBUF_C_LABEL_REPEATED) {
-        return read_single(reading, field, place, value);
+        return read_single(decoder, field, location, value);
     }
     if (field_is_map(field)) {
-        return value->kind == VALUE_OBJECT ? read_map(reading, field, place)
-                                           : read_refuse(reading, place, "an object", value);
+        return value->kind == VALUE_OBJECT ? read_map(decoder, field, location)
+                                           : read_type_error(decoder, location, "an object", value);
     }
-    return value->kind == VALUE_LIST ? read_list(reading, field, place)
-                                     : read_refuse(reading, place, "an array", value);
+    return value->kind == VALUE_LIST ? read_list(decoder, field, location)
+                                     : read_type_error(decoder, location, "an array", value);
 }
 
 /* ---- keys ---- */
 
-static bool refuse_key(const struct reading *reading, const ProtobufCMessageDescriptor *type,
-                       const struct json_path *place)
+static bool refuse_key(const struct decoder *decoder, const ProtobufCMessageDescriptor *type,
+                       const struct json_path *location)
 {
     struct buffer names = {0};
     for (unsigned i = 0;
          i < type->n_fields && json_error_list_add(&names, strlen(type->fields[i].name)); i++) {
         field_name_append(&names, type->fields[i].name);
     }
-    json_path_error(place, reading->error, "unknown field; %s%.*s",
+    json_path_error(location, decoder->error, "unknown field; %s%.*s",
                     names.len > 0 ? "valid fields: " : "the message has no fields", (int)names.len,
                     (const char *)names.data);
     buffer_free(&names);
     return false;
 }
 
-const ProtobufCFieldDescriptor *read_key(const struct reading *reading,
+const ProtobufCFieldDescriptor *read_key(const struct decoder *decoder,
                                          const ProtobufCMessageDescriptor *type,
-                                         const struct json_path *place, struct given *given,
-                                         struct bytes key, unsigned *next)
+                                         const struct json_path *location,
+                                         struct supplied *supplied, struct bytes key,
+                                         unsigned *next)
 {
-    const struct json_path member = {.up = place, .key = key};
+    const struct json_path member = {.up = location, .key = key};
     const ProtobufCFieldDescriptor *field = field_by_name(type, key, next);
     if (field == NULL) {
-        refuse_key(reading, type, &member);
+        refuse_key(decoder, type, &member);
         return NULL;
     }
-    struct given *mine = &given[field - type->fields];
-    if (mine->key.data != NULL) {
-        json_path_error(&member, reading->error, "duplicate field%s%.*s",
-                        bytes_equal(key, mine->key) ? "" : ", already given as ",
-                        bytes_equal(key, mine->key) ? 0 : (int)mine->key.len,
-                        (const char *)mine->key.data);
+    struct supplied *field_state = &supplied[field - type->fields];
+    if (field_state->key.data != NULL) {
+        json_path_error(&member, decoder->error, "duplicate field%s%.*s",
+                        bytes_equal(key, field_state->key) ? "" : ", already given as ",
+                        bytes_equal(key, field_state->key) ? 0 : (int)field_state->key.len,
+                        (const char *)field_state->key.data);
         return NULL;
     }
-    mine->key = key;
+    field_state->key = key;
     return field;
 }
 
 /* Returns another member of the field's oneof that is already set, or NULL. */
-static const struct given *set_oneof_sibling(const ProtobufCMessageDescriptor *type,
-                                             const struct given *given,
-                                             const ProtobufCFieldDescriptor *field)
+static const struct supplied *find_oneof_conflict(const ProtobufCMessageDescriptor *type,
+                                                  const struct supplied *supplied,
+                                                  const ProtobufCFieldDescriptor *field)
 {
     for (unsigned i = 0; i < type->n_fields && (field->flags & PROTOBUF_C_FIELD_FLAG_ONEOF) != 0;
          i++) {
         const ProtobufCFieldDescriptor *other = &type->fields[i];
-        if (given[i].is_set && (other->flags & PROTOBUF_C_FIELD_FLAG_ONEOF) != 0 &&
+        if (supplied[i].is_set && (other->flags & PROTOBUF_C_FIELD_FLAG_ONEOF) != 0 &&
             other->quantifier_offset == field->quantifier_offset) {
-            return &given[i];
+            return &supplied[i];
         }
     }
     return NULL;
 }
 
-/* Returns whether the field is listed in `needs`. `in` is the state of the enclosing message, whose
- * current field holds this message. */
-static bool is_needed(const struct reading *in, const ProtobufCMessageDescriptor *type,
-                      const ProtobufCFieldDescriptor *field)
+/* Returns whether the field is listed in `needs`. `enclosing` is the state of the enclosing
+ * message, whose current field holds this message. */
+static bool is_required(const struct decoder *enclosing, const ProtobufCMessageDescriptor *type,
+                        const ProtobufCFieldDescriptor *field)
 {
-    for (const struct message_need *need = in->needs; need != NULL && need->type != NULL; need++) {
-        bool is_here = need->list == NULL
-                           ? need->type == type
-                           : need->type == in->type && strcmp(need->list, in->field->name) == 0;
+    for (const struct json_requirement *need = enclosing->needs; need != NULL && need->type != NULL;
+         need++) {
+        bool is_here = need->list == NULL ? need->type == type
+                                          : need->type == enclosing->type &&
+                                                strcmp(need->list, enclosing->field->name) == 0;
         if (is_here && strcmp(need->field, field->name) == 0) {
             return true;
         }
@@ -180,18 +182,18 @@ static bool is_needed(const struct reading *in, const ProtobufCMessageDescriptor
     return false;
 }
 
-static bool refuse_missing(const struct reading *reading, const struct json_path *place,
+static bool refuse_missing(const struct decoder *decoder, const struct json_path *location,
                            const ProtobufCFieldDescriptor *field)
 {
     struct buffer name = {0};
-    if (reading->is_common) {
+    if (decoder->is_common) {
         buffer_append_bytes(&name, bytes_of_string(field->name));
     } else {
         field_name_append(&name, field->name);
     }
-    const struct json_path member = {.up = place, .key = buffer_bytes(&name)};
+    const struct json_path member = {.up = location, .key = buffer_bytes(&name)};
     json_path_error(
-        &member, reading->error,
+        &member, decoder->error,
         field->label == PROTOBUF_C_LABEL_REPEATED
             ? "must not be empty; omit it to select all, or skip the request to select none"
             : "this field is required; set it even if its value is 0");
@@ -201,19 +203,22 @@ static bool refuse_missing(const struct reading *reading, const struct json_path
 
 /* Returns whether the field would fail a check from `needs`: a number is absent, or a list is
  * present but empty. */
-static bool is_lacking(const ProtobufCFieldDescriptor *field, const struct given *given)
+static bool is_missing_or_empty(const ProtobufCFieldDescriptor *field,
+                                const struct supplied *supplied)
 {
-    return field->label == PROTOBUF_C_LABEL_REPEATED ? given->is_set && given->begin == given->end
-                                                     : !given->is_set;
+    return field->label == PROTOBUF_C_LABEL_REPEATED
+               ? supplied->is_set && supplied->begin == supplied->end
+               : !supplied->is_set;
 }
 
-static bool check_needs(const struct reading *reading, const ProtobufCMessageDescriptor *type,
-                        const struct json_path *place, const struct given *given)
+static bool check_requirements(const struct decoder *decoder,
+                               const ProtobufCMessageDescriptor *type,
+                               const struct json_path *location, const struct supplied *supplied)
 {
-    for (unsigned i = 0; i < type->n_fields && reading->needs != NULL; i++) {
+    for (unsigned i = 0; i < type->n_fields && decoder->needs != NULL; i++) {
         const ProtobufCFieldDescriptor *field = &type->fields[i];
-        if (is_lacking(field, &given[i]) && is_needed(reading, type, field)) {
-            return refuse_missing(reading, place, field);
+        if (is_missing_or_empty(field, &supplied[i]) && is_required(decoder, type, field)) {
+            return refuse_missing(decoder, location, field);
         }
     }
     return true;
@@ -222,97 +227,99 @@ static bool check_needs(const struct reading *reading, const ProtobufCMessageDes
 /* ---- messages ---- */
 
 /* Sorts the encoded fields of the message that starts at offset `begin` by field number. */
-static void put_in_order(struct buffer *out, size_t begin, const ProtobufCMessageDescriptor *type,
-                         const struct given *given)
+static void sort_fields(struct buffer *out, size_t begin, const ProtobufCMessageDescriptor *type,
+                        const struct supplied *supplied)
 {
     size_t len = out->len - begin;
     uint8_t *copy = memory_copy(out->data + begin, len);
     out->len = begin;
     for (unsigned i = 0; i < type->n_fields; i++) {
-        if (given[i].end > given[i].begin) {
-            buffer_append(out, copy + (given[i].begin - begin), given[i].end - given[i].begin);
+        if (supplied[i].end > supplied[i].begin) {
+            buffer_append(out, copy + (supplied[i].begin - begin),
+                          supplied[i].end - supplied[i].begin);
         }
     }
     free(copy);
 }
 
-static bool read_member(const struct reading *reading, const ProtobufCMessageDescriptor *type,
-                        const struct json_path *member, struct given *given,
+static bool read_member(const struct decoder *decoder, const ProtobufCMessageDescriptor *type,
+                        const struct json_path *member, struct supplied *supplied,
                         const ProtobufCFieldDescriptor *field)
 {
     struct json_value value;
-    if (!json_take_value(reading->input, &value)) {
-        return read_refuse_input(reading, member);
+    if (!json_take_value(decoder->input, &value)) {
+        return read_syntax_error(decoder, member);
     }
     if (value.kind == VALUE_NULL) {
         return true;
     }
-    const struct given *sibling = set_oneof_sibling(type, given, field);
+    const struct supplied *sibling = find_oneof_conflict(type, supplied, field);
     if (sibling != NULL) {
-        return json_path_error(member, reading->error, "cannot be combined with %.*s",
+        return json_path_error(member, decoder->error, "cannot be combined with %.*s",
                                (int)sibling->key.len, (const char *)sibling->key.data);
     }
-    struct given *mine = &given[field - type->fields];
-    mine->is_set = true;
-    mine->begin = reading->out->len;
-    bool good = read_field(reading, field, member, &value);
-    mine->end = reading->out->len;
-    return good;
+    struct supplied *field_state = &supplied[field - type->fields];
+    field_state->is_set = true;
+    field_state->begin = decoder->out->len;
+    bool ok = read_field(decoder, field, member, &value);
+    field_state->end = decoder->out->len;
+    return ok;
 }
 
-static bool skip_member(const struct reading *reading, const struct json_path *member)
+static bool skip_member(const struct decoder *decoder, const struct json_path *member)
 {
     struct json_value value;
-    return (json_take_value(reading->input, &value) && json_skip_value(reading->input, &value)) ||
-           read_refuse_input(reading, member);
+    return (json_take_value(decoder->input, &value) && json_skip_value(decoder->input, &value)) ||
+           read_syntax_error(decoder, member);
 }
 
-static bool read_members(const struct reading *reading, const ProtobufCMessageDescriptor *type,
-                         const struct json_path *place, struct given *given)
+static bool read_members(const struct decoder *decoder, const ProtobufCMessageDescriptor *type,
+                         const struct json_path *location, struct supplied *supplied)
 {
-    struct reading inner = *reading;
-    size_t begin = reading->out->len;
+    struct decoder inner = *decoder;
+    size_t begin = decoder->out->len;
     bool is_in_order = true;
     unsigned next = 0;
     struct bytes key;
     inner.type = type;
     inner.depth++;
-    for (size_t count = 0; json_take_key(reading->input, count, &key); count++) {
-        const struct json_path member = {.up = place, .key = key};
+    for (size_t count = 0; json_take_key(decoder->input, count, &key); count++) {
+        const struct json_path member = {.up = location, .key = key};
         unsigned before = next;
-        if (read_skips_key(reading, type, key, next)) {
-            if (!skip_member(reading, &member)) {
+        if (read_skips_key(decoder, type, key, next)) {
+            if (!skip_member(decoder, &member)) {
                 return false;
             }
             continue;
         }
-        inner.field = read_key(reading, type, place, given, key, &next);
-        if (inner.field == NULL || !read_member(&inner, type, &member, given, inner.field)) {
+        inner.field = read_key(decoder, type, location, supplied, key, &next);
+        if (inner.field == NULL || !read_member(&inner, type, &member, supplied, inner.field)) {
             return false;
         }
         is_in_order = is_in_order && next > before;
     }
-    if (reading->input->wanted != NULL) {
-        return read_refuse_input(reading, place);
+    if (decoder->input->expected != NULL) {
+        return read_syntax_error(decoder, location);
     }
     if (!is_in_order) {
-        put_in_order(reading->out, begin, type, given);
+        sort_fields(decoder->out, begin, type, supplied);
     }
     return true;
 }
 
-bool read_message(const struct reading *reading, const ProtobufCMessageDescriptor *type,
-                  const struct json_path *place, const struct json_value *value)
+bool read_message(const struct decoder *decoder, const ProtobufCMessageDescriptor *type,
+                  const struct json_path *location, const struct json_value *value)
 {
-    struct given given[LIMIT_MESSAGE_FIELDS];
+    struct supplied supplied[LIMIT_MESSAGE_FIELDS];
     assert(type->n_fields <= LIMIT_MESSAGE_FIELDS);
     if (value->kind != VALUE_OBJECT) {
-        return read_refuse(reading, place, "an object", value);
+        return read_type_error(decoder, location, "an object", value);
     }
-    if (reading->depth == LIMIT_JSON_DEPTH) {
-        return json_path_error(place, reading->error,
+    if (decoder->depth == LIMIT_JSON_DEPTH) {
+        return json_path_error(location, decoder->error,
                                "messages are nested more than %d levels deep", LIMIT_JSON_DEPTH);
     }
-    memset(given, 0, type->n_fields * sizeof *given);
-    return read_members(reading, type, place, given) && check_needs(reading, type, place, given);
+    memset(supplied, 0, type->n_fields * sizeof *supplied);
+    return read_members(decoder, type, location, supplied) &&
+           check_requirements(decoder, type, location, supplied);
 }

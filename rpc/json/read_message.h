@@ -9,35 +9,36 @@
 #include "read_value.h"
 
 /* What the input has supplied for one field. */
-struct given {
+struct supplied {
     struct bytes key; /* the key as written; `data` is NULL if the field has not appeared */
     bool is_set;      /* the value is not null */
     size_t begin;     /* `begin` and `end` delimit the field's bytes in the output */
     size_t end;
 };
 
-/* Returns the field that `key` names, and records the key in `given`. `next` is as in
+/* Returns the field that `key` names, and records the key in `supplied`. `next` is as in
  * field_by_name. Returns NULL and sets the error if the key is unknown or a duplicate. */
-const ProtobufCFieldDescriptor *read_key(const struct reading *reading,
+const ProtobufCFieldDescriptor *read_key(const struct decoder *decoder,
                                          const ProtobufCMessageDescriptor *type,
-                                         const struct json_path *place, struct given *given,
-                                         struct bytes key, unsigned *next);
+                                         const struct json_path *location,
+                                         struct supplied *supplied, struct bytes key,
+                                         unsigned *next);
 
 /* Returns whether to skip `key`, because it is unknown and the input is common JSON. The search
  * starts at index `next`. */
-static inline bool read_skips_key(const struct reading *reading,
+static inline bool read_skips_key(const struct decoder *decoder,
                                   const ProtobufCMessageDescriptor *type, struct bytes key,
                                   unsigned next)
 {
-    return reading->is_common && field_by_name(type, key, &next) == NULL;
+    return decoder->is_common && field_by_name(type, key, &next) == NULL;
 }
 
-/* Appends a field, given the result of json_take_value. `place` is the path of the value. */
-bool read_field(const struct reading *reading, const ProtobufCFieldDescriptor *field,
-                const struct json_path *place, const struct json_value *value);
+/* Appends a field, given the result of json_take_value. `location` is the path of the value. */
+bool read_field(const struct decoder *decoder, const ProtobufCFieldDescriptor *field,
+                const struct json_path *location, const struct json_value *value);
 
 /* Appends a message, given the result of json_take_value, which must be the start of an object. */
-bool read_message(const struct reading *reading, const ProtobufCMessageDescriptor *type,
-                  const struct json_path *place, const struct json_value *value);
+bool read_message(const struct decoder *decoder, const ProtobufCMessageDescriptor *type,
+                  const struct json_path *location, const struct json_value *value);
 
 #endif

@@ -6,11 +6,11 @@
 #include "json_path.h"
 #include "message_json.h"
 
-struct reading {
+struct decoder {
     struct json_input *input;
     struct buffer *out;
     struct error *error;
-    const struct message_need *needs; /* see message_json.h; may be NULL */
+    const struct json_requirement *needs; /* see message_json.h; may be NULL */
     /* The message type and the field that are being read. Both are NULL at the top level. */
     const ProtobufCMessageDescriptor *type;
     const ProtobufCFieldDescriptor *field;
@@ -21,14 +21,14 @@ struct reading {
 /* Appends the encoded value, without the field's tag. `value` comes from json_take_value; for an
  * object, this function reads the contents. Returns false and sets the error if the value does not
  * fit the field's type. */
-bool read_value(const struct reading *reading, const ProtobufCFieldDescriptor *field,
-                const struct json_path *place, const struct json_value *value);
+bool read_value(const struct decoder *decoder, const ProtobufCFieldDescriptor *field,
+                const struct json_path *location, const struct json_value *value);
 
 /* Sets the error "<place>: expected <wanted>, got <value>". Returns false. */
-bool read_refuse(const struct reading *reading, const struct json_path *place, const char *wanted,
-                 const struct json_value *value);
+bool read_type_error(const struct decoder *decoder, const struct json_path *location,
+                     const char *expected, const struct json_value *value);
 
 /* Sets the error from the parser's syntax error, including its position. Returns false. */
-bool read_refuse_input(const struct reading *reading, const struct json_path *place);
+bool read_syntax_error(const struct decoder *decoder, const struct json_path *location);
 
 #endif

@@ -20,7 +20,7 @@ enum well_known well_known_of(const ProtobufCMessageDescriptor *type)
                                                                : WELL_KNOWN_NONE;
 }
 
-const char *well_known_wanted(enum well_known type)
+const char *well_known_expected_format(enum well_known type)
 {
     return type == WELL_KNOWN_TIMESTAMP ? "a timestamp such as \"2026-12-23T10:00:00Z\""
                                         : "a duration such as \"1800s\"";
@@ -49,9 +49,10 @@ static int64_t days_before_month(int64_t month)
 
 static int64_t days_of_date(struct date date)
 {
-    bool is_at_end = date.month < 3; /* January and February belong to the previous year */
-    return days_before_year(date.year - is_at_end) +
-           days_before_month(date.month + (is_at_end ? 9 : -3)) + date.day - 1 - DAYS_BEFORE_1970;
+    bool is_jan_or_feb = date.month < 3; /* January and February belong to the previous year */
+    return days_before_year(date.year - is_jan_or_feb) +
+           days_before_month(date.month + (is_jan_or_feb ? 9 : -3)) + date.day - 1 -
+           DAYS_BEFORE_1970;
 }
 
 static struct date date_of_days(int64_t days)
@@ -62,8 +63,8 @@ static struct date date_of_days(int64_t days)
     year += days >= days_before_year(year + 1);
     int64_t day = days - days_before_year(year);
     int64_t month = (5 * day + 2) / 153;
-    bool is_at_end = month >= 10;
-    return (struct date){year + is_at_end, month + (is_at_end ? -9 : 3),
+    bool is_jan_or_feb = month >= 10;
+    return (struct date){year + is_jan_or_feb, month + (is_jan_or_feb ? -9 : 3),
                          day - days_before_month(month) + 1};
 }
 
@@ -193,12 +194,12 @@ static bool take_offset(struct bytes *text, int64_t *offset)
     if (take(text, 'Z')) {
         return true;
     }
-    bool is_behind = take(text, '-');
-    if ((!is_behind && !take(text, '+')) || !take_digits(text, 2, 2, &hours) || !take(text, ':') ||
-        !take_digits(text, 2, 2, &minutes) || hours > 23 || minutes > 59) {
+    bool is_behind_utc = take(text, '-');
+    if ((!is_behind_utc && !take(text, '+')) || !take_digits(text, 2, 2, &hours) ||
+        !take(text, ':') || !take_digits(text, 2, 2, &minutes) || hours > 23 || minutes > 59) {
         return false;
     }
-    *offset = (hours * 3600 + minutes * 60) * (is_behind ? -1 : 1);
+    *offset = (hours * 3600 + minutes * 60) * (is_behind_utc ? -1 : 1);
     return true;
 }
 

@@ -35,6 +35,6 @@ bool well_known_append(enum well_known type, struct instant instant, struct buff
 bool well_known_parse(enum well_known type, struct bytes text, struct instant *instant);
 
 /* Returns a description of the expected format, for error messages. */
-const char *well_known_wanted(enum well_known type);
+const char *well_known_expected_format(enum well_known type);
 
 #endif

@@ -50,7 +50,7 @@ static void clear_oneof_siblings(const ProtobufCMessageDescriptor *type, struct 
     }
 }
 
-static bool fits(const ProtobufCFieldDescriptor *field, enum wire_type type)
+static bool accepts_wire_type(const ProtobufCFieldDescriptor *field, enum wire_type type)
 {
     bool may_be_packed = field->label == PROTOBUF_C_LABEL_REPEATED;
     return type == wire_type_of(field->type) || (type == WIRE_BYTES && may_be_packed);
@@ -59,7 +59,7 @@ static bool fits(const ProtobufCFieldDescriptor *field, enum wire_type type)
 bool wire_find_fields(const ProtobufCMessageDescriptor *type, struct bytes message,
                       struct wire_field *fields)
 {
-    size_t place = 0;
+    size_t location = 0;
     struct wire_record record;
     memset(fields, 0, type->n_fields * sizeof *fields);
     while (message.len > 0) {
@@ -67,22 +67,22 @@ bool wire_find_fields(const ProtobufCMessageDescriptor *type, struct bytes messa
         if (!wire_take_record(&message, &record)) {
             return false;
         }
-        const ProtobufCFieldDescriptor *field = wire_field_by_id(type, record.id, place);
+        const ProtobufCFieldDescriptor *field = wire_field_by_id(type, record.id, location);
         if (field == NULL) {
             continue; /* an unknown field, perhaps from a later release */
         }
-        if (!fits(field, record.type)) {
+        if (!accepts_wire_type(field, record.type)) {
             return false;
         }
         if ((field->flags & PROTOBUF_C_FIELD_FLAG_ONEOF) != 0) {
             clear_oneof_siblings(type, fields, field);
         }
-        place = (size_t)(field - type->fields);
-        struct wire_field *mine = &fields[place];
-        bool last_counts =
+        location = (size_t)(field - type->fields);
+        struct wire_field *field_state = &fields[location];
+        bool last_value_wins =
             field->label != PROTOBUF_C_LABEL_REPEATED && field->type != PROTOBUF_C_TYPE_MESSAGE;
-        mine->from = mine->count == 0 || last_counts ? from : mine->from;
-        mine->count++;
+        field_state->from = field_state->count == 0 || last_value_wins ? from : field_state->from;
+        field_state->count++;
     }
     return true;
 }

@@ -32,21 +32,21 @@ void wire_put_number(struct buffer *out, ProtobufCType type, uint64_t bits)
     }
 }
 
-size_t wire_begin_part(struct buffer *out)
+size_t wire_begin_delimited(struct buffer *out)
 {
     write_u8(out, 0);
     return out->len;
 }
 
-void wire_end_part(struct buffer *out, size_t began)
+void wire_end_delimited(struct buffer *out, size_t value_offset)
 {
     uint8_t length[VARINT_BYTES];
-    size_t len = out->len - began;
+    size_t len = out->len - value_offset;
     size_t more = write_varint(length, len) - 1;
     if (more > 0) {
         buffer_reserve(out, more);
-        memmove(out->data + began + more, out->data + began, len);
+        memmove(out->data + value_offset + more, out->data + value_offset, len);
         out->len += more;
     }
-    memcpy(out->data + began - 1, length, more + 1);
+    memcpy(out->data + value_offset - 1, length, more + 1);
 }

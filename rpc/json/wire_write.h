@@ -11,8 +11,8 @@ void wire_put_varint(struct buffer *out, uint64_t value);
 void wire_put_number(struct buffer *out, ProtobufCType type, uint64_t bits);
 
 /* Begins a length-delimited value whose length is not known yet. Returns its offset, which
- * wire_end_part needs to fill in the length. */
-size_t wire_begin_part(struct buffer *out);
-void wire_end_part(struct buffer *out, size_t began);
+ * wire_end_delimited needs to fill in the length. */
+size_t wire_begin_delimited(struct buffer *out);
+void wire_end_delimited(struct buffer *out, size_t value_offset);
 
 #endif

@@ -8,25 +8,25 @@
 #include "base/json_text.h"
 #include "json_number.h"
 
-static void put_string(struct buffer *out, const char *words)
+static void put_string(struct buffer *out, const char *string)
 {
-    buffer_append(out, words, strlen(words));
+    buffer_append(out, string, strlen(string));
 }
 
-struct whole {
+struct integer {
     uint64_t magnitude;
     bool is_negative;
 };
 
-static struct whole whole_of(ProtobufCType type, uint64_t bits)
+static struct integer decode_integer(ProtobufCType type, uint64_t bits)
 {
     switch (type) {
     case PROTOBUF_C_TYPE_UINT32:
     case PROTOBUF_C_TYPE_FIXED32:
-        return (struct whole){(uint32_t)bits, false};
+        return (struct integer){(uint32_t)bits, false};
     case PROTOBUF_C_TYPE_UINT64:
     case PROTOBUF_C_TYPE_FIXED64:
-        return (struct whole){bits, false};
+        return (struct integer){bits, false};
     case PROTOBUF_C_TYPE_SINT32:
     case PROTOBUF_C_TYPE_SINT64:
         bits &= type == PROTOBUF_C_TYPE_SINT32 ? UINT32_MAX : UINT64_MAX;
@@ -39,21 +39,21 @@ static struct whole whole_of(ProtobufCType type, uint64_t bits)
         bits = (uint64_t)(int64_t)(int32_t)bits;
     }
     bool is_negative = bits >> 63 != 0;
-    return (struct whole){is_negative ? 0 - bits : bits, is_negative};
+    return (struct integer){is_negative ? 0 - bits : bits, is_negative};
 }
 
-static void write_whole(struct buffer *out, struct whole whole)
+static void write_integer(struct buffer *out, struct integer integer)
 {
-    if (whole.is_negative) {
+    if (integer.is_negative) {
         put_string(out, "-");
     }
-    json_append_uint(out, whole.magnitude);
+    json_append_uint(out, integer.magnitude);
 }
 
-static void write_quoted(struct buffer *out, struct whole whole)
+static void write_quoted(struct buffer *out, struct integer integer)
 {
     put_string(out, "\"");
-    write_whole(out, whole);
+    write_integer(out, integer);
     put_string(out, "\"");
 }
 
@@ -67,8 +67,8 @@ static void write_real(struct buffer *out, double value, bool is_float)
     }
     for (int digits = is_float ? 6 : 15; digits <= (is_float ? 9 : 17); digits++) {
         snprintf(text, sizeof text, "%.*g", digits, value);
-        double again = strtod(text, NULL);
-        if (is_float ? (float)again == (float)value : again == value) {
+        double parsed = strtod(text, NULL);
+        if (is_float ? (float)parsed == (float)value : parsed == value) {
             break;
         }
     }
@@ -88,7 +88,7 @@ static void write_enum(struct buffer *out, const ProtobufCFieldDescriptor *field
     if (value != NULL) {
         json_append_text(out, bytes_of_string(value->name));
     } else {
-        write_whole(out, whole_of(field->type, bits));
+        write_integer(out, decode_integer(field->type, bits));
     }
 }
 
@@ -109,11 +109,11 @@ void write_number(struct buffer *out, const ProtobufCFieldDescriptor *field, uin
         memcpy(&value, &narrow, sizeof value);
         write_real(out, (double)value, true);
     } else {
-        struct whole whole = whole_of(field->type, bits);
-        if (whole.magnitude > (uint64_t)JSON_EXACT && !is_common) {
-            write_quoted(out, whole);
+        struct integer integer = decode_integer(field->type, bits);
+        if (integer.magnitude > (uint64_t)JSON_MAX_EXACT_INTEGER && !is_common) {
+            write_quoted(out, integer);
         } else {
-            write_whole(out, whole);
+            write_integer(out, integer);
         }
     }
 }
@@ -123,6 +123,6 @@ void write_number_key(struct buffer *out, const ProtobufCFieldDescriptor *field,
     if (field->type == PROTOBUF_C_TYPE_BOOL) {
         put_string(out, bits != 0 ? "\"true\"" : "\"false\"");
     } else {
-        write_quoted(out, whole_of(field->type, bits));
+        write_quoted(out, decode_integer(field->type, bits));
     }
 }

@@ -36,7 +36,7 @@ enum call_step {
 struct call_protocol {
     /* Consumes request body bytes and charges them to the memory limit. Returns false if the call
      * must be refused. */
-    bool (*take)(struct rpc_call *call, struct bytes data, struct call_refusal *why);
+    bool (*read_body)(struct rpc_call *call, struct bytes data, struct call_refusal *why);
     /* Decodes a complete message to protobuf in call->message.body. On CALL_STEP_FAILED, the call
      * must be refused. On CALL_STEP_LATER, the protocol later calls call_handle, call_intake_resume
      * or call_refuse_request. */
@@ -46,16 +46,16 @@ struct call_protocol {
     void (*begin)(const struct rpc_call *call, struct answer_fields *head);
     /* Encodes call->reply for sending. Returns CALL_STEP_FAILED if the reply cannot be encoded. On
      * CALL_STEP_LATER, the protocol later calls call_finish_reply or rpc_call_fail. */
-    enum call_step (*wrap)(struct rpc_call *call, struct error *error);
+    enum call_step (*encode_reply)(struct rpc_call *call, struct error *error);
     /* Encodes and appends one message of a stream. Returns false, and appends nothing, if the
      * message cannot be encoded. */
     bool (*append)(const struct rpc_call *call, struct buffer *out, struct bytes message,
                    struct error *error);
     /* Appends a stream's final status to the body. NULL if the protocol uses trailers. */
-    void (*conclude)(const struct rpc_call *call, struct buffer *out);
+    void (*append_final_status)(const struct rpc_call *call, struct buffer *out);
     /* Sends the final status in trailers, once the body has been sent or discarded. NULL if the
      * protocol does not use trailers. */
-    void (*trail)(const struct rpc_call *call);
+    void (*send_trailers)(const struct rpc_call *call);
     /* Sends an error as the entire response. */
     void (*fail)(struct rpc_call *call, enum rpc_status status, int http_status,
                  const char *status_message, const struct header_list *metadata);

@@ -8,7 +8,7 @@
 #include "grpc_framing.h"
 
 /* Returns the text before the next `end`, or all of it, and advances `text` past the delimiter. */
-static struct bytes cut(struct bytes *text, uint8_t end)
+static struct bytes split_at(struct bytes *text, uint8_t end)
 {
     size_t len = 0;
     while (len < text->len && text->data[len] != end) {
@@ -24,8 +24,8 @@ void connect_query_read(struct bytes query, struct connect_query *out)
 {
     *out = (struct connect_query){0};
     while (query.len > 0) {
-        struct bytes value = cut(&query, '&');
-        struct bytes key = cut(&value, '=');
+        struct bytes value = split_at(&query, '&');
+        struct bytes key = split_at(&value, '=');
         if (bytes_equal(key, BYTES_LITERAL("connect"))) {
             out->is_connect = bytes_equal(value, BYTES_LITERAL("v1"));
         } else if (bytes_equal(key, BYTES_LITERAL("base64"))) {
@@ -49,8 +49,8 @@ bool connect_query_message(const struct connect_query *query, struct buffer *out
         spaced.data[i] = spaced.data[i] == '+' ? ' ' : spaced.data[i]; /* form encoding */
     }
     grpc_percent_decode(query->is_base64 ? &decoded : out, buffer_bytes(&spaced));
-    bool good = !query->is_base64 || base64_decode(out, buffer_bytes(&decoded));
+    bool ok = !query->is_base64 || base64_decode(out, buffer_bytes(&decoded));
     buffer_free(&spaced);
     buffer_free(&decoded);
-    return good;
+    return ok;
 }

@@ -55,7 +55,7 @@ enum grpc_progress grpc_message_reader_feed(struct grpc_message_reader *reader, 
     size_t left = data.len - used;
     size_t missing = reader->announced_bytes - reader->body.len;
     if (left > missing) {
-        return GRPC_MESSAGE_SECOND;
+        return GRPC_MESSAGE_EXTRA_DATA;
     }
     if (left > 0) {
         buffer_append(&reader->body, data.data + used, left);

@@ -41,7 +41,7 @@ enum grpc_progress {
     GRPC_MESSAGE_COMPRESSED, /* this value and the following ones are errors */
     GRPC_MESSAGE_BAD_FLAG,
     GRPC_MESSAGE_TOO_LARGE,
-    GRPC_MESSAGE_SECOND,
+    GRPC_MESSAGE_EXTRA_DATA,
 };
 
 /* Consumes `data`, and returns the state of the message. After an error, the reader must be reset
@@ -51,7 +51,7 @@ enum grpc_progress grpc_message_reader_feed(struct grpc_message_reader *reader, 
 /* Prepares the reader for the next message, and keeps the body's memory. */
 void grpc_message_reader_reset(struct grpc_message_reader *reader);
 /* Returns the number of bytes needed to complete the prefix or, after the prefix, the message.
- * Feeding at most this many never causes GRPC_MESSAGE_SECOND. */
+ * Feeding at most this many never causes GRPC_MESSAGE_EXTRA_DATA. */
 static inline size_t grpc_message_reader_missing(const struct grpc_message_reader *reader)
 {
     return reader->prefix_bytes < GRPC_PREFIX_BYTES

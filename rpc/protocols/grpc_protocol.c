@@ -19,14 +19,14 @@ bool grpc_take_message(struct rpc_call *call, struct bytes data, struct call_ref
 {
     size_t limit = call->registry->limits.message_bytes;
     size_t before = call->message.body.len;
-    if (!call_hold_request(call, data.len)) {
+    if (!call_charge_request(call, data.len)) {
         return call_refuse(why, RPC_RESOURCE_EXHAUSTED, CALL_BYTES_EXHAUSTED);
     }
     switch (grpc_message_reader_feed(&call->message, data, limit)) {
     case GRPC_MESSAGE_INCOMPLETE:
     case GRPC_MESSAGE_COMPLETE:
         /* The length prefix is not stored, so it is not charged to the memory limit. */
-        call_unhold(call, data.len - (call->message.body.len - before));
+        call_uncharge(call, data.len - (call->message.body.len - before));
         return true;
     case GRPC_MESSAGE_COMPRESSED:
         call_refuse(why, RPC_INTERNAL,
@@ -40,7 +40,7 @@ bool grpc_take_message(struct rpc_call *call, struct bytes data, struct call_ref
         return call_refuse(why, RPC_RESOURCE_EXHAUSTED,
                            "the message is too large: %u bytes (maximum: %zu)",
                            call->message.announced_bytes, limit);
-    case GRPC_MESSAGE_SECOND:
+    case GRPC_MESSAGE_EXTRA_DATA:
         break;
     }
     return call_refuse(why, RPC_UNIMPLEMENTED,
@@ -78,7 +78,7 @@ static void begin(const struct rpc_call *call, struct answer_fields *head)
     begin_head(head, &call->reply_headers);
 }
 
-static enum call_step wrap(struct rpc_call *call, struct error *error)
+static enum call_step encode_reply(struct rpc_call *call, struct error *error)
 {
     (void)error;
     grpc_prefix_write(call->prefix, call->reply.len);
@@ -100,19 +100,19 @@ static bool append(const struct rpc_call *call, struct buffer *out, struct bytes
     return true;
 }
 
-/* Adds grpc-status. For an error, also adds grpc-message and RPC_SERVER_MARK. `space` stores the
+/* Adds grpc-status. For an error, also adds grpc-message and RPC_SERVER_MARK. `storage` stores the
  * values. */
 static void add_status(struct answer_fields *fields, const struct call_registry *registry,
-                       enum rpc_status status, const char *status_message, struct buffer *space)
+                       enum rpc_status status, const char *status_message, struct buffer *storage)
 {
-    uint8_t *text = buffer_reserve(space, 4 + 3 * strlen(status_message));
+    uint8_t *text = buffer_reserve(storage, 4 + 3 * strlen(status_message));
     int len = snprintf((char *)text, 4, "%u", (unsigned)status % 100);
-    space->len = (size_t)len;
+    storage->len = (size_t)len;
     ANSWER_ADD(fields, "grpc-status", bytes_of(text, (size_t)len));
     if (status != RPC_OK) {
         grpc_percent_encode(
-            space, bytes_of_string(status_message)); /* reserved above, so `text` stays valid */
-        ANSWER_ADD(fields, "grpc-message", bytes_of(text + len, space->len - (size_t)len));
+            storage, bytes_of_string(status_message)); /* reserved above, so `text` stays valid */
+        ANSWER_ADD(fields, "grpc-message", bytes_of(text + len, storage->len - (size_t)len));
         if (registry->name != NULL) {
             ANSWER_ADD(fields, RPC_SERVER_MARK, bytes_of_string(registry->name));
         }
@@ -121,23 +121,23 @@ static void add_status(struct answer_fields *fields, const struct call_registry 
 
 void grpc_fill_failure(struct answer_fields *head, const struct call_registry *registry,
                        enum rpc_status status, const char *status_message,
-                       const struct header_list *metadata, struct buffer *space)
+                       const struct header_list *metadata, struct buffer *storage)
 {
     begin_head(head, metadata);
-    add_status(head, registry, status, status_message, space);
+    add_status(head, registry, status, status_message, storage);
 }
 
-/* Adds grpc-status-details-bin if the call has error details. `space` stores the value. */
+/* Adds grpc-status-details-bin if the call has error details. `storage` stores the value. */
 static void add_details(struct answer_fields *fields, const struct rpc_call *call,
-                        enum rpc_status status, const char *status_message, struct buffer *space)
+                        enum rpc_status status, const char *status_message, struct buffer *storage)
 {
-    call_ending_append_status(call, status, status_message, space);
-    if (space->len != 0) {
-        ANSWER_ADD(fields, "grpc-status-details-bin", buffer_bytes(space));
+    call_ending_append_status(call, status, status_message, storage);
+    if (storage->len != 0) {
+        ANSWER_ADD(fields, "grpc-status-details-bin", buffer_bytes(storage));
     }
 }
 
-static void trail(const struct rpc_call *call)
+static void send_trailers(const struct rpc_call *call)
 {
     const struct server_stream *stream = call->stream;
     struct server_session *session = call->session;
@@ -145,18 +145,18 @@ static void trail(const struct rpc_call *call)
     if (stream == NULL) {
         answer_begin(&trailers, 0, call_trailers(call));
         ANSWER_ADD_LITERAL(&trailers, "grpc-status", "0");
-        session->type->trail(session, call->stream_id, &trailers);
+        session->type->send_trailers(session, call->stream_id, &trailers);
         return;
     }
-    struct buffer space = {0};
+    struct buffer storage = {0};
     struct buffer details = {0};
     answer_begin(&trailers, 0, &call->reply_headers);
-    add_status(&trailers, call->registry, stream->status, stream->status_message, &space);
+    add_status(&trailers, call->registry, stream->status, stream->status_message, &storage);
     if (stream->status != RPC_OK) {
         add_details(&trailers, call, stream->status, stream->status_message, &details);
     }
-    session->type->trail(session, call->stream_id, &trailers);
-    buffer_free(&space);
+    session->type->send_trailers(session, call->stream_id, &trailers);
+    buffer_free(&storage);
     buffer_free(&details);
 }
 
@@ -166,27 +166,27 @@ static void fail(struct rpc_call *call, enum rpc_status status, int http_status,
     (void)http_status;
     struct server_session *session = call->session;
     struct answer_fields head;
-    struct buffer space = {0};
+    struct buffer storage = {0};
     struct buffer details = {0};
     struct header_list all = {0};
     if (call->ending != NULL) {
-        call_ending_join(call, metadata, "", &all);
+        call_ending_merge_headers(call, metadata, "", &all);
         metadata = &all;
     }
-    grpc_fill_failure(&head, call->registry, status, status_message, metadata, &space);
+    grpc_fill_failure(&head, call->registry, status, status_message, metadata, &storage);
     add_details(&head, call, status, status_message, &details);
     session->type->answer(session, call->stream_id, &head, false);
-    buffer_free(&space);
+    buffer_free(&storage);
     buffer_free(&details);
     header_list_free(&all);
 }
 
 const struct call_protocol grpc_protocol = {
-    .take = grpc_take_message,
+    .read_body = grpc_take_message,
     .complete = complete,
     .begin = begin,
-    .wrap = wrap,
+    .encode_reply = encode_reply,
     .append = append,
-    .trail = trail,
+    .send_trailers = send_trailers,
     .fail = fail,
 };

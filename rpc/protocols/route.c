@@ -15,9 +15,9 @@
 
 /* ---- path segments ---- */
 
-/* Stores the next segment in `part`, and advances `path` to the following slash. Returns false if
- * no segment is left. */
-static bool take_part(struct bytes *path, struct bytes *part)
+/* Stores the next segment in `segment`, and advances `path` to the following slash. Returns false
+ * if no segment is left. */
+static bool take_segment(struct bytes *path, struct bytes *segment)
 {
     if (path->len == 0 || path->data[0] != '/') {
         return false;
@@ -25,31 +25,32 @@ static bool take_part(struct bytes *path, struct bytes *part)
     const uint8_t *begin = path->data + 1;
     size_t left = path->len - 1;
     const uint8_t *end = left > 0 ? memchr(begin, '/', left) : NULL;
-    *part = bytes_of(begin, end != NULL ? (size_t)(end - begin) : left);
-    *path = bytes_of(begin + part->len, left - part->len);
+    *segment = bytes_of(begin, end != NULL ? (size_t)(end - begin) : left);
+    *path = bytes_of(begin + segment->len, left - segment->len);
     return true;
 }
 
-static bool is_field(struct bytes part)
+static bool is_field(struct bytes segment)
 {
-    return part.len > 2 && part.data[0] == '{' && part.data[part.len - 1] == '}';
+    return segment.len > 2 && segment.data[0] == '{' && segment.data[segment.len - 1] == '}';
 }
 
 /* Removes a trailing slash, because many servers treat /stocks/ as /stocks. */
-static struct bytes without_last_slash(struct bytes path)
+static struct bytes without_trailing_slash(struct bytes path)
 {
     return path.len > 1 && path.data[path.len - 1] == '/' ? bytes_of(path.data, path.len - 1)
                                                           : path;
 }
 
-static bool fits(const struct route *route, struct bytes path)
+static bool route_matches(const struct route *route, struct bytes path)
 {
     struct bytes pattern = bytes_of_string(route->path);
-    struct bytes wanted;
-    struct bytes part;
-    while (take_part(&pattern, &wanted)) {
-        if (!take_part(&path, &part) ||
-            !(is_field(wanted) ? part.len > 0 : bytes_equal(wanted, part))) {
+    struct bytes pattern_segment;
+    struct bytes segment;
+    while (take_segment(&pattern, &pattern_segment)) {
+        if (!take_segment(&path, &segment) ||
+            !(is_field(pattern_segment) ? segment.len > 0
+                                        : bytes_equal(pattern_segment, segment))) {
             return false;
         }
     }
@@ -60,10 +61,10 @@ static bool fits(const struct route *route, struct bytes path)
 
 const struct route *route_find(const struct route_table *table, const char *verb, struct bytes path)
 {
-    path = without_last_slash(path);
+    path = without_trailing_slash(path);
     for (size_t i = 0; i < table->count; i++) {
         const struct route *route = &table->routes[i];
-        if (strcmp(route->verb, verb) == 0 && fits(route, path)) {
+        if (strcmp(route->verb, verb) == 0 && route_matches(route, path)) {
             return route;
         }
     }
@@ -91,10 +92,10 @@ const char *route_allowed_methods(struct route_table *table, struct bytes path)
 
 /* ---- fields ---- */
 
-static const ProtobufCFieldDescriptor *field_of(const struct route *route, struct bytes part)
+static const ProtobufCFieldDescriptor *field_of(const struct route *route, struct bytes segment)
 {
     const ProtobufCMessageDescriptor *type = route->target->method.input;
-    struct bytes name = bytes_of(part.data + 1, part.len - 2);
+    struct bytes name = bytes_of(segment.data + 1, segment.len - 2);
     for (unsigned i = 0; i < type->n_fields; i++) {
         if (bytes_equal(bytes_of_string(type->fields[i].name), name)) {
             return &type->fields[i];
@@ -107,11 +108,11 @@ bool route_add_fields(const struct route *route, struct bytes path, struct buffe
                       struct error *error)
 {
     struct bytes pattern = bytes_of_string(route->path);
-    struct bytes wanted;
-    struct bytes part;
-    while (take_part(&pattern, &wanted) && take_part(&path, &part)) {
-        if (is_field(wanted) &&
-            !message_add_path_part(field_of(route, wanted), part, message, error)) {
+    struct bytes pattern_segment;
+    struct bytes segment;
+    while (take_segment(&pattern, &pattern_segment) && take_segment(&path, &segment)) {
+        if (is_field(pattern_segment) &&
+            !message_add_path_segment(field_of(route, pattern_segment), segment, message, error)) {
             return false;
         }
     }
@@ -129,20 +130,20 @@ static bool is_verb(const char *verb)
     return i < VERBS;
 }
 
-static uint32_t fields_of(const struct route *route)
+static uint32_t field_segment_mask(const struct route *route)
 {
     const struct rpc_method *method = &route->target->method;
     struct bytes pattern = bytes_of_string(route->path);
-    struct bytes part;
+    struct bytes segment;
     uint32_t fields = 0;
     uint32_t bit = 1u << 31;
     assert(method->input != NULL && method->output != NULL && !method->streams &&
-           !method->takes_many);
+           !method->client_streaming);
     assert(is_verb(route->verb) && (strcmp(route->verb, "GET") != 0 || method->reads));
-    for (; take_part(&pattern, &part); bit >>= 1) {
+    for (; take_segment(&pattern, &segment); bit >>= 1) {
         assert(bit != 0 && "a path has more than 32 parts");
-        if (is_field(part)) {
-            const ProtobufCFieldDescriptor *field = field_of(route, part);
+        if (is_field(segment)) {
+            const ProtobufCFieldDescriptor *field = field_of(route, segment);
             assert(field != NULL && field->label != PROTOBUF_C_LABEL_REPEATED &&
                    field->type != PROTOBUF_C_TYPE_MESSAGE);
             (void)field;
@@ -157,7 +158,7 @@ void route_table_add(struct route_table *table, const struct rpc_route *route,
                      const struct call_target *target)
 {
     struct route added = {.verb = route->verb, .path = route->path, .target = target};
-    added.fields = fields_of(&added);
+    added.fields = field_segment_mask(&added);
     table->routes = memory_realloc(table->routes, (table->count + 1) * sizeof *table->routes);
     size_t at = table->count++;
     for (size_t i = 0; i < at; i++) {

@@ -25,30 +25,35 @@
  * thread. */
 struct conversion {
     const ProtobufCMessageDescriptor *type;
-    const struct message_need *needs; /* required fields; NULL for Connect */
+    const struct json_requirement *needs; /* required fields; NULL for Connect */
     bool to_json;
     bool is_common;
     bool ends_line;
     struct bytes from;
     struct buffer to;
-    bool good;
+    bool ok;
     struct error error;
 };
 
-static void convert(struct conversion *it)
+static void convert(struct conversion *conversion)
 {
-    if (it->to_json) {
-        it->good = (it->is_common ? message_to_common_json : message_to_json)(it->type, it->from,
-                                                                              &it->to, &it->error);
-        if (it->good && it->ends_line) {
-            buffer_append(&it->to, "\n", 1); /* for readability in a terminal */
+    if (conversion->to_json) {
+        conversion->ok = (conversion->is_common ? message_to_common_json : message_to_json)(
+            conversion->type, conversion->from, &conversion->to, &conversion->error);
+        if (conversion->ok && conversion->ends_line) {
+            buffer_append(&conversion->to, "\n", 1); /* for readability in a terminal */
         }
-    } else if (it->is_common) {
-        it->good = message_from_common_json(it->type, it->needs, it->from, &it->to, &it->error);
-    } else if (it->needs != NULL) {
-        it->good = message_from_json_needing(it->type, it->needs, it->from, &it->to, &it->error);
+    } else if (conversion->is_common) {
+        conversion->ok =
+            message_from_common_json(conversion->type, conversion->needs, conversion->from,
+                                     &conversion->to, &conversion->error);
+    } else if (conversion->needs != NULL) {
+        conversion->ok =
+            message_from_json_checked(conversion->type, conversion->needs, conversion->from,
+                                      &conversion->to, &conversion->error);
     } else {
-        it->good = message_from_json(it->type, it->from, &it->to, &it->error);
+        conversion->ok = message_from_json(conversion->type, conversion->from, &conversion->to,
+                                           &conversion->error);
     }
 }
 
@@ -70,14 +75,14 @@ static struct conversion conversion_of(const struct rpc_call *call, bool is_repl
 
 /* Swaps the converted message into the call, and charges it to the memory limit in place of the
  * JSON. Returns false if the message exceeds a limit. */
-static bool take_message(struct rpc_call *call, struct buffer *message, struct call_refusal *why)
+static bool store_message(struct rpc_call *call, struct buffer *message, struct call_refusal *why)
 {
     struct buffer *body = &call->message.body;
     struct buffer old = *body;
     size_t limit = call->registry->limits.message_bytes;
     *body = *message;
     *message = old;
-    call_unhold(call, old.len);
+    call_uncharge(call, old.len);
     if (body->len > limit) {
         call_refuse(why, RPC_RESOURCE_EXHAUSTED,
                     "the message is too large: %zu bytes (maximum: %zu)", body->len, limit);
@@ -85,20 +90,20 @@ static bool take_message(struct rpc_call *call, struct buffer *message, struct c
         rpc_call_set_not_overload(call);
         return false;
     }
-    return call_hold(call, body->len) ||
+    return call_charge(call, body->len) ||
            call_refuse(why, RPC_RESOURCE_EXHAUSTED, CALL_BYTES_EXHAUSTED);
 }
 
-static bool take_request(struct rpc_call *call, struct conversion *from, struct call_refusal *why)
+static bool store_request(struct rpc_call *call, struct conversion *from, struct call_refusal *why)
 {
-    if (from->good && call->route != NULL) {
-        from->good = route_add_fields(call->route, web_path_of(call), &from->to, &from->error);
+    if (from->ok && call->route != NULL) {
+        from->ok = route_add_fields(call->route, web_path_of(call), &from->to, &from->error);
     }
-    return from->good ? take_message(call, &from->to, why)
-                      : call_refuse(why, RPC_INVALID_ARGUMENT, "%s", from->error.text);
+    return from->ok ? store_message(call, &from->to, why)
+                    : call_refuse(why, RPC_INVALID_ARGUMENT, "%s", from->error.text);
 }
 
-static void take_reply(struct rpc_call *call, struct conversion *from)
+static void store_reply(struct rpc_call *call, struct conversion *from)
 {
     struct buffer old = call->reply;
     call->reply = from->to;
@@ -108,19 +113,19 @@ static void take_reply(struct rpc_call *call, struct conversion *from)
 /* ---- on the loop thread ---- */
 
 /* Uses the registry's scratch buffer for the output, to avoid an allocation per message. */
-static void borrow_scratch(struct call_registry *registry, struct conversion *it)
+static void borrow_scratch(struct call_registry *registry, struct conversion *conversion)
 {
-    it->to = registry->scratch;
+    conversion->to = registry->scratch;
     registry->scratch = (struct buffer){0};
 }
 
-static void return_scratch(struct call_registry *registry, struct conversion *it)
+static void return_scratch(struct call_registry *registry, struct conversion *conversion)
 {
-    buffer_clear(&it->to);
-    if (it->to.capacity > SCRATCH_KEPT_BYTES) {
-        buffer_free(&it->to);
+    buffer_clear(&conversion->to);
+    if (conversion->to.capacity > SCRATCH_KEPT_BYTES) {
+        buffer_free(&conversion->to);
     }
-    registry->scratch = it->to;
+    registry->scratch = conversion->to;
 }
 
 /* ---- in the thread pool ---- */
@@ -129,26 +134,26 @@ struct call_work {
     struct pool_work base;
     struct call_registry *registry;
     struct rpc_call *call; /* NULL if the call has ended */
-    struct conversion it;
+    struct conversion conversion;
     struct buffer from; /* the input, moved out of the call during the conversion */
 };
 
 /* Charges the input to the memory limit until the job is done, even if the call ends first. A
  * request's charge moves from the call to the job, and back afterwards. A reply is charged here for
  * the first time. */
-static void hold_for_work(struct call_work *work, struct rpc_call *call)
+static void charge_job(struct call_work *work, struct rpc_call *call)
 {
     work->registry = call->registry;
     work->registry->references++;
-    if (!work->it.to_json) {
-        call_unhold(call, work->from.len);
+    if (!work->conversion.to_json) {
+        call_uncharge(call, work->from.len);
     }
     work->registry->stats.call_bytes += work->from.len;
 }
 
-static void unhold_from_work(const struct call_work *work, struct rpc_call *call)
+static void uncharge_job(const struct call_work *work, struct rpc_call *call)
 {
-    if (call != NULL && !work->it.to_json) {
+    if (call != NULL && !work->conversion.to_json) {
         call->held_bytes += work->from.len;
     } else {
         work->registry->stats.call_bytes -= work->from.len;
@@ -157,19 +162,19 @@ static void unhold_from_work(const struct call_work *work, struct rpc_call *call
 
 void call_work_cancel(struct call_work *work)
 {
-    work->base.given_up = true;
+    work->base.is_cancelled = true;
     work->call = NULL;
 }
 
 static void run_work(struct pool_work *base)
 {
-    convert(&((struct call_work *)(void *)base)->it);
+    convert(&((struct call_work *)(void *)base)->conversion);
 }
 
 static void resume_request(struct rpc_call *call, struct conversion *from)
 {
     struct call_refusal why;
-    if (!take_request(call, from, &why)) {
+    if (!store_request(call, from, &why)) {
         call_readmit_and_refuse(call, &why);
     } else if (call->intake != NULL) {
         call_intake_resume(call);
@@ -180,8 +185,8 @@ static void resume_request(struct rpc_call *call, struct conversion *from)
 
 static void resume_reply(struct rpc_call *call, struct conversion *from)
 {
-    if (from->good) {
-        take_reply(call, from);
+    if (from->ok) {
+        store_reply(call, from);
         web_end_reply(call);
         call_finish_reply(call);
     } else {
@@ -193,41 +198,41 @@ static void end_work(struct pool_work *base)
 {
     struct call_work *work = (struct call_work *)(void *)base;
     struct rpc_call *call = work->call;
-    unhold_from_work(work, call);
+    uncharge_job(work, call);
     if (call != NULL) {
-        struct buffer *place = work->it.to_json ? &call->reply : &call->message.body;
+        struct buffer *call_buffer = work->conversion.to_json ? &call->reply : &call->message.body;
         call->work = NULL;
-        *place = work->from;
+        *call_buffer = work->from;
         work->from = (struct buffer){0};
-        if (work->it.to_json) {
-            resume_reply(call, &work->it);
+        if (work->conversion.to_json) {
+            resume_reply(call, &work->conversion);
         } else {
-            resume_request(call, &work->it);
+            resume_request(call, &work->conversion);
         }
     }
     buffer_free(&work->from);
-    buffer_free(&work->it.to);
+    buffer_free(&work->conversion.to);
     call_registry_unref(work->registry);
     free(work);
 }
 
 /* Starts the conversion in the thread pool. Returns false if the caller should convert the message
  * directly, because it is small or there is no pool. */
-static bool begin_work(struct rpc_call *call, const struct conversion *it)
+static bool begin_work(struct rpc_call *call, const struct conversion *conversion)
 {
     struct call_registry *registry = call->registry;
-    if (it->from.len <= LIMIT_LOOP_JSON_BYTES || registry->run_in_pool == NULL) {
+    if (conversion->from.len <= LIMIT_LOOP_JSON_BYTES || registry->run_in_pool == NULL) {
         return false;
     }
     struct call_work *work = memory_zalloc(sizeof *work);
-    struct buffer *place = it->to_json ? &call->reply : &call->message.body;
+    struct buffer *call_buffer = conversion->to_json ? &call->reply : &call->message.body;
     work->base.run = run_work;
     work->base.done = end_work;
     work->call = call;
-    work->it = *it;
-    work->from = *place;
-    *place = (struct buffer){0};
-    hold_for_work(work, call);
+    work->conversion = *conversion;
+    work->from = *call_buffer;
+    *call_buffer = (struct buffer){0};
+    charge_job(work, call);
     call->work = work;
     registry->run_in_pool(registry->pool_context, &work->base);
     return true;
@@ -240,24 +245,25 @@ static enum call_step read_query(struct rpc_call *call, struct call_refusal *why
 {
     struct connect_query query;
     struct buffer text = {0};
-    struct conversion it = conversion_of(call, false);
-    borrow_scratch(call->registry, &it);
+    struct conversion conversion = conversion_of(call, false);
+    borrow_scratch(call->registry, &conversion);
     if (!call->form->is_connect) {
-        it.good = (it.is_common ? message_from_common_query : message_from_query)(
-            it.type, web_query_of(call), &it.to, &it.error);
+        conversion.ok = (conversion.is_common ? message_from_common_query : message_from_query)(
+            conversion.type, web_query_of(call), &conversion.to, &conversion.error);
     } else {
         connect_query_read(web_query_of(call), &query);
-        it.good = connect_query_message(&query, call->form->is_json ? &text : &it.to) ||
-                  error_set(&it.error, "message: invalid base64, although base64=1 is set");
-        if (it.good && call->form->is_json) {
-            it.from = buffer_bytes(&text);
-            convert(&it);
+        conversion.ok =
+            connect_query_message(&query, call->form->is_json ? &text : &conversion.to) ||
+            error_set(&conversion.error, "message: invalid base64, although base64=1 is set");
+        if (conversion.ok && call->form->is_json) {
+            conversion.from = buffer_bytes(&text);
+            convert(&conversion);
         }
     }
-    bool good = take_request(call, &it, why);
-    return_scratch(call->registry, &it);
+    bool ok = store_request(call, &conversion, why);
+    return_scratch(call->registry, &conversion);
     buffer_free(&text);
-    return good ? CALL_STEP_DONE : CALL_STEP_FAILED;
+    return ok ? CALL_STEP_DONE : CALL_STEP_FAILED;
 }
 
 enum call_step web_convert_request(struct rpc_call *call, struct call_refusal *why)
@@ -265,30 +271,30 @@ enum call_step web_convert_request(struct rpc_call *call, struct call_refusal *w
     if (call->headers.is_get) {
         return read_query(call, why);
     }
-    struct conversion it = conversion_of(call, false);
-    if (begin_work(call, &it)) {
+    struct conversion conversion = conversion_of(call, false);
+    if (begin_work(call, &conversion)) {
         return CALL_STEP_LATER;
     }
-    borrow_scratch(call->registry, &it);
-    convert(&it);
-    bool good = take_request(call, &it, why);
-    return_scratch(call->registry, &it);
-    return good ? CALL_STEP_DONE : CALL_STEP_FAILED;
+    borrow_scratch(call->registry, &conversion);
+    convert(&conversion);
+    bool ok = store_request(call, &conversion, why);
+    return_scratch(call->registry, &conversion);
+    return ok ? CALL_STEP_DONE : CALL_STEP_FAILED;
 }
 
 enum call_step web_convert_reply(struct rpc_call *call, struct error *error)
 {
-    struct conversion it = conversion_of(call, true);
-    if (begin_work(call, &it)) {
+    struct conversion conversion = conversion_of(call, true);
+    if (begin_work(call, &conversion)) {
         return CALL_STEP_LATER;
     }
-    borrow_scratch(call->registry, &it);
-    convert(&it);
-    if (it.good) {
-        take_reply(call, &it);
+    borrow_scratch(call->registry, &conversion);
+    convert(&conversion);
+    if (conversion.ok) {
+        store_reply(call, &conversion);
     } else {
-        *error = it.error;
+        *error = conversion.error;
     }
-    return_scratch(call->registry, &it);
-    return it.good ? CALL_STEP_DONE : CALL_STEP_FAILED;
+    return_scratch(call->registry, &conversion);
+    return conversion.ok ? CALL_STEP_DONE : CALL_STEP_FAILED;
 }

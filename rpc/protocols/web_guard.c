@@ -61,25 +61,26 @@ static bool is_address(struct bytes host)
     return inet_pton(AF_INET, text, address) == 1 || inet_pton(AF_INET6, text, address) == 1;
 }
 
-static bool is_name(struct bytes host, const char *name, size_t len)
+static bool name_equals(struct bytes host, const char *name, size_t len)
 {
     return host.len == len && strncasecmp((const char *)host.data, name, len) == 0;
 }
 
-static bool is_below(struct bytes host, const char *name)
+static bool is_subdomain_of(struct bytes host, const char *name)
 {
     size_t len = strlen(name);
     return host.len > len && host.data[host.len - len - 1] == '.' &&
-           is_name(bytes_of(host.data + host.len - len, len), name, len);
+           name_equals(bytes_of(host.data + host.len - len, len), name, len);
 }
 
 /* Returns whether the name is localhost or one of its subdomains (RFC 6761, section 6.3). */
 static bool is_localhost(struct bytes host)
 {
-    return is_name(host, "localhost", strlen("localhost")) || is_below(host, "localhost");
+    return name_equals(host, "localhost", strlen("localhost")) ||
+           is_subdomain_of(host, "localhost");
 }
 
-static bool is_made_of_letters(struct bytes host)
+static bool has_only_host_name_characters(struct bytes host)
 {
     for (size_t i = 0; i < host.len; i++) {
         if (!isalnum(host.data[i]) && strchr("-_.", host.data[i]) == NULL) {
@@ -97,9 +98,9 @@ static bool is_private_name(struct bytes host)
                                           "test",  "svc",      "home.arpa"};
     bool is_private = memchr(host.data, '.', host.len) == NULL;
     for (size_t i = 0; i < sizeof domains / sizeof *domains; i++) {
-        is_private = is_private || is_below(host, domains[i]);
+        is_private = is_private || is_subdomain_of(host, domains[i]);
     }
-    return is_private && is_made_of_letters(host);
+    return is_private && has_only_host_name_characters(host);
 }
 
 /* Returns whether the host is a loopback name or address. A remote browser cannot reach this server
@@ -108,15 +109,15 @@ static bool is_loopback(struct bytes host)
 {
     return is_localhost(host) ||
            (is_address(host) &&
-            (is_name(host, "::1", 3) || (host.len > 4 && memcmp(host.data, "127.", 4) == 0)));
+            (name_equals(host, "::1", 3) || (host.len > 4 && memcmp(host.data, "127.", 4) == 0)));
 }
 
 /* Returns whether the host is in the comma-separated list `names`. */
-static bool is_among(struct bytes host, const char *names)
+static bool is_listed(struct bytes host, const char *names)
 {
     for (const char *at = names; at != NULL && *at != '\0';) {
         size_t len = strcspn(at, ",");
-        if (is_name(host, at, len)) {
+        if (name_equals(host, at, len)) {
             return true;
         }
         at += len + (at[len] == ',');
@@ -130,7 +131,7 @@ static bool check_host(const struct rpc_call *call, struct call_refusal *why)
     const char *authority = authority_of(call);
     struct bytes host = host_of(authority);
     if (host.len == 0 || is_address(host) || (authority[0] != '[' && is_private_name(host)) ||
-        is_among(host, registry->host_names)) {
+        is_listed(host, registry->host_names)) {
         return true;
     }
     const char *option = registry->host_names_option;
@@ -160,9 +161,9 @@ static bool calls_method(const struct rpc_call *call)
 static bool is_foreign_fetch(const struct rpc_call *call, const char *site)
 {
     const char *mode = header_of(call, "sec-fetch-mode");
-    bool is_followed = call->headers.is_get && !calls_method(call) && mode != NULL &&
-                       strcmp(mode, "navigate") == 0;
-    return !is_followed && (strcmp(site, "cross-site") == 0 || strcmp(site, "same-site") == 0);
+    bool is_navigation = call->headers.is_get && !calls_method(call) && mode != NULL &&
+                         strcmp(mode, "navigate") == 0;
+    return !is_navigation && (strcmp(site, "cross-site") == 0 || strcmp(site, "same-site") == 0);
 }
 
 static bool check_origin(const struct rpc_call *call, struct call_refusal *why)
@@ -188,12 +189,12 @@ static bool is_local(const struct rpc_call *call)
            header_of(call, "forwarded") == NULL && header_of(call, "x-forwarded-for") == NULL;
 }
 
-static bool check_change(const struct rpc_call *call, struct call_refusal *why)
+static bool check_browser_write(const struct rpc_call *call, struct call_refusal *why)
 {
-    bool changes = calls_method(call) && !call->target->method.reads;
+    bool is_write = calls_method(call) && !call->target->method.reads;
     bool is_browser =
         header_of(call, "origin") != NULL || header_of(call, "sec-fetch-site") != NULL;
-    if (!changes || !is_browser || is_local(call) || call->registry->admit != NULL) {
+    if (!is_write || !is_browser || is_local(call) || call->registry->admit != NULL) {
         return true;
     }
     return call_refuse(
@@ -204,5 +205,5 @@ static bool check_change(const struct rpc_call *call, struct call_refusal *why)
 
 bool web_guard(const struct rpc_call *call, struct call_refusal *why)
 {
-    return check_host(call, why) && check_origin(call, why) && check_change(call, why);
+    return check_host(call, why) && check_origin(call, why) && check_browser_write(call, why);
 }

@@ -12,10 +12,10 @@
 
 /* Returns whether the client's cached copy is current. If-None-Match holds "*" or a list of ETags,
  * which a proxy may have marked as weak. */
-static bool has_copy(const struct rpc_call *call, const struct call_target *page)
+static bool has_current_copy(const struct rpc_call *call, const struct call_target *page)
 {
-    const char *copies = header_list_find(&call->headers.list, "if-none-match");
-    return copies != NULL && (strcmp(copies, "*") == 0 || strstr(copies, page->etag) != NULL);
+    const char *etags = header_list_find(&call->headers.list, "if-none-match");
+    return etags != NULL && (strcmp(etags, "*") == 0 || strstr(etags, page->etag) != NULL);
 }
 
 static void add_policies(struct answer_fields *head)
@@ -42,14 +42,14 @@ static void add_cache_headers(struct answer_fields *head, const struct call_targ
 static void send_file(const struct call_target *target, struct rpc_call *answer, int http_status,
                       const struct header_list *metadata)
 {
-    bool is_known = http_status == 304;
-    struct bytes body = is_known ? bytes_of(NULL, 0) : target->page->body;
+    bool is_not_modified = http_status == 304;
+    struct bytes body = is_not_modified ? bytes_of(NULL, 0) : target->page->body;
     struct answer_fields head;
     answer_begin(&head, http_status, metadata);
     add_cache_headers(&head, target, http_status);
     add_policies(&head);
-    web_add_common(&head, answer->registry);
-    if (!is_known) {
+    web_add_standard_headers(&head, answer->registry);
+    if (!is_not_modified) {
         ANSWER_ADD(&head, "content-type", bytes_of_string(target->page->content_type));
         web_add_length(&head, body.len);
     }
@@ -65,7 +65,7 @@ static void send_generated(const struct call_target *target, struct rpc_call *an
     answer_begin(&head, 200, metadata);
     ANSWER_ADD_LITERAL(&head, "cache-control", "no-store");
     add_policies(&head);
-    web_add_common(&head, answer->registry);
+    web_add_standard_headers(&head, answer->registry);
     ANSWER_ADD(&head, "content-type", bytes_of_string(target->page->content_type));
     web_add_length(&head, answer->reply.len);
     call_send(answer, &head, buffer_bytes(&answer->reply));
@@ -73,12 +73,12 @@ static void send_generated(const struct call_target *target, struct rpc_call *an
 
 void web_send_page(struct rpc_call *call, const struct call_target *page, int http_status)
 {
-    bool is_known = http_status == 200 && has_copy(call, page);
+    bool is_not_modified = http_status == 200 && has_current_copy(call, page);
     struct rpc_call *answer = call_take_over(call);
     if (page->page->make != NULL) {
         send_generated(page, answer, &call->reply_headers);
     } else {
-        send_file(page, answer, is_known ? 304 : http_status, &call->reply_headers);
+        send_file(page, answer, is_not_modified ? 304 : http_status, &call->reply_headers);
     }
     call_abandon(call);
 }

@@ -16,11 +16,13 @@
 #include "server/server_stream.h"
 #include "web_convert.h"
 
-const struct web_form web_plain = {"application/json", true, false, WEB_ALONE, false};
-const struct web_form web_common = {"application/json", true, false, WEB_ALONE, true};
+const struct web_form web_plain = {"application/json", true, false, WEB_SINGLE_MESSAGE, false};
+const struct web_form web_common = {"application/json", true, false, WEB_SINGLE_MESSAGE, true};
 const struct web_form web_plain_stream = {"application/x-ndjson", true, false, WEB_LINES, false};
-const struct web_form web_connect_json = {"application/json", true, true, WEB_ALONE, false};
-const struct web_form web_connect_proto = {"application/proto", false, true, WEB_ALONE, false};
+const struct web_form web_connect_json = {"application/json", true, true, WEB_SINGLE_MESSAGE,
+                                          false};
+const struct web_form web_connect_proto = {"application/proto", false, true, WEB_SINGLE_MESSAGE,
+                                           false};
 const struct web_form web_connect_json_stream = {"application/connect+json", true, true,
                                                  WEB_ENVELOPES, false};
 const struct web_form web_connect_proto_stream = {"application/connect+proto", false, true,
@@ -30,7 +32,7 @@ const struct web_form web_connect_proto_stream = {"application/connect+proto", f
 
 /* ---- the request ---- */
 
-static bool take(struct rpc_call *call, struct bytes data, struct call_refusal *why)
+static bool read_body(struct rpc_call *call, struct bytes data, struct call_refusal *why)
 {
     size_t limit = call->registry->limits.message_bytes;
     if (call->headers.is_get) {
@@ -48,7 +50,7 @@ static bool take(struct rpc_call *call, struct bytes data, struct call_refusal *
         rpc_call_set_not_overload(call);
         return false;
     }
-    if (!call_hold_request(call, data.len)) {
+    if (!call_charge_request(call, data.len)) {
         return call_refuse(why, RPC_RESOURCE_EXHAUSTED, CALL_BYTES_EXHAUSTED);
     }
     buffer_append_bytes(&call->message.body, data);
@@ -85,7 +87,7 @@ static const char *date_of(struct call_registry *registry)
     return registry->date;
 }
 
-void web_add_common(struct answer_fields *head, struct call_registry *registry)
+void web_add_standard_headers(struct answer_fields *head, struct call_registry *registry)
 {
     ANSWER_ADD(head, "date", bytes_of_string(date_of(registry)));
     ANSWER_ADD_LITERAL(head, "x-content-type-options", "nosniff");
@@ -111,7 +113,7 @@ static void fill_head(struct answer_fields *head, struct call_registry *registry
     answer_begin(head, http_status, metadata);
     ANSWER_ADD(head, "content-type", bytes_of_string(type));
     ANSWER_ADD_LITERAL(head, "cache-control", "no-store");
-    web_add_common(head, registry);
+    web_add_standard_headers(head, registry);
 }
 
 /* ---- successful responses ---- */
@@ -131,7 +133,7 @@ static int http_status_of(const struct rpc_call *call)
     return method->http_status != NULL ? method->http_status(buffer_bytes(&call->reply)) : 200;
 }
 
-static enum call_step wrap(struct rpc_call *call, struct error *error)
+static enum call_step encode_reply(struct rpc_call *call, struct error *error)
 {
     call->http_status = http_status_of(call);
     enum call_step step = call->form->is_json ? web_convert_reply(call, error) : CALL_STEP_DONE;
@@ -254,11 +256,11 @@ void web_end_reply(struct rpc_call *call)
         call->prefix_bytes = GRPC_PREFIX_BYTES;
         append_end(call, &call->reply, RPC_OK, "", call_trailers(call));
     } else if (call->ending != NULL) {
-        call_ending_join(call, NULL, TRAILER, &call->reply_headers);
+        call_ending_merge_headers(call, NULL, TRAILER, &call->reply_headers);
     }
 }
 
-static void conclude(const struct rpc_call *call, struct buffer *out)
+static void append_final_status(const struct rpc_call *call, struct buffer *out)
 {
     const struct server_stream *stream = call->stream;
     if (call->form->framing == WEB_ENVELOPES) {
@@ -285,7 +287,7 @@ static void fail(struct rpc_call *call, enum rpc_status status, int http_status,
         append_error(call, body, status, status_message);
         buffer_append(body, "\n", 1);
         if (call->ending != NULL) {
-            call_ending_join(call, metadata, TRAILER, &all);
+            call_ending_merge_headers(call, metadata, TRAILER, &all);
             metadata = &all;
         }
         fill_head(&head, registry,
@@ -301,7 +303,7 @@ static void fail(struct rpc_call *call, enum rpc_status status, int http_status,
     header_list_free(&all);
 }
 
-const char *web_fill_exhausted(struct answer_fields *head, struct call_registry *registry)
+const char *web_fill_call_limit_error(struct answer_fields *head, struct call_registry *registry)
 {
     static const char body[] =
         "{\"code\":\"resource_exhausted\",\"message\":\"" CALLS_EXHAUSTED "\"}\n";
@@ -314,11 +316,11 @@ const char *web_fill_exhausted(struct answer_fields *head, struct call_registry 
 }
 
 const struct call_protocol web_protocol = {
-    .take = take,
+    .read_body = read_body,
     .complete = complete,
     .begin = begin,
-    .wrap = wrap,
+    .encode_reply = encode_reply,
     .append = append,
-    .conclude = conclude,
+    .append_final_status = append_final_status,
     .fail = fail,
 };

@@ -14,9 +14,9 @@
 
 /* How messages are delimited in a body. */
 enum web_framing {
-    WEB_ALONE,     /* the body is a single message */
-    WEB_LINES,     /* one message per line */
-    WEB_ENVELOPES, /* each message is prefixed with flags and its length */
+    WEB_SINGLE_MESSAGE, /* the body is a single message */
+    WEB_LINES,          /* one message per line */
+    WEB_ENVELOPES,      /* each message is prefixed with flags and its length */
 };
 
 /* The format of a request and its response. */
@@ -40,7 +40,7 @@ extern const struct call_protocol web_protocol;
 
 /* Adds the headers that every non-gRPC response has: the date, and the headers that forbid content
  * sniffing and cross-origin embedding. */
-void web_add_common(struct answer_fields *head, struct call_registry *registry);
+void web_add_standard_headers(struct answer_fields *head, struct call_registry *registry);
 /* Adds WWW-Authenticate if the status is 401, as RFC 9110, section 11.6.1 requires. */
 void web_add_challenge(struct answer_fields *head);
 void web_add_length(struct answer_fields *head, size_t bytes);
@@ -58,6 +58,6 @@ void web_end_reply(struct rpc_call *call);
 
 /* Fills `head` for a request that was refused because there are too many calls. Returns the body,
  * which is a static string. */
-const char *web_fill_exhausted(struct answer_fields *head, struct call_registry *registry);
+const char *web_fill_call_limit_error(struct answer_fields *head, struct call_registry *registry);
 
 #endif

@@ -14,7 +14,7 @@
 #include "connect_query.h"
 #include "server/call_request.h"
 
-#define LARGEST_TIMEOUT_DIGITS 10
+#define MAX_TIMEOUT_DIGITS 10
 
 static const char *header_of(const struct rpc_call *call, const char *name)
 {
@@ -81,7 +81,7 @@ static bool check_target(const struct rpc_call *call, struct call_refusal *why)
     }
     bool is_page = target->method.handler == NULL;
     bool may_get = is_page || (target->method.reads && target->method.input != NULL &&
-                               !target->method.takes_many);
+                               !target->method.client_streaming);
     if (call->headers.is_post ? !is_page : call->headers.is_get && may_get) {
         return true;
     }
@@ -124,7 +124,7 @@ static bool refuse_type(const struct rpc_call *call, const char *type, struct ca
         call_refuse(why, RPC_UNIMPLEMENTED, "gRPC requires HTTP/2, but the request uses HTTP/1.1");
         return set_http_error(why, 505, NULL, NULL);
     }
-    if (call->target->method.takes_many) {
+    if (call->target->method.client_streaming) {
         call_refuse(why, RPC_INVALID_ARGUMENT,
                     "%s is a client-streaming method and does not support the content type "
                     "'%.100s'; use gRPC or Connect",
@@ -142,7 +142,7 @@ static bool refuse_type(const struct rpc_call *call, const char *type, struct ca
 
 /* Selects common JSON for a route. A program may omit the content type. A browser must send one,
  * because a web page could otherwise omit it to avoid the CORS preflight. */
-static bool choose_routed(struct rpc_call *call, struct call_refusal *why)
+static bool choose_route_format(struct rpc_call *call, struct call_refusal *why)
 {
     const char *type = header_of(call, "content-type");
     bool is_page = header_of(call, "origin") != NULL || header_of(call, "sec-fetch-site") != NULL;
@@ -151,7 +151,7 @@ static bool choose_routed(struct rpc_call *call, struct call_refusal *why)
            refuse_type(call, type != NULL ? type : "", why);
 }
 
-static bool choose_posted(struct rpc_call *call, struct call_refusal *why)
+static bool choose_post_format(struct rpc_call *call, struct call_refusal *why)
 {
     const struct rpc_method *method = &call->target->method;
     const char *type = header_of(call, "content-type");
@@ -162,16 +162,17 @@ static bool choose_posted(struct rpc_call *call, struct call_refusal *why)
     }
     type = type != NULL ? type : "";
     const struct web_form *form =
-        form_of(type, version != NULL, method->streams || method->takes_many);
-    bool is_short = method->takes_many && form != NULL && form->framing != WEB_ENVELOPES;
-    if (form == NULL || is_short || (form->is_json && method->input == NULL)) {
+        form_of(type, version != NULL, method->streams || method->client_streaming);
+    bool lacks_envelopes =
+        method->client_streaming && form != NULL && form->framing != WEB_ENVELOPES;
+    if (form == NULL || lacks_envelopes || (form->is_json && method->input == NULL)) {
         return refuse_type(call, type, why);
     }
     call->form = form;
     return true;
 }
 
-static bool choose_queried(struct rpc_call *call, struct call_refusal *why)
+static bool choose_get_format(struct rpc_call *call, struct call_refusal *why)
 {
     struct connect_query query;
     connect_query_read(web_query_of(call), &query);
@@ -213,7 +214,7 @@ static bool check_encoding(const struct rpc_call *call, struct call_refusal *why
     return false;
 }
 
-static bool take_timeout(struct rpc_call *call, struct call_refusal *why)
+static bool parse_timeout(struct rpc_call *call, struct call_refusal *why)
 {
     const char *timeout = header_of(call, "connect-timeout-ms");
     call->headers.timeout_ms = UINT64_MAX; /* ignore any grpc-timeout */
@@ -221,10 +222,10 @@ static bool take_timeout(struct rpc_call *call, struct call_refusal *why)
         return true;
     }
     size_t digits = strspn(timeout, "0123456789");
-    if (digits == 0 || digits > LARGEST_TIMEOUT_DIGITS || timeout[digits] != '\0') {
+    if (digits == 0 || digits > MAX_TIMEOUT_DIGITS || timeout[digits] != '\0') {
         return call_refuse(why, RPC_INVALID_ARGUMENT,
                            "connect-timeout-ms must be a number of at most %d digits",
-                           LARGEST_TIMEOUT_DIGITS);
+                           MAX_TIMEOUT_DIGITS);
     }
     call->headers.timeout_ms = strtoull(timeout, NULL, 10);
     return true;
@@ -248,8 +249,8 @@ bool web_check_headers(struct rpc_call *call, struct call_refusal *why)
     if (call->target->method.handler == NULL) {
         return true;
     }
-    return (call->route != NULL     ? choose_routed(call, why)
-            : call->headers.is_post ? choose_posted(call, why)
-                                    : choose_queried(call, why)) &&
-           check_encoding(call, why) && take_timeout(call, why);
+    return (call->route != NULL     ? choose_route_format(call, why)
+            : call->headers.is_post ? choose_post_format(call, why)
+                                    : choose_get_format(call, why)) &&
+           check_encoding(call, why) && parse_timeout(call, why);
 }

@@ -24,8 +24,8 @@
 
 /* The maximum length of the free list, and the maximum capacity of each buffer of a call in that
  * list. */
-#define FREE_CALLS_KEPT 1024
-#define FREE_BYTES_KEPT 4096
+#define MAX_FREE_CALLS            1024
+#define MAX_RETAINED_BUFFER_BYTES 4096
 /* The fixed memory charge of a call. It covers our structs and nghttp2's, so that empty calls count
  * too. */
 #define CALL_OVERHEAD_BYTES 1024
@@ -33,7 +33,7 @@
  * remaining memory. */
 #define CONNECTION_SHARE 8
 
-void call_move_to(struct rpc_call *call, enum call_state next)
+void call_set_state(struct rpc_call *call, enum call_state next)
 {
     static const bool allowed[4][4] = {
         [CALL_FREE] = {[CALL_RECEIVING] = true, [CALL_SENDING] = true},
@@ -81,7 +81,7 @@ static void unlink_from_session(struct rpc_call *call)
 }
 
 /* Returns a call from the free list, or a newly allocated one. */
-static struct rpc_call *take_free(struct call_registry *registry)
+static struct rpc_call *allocate_call(struct call_registry *registry)
 {
     struct rpc_call *call = registry->free_calls;
     if (call != NULL) {
@@ -104,9 +104,9 @@ struct rpc_call *call_begin(struct server_session *session, int32_t stream_id)
         registry->stats.call_bytes + CALL_OVERHEAD_BYTES > registry->limits.call_bytes) {
         return NULL;
     }
-    struct rpc_call *call = take_free(registry);
+    struct rpc_call *call = allocate_call(registry);
     registry->stats.calls++;
-    call_move_to(call, CALL_RECEIVING);
+    call_set_state(call, CALL_RECEIVING);
     call->protocol = &grpc_protocol;
     call->stream_id = stream_id;
     call->headers.timeout_ms = UINT64_MAX;
@@ -117,8 +117,8 @@ struct rpc_call *call_begin(struct server_session *session, int32_t stream_id)
 struct rpc_call *call_take_over(struct rpc_call *call)
 {
     struct server_session *session = call->session;
-    struct rpc_call *other = take_free(call->registry);
-    call_move_to(other, CALL_SENDING);
+    struct rpc_call *other = allocate_call(call->registry);
+    call_set_state(other, CALL_SENDING);
     other->protocol = call->protocol;
     other->form = call->form;
     other->stream_id = call->stream_id;
@@ -128,7 +128,7 @@ struct rpc_call *call_take_over(struct rpc_call *call)
     return other;
 }
 
-void call_discard(struct rpc_call *call)
+void call_destroy(struct rpc_call *call)
 {
     header_list_free(&call->headers.list);
     header_list_free(&call->reply_headers);
@@ -137,10 +137,10 @@ void call_discard(struct rpc_call *call)
     free(call);
 }
 
-static void keep_small(struct buffer *buffer)
+static void clear_and_trim(struct buffer *buffer)
 {
     buffer_clear(buffer);
-    if (buffer->capacity > FREE_BYTES_KEPT) {
+    if (buffer->capacity > MAX_RETAINED_BUFFER_BYTES) {
         buffer_free(buffer);
     }
 }
@@ -154,28 +154,28 @@ static void release(struct rpc_call *call)
     }
     struct call_registry *registry = call->registry;
     if (call->trace != NULL) {
-        registry->follower.end(registry->notice_context, call->trace);
+        registry->call_tracer.end(registry->hook_context, call->trace);
     }
     if (call->is_stream) {
         server_stream_free(call->stream);
         registry->stats.streams--;
     }
-    call_unhold(call, call->held_bytes);
+    call_uncharge(call, call->held_bytes);
     if (call->caller != NULL) {
-        registry->let_go(call->caller);
+        registry->release_caller(call->caller);
     }
     if (call->account != NULL) {
-        registry->count_out(call->account, call->target->number);
+        registry->release_call_slot(call->account, call->target->number);
     }
     free(call->fallback_denial);
     free(call->refusal);
     if (call->ending != NULL) {
         call_ending_free(call->ending);
     }
-    keep_small(&call->headers.list.text);
-    keep_small(&call->reply_headers.text);
-    keep_small(&call->message.body);
-    keep_small(&call->reply);
+    clear_and_trim(&call->headers.list.text);
+    clear_and_trim(&call->reply_headers.text);
+    clear_and_trim(&call->message.body);
+    clear_and_trim(&call->reply);
     *call = (struct rpc_call){
         .registry = registry,
         .headers.list.text = call->headers.list.text,
@@ -184,11 +184,11 @@ static void release(struct rpc_call *call)
         .reply = call->reply,
         .next = registry->free_calls,
     };
-    if (registry->free_count < FREE_CALLS_KEPT) {
+    if (registry->free_count < MAX_FREE_CALLS) {
         registry->free_calls = call;
         registry->free_count++;
     } else {
-        call_discard(call);
+        call_destroy(call);
     }
     call_registry_unref(registry);
 }
@@ -207,7 +207,7 @@ void call_end(struct rpc_call *call)
     }
     deadline_queue_remove(&call->registry->deadlines, &call->deadline);
     unlink_from_session(call);
-    call_move_to(call, CALL_FREE);
+    call_set_state(call, CALL_FREE);
     release(call);
 }
 
@@ -250,7 +250,7 @@ void call_keep_deadline_only(struct rpc_call *call)
     }
 }
 
-bool call_hold(struct rpc_call *call, size_t bytes)
+bool call_charge(struct rpc_call *call, size_t bytes)
 {
     struct call_registry *registry = call->registry;
     if (bytes > registry->limits.call_bytes ||
@@ -278,19 +278,19 @@ static bool is_within_share(const struct rpc_call *call)
     return held / CONNECTION_SHARE <= left;
 }
 
-bool call_hold_request(struct rpc_call *call, size_t bytes)
+bool call_charge_request(struct rpc_call *call, size_t bytes)
 {
-    if (!call_hold(call, bytes)) {
+    if (!call_charge(call, bytes)) {
         return false;
     }
     if (!is_within_share(call)) {
-        call_unhold(call, bytes);
+        call_uncharge(call, bytes);
         return false;
     }
     return true;
 }
 
-void call_unhold(struct rpc_call *call, size_t bytes)
+void call_uncharge(struct rpc_call *call, size_t bytes)
 {
     assert(bytes <= call->held_bytes && bytes <= call->registry->stats.call_bytes);
     call->held_bytes -= bytes;
@@ -299,17 +299,17 @@ void call_unhold(struct rpc_call *call, size_t bytes)
 
 void call_handle(struct rpc_call *call)
 {
-    call_move_to(call, CALL_HANDLED);
+    call_set_state(call, CALL_HANDLED);
     call_keep_deadline_only(call);
     call->registry->stats.calls_total++;
     call->in_handler = true;
-    if (call->registry->follows && call->target->number != SIZE_MAX &&
-        !call->target->method.streams && !call->target->method.takes_many) {
-        call->trace = call->registry->follower.begin(call->registry->notice_context, call);
+    if (call->registry->tracing_enabled && call->target->number != SIZE_MAX &&
+        !call->target->method.streams && !call->target->method.client_streaming) {
+        call->trace = call->registry->call_tracer.begin(call->registry->hook_context, call);
     }
     call->target->method.handler(call->target->context, call, buffer_bytes(&call->message.body));
     if (call->trace != NULL) {
-        call->registry->follower.returned(call->registry->notice_context, call->trace);
+        call->registry->call_tracer.returned(call->registry->hook_context, call->trace);
     }
     (void)call_leave_handler(call);
 }
@@ -321,9 +321,9 @@ bool call_leave_handler(struct rpc_call *call)
         release(call);
         return false;
     }
-    call_unhold(call, call->message.body.len);
+    call_uncharge(call, call->message.body.len);
     grpc_message_reader_reset(&call->message);
-    keep_small(&call->message.body);
+    clear_and_trim(&call->message.body);
     return true;
 }
 
@@ -365,16 +365,16 @@ void call_report_outcome(struct rpc_call *call, enum rpc_status status, struct b
     };
     call->outcome_reported = true;
     if (registry->on_outcome != NULL) {
-        registry->on_outcome(registry->notice_context, &outcome);
+        registry->on_outcome(registry->hook_context, &outcome);
     }
     if (call->trace != NULL) {
-        registry->follower.answered(registry->notice_context, call->trace, &outcome);
+        registry->call_tracer.answered(registry->hook_context, call->trace, &outcome);
     }
 }
 
 void call_notify_cancelled(struct rpc_call *call)
 {
-    void (*cancelled)(void *context, struct rpc_call *of) = call->cancelled;
+    void (*cancelled)(void *context, struct rpc_call *cancelled_call) = call->cancelled;
     call->cancelled = NULL;
     call_intake_close(call);
     if (cancelled != NULL) {
@@ -390,8 +390,9 @@ void call_abandon(struct rpc_call *call)
         call_end(call);
         return;
     }
-    bool is_late = call->deadline_ms <= call->registry->now_ms;
-    call_report_outcome(call, is_late ? RPC_DEADLINE_EXCEEDED : RPC_CANCELLED, bytes_of(NULL, 0));
+    bool deadline_passed = call->deadline_ms <= call->registry->now_ms;
+    call_report_outcome(call, deadline_passed ? RPC_DEADLINE_EXCEEDED : RPC_CANCELLED,
+                        bytes_of(NULL, 0));
     deadline_queue_remove(&call->registry->deadlines, &call->deadline);
     unlink_from_session(call);
     call_notify_cancelled(call);
@@ -404,11 +405,11 @@ void call_abandon(struct rpc_call *call)
 void call_update_timeout(struct rpc_call *call)
 {
     struct deadline_queue *deadlines = &call->registry->deadlines;
-    uint64_t taking_ms = server_stream_stall_deadline_ms(call);
+    uint64_t send_stall_ms = server_stream_stall_deadline_ms(call);
     uint64_t due_ms = call_intake_stall_deadline_ms(call);
-    due_ms = taking_ms < due_ms ? taking_ms : due_ms;
+    due_ms = send_stall_ms < due_ms ? send_stall_ms : due_ms;
     due_ms = call->deadline_ms < due_ms ? call->deadline_ms : due_ms;
-    if (call->deadline.place == 0 || due_ms < call->deadline.due_ms) {
+    if (call->deadline.heap_position == 0 || due_ms < call->deadline.due_ms) {
         deadline_queue_remove(deadlines, &call->deadline);
         if (due_ms != UINT64_MAX) {
             deadline_queue_add(deadlines, &call->deadline, due_ms);
@@ -427,8 +428,8 @@ void call_registry_expire(struct call_registry *registry)
     while ((entry = deadline_queue_first(&registry->deadlines)) != NULL &&
            entry->due_ms <= registry->now_ms) {
         struct rpc_call *call = call_of_deadline(entry);
-        bool is_late = call->deadline_ms <= registry->now_ms;
-        if (!is_late && call_intake_stall_deadline_ms(call) <= registry->now_ms) {
+        bool deadline_passed = call->deadline_ms <= registry->now_ms;
+        if (!deadline_passed && call_intake_stall_deadline_ms(call) <= registry->now_ms) {
             call_intake_time_out(call);
             continue;
         }
@@ -436,7 +437,7 @@ void call_registry_expire(struct call_registry *registry)
             server_stream_expire(call);
             continue;
         }
-        if (is_late) {
+        if (deadline_passed) {
             call_answer_failure(call, RPC_DEADLINE_EXCEEDED, 0,
                                 rpc_status_text(RPC_DEADLINE_EXCEEDED), &call->reply_headers);
         } else if (call->is_stream) {

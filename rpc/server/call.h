@@ -114,12 +114,12 @@ void call_start_timeouts(struct rpc_call *call);
 void call_keep_deadline_only(struct rpc_call *call);
 /* Charges `bytes` to the call. Returns false, and charges nothing, if that would exceed the
  * server's memory limit for calls. */
-bool call_hold(struct rpc_call *call, size_t bytes);
-/* Like call_hold, for request data. It also fails if the connection would take more than its share
- * of the remaining memory. Otherwise a client that never finishes its requests could lock out all
- * others. */
-bool call_hold_request(struct rpc_call *call, size_t bytes);
-void call_unhold(struct rpc_call *call, size_t bytes);
+bool call_charge(struct rpc_call *call, size_t bytes);
+/* Like call_charge, for request data. It also fails if the connection would take more than its
+ * share of the remaining memory. Otherwise a client that never finishes its requests could lock out
+ * all others. */
+bool call_charge_request(struct rpc_call *call, size_t bytes);
+void call_uncharge(struct rpc_call *call, size_t bytes);
 /* Moves the call from RECEIVING to HANDLED and runs the handler. The call may be freed on
  * return. */
 void call_handle(struct rpc_call *call);
@@ -154,9 +154,9 @@ void call_send(struct rpc_call *call, const struct answer_fields *head, struct b
  * bytes copied, which is 0 if none are available yet or the body has ended. */
 size_t call_answer_read(struct rpc_call *call, uint8_t *out, size_t length);
 /* Returns whether the whole response body has been read. */
-bool call_answer_is_over(struct rpc_call *call);
+bool call_answer_is_complete(struct rpc_call *call);
 /* Returns the number of bytes that can be read now. */
-size_t call_answer_ready(const struct rpc_call *call);
+size_t call_answer_available_bytes(const struct rpc_call *call);
 /* Returns the number of unread bytes of a unary response. */
 static inline size_t call_body_left(const struct rpc_call *call)
 {
@@ -165,10 +165,10 @@ static inline size_t call_body_left(const struct rpc_call *call)
 
 /* ---- internal to call*.c and server_stream.c ---- */
 
-void call_move_to(struct rpc_call *call, enum call_state next);
+void call_set_state(struct rpc_call *call, enum call_state next);
 /* Removes the call from its session and releases it. */
 void call_end(struct rpc_call *call);
-void call_discard(struct rpc_call *call);
+void call_destroy(struct rpc_call *call);
 /* Creates a second call, in SENDING, to carry a response that bypasses the handler. The new call
  * takes over the stream and the protocol of `call`, whose session becomes NULL. */
 struct rpc_call *call_take_over(struct rpc_call *call);

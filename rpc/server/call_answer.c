@@ -47,14 +47,14 @@ size_t call_answer_read(struct rpc_call *call, uint8_t *out, size_t length)
     return used;
 }
 
-size_t call_answer_ready(const struct rpc_call *call)
+size_t call_answer_available_bytes(const struct rpc_call *call)
 {
     return call->stream != NULL ? server_stream_held_bytes(call->stream) : call_body_left(call);
 }
 
-bool call_answer_is_over(struct rpc_call *call)
+bool call_answer_is_complete(struct rpc_call *call)
 {
-    return call->stream != NULL ? server_stream_is_over(call) : call_body_left(call) == 0;
+    return call->stream != NULL ? server_stream_check_ended(call) : call_body_left(call) == 0;
 }
 
 /* ---- for protocols ---- */
@@ -62,16 +62,16 @@ bool call_answer_is_over(struct rpc_call *call)
 /* Charges the reply to the memory limit. The work is already done, so the reply is accepted even
  * over the limit. The exception is a client that is behind on reading its replies: then the call
  * ends, the session fails, and this function returns false. */
-static bool hold_reply(struct rpc_call *call)
+static bool charge_reply(struct rpc_call *call)
 {
     struct server_session *session = call->session;
-    if (call_hold(call, call->reply.len)) {
+    if (call_charge(call, call->reply.len)) {
         return true;
     }
-    if (session->behind) {
+    if (session->has_unsent_replies) {
         call_end(call);
-        server_session_fault(
-            session, "is not reading its replies while the server is over its memory limit");
+        server_session_fail(session,
+                            "is not reading its replies while the server is over its memory limit");
         return false;
     }
     call->held_bytes += call->reply.len;
@@ -85,7 +85,7 @@ void call_send(struct rpc_call *call, const struct answer_fields *head, struct b
     assert(call->state == CALL_SENDING);
     call->body = body;
     session->reply_bytes += call_body_left(call);
-    if (!hold_reply(call)) {
+    if (!charge_reply(call)) {
         return;
     }
     session->type->answer(session, call->stream_id, head, !call->headers.is_head);
@@ -123,7 +123,7 @@ bool rpc_call_is_from_node(const struct rpc_call *call)
 {
     const struct server_session *session = call->session;
     return session != NULL && session->tls != NULL && session->registry->is_node != NULL &&
-           session->registry->is_node(session->registry->notice_context, session->tls);
+           session->registry->is_node(session->registry->hook_context, session->tls);
 }
 
 /* Finds a cookie in a header value such as "a=1; b=2" (RFC 6265, section 4.2). */
@@ -180,7 +180,7 @@ void *rpc_call_account(const struct rpc_call *call)
 void rpc_call_set_caller(struct rpc_call *call, void *caller)
 {
     if (call->caller != NULL) {
-        call->registry->let_go(call->caller);
+        call->registry->release_caller(call->caller);
     }
     call->caller = caller;
 }
@@ -208,7 +208,7 @@ void *rpc_call_trace(const struct rpc_call *call)
 
 void rpc_call_set_trace(struct rpc_call *call, void *trace)
 {
-    assert(call->state == CALL_HANDLED && call->trace == NULL && call->registry->follows);
+    assert(call->state == CALL_HANDLED && call->trace == NULL && call->registry->tracing_enabled);
     call->trace = trace;
 }
 
@@ -252,17 +252,17 @@ void rpc_call_set_metadata(struct rpc_call *call, const char *name, const char *
 }
 
 /* Retry-After is in whole seconds, so the delay is rounded up to at least 1 second. */
-void rpc_call_set_retry_delay(struct rpc_call *call, uint64_t pause_ms)
+void rpc_call_set_retry_delay(struct rpc_call *call, uint64_t delay_ms)
 {
     char text[24];
     bool is_web = call->protocol == &web_protocol;
     if (is_web) {
-        uint64_t seconds = (pause_ms + 999) / 1000;
+        uint64_t seconds = (delay_ms + 999) / 1000;
         snprintf(text, sizeof text, "%" PRIu64, seconds > 0 ? seconds : 1);
     } else {
-        snprintf(text, sizeof text, "%" PRIu64, pause_ms);
+        snprintf(text, sizeof text, "%" PRIu64, delay_ms);
     }
-    if (is_web || pause_ms > 0) {
+    if (is_web || delay_ms > 0) {
         rpc_call_set_metadata(call, is_web ? "retry-after" : RPC_RETRY_PUSHBACK, text);
     }
 }
@@ -300,7 +300,7 @@ static void reply(struct rpc_call *call)
     if (call->intake != NULL) {
         call_intake_close(call);
     }
-    switch (call->protocol->wrap(call, &error)) {
+    switch (call->protocol->encode_reply(call, &error)) {
     case CALL_STEP_DONE:
         call_finish_reply(call);
         return;
@@ -316,7 +316,7 @@ void call_finish_reply(struct rpc_call *call)
 {
     call->registry->stats.calls -= !call->is_stream;
     deadline_queue_remove(&call->registry->deadlines, &call->deadline);
-    call_move_to(call, CALL_SENDING);
+    call_set_state(call, CALL_SENDING);
     struct answer_fields head;
     call->protocol->begin(call, &head);
     call_send(call, &head, buffer_bytes(&call->reply));
@@ -341,9 +341,9 @@ void rpc_call_reply_take(struct rpc_call *call, struct buffer *message)
 
 /* Makes a status message valid UTF-8, and returns its length. Truncated text is shortened to a
  * character boundary. In invalid text, every non-ASCII byte becomes '?'. */
-static size_t sanitize_message(char *text, size_t len, bool cut)
+static size_t sanitize_message(char *text, size_t len, bool truncated)
 {
-    while (cut && len > 0 && ((unsigned char)text[len] & 0xc0) == 0x80) {
+    while (truncated && len > 0 && ((unsigned char)text[len] & 0xc0) == 0x80) {
         len--;
     }
     if (!bytes_is_utf8(bytes_of(text, len))) {
@@ -371,8 +371,8 @@ void rpc_call_fail(struct rpc_call *call, enum rpc_status status, const char *fo
     int len = vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
     assert(len >= 0);
-    bool cut = len > LIMIT_STATUS_MESSAGE_BYTES;
-    sanitize_message(text, cut ? LIMIT_STATUS_MESSAGE_BYTES : (size_t)len, cut);
+    bool truncated = len > LIMIT_STATUS_MESSAGE_BYTES;
+    sanitize_message(text, truncated ? LIMIT_STATUS_MESSAGE_BYTES : (size_t)len, truncated);
     if (call->stream != NULL) {
         server_stream_end(call, status, text);
         return;

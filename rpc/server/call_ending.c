@@ -61,18 +61,18 @@ void rpc_call_add_detail(struct rpc_call *call, const char *type, struct bytes m
     assert(call->state == CALL_HANDLED);
     buffer_printf(&url, TYPE_PREFIX "%s", type);
     wire_put_tag(details, STATUS_DETAILS, WIRE_BYTES);
-    size_t began = wire_begin_part(details);
+    size_t value_offset = wire_begin_delimited(details);
     put_text(details, ANY_TYPE, buffer_bytes(&url));
     put_text(details, ANY_VALUE, message);
-    wire_end_part(details, began);
+    wire_end_delimited(details, value_offset);
     assert(details->len <= LIMIT_STATUS_DETAILS_BYTES);
     buffer_free(&url);
 }
 
 /* ---- for protocols ---- */
 
-void call_ending_join(const struct rpc_call *call, const struct header_list *metadata,
-                      const char *prefix, struct header_list *out)
+void call_ending_merge_headers(const struct rpc_call *call, const struct header_list *metadata,
+                               const char *prefix, struct header_list *out)
 {
     const struct header_list *trailers = call_trailers(call);
     struct buffer name = {0};

@@ -26,8 +26,8 @@ static inline const struct header_list *call_trailers(const struct rpc_call *cal
 
 /* Merges headers and trailers for a response that must send both at the start. Appends `metadata`
  * (may be NULL) to `out`, and then each trailer with `prefix` before its name. */
-void call_ending_join(const struct rpc_call *call, const struct header_list *metadata,
-                      const char *prefix, struct header_list *out);
+void call_ending_merge_headers(const struct rpc_call *call, const struct header_list *metadata,
+                               const char *prefix, struct header_list *out);
 
 /* Appends the value of grpc-status-details-bin, or nothing if the call has no details. */
 void call_ending_append_status(const struct rpc_call *call, enum rpc_status status,

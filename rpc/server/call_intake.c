@@ -42,7 +42,7 @@ static bool deliver_message(struct rpc_call *call)
 static bool feed(struct rpc_call *call, struct bytes part)
 {
     struct call_refusal why;
-    if (!call->protocol->take(call, part, &why)) {
+    if (!call->protocol->read_body(call, part, &why)) {
         call_refuse_request(call, &why);
         return false;
     }
@@ -63,7 +63,7 @@ static bool feed(struct rpc_call *call, struct bytes part)
 
 /* Delivers messages from `data` while the handler wants more, and stores the number of bytes
  * consumed in `used`. Returns false like deliver_message. */
-static bool deliver(struct rpc_call *call, struct bytes data, bool has_waited, size_t *used)
+static bool deliver(struct rpc_call *call, struct bytes data, bool was_buffered, size_t *used)
 {
     struct call_intake *intake = call->intake;
     *used = 0;
@@ -71,9 +71,9 @@ static bool deliver(struct rpc_call *call, struct bytes data, bool has_waited, s
         size_t left = data.len - *used;
         size_t missing = grpc_message_reader_missing(&call->message);
         size_t part = left < missing ? left : missing;
-        if (has_waited) {
-            call_unhold(call, part); /* the protocol charges these bytes again */
-            intake->taken += part;
+        if (was_buffered) {
+            call_uncharge(call, part); /* the protocol charges these bytes again */
+            intake->consumed += part;
         }
         if (!feed(call, bytes_of(data.data + *used, part))) {
             return false;
@@ -88,7 +88,7 @@ static bool deliver(struct rpc_call *call, struct bytes data, bool has_waited, s
 static void deliver_end(struct rpc_call *call)
 {
     struct call_intake *intake = call->intake;
-    void (*on_end)(void *context, struct rpc_call *of) = intake->on_end;
+    void (*on_end)(void *context, struct rpc_call *ended_call) = intake->on_end;
     void *context = intake->context;
     if (grpc_message_reader_begun(&call->message)) {
         struct call_refusal why;
@@ -107,11 +107,11 @@ static void after_delivery(struct rpc_call *call, size_t used)
 {
     const struct call_intake *intake = call->intake;
     if (used != 0) {
-        call->session->type->taken(call->session, call->stream_id, used);
+        call->session->type->consumed(call->session, call->stream_id, used);
     }
     if (intake->waiting.len != 0 && intake->wanted > 0 && call->work == NULL) {
         stream_task_add(call->registry, &call->intake->task);
-    } else if (intake->has_end && intake->waiting.len == 0 && call->work == NULL) {
+    } else if (intake->input_ended && intake->waiting.len == 0 && call->work == NULL) {
         deliver_end(call);
     } else if (call_intake_stall_deadline_ms(call) != UINT64_MAX) {
         call_update_timeout(call);
@@ -123,13 +123,13 @@ static void after_delivery(struct rpc_call *call, size_t used)
 static void discard_consumed(struct call_intake *intake)
 {
     struct buffer *waiting = &intake->waiting;
-    if (intake->taken == waiting->len) {
+    if (intake->consumed == waiting->len) {
         buffer_free(waiting);
-        intake->taken = 0;
-    } else if (intake->taken > waiting->len / 2) {
-        waiting->len -= intake->taken;
-        memmove(waiting->data, waiting->data + intake->taken, waiting->len);
-        intake->taken = 0;
+        intake->consumed = 0;
+    } else if (intake->consumed > waiting->len / 2) {
+        waiting->len -= intake->consumed;
+        memmove(waiting->data, waiting->data + intake->consumed, waiting->len);
+        intake->consumed = 0;
     }
 }
 
@@ -138,20 +138,20 @@ static void run_task(struct stream_task *task)
     struct call_intake *intake =
         (struct call_intake *)(void *)((char *)task - offsetof(struct call_intake, task));
     struct rpc_call *call = intake->call;
-    if (call->registry->stopping && call->stream == NULL && !intake->has_end) {
+    if (call->registry->stopping && call->stream == NULL && !intake->input_ended) {
         struct call_refusal why;
         call_refuse(&why, RPC_UNAVAILABLE, STREAM_STOPPING);
         call_refuse_request(call, &why);
         return;
     }
-    size_t left = intake->waiting.len - intake->taken;
+    size_t left = intake->waiting.len - intake->consumed;
     size_t used;
     if (left == 0 || call->in_handler) {
         return; /* a handler that is closing the server still uses its message */
     }
     call->received_ms = call->registry->now_ms;
     if (deliver(call,
-                bytes_of(intake->waiting.data + intake->taken,
+                bytes_of(intake->waiting.data + intake->consumed,
                          left < BYTES_PER_TASK ? left : BYTES_PER_TASK),
                 true, &used)) {
         discard_consumed(intake);
@@ -161,7 +161,7 @@ static void run_task(struct stream_task *task)
 
 /* ---- for sessions ---- */
 
-void call_intake_take(struct rpc_call *call, struct bytes data)
+void call_intake_feed(struct rpc_call *call, struct bytes data)
 {
     struct call_intake *intake = call->intake;
     size_t used = 0;
@@ -169,7 +169,7 @@ void call_intake_take(struct rpc_call *call, struct bytes data)
     if (intake->waiting.len == 0 && !deliver(call, data, false, &used)) {
         return;
     }
-    if (!call_hold_request(call, data.len - used)) {
+    if (!call_charge_request(call, data.len - used)) {
         struct call_refusal why;
         call_refuse(&why, RPC_RESOURCE_EXHAUSTED, CALL_BYTES_EXHAUSTED);
         call_refuse_request(call, &why);
@@ -181,14 +181,14 @@ void call_intake_take(struct rpc_call *call, struct bytes data)
 
 void call_intake_end(struct rpc_call *call)
 {
-    call->intake->has_end = true;
+    call->intake->input_ended = true;
     after_delivery(call, 0);
 }
 
 bool call_intake_is_full(const struct rpc_call *call)
 {
     const struct call_intake *intake = call->intake;
-    return intake != NULL && intake->waiting.len - intake->taken >= LIMIT_STREAM_BYTES;
+    return intake != NULL && intake->waiting.len - intake->consumed >= LIMIT_STREAM_BYTES;
 }
 
 /* ---- for the other call modules ---- */
@@ -220,27 +220,28 @@ void call_intake_close(struct rpc_call *call)
     if (intake == NULL) {
         return;
     }
-    size_t left = intake->waiting.len - intake->taken;
+    size_t left = intake->waiting.len - intake->consumed;
     call->intake = NULL;
     if (call->work != NULL) { /* a request conversion, since there is no reply yet */
         call_work_cancel(call->work);
         call->work = NULL;
     }
-    call_unhold(call, left);
+    call_uncharge(call, left);
     stream_task_remove(call->registry, &intake->task);
     buffer_free(&intake->waiting);
     free(intake);
     if (left != 0 && session != NULL && !session->disconnected) {
-        session->type->taken(session, call->stream_id, left);
+        session->type->consumed(session, call->stream_id, left);
     }
 }
 
 uint64_t call_intake_stall_deadline_ms(const struct rpc_call *call)
 {
     const struct call_intake *intake = call->intake;
-    bool is_half = intake != NULL && grpc_message_reader_begun(&call->message) &&
-                   intake->waiting.len == 0 && call->work == NULL;
-    return is_half ? call->received_ms + call->registry->limits.stall_timeout_ms : UINT64_MAX;
+    bool is_mid_message = intake != NULL && grpc_message_reader_begun(&call->message) &&
+                          intake->waiting.len == 0 && call->work == NULL;
+    return is_mid_message ? call->received_ms + call->registry->limits.stall_timeout_ms
+                          : UINT64_MAX;
 }
 
 void call_intake_time_out(struct rpc_call *call)

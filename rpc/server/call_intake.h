@@ -3,7 +3,7 @@
  * handler has requested, and buffers the rest.
  *
  *      headers -> call_intake_open: the handler runs
- *      bytes   -> call_intake_take -> on_message, ... -> on_end
+ *      bytes   -> call_intake_feed -> on_message, ... -> on_end
  *                       |                ^
  *        none requested v                | rpc_call_want, at the end of the loop iteration
  *                    `waiting`, at most one HTTP/2 window
@@ -22,10 +22,10 @@ struct call_intake {
     void (*on_end)(void *context, struct rpc_call *call);
     void *context;
     size_t wanted;           /* messages that the handler has requested but not received */
-    struct buffer waiting;   /* buffered input; a message starts at offset `taken` */
-    size_t taken;            /* bytes of `waiting` already consumed */
+    struct buffer waiting;   /* buffered input; a message starts at offset `consumed` */
+    size_t consumed;         /* bytes of `waiting` already consumed */
     struct stream_task task; /* task that delivers buffered messages */
-    bool has_end;            /* the client has finished sending */
+    bool input_ended;        /* the client has finished sending */
 };
 
 /* ---- for call_request.c ---- */
@@ -36,7 +36,7 @@ bool call_intake_open(struct rpc_call *call, struct call_refusal *why);
 
 /* ---- for sessions, while call->intake is set; the call may be freed on return ---- */
 
-void call_intake_take(struct rpc_call *call, struct bytes data);
+void call_intake_feed(struct rpc_call *call, struct bytes data);
 void call_intake_end(struct rpc_call *call);
 /* Returns whether the buffered input has reached LIMIT_STREAM_BYTES. A session without flow-control
  * windows should then stop reading. */

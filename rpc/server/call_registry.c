@@ -14,14 +14,14 @@
 #include "base/limits.h"
 #include "call.h"
 
-static size_t or_default_size(size_t value, size_t otherwise)
+static size_t or_default_size(size_t value, size_t fallback)
 {
-    return value != 0 ? value : otherwise;
+    return value != 0 ? value : fallback;
 }
 
-static uint64_t or_default_ms(uint64_t value, uint64_t otherwise)
+static uint64_t or_default_ms(uint64_t value, uint64_t fallback)
 {
-    return value != 0 ? value : otherwise;
+    return value != 0 ? value : fallback;
 }
 
 static struct rpc_server_limits limits_with_defaults(const struct rpc_server_limits *from)
@@ -58,7 +58,7 @@ static struct call_target *slot_of(const struct call_registry *registry, struct 
     }
 }
 
-static struct call_target *add(struct call_registry *registry, const char *path)
+static struct call_target *add_target(struct call_registry *registry, const char *path)
 {
     struct call_target *slot = slot_of(registry, bytes_of_string(path));
     assert(slot->path == NULL); /* paths must be unique */
@@ -69,7 +69,7 @@ static struct call_target *add(struct call_registry *registry, const char *path)
 static struct call_target *add_method(struct call_registry *registry,
                                       const struct rpc_method *method, void *context)
 {
-    struct call_target *target = add(registry, method->path);
+    struct call_target *target = add_target(registry, method->path);
     target->method = *method;
     target->context = context;
     target->number = SIZE_MAX;
@@ -84,7 +84,7 @@ void call_registry_add_method(struct call_registry *registry, const struct rpc_m
 
 static void add_page(struct call_registry *registry, const struct rpc_page *page, void *context)
 {
-    struct call_target *target = add(registry, page->path);
+    struct call_target *target = add_target(registry, page->path);
     struct hash128 hash = hash128_of(page->body);
     target->page = page;
     target->context = context;
@@ -99,7 +99,8 @@ const struct call_target *call_registry_find(const struct call_registry *registr
     return slot->path != NULL ? slot : NULL;
 }
 
-struct call_registry *call_registry_new(const struct rpc_server_config *config, size_t extra)
+struct call_registry *call_registry_new(const struct rpc_server_config *config,
+                                        size_t builtin_count)
 {
     struct call_registry *registry = memory_zalloc(sizeof *registry);
     registry->limits = limits_with_defaults(&config->limits);
@@ -107,8 +108,8 @@ struct call_registry *call_registry_new(const struct rpc_server_config *config, 
     registry->needs = config->needs;
     registry->host_names = config->host_names != NULL ? memory_strdup(config->host_names) : NULL;
     registry->host_names_option = config->host_names_option;
-    registry->introduction = config->introduction;
-    registry->notice_context = config->context;
+    registry->unknown_method_hint = config->unknown_method_hint;
+    registry->hook_context = config->context;
     registry->on_notice = config->on_notice;
     registry->on_outcome = config->on_outcome;
     registry->admit = config->admit;
@@ -116,21 +117,24 @@ struct call_registry *call_registry_new(const struct rpc_server_config *config, 
     registry->on_admitted = config->on_admitted;
     registry->on_fallback_denial = config->on_fallback_denial;
     registry->is_node = config->is_node;
-    registry->let_go = config->let_go;
-    registry->count_in = config->count_in;
-    registry->count_out = config->count_out;
-    if (config->follower != NULL) {
-        registry->follower = *config->follower;
+    registry->release_caller = config->release_caller;
+    registry->acquire_call_slot = config->acquire_call_slot;
+    registry->release_call_slot = config->release_call_slot;
+    if (config->call_tracer != NULL) {
+        registry->call_tracer = *config->call_tracer;
     }
     registry->references = 1;
     registry->target_slots = 16;
-    while (registry->target_slots < 2 * (config->method_count + config->page_count + extra)) {
+    while (registry->target_slots <
+           2 * (config->method_count + config->page_count + builtin_count)) {
         registry->target_slots *= 2;
     }
     registry->targets = memory_zalloc(registry->target_slots * sizeof registry->targets[0]);
     for (size_t i = 0; i < config->method_count; i++) {
-        void *own = config->methods[i].context;
-        add_method(registry, &config->methods[i], own != NULL ? own : config->context)->number = i;
+        void *method_context = config->methods[i].context;
+        add_method(registry, &config->methods[i],
+                   method_context != NULL ? method_context : config->context)
+            ->number = i;
     }
     for (size_t i = 0; i < config->page_count; i++) {
         add_page(registry, &config->pages[i], config->context);
@@ -155,7 +159,7 @@ void call_registry_unref(struct call_registry *registry)
     while (registry->free_calls != NULL) {
         struct rpc_call *call = registry->free_calls;
         registry->free_calls = call->next;
-        call_discard(call);
+        call_destroy(call);
     }
     deadline_queue_free(&registry->deadlines);
     buffer_free(&registry->scratch);
@@ -176,5 +180,5 @@ void call_registry_notice(struct call_registry *registry, const char *format, ..
     va_start(arguments, format);
     vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
-    registry->on_notice(registry->notice_context, text);
+    registry->on_notice(registry->hook_context, text);
 }

@@ -29,13 +29,13 @@ struct call_registry {
     size_t target_slots;
     struct route_table routes;
     char *name; /* value of RPC_SERVER_MARK, or NULL */
-    const struct message_need *needs;
+    const struct json_requirement *needs;
     char *host_names; /* as in rpc_server_config */
     const char *host_names_option;
-    const char *introduction;
+    const char *unknown_method_hint;
     struct buffer scratch; /* reused for JSON conversions; empty between them */
-    /* The optional hooks from rpc_server_config. notice_context is their `context` argument. */
-    void *notice_context;
+    /* The optional hooks from rpc_server_config. hook_context is their `context` argument. */
+    void *hook_context;
     void (*on_notice)(void *context, const char *text);
     void (*on_outcome)(void *context, const struct rpc_call_outcome *outcome);
     bool (*admit)(void *context, struct rpc_call *call,
@@ -48,12 +48,12 @@ struct call_registry {
                               struct rpc_denial *denial);
     void (*on_admitted)(void *context, struct rpc_call *call,
                         const struct rpc_request_target *request_target);
-    void (*let_go)(void *caller);
-    bool (*count_in)(void *context, struct rpc_call *call, size_t method,
-                     struct rpc_denial *denial);
-    void (*count_out)(void *account, size_t method);
-    struct rpc_call_tracer follower;
-    bool follows;
+    void (*release_caller)(void *caller);
+    bool (*acquire_call_slot)(void *context, struct rpc_call *call, size_t method,
+                              struct rpc_denial *denial);
+    void (*release_call_slot)(void *account, size_t method);
+    struct rpc_call_tracer call_tracer;
+    bool tracing_enabled;
     char date[32]; /* cached Date header, valid until date_until_ms */
     uint64_t date_until_ms;
     /* The current time. The owner keeps it accurate to a fraction of the shortest timeout. */
@@ -73,9 +73,10 @@ struct call_registry {
     bool stopping; /* shutting down: no new streams are accepted */
 };
 
-struct call_registry *call_registry_new(const struct rpc_server_config *config, size_t extra);
-/* Adds a built-in method, before the first call arrives. The path must be unique. The `extra`
- * argument of call_registry_new reserves slots for these methods. */
+struct call_registry *call_registry_new(const struct rpc_server_config *config,
+                                        size_t builtin_count);
+/* Adds a built-in method, before the first call arrives. The path must be unique. The
+ * `builtin_count` argument of call_registry_new reserves slots for these methods. */
 void call_registry_add_method(struct call_registry *registry, const struct rpc_method *method,
                               void *context);
 /* Returns the target of a path, or NULL if the path is unknown. */

@@ -29,11 +29,11 @@ bool call_refuse(struct call_refusal *why, enum rpc_status status, const char *f
 }
 
 /* Returns the error to send. If the `admit` hook set a denial with rpc_call_set_fallback_denial,
- * that denial replaces an INVALID_ARGUMENT error, and is stored in `instead`. Otherwise returns
+ * that denial replaces an INVALID_ARGUMENT error, and is stored in `replacement`. Otherwise returns
  * `why`. */
 static const struct call_refusal *mask_refusal(const struct rpc_call *call,
                                                const struct call_refusal *why,
-                                               struct call_refusal *instead)
+                                               struct call_refusal *replacement)
 {
     const struct call_registry *registry = call->registry;
     if (call->fallback_denial == NULL || call->fallback_denial->status == RPC_OK ||
@@ -41,16 +41,16 @@ static const struct call_refusal *mask_refusal(const struct rpc_call *call,
         return why;
     }
     if (registry->on_fallback_denial != NULL) {
-        registry->on_fallback_denial(registry->notice_context, call, call->fallback_denial);
+        registry->on_fallback_denial(registry->hook_context, call, call->fallback_denial);
     }
-    call_refuse(instead, call->fallback_denial->status, "%s", call->fallback_denial->why.text);
-    return instead;
+    call_refuse(replacement, call->fallback_denial->status, "%s", call->fallback_denial->why.text);
+    return replacement;
 }
 
 void call_refuse_request(struct rpc_call *call, const struct call_refusal *why)
 {
-    struct call_refusal instead;
-    why = mask_refusal(call, why, &instead);
+    struct call_refusal replacement;
+    why = mask_refusal(call, why, &replacement);
     if (why->status == RPC_RESOURCE_EXHAUSTED) {
         call->registry->stats.calls_refused++;
         call->registry->stats.calls_overloaded +=
@@ -73,7 +73,7 @@ void call_refuse_request(struct rpc_call *call, const struct call_refusal *why)
 
 /* Looks up the target. Returns true if the path must be stored, because it has a query or is not a
  * known target. */
-static bool take_path(struct rpc_call *call, struct bytes path)
+static bool parse_path(struct rpc_call *call, struct bytes path)
 {
     const uint8_t *query = path.len > 0 ? memchr(path.data, '?', path.len) : NULL;
     size_t len = query != NULL ? (size_t)(query - path.data) : path.len;
@@ -81,7 +81,7 @@ static bool take_path(struct rpc_call *call, struct bytes path)
     return query != NULL || call->target == NULL;
 }
 
-static void take_method(struct rpc_call *call, struct bytes method)
+static void parse_method(struct rpc_call *call, struct bytes method)
 {
     call->headers.is_post = IS(method, "POST");
     call->headers.is_head = IS(method, "HEAD");
@@ -89,19 +89,19 @@ static void take_method(struct rpc_call *call, struct bytes method)
 }
 
 /* Handles a pseudo-header. Returns true if it must be stored. */
-static bool take_pseudo_header(struct rpc_call *call, struct bytes name, struct bytes value)
+static bool parse_pseudo_header(struct rpc_call *call, struct bytes name, struct bytes value)
 {
     if (IS(name, ":path")) {
-        return take_path(call, value);
+        return parse_path(call, value);
     }
     if (IS(name, ":method")) {
-        take_method(call, value);
+        parse_method(call, value);
         return !call->headers.is_post && !call->headers.is_get; /* routes need the other methods */
     }
     return IS(name, ":authority");
 }
 
-static void take_field(struct rpc_call *call, struct bytes name, struct bytes value)
+static void parse_regular_header(struct rpc_call *call, struct bytes name, struct bytes value)
 {
     call->headers.count++;
     if (IS(name, "content-type")) {
@@ -119,9 +119,9 @@ void call_take_header(struct rpc_call *call, struct bytes name, struct bytes val
     const struct rpc_server_limits *limits = &call->registry->limits;
     bool keep = true;
     if (name.len > 0 && name.data[0] == ':') {
-        keep = take_pseudo_header(call, name, value);
+        keep = parse_pseudo_header(call, name, value);
     } else {
-        take_field(call, name, value);
+        parse_regular_header(call, name, value);
     }
     call->headers.bytes += name.len + value.len;
     if (call->headers.count > limits->headers || call->headers.bytes > limits->header_bytes) {
@@ -138,9 +138,10 @@ bool call_refuse_unknown(const struct rpc_call *call, struct call_refusal *why)
     /* The path is untrusted, so it is truncated and unprintable bytes are replaced. */
     const char *path = header_list_find(&call->headers.list, ":path");
     size_t len = path != NULL ? strcspn(path, "?") : 0;
-    const char *introduction = call->registry->introduction;
+    const char *unknown_method_hint = call->registry->unknown_method_hint;
     call_refuse(why, RPC_UNIMPLEMENTED, "unknown method %.*s%s%s", len < 200 ? (int)len : 200, path,
-                introduction != NULL ? ": " : "", introduction != NULL ? introduction : "");
+                unknown_method_hint != NULL ? ": " : "",
+                unknown_method_hint != NULL ? unknown_method_hint : "");
     for (char *at = why->text; *at != '\0'; at++) {
         if ((unsigned char)*at < 0x20 || (unsigned char)*at > 0x7e) {
             *at = '?';
@@ -181,7 +182,8 @@ static bool check_grpc(struct rpc_call *call, struct call_refusal *why)
 
 static bool check_headers(struct rpc_call *call, struct call_refusal *why)
 {
-    bool is_grpc = call->headers.is_grpc && call->headers.is_post && call->session->type->trail;
+    bool is_grpc =
+        call->headers.is_grpc && call->headers.is_post && call->session->type->send_trailers;
     if (!(is_grpc ? check_grpc(call, why) : web_check_headers(call, why))) {
         return false;
     }
@@ -224,11 +226,11 @@ static void defer_admission(struct rpc_call *call, const struct rpc_request_targ
 {
     assert((request_target->method == SIZE_MAX && !request_target->is_health) ||
            request_target->is_refused);
-    if (call->deadline.place == 0) {
+    if (call->deadline.heap_position == 0) {
         call_start_timeouts(call);
     }
     call->outcome_reported = true; /* report no outcome, because no handler runs */
-    call_move_to(call, CALL_HANDLED);
+    call_set_state(call, CALL_HANDLED);
     call_keep_deadline_only(call);
 }
 
@@ -261,14 +263,14 @@ static bool run_admission(struct rpc_call *call)
         return true;
     }
     if (registry->check_destination != NULL &&
-        !registry->check_destination(registry->notice_context, call, &denial)) {
+        !registry->check_destination(registry->hook_context, call, &denial)) {
         deny(call, &denial);
         return false;
     }
     if (registry->admit == NULL ||
-        registry->admit(registry->notice_context, call, &request_target, &denial)) {
+        registry->admit(registry->hook_context, call, &request_target, &denial)) {
         if (registry->on_admitted != NULL) {
-            registry->on_admitted(registry->notice_context, call, &request_target);
+            registry->on_admitted(registry->hook_context, call, &request_target);
         }
         return true;
     }
@@ -292,7 +294,7 @@ void call_readmit_and_refuse(struct rpc_call *call, const struct call_refusal *w
     free(call->fallback_denial);
     call->fallback_denial = NULL;
     request_target.is_refused = true;
-    if (registry->admit(registry->notice_context, call, &request_target, &denial)) {
+    if (registry->admit(registry->hook_context, call, &request_target, &denial)) {
         call_refuse_request(call, why);
     } else if (denial.status == RPC_OK) {
         call->refusal = memory_copy(why, sizeof *why);
@@ -308,8 +310,8 @@ static bool check_caller_limit(struct rpc_call *call)
     struct call_registry *registry = call->registry;
     struct rpc_denial denial = {.status = RPC_OK};
     size_t method = call->target->number;
-    if (registry->count_in == NULL || method == SIZE_MAX ||
-        registry->count_in(registry->notice_context, call, method, &denial)) {
+    if (registry->acquire_call_slot == NULL || method == SIZE_MAX ||
+        registry->acquire_call_slot(registry->hook_context, call, method, &denial)) {
         return true;
     }
     rpc_call_set_not_overload(call);
@@ -321,17 +323,17 @@ void call_end_headers(struct rpc_call *call)
 {
     struct call_refusal why;
     call->headers.complete = true;
-    bool is_good = check_headers(call, &why);
+    bool headers_valid = check_headers(call, &why);
     if (!run_admission(call)) {
         return;
     }
-    if (!is_good) {
+    if (!headers_valid) {
         call_readmit_and_refuse(call, &why);
     } else if (call->target->method.handler == NULL) {
         web_send_page(call, call->target, 200);
     } else if (check_caller_limit(call)) {
         call_start_timeouts(call);
-        if (call->target->method.takes_many && !call_intake_open(call, &why)) {
+        if (call->target->method.client_streaming && !call_intake_open(call, &why)) {
             call_refuse_request(call, &why);
         }
     }
@@ -341,7 +343,7 @@ bool call_take_body(struct rpc_call *call, struct bytes data)
 {
     struct call_refusal why;
     call->received_ms = call->registry->now_ms;
-    if (call->protocol->take(call, data, &why)) {
+    if (call->protocol->read_body(call, data, &why)) {
         return true;
     }
     call_refuse_request(call, &why);

@@ -18,7 +18,7 @@ enum {
 struct call_times {
     const char **paths; /* method paths */
     size_t method_count;
-    size_t endings;
+    size_t column_count;
     struct durations *cells; /* indexed by method, then by status or verdict */
 };
 
@@ -26,8 +26,8 @@ struct call_times *call_times_new(const struct rpc_method *methods, size_t count
 {
     struct call_times *times = memory_zalloc(sizeof *times);
     times->method_count = count;
-    times->endings = STATUSES + verdicts;
-    times->cells = memory_zalloc(count * times->endings * sizeof *times->cells);
+    times->column_count = STATUSES + verdicts;
+    times->cells = memory_zalloc(count * times->column_count * sizeof *times->cells);
     times->paths = memory_zalloc(count * sizeof *times->paths);
     for (size_t i = 0; i < count; i++) {
         times->paths[i] = methods[i].path;
@@ -45,11 +45,11 @@ void call_times_free(struct call_times *times)
 void call_times_add(struct call_times *times, const struct rpc_call_outcome *outcome,
                     size_t verdict, uint64_t now_ms)
 {
-    size_t ending = STATUSES + verdict;
-    if (outcome->status != RPC_OK || verdict == 0 || ending >= times->endings) {
-        ending = outcome->status;
+    size_t column = STATUSES + verdict;
+    if (outcome->status != RPC_OK || verdict == 0 || column >= times->column_count) {
+        column = outcome->status;
     }
-    durations_add(&times->cells[outcome->method * times->endings + ending],
+    durations_add(&times->cells[outcome->method * times->column_count + column],
                   1000 * (now_ms - outcome->received_ms));
 }
 
@@ -59,16 +59,16 @@ void call_times_write_metrics(const struct call_times *times,
 {
     metric_begin(text, METRIC_HISTOGRAM, "holdfast_call_duration_seconds",
                  "Call latency, from receipt of the complete request to the reply.");
-    for (size_t i = 0; i < times->method_count * times->endings; i++) {
-        size_t ending = i % times->endings;
-        bool has_verdict = ending >= STATUSES;
+    for (size_t i = 0; i < times->method_count * times->column_count; i++) {
+        size_t column = i % times->column_count;
+        bool has_verdict = column >= STATUSES;
         if (durations_count(&times->cells[i]) == 0) {
             continue;
         }
-        metric_label(text, "method", times->paths[i / times->endings] + 1);
+        metric_label(text, "method", times->paths[i / times->column_count] + 1);
         metric_label(text, "status",
-                     rpc_status_name(has_verdict ? RPC_OK : (enum rpc_status)ending));
-        metric_label(text, "verdict", has_verdict ? verdict_name(ending - STATUSES) : "");
+                     rpc_status_name(has_verdict ? RPC_OK : (enum rpc_status)column));
+        metric_label(text, "verdict", has_verdict ? verdict_name(column - STATUSES) : "");
         metric_durations(text, &times->cells[i]);
     }
 }

@@ -78,21 +78,21 @@ static serving_status status_of(const struct health *health, size_t service)
 
 #define RESPONSE_BYTES 16
 
-static struct bytes pack(serving_status status, uint8_t space[RESPONSE_BYTES])
+static struct bytes pack(serving_status status, uint8_t storage[RESPONSE_BYTES])
 {
     Grpc__Health__V1__HealthCheckResponse response = GRPC__HEALTH__V1__HEALTH_CHECK_RESPONSE__INIT;
     response.status = status;
     assert(grpc__health__v1__health_check_response__get_packed_size(&response) <= RESPONSE_BYTES);
-    return bytes_of(space, grpc__health__v1__health_check_response__pack(&response, space));
+    return bytes_of(storage, grpc__health__v1__health_check_response__pack(&response, storage));
 }
 
 /* ---- watchers ---- */
 
 static void notify(struct health_watcher *watcher)
 {
-    uint8_t space[RESPONSE_BYTES];
+    uint8_t storage[RESPONSE_BYTES];
     serving_status status = status_of(watcher->health, watcher->service);
-    if (status != watcher->last_sent && rpc_call_send(watcher->call, pack(status, space))) {
+    if (status != watcher->last_sent && rpc_call_send(watcher->call, pack(status, storage))) {
         watcher->last_sent = status;
     }
 }
@@ -197,8 +197,8 @@ static void on_check(void *context, struct rpc_call *call, struct bytes message)
     const char *service = request->service[0] == '\0' && header != NULL ? header : request->service;
     size_t i = find(health, bytes_of_string(service));
     if (i < health->count) {
-        uint8_t space[RESPONSE_BYTES];
-        rpc_call_reply(call, pack(status_of(health, i), space));
+        uint8_t storage[RESPONSE_BYTES];
+        rpc_call_reply(call, pack(status_of(health, i), storage));
     } else {
         rpc_call_fail(call, RPC_NOT_FOUND, "unknown service %.255s", service);
     }
@@ -217,8 +217,8 @@ static void on_watch(void *context, struct rpc_call *call, struct bytes message)
 /* Maps a reply to 200 or 503, for load balancers that check only the HTTP status. */
 static int http_status_of(struct bytes reply)
 {
-    uint8_t space[RESPONSE_BYTES];
-    return bytes_equal(reply, pack(STATUS(SERVING), space)) ? 200 : 503;
+    uint8_t storage[RESPONSE_BYTES];
+    return bytes_equal(reply, pack(STATUS(SERVING), storage)) ? 200 : 503;
 }
 
 #define CHECK(at)                                                                                  \

@@ -10,7 +10,7 @@
 
 static void start_next(struct pool_queue *queue);
 
-static void end(struct pool_queue *queue, struct pool_work *work)
+static void finish_job(struct pool_queue *queue, struct pool_work *work)
 {
     work->done(work);
     queue->after(queue->context); /* this may free the queue */
@@ -31,7 +31,7 @@ static void after_run(uv_work_t *request, int status)
     (void)status; /* uv_cancel is never used */
     queue->running--;
     start_next(queue);
-    end(queue, work);
+    finish_job(queue, work);
 }
 
 static void start_next(struct pool_queue *queue)
@@ -40,7 +40,7 @@ static void start_next(struct pool_queue *queue)
         struct pool_work *work = queue->first;
         queue->first = work->next;
         work->request.data = work;
-        work->is_skipped = work->given_up; /* a snapshot, since given_up can still change */
+        work->is_skipped = work->is_cancelled; /* a snapshot, since is_cancelled can still change */
         int result = uv_queue_work(queue->loop, &work->request, run, after_run);
         assert(result == 0);
         queue->running++;

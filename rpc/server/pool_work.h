@@ -19,7 +19,7 @@ struct pool_queue;
 struct pool_work {
     void (*run)(struct pool_work *work);
     void (*done)(struct pool_work *work); /* may free the job */
-    bool given_up; /* cancelled: `run` is skipped if the job is still queued */
+    bool is_cancelled; /* cancelled: `run` is skipped if the job is still queued */
     bool is_skipped;
     struct pool_queue *queue;
     struct pool_work *next;

@@ -36,7 +36,7 @@ static bool is_loopback(const struct sockaddr_storage *address)
 }
 
 /* Stores the client's address in the session, and whether it is a loopback address. */
-static void find_origin(const uv_tcp_t *tcp, struct server_session *session)
+static void store_client_address(const uv_tcp_t *tcp, struct server_session *session)
 {
     struct sockaddr_storage address;
     int len = sizeof address;
@@ -50,9 +50,9 @@ static void find_origin(const uv_tcp_t *tcp, struct server_session *session)
 /* Configures TCP keepalive to detect a dead client about as fast as HTTP/2 pings would. */
 static void set_keepalive(struct server_connection *connection)
 {
-    uint64_t silence_ms = connection->host->registry->limits.silence_ms;
+    uint64_t silence_ms = connection->shared->registry->limits.silence_ms;
     int idle_s = (int)(silence_ms / 1000) + 1;
-    int pause_s = idle_s / KEEPALIVE_PROBES + 1;
+    int interval_s = idle_s / KEEPALIVE_PROBES + 1;
     int probes = KEEPALIVE_PROBES;
     unsigned user_timeout_ms = (unsigned)(2 * silence_ms);
     uv_os_fd_t fd;
@@ -60,18 +60,18 @@ static void set_keepalive(struct server_connection *connection)
     assert(result == 0); /* the socket is open */
     /* These options are only tuning, so errors are ignored. */
     (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle_s, sizeof idle_s);
-    (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &pause_s, sizeof pause_s);
+    (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &interval_s, sizeof interval_s);
     (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &probes, sizeof probes);
     (void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &user_timeout_ms, sizeof user_timeout_ms);
 }
 
 static void open_session(struct server_connection *connection, bool is_http2)
 {
-    struct call_registry *registry = connection->host->registry;
+    struct call_registry *registry = connection->shared->registry;
     connection->session =
         is_http2 ? http2_server_session_new(registry, server_connection_wake, connection)
                  : http1_server_session_new(registry, server_connection_wake, connection);
-    find_origin(&connection->tcp, connection->session);
+    store_client_address(&connection->tcp, connection->session);
     connection->session->uses_tls = connection->tls != NULL;
     connection->session->subject = server_tls_subject(connection);
     connection->session->tls = server_tls_session(connection);
@@ -82,7 +82,7 @@ static void open_session(struct server_connection *connection, bool is_http2)
 }
 
 /* Tells a plaintext client in its own protocol that TLS is required, and ends the connection. */
-static void refuse_plain(struct server_connection *connection, struct bytes input)
+static void refuse_plaintext(struct server_connection *connection, struct bytes input)
 {
     first_bytes_refuse(&connection->wire.gathered, input, ONLY_TLS);
     server_connection_report_drop(connection, "connected without TLS, which is required", "");
@@ -91,7 +91,7 @@ static void refuse_plain(struct server_connection *connection, struct bytes inpu
 
 static void begin_tls(struct server_connection *connection, struct bytes input)
 {
-    if (connection->host->tls == NULL) {
+    if (connection->shared->tls == NULL) {
         server_connection_report_drop(
             connection, "started a TLS handshake: ", SUPPORTED_PROTOCOLS ", without TLS");
         server_connection_linger(connection); /* no error can be sent without TLS */
@@ -99,7 +99,7 @@ static void begin_tls(struct server_connection *connection, struct bytes input)
     }
     server_tls_open(connection);
     server_tls_defer(connection, input);
-    buffer_free(&connection->first); /* from now on it collects decrypted input */
+    buffer_free(&connection->initial_input); /* from now on it collects decrypted input */
 }
 
 /* Detects the protocol and acts on it. Returns true if the connection is now OPEN. */
@@ -111,8 +111,8 @@ static bool detect_protocol(struct server_connection *connection, struct bytes i
         return false;
     case FIRST_BYTES_HTTP2:
     case FIRST_BYTES_HTTP1:
-        if (connection->host->tls_only && connection->tls == NULL) {
-            refuse_plain(connection, input);
+        if (connection->shared->tls_only && connection->tls == NULL) {
+            refuse_plaintext(connection, input);
             return false;
         }
         open_session(connection, detected == FIRST_BYTES_HTTP2);
@@ -130,12 +130,12 @@ static bool detect_protocol(struct server_connection *connection, struct bytes i
     return false;
 }
 
-static void take_plain(struct server_connection *connection, struct bytes input)
+static void receive_plaintext(struct server_connection *connection, struct bytes input)
 {
-    buffer_append_bytes(&connection->first, input);
-    if (detect_protocol(connection, buffer_bytes(&connection->first))) {
-        server_connection_take(connection, buffer_bytes(&connection->first));
-        buffer_free(&connection->first);
+    buffer_append_bytes(&connection->initial_input, input);
+    if (detect_protocol(connection, buffer_bytes(&connection->initial_input))) {
+        server_connection_feed(connection, buffer_bytes(&connection->initial_input));
+        buffer_free(&connection->initial_input);
     }
 }
 
@@ -144,7 +144,7 @@ void protocol_detection_receive(struct server_connection *connection, struct byt
     if (connection->tls != NULL) {
         server_tls_defer(connection, input);
     } else {
-        take_plain(connection, input);
+        receive_plaintext(connection, input);
     }
 }
 
@@ -152,6 +152,6 @@ void protocol_detection_resume(struct server_connection *connection)
 {
     struct bytes plain;
     if (server_tls_resume(connection, &plain) && plain.len > 0) {
-        take_plain(connection, plain);
+        receive_plaintext(connection, plain);
     }
 }

@@ -23,17 +23,17 @@
 #define SWEEP_MS          1000
 
 struct rpc_server {
-    struct server_connection_host host;
+    struct server_shared shared;
     uv_tcp_t listeners[LIMIT_LISTEN_ADDRESSES];
     size_t listener_count; /* 0 once the server has stopped accepting */
     uv_timer_t deadline_timer;
     uv_timer_t sweep_timer;
-    uint64_t deadline_armed_ms;   /* UINT64_MAX if the timer is stopped */
-    struct deferred_item feeding; /* runs the queued stream tasks */
+    uint64_t deadline_armed_ms;             /* UINT64_MAX if the timer is stopped */
+    struct deferred_item stream_tasks_item; /* runs the queued stream tasks */
     struct pool_queue pool;
     struct health health;
     uint16_t port;
-    size_t open_parts; /* handles, the deferred-work queue and pool jobs still open */
+    size_t open_resources; /* handles, the deferred-work queue and pool jobs still open */
     bool draining;
     bool closing;
     void (*drained)(void *context);
@@ -42,16 +42,16 @@ struct rpc_server {
     void *closed_context;
 };
 
-static struct rpc_server *server_of_host(struct server_connection_host *host)
+static struct rpc_server *server_of_shared(struct server_shared *shared)
 {
-    return (struct rpc_server *)(void *)((char *)host - offsetof(struct rpc_server, host));
+    return (struct rpc_server *)(void *)((char *)shared - offsetof(struct rpc_server, shared));
 }
 
 /* ---- shutdown ---- */
 
-static void finish_if_over(struct rpc_server *server)
+static void continue_shutdown(struct rpc_server *server)
 {
-    if (server->host.connections != NULL) {
+    if (server->shared.connections != NULL) {
         return;
     }
     if (server->draining && !server->closing && server->drained != NULL) {
@@ -60,14 +60,14 @@ static void finish_if_over(struct rpc_server *server)
         drained(server->drained_context);
         return; /* the callback may have closed the server */
     }
-    if (server->closing && server->open_parts == 0) {
+    if (server->closing && server->open_resources == 0) {
         void (*closed)(void *context) = server->closed;
         void *context = server->closed_context;
         health_close(&server->health);
-        call_registry_unref(server->host.registry);
-        free(server->host.read_buffer);
-        buffer_free(&server->host.tls_shared.plain_in);
-        buffer_free(&server->host.tls_shared.plain_out);
+        call_registry_unref(server->shared.registry);
+        free(server->shared.read_buffer);
+        buffer_free(&server->shared.tls_shared.plain_in);
+        buffer_free(&server->shared.tls_shared.plain_out);
         free(server);
         if (closed != NULL) {
             closed(context);
@@ -75,22 +75,22 @@ static void finish_if_over(struct rpc_server *server)
     }
 }
 
-static void on_part_closed(void *context)
+static void on_resource_closed(void *context)
 {
     struct rpc_server *server = context;
-    assert(server->open_parts > 0);
-    server->open_parts--;
-    finish_if_over(server);
+    assert(server->open_resources > 0);
+    server->open_resources--;
+    continue_shutdown(server);
 }
 
 static void on_handle_closed(uv_handle_t *handle)
 {
-    on_part_closed(handle->data);
+    on_resource_closed(handle->data);
 }
 
-static void on_connection_closed(struct server_connection_host *host)
+static void on_connection_closed(struct server_shared *shared)
 {
-    finish_if_over(server_of_host(host));
+    continue_shutdown(server_of_shared(shared));
 }
 
 /* ---- timers ---- */
@@ -99,8 +99,8 @@ static void arm_deadline(struct rpc_server *server);
 
 static void check_deadlines(struct rpc_server *server)
 {
-    server->host.registry->now_ms = uv_now(server->host.loop);
-    call_registry_expire(server->host.registry);
+    server->shared.registry->now_ms = uv_now(server->shared.loop);
+    call_registry_expire(server->shared.registry);
     if (!server->closing) {
         arm_deadline(server);
     }
@@ -116,19 +116,19 @@ static void on_deadline(uv_timer_t *timer)
 /* Ensures that the timer fires no later than the earliest deadline. Firing early is harmless. */
 static void arm_deadline(struct rpc_server *server)
 {
-    struct deadline_entry *first = deadline_queue_first(&server->host.registry->deadlines);
+    struct deadline_entry *first = deadline_queue_first(&server->shared.registry->deadlines);
     if (first == NULL || first->due_ms >= server->deadline_armed_ms) {
         return;
     }
-    uint64_t now = uv_now(server->host.loop);
+    uint64_t now = uv_now(server->shared.loop);
     server->deadline_armed_ms = first->due_ms;
     uv_timer_start(&server->deadline_timer, on_deadline,
                    first->due_ms > now ? first->due_ms - now : 0, 0);
 }
 
-static void on_received(struct server_connection_host *host)
+static void on_received(struct server_shared *shared)
 {
-    struct rpc_server *server = server_of_host(host);
+    struct rpc_server *server = server_of_shared(shared);
     if (!server->closing) {
         arm_deadline(server);
     }
@@ -140,10 +140,10 @@ static void on_sweep(uv_timer_t *timer)
     /* A stream's stall timeout starts when output is buffered, which does not re-arm the deadline
      * timer. So check the deadlines here too. */
     check_deadlines(server);
-    struct server_connection *at = server->host.connections;
+    struct server_connection *at = server->shared.connections;
     while (at != NULL) {
         struct server_connection *next = server_connection_next(at);
-        server_connection_sweep(at); /* freeing is deferred, so `next` stays valid */
+        server_connection_check_timeouts(at); /* freeing is deferred, so `next` stays valid */
         at = next;
     }
 }
@@ -163,27 +163,28 @@ static uint64_t sweep_interval_ms(const struct rpc_server_limits *limits)
 static void run_stream_tasks(struct deferred_item *item)
 {
     struct rpc_server *server =
-        (struct rpc_server *)(void *)((char *)item - offsetof(struct rpc_server, feeding));
+        (struct rpc_server *)(void *)((char *)item -
+                                      offsetof(struct rpc_server, stream_tasks_item));
     uint64_t until_ns = uv_hrtime() + LOOP_ANSWER_BUDGET_MS * UINT64_C(1000000);
-    while (stream_task_run_next(server->host.registry)) {
+    while (stream_task_run_next(server->shared.registry)) {
         if (uv_hrtime() >= until_ns) {
             break;
         }
     }
-    if (server->host.registry->first_task != NULL && !server->closing) {
-        deferred_queue_add(&server->host.turn, &server->feeding);
+    if (server->shared.registry->first_task != NULL && !server->closing) {
+        deferred_queue_add(&server->shared.deferred_work, &server->stream_tasks_item);
     }
 }
 
 static void on_task_queued(void *context)
 {
     struct rpc_server *server = context;
-    deferred_queue_add(&server->host.turn, &server->feeding);
+    deferred_queue_add(&server->shared.deferred_work, &server->stream_tasks_item);
 }
 
 static void stop_streams(struct rpc_server *server)
 {
-    for (struct server_connection *at = server->host.connections; at != NULL;
+    for (struct server_connection *at = server->shared.connections; at != NULL;
          at = server_connection_next(at)) {
         server_connection_stop_streams(at);
     }
@@ -194,7 +195,7 @@ static void stop_streams(struct rpc_server *server)
 static void run_in_pool(void *context, struct pool_work *work)
 {
     struct rpc_server *server = context;
-    server->open_parts++;
+    server->open_resources++;
     pool_queue_add(&server->pool, work);
 }
 
@@ -204,11 +205,11 @@ static void on_connection(uv_stream_t *listener, int status)
 {
     struct rpc_server *server = listener->data;
     if (status != 0) {
-        call_registry_notice(server->host.registry, "cannot accept a connection: %s",
+        call_registry_notice(server->shared.registry, "cannot accept a connection: %s",
                              uv_strerror(status));
         return;
     }
-    server_connection_accept(&server->host, listener);
+    server_connection_accept(&server->shared, listener);
 }
 
 static bool listen_on(struct rpc_server *server, const char *text, struct error *error)
@@ -219,10 +220,10 @@ static bool listen_on(struct rpc_server *server, const char *text, struct error 
     }
     for (size_t i = 0; i < listening.count; i++) {
         uv_tcp_t *listener = &server->listeners[i];
-        int result = uv_tcp_init(server->host.loop, listener);
+        int result = uv_tcp_init(server->shared.loop, listener);
         assert(result == 0);
         listener->data = server;
-        server->open_parts++;
+        server->open_resources++;
         result = uv_tcp_open(listener, listening.sockets[i]);
         assert(result == 0); /* a listening socket that the loop does not know yet */
         result = uv_listen((uv_stream_t *)listener, LISTENING_BACKLOG, on_connection);
@@ -239,41 +240,42 @@ struct rpc_server *rpc_server_open(uv_loop_t *loop, const struct rpc_server_conf
                                    struct error *error)
 {
     struct rpc_server *server = memory_zalloc(sizeof *server);
-    server->host.loop = loop;
-    server->host.registry = call_registry_new(config, HEALTH_METHODS);
-    server->host.registry->now_ms = uv_now(loop);
-    server->host.read_buffer = memory_alloc(READ_BUFFER_BYTES);
-    server->host.read_buffer_bytes = READ_BUFFER_BYTES;
-    server->host.tls = config->tls;
-    server->host.tls_only = config->tls_only;
-    server->host.on_received = on_received;
-    server->host.on_closed = on_connection_closed;
-    server->host.registry->on_task_queued = on_task_queued;
-    server->host.registry->task_context = server;
-    server->host.registry->run_in_pool = run_in_pool;
-    server->host.registry->pool_context = server;
-    server->pool = (struct pool_queue){.loop = loop, .after = on_part_closed, .context = server};
-    server->feeding.run = run_stream_tasks;
+    server->shared.loop = loop;
+    server->shared.registry = call_registry_new(config, HEALTH_METHODS);
+    server->shared.registry->now_ms = uv_now(loop);
+    server->shared.read_buffer = memory_alloc(READ_BUFFER_BYTES);
+    server->shared.read_buffer_bytes = READ_BUFFER_BYTES;
+    server->shared.tls = config->tls;
+    server->shared.tls_only = config->tls_only;
+    server->shared.on_received = on_received;
+    server->shared.on_closed = on_connection_closed;
+    server->shared.registry->on_task_queued = on_task_queued;
+    server->shared.registry->task_context = server;
+    server->shared.registry->run_in_pool = run_in_pool;
+    server->shared.registry->pool_context = server;
+    server->pool =
+        (struct pool_queue){.loop = loop, .after = on_resource_closed, .context = server};
+    server->stream_tasks_item.run = run_stream_tasks;
     server->deadline_armed_ms = UINT64_MAX;
     health_open(&server->health);
     for (size_t i = 0; i < config->method_count; i++) {
         health_add_service_of(&server->health, config->methods[i].path);
     }
     for (size_t i = 0; i < HEALTH_METHODS; i++) {
-        call_registry_add_method(server->host.registry, &health_methods[i], &server->health);
+        call_registry_add_method(server->shared.registry, &health_methods[i], &server->health);
     }
     /* These calls cannot fail, because they allocate no system resources. */
     uv_timer_init(loop, &server->deadline_timer);
     uv_timer_init(loop, &server->sweep_timer);
     server->deadline_timer.data = server;
     server->sweep_timer.data = server;
-    deferred_queue_open(&server->host.turn, loop);
-    server->open_parts = 3;
+    deferred_queue_open(&server->shared.deferred_work, loop);
+    server->open_resources = 3;
     if (!listen_on(server, config->address, error)) {
         rpc_server_close(server, NULL, NULL);
         return NULL;
     }
-    uint64_t interval = sweep_interval_ms(&server->host.registry->limits);
+    uint64_t interval = sweep_interval_ms(&server->shared.registry->limits);
     uv_timer_start(&server->sweep_timer, on_sweep, interval, interval);
     return server;
 }
@@ -288,28 +290,28 @@ void rpc_server_set_serving(struct rpc_server *server, const char *service, bool
     health_set(&server->health, service, serving);
 }
 
-void rpc_server_set_tracing(struct rpc_server *server, bool follows)
+void rpc_server_set_tracing(struct rpc_server *server, bool tracing_enabled)
 {
-    struct call_registry *registry = server->host.registry;
-    assert(registry->follower.begin != NULL);
-    registry->follows = follows;
+    struct call_registry *registry = server->shared.registry;
+    assert(registry->call_tracer.begin != NULL);
+    registry->tracing_enabled = tracing_enabled;
 }
 
 void rpc_server_set_host_names(struct rpc_server *server, const char *host_names)
 {
-    struct call_registry *registry = server->host.registry;
+    struct call_registry *registry = server->shared.registry;
     free(registry->host_names);
     registry->host_names = host_names != NULL ? memory_strdup(host_names) : NULL;
 }
 
 struct rpc_server_stats rpc_server_stats(const struct rpc_server *server)
 {
-    return server->host.registry->stats;
+    return server->shared.registry->stats;
 }
 
 void rpc_server_write_metrics(const struct rpc_server *server, struct metrics_text *text)
 {
-    call_registry_write_metrics(server->host.registry, text);
+    call_registry_write_metrics(server->shared.registry, text);
 }
 
 static void stop_listening(struct rpc_server *server)
@@ -329,7 +331,7 @@ void rpc_server_drain(struct rpc_server *server, void (*drained)(void *context),
     health_set_all(&server->health, false);
     stop_streams(server);
     stop_listening(server);
-    for (struct server_connection *at = server->host.connections; at != NULL;
+    for (struct server_connection *at = server->shared.connections; at != NULL;
          at = server_connection_next(at)) {
         server_connection_begin_shutdown(at);
     }
@@ -346,13 +348,13 @@ void rpc_server_close(struct rpc_server *server, void (*closed)(void *context), 
     stop_listening(server);
     uv_close((uv_handle_t *)&server->deadline_timer, on_handle_closed);
     uv_close((uv_handle_t *)&server->sweep_timer, on_handle_closed);
-    server->host.registry->on_task_queued = NULL; /* the registry may outlive the server */
+    server->shared.registry->on_task_queued = NULL; /* the registry may outlive the server */
     stop_streams(server);
-    while (stream_task_run_next(server->host.registry)) {
+    while (stream_task_run_next(server->shared.registry)) {
     }
-    for (struct server_connection *at = server->host.connections; at != NULL;
+    for (struct server_connection *at = server->shared.connections; at != NULL;
          at = server_connection_next(at)) {
         server_connection_finish(at);
     }
-    deferred_queue_close(&server->host.turn, on_part_closed, server);
+    deferred_queue_close(&server->shared.deferred_work, on_resource_closed, server);
 }

@@ -39,30 +39,30 @@
 #define WRITES_PER_FLUSH 4
 #define TCP_KEEPALIVE_S  60
 
-static void link_to_host(struct server_connection *connection)
+static void link_connection(struct server_connection *connection)
 {
-    struct server_connection_host *host = connection->host;
+    struct server_shared *shared = connection->shared;
     connection->previous = NULL;
-    connection->next = host->connections;
+    connection->next = shared->connections;
     if (connection->next != NULL) {
         connection->next->previous = connection;
     }
-    host->connections = connection;
-    host->registry->stats.connections++;
+    shared->connections = connection;
+    shared->registry->stats.connections++;
 }
 
-static void unlink_from_host(struct server_connection *connection)
+static void unlink_connection(struct server_connection *connection)
 {
-    struct server_connection_host *host = connection->host;
+    struct server_shared *shared = connection->shared;
     if (connection->previous != NULL) {
         connection->previous->next = connection->next;
     } else {
-        host->connections = connection->next;
+        shared->connections = connection->next;
     }
     if (connection->next != NULL) {
         connection->next->previous = connection->previous;
     }
-    host->registry->stats.connections--;
+    shared->registry->stats.connections--;
 }
 
 /* ---- closing ---- */
@@ -70,16 +70,16 @@ static void unlink_from_host(struct server_connection *connection)
 static void on_closed(uv_handle_t *handle)
 {
     struct server_connection *connection = handle->data;
-    struct server_connection_host *host = connection->host;
-    unlink_from_host(connection);
+    struct server_shared *shared = connection->shared;
+    unlink_connection(connection);
     if (connection->session != NULL) {
         server_session_free(connection->session);
     }
     wire_free(&connection->wire);
-    buffer_free(&connection->first);
+    buffer_free(&connection->initial_input);
     server_tls_free(connection);
     free(connection);
-    host->on_closed(host);
+    shared->on_closed(shared);
 }
 
 /* Formats the client's address, so that an operator can find a misbehaving client. */
@@ -87,10 +87,10 @@ static void format_client(const struct server_connection *connection, char *text
 {
     struct sockaddr_storage address;
     int len = sizeof address;
-    char host[INET6_ADDRSTRLEN];
+    char shared[INET6_ADDRSTRLEN];
     bool known = uv_tcp_getpeername(&connection->tcp, (struct sockaddr *)&address, &len) == 0 &&
-                 uv_ip_name((struct sockaddr *)&address, host, sizeof host) == 0;
-    snprintf(text, size, "%s", known ? address_plain(host) : "an unknown address");
+                 uv_ip_name((struct sockaddr *)&address, shared, sizeof shared) == 0;
+    snprintf(text, size, "%s", known ? address_plain(shared) : "an unknown address");
 }
 
 void server_connection_close(struct server_connection *connection, const char *reason)
@@ -99,15 +99,15 @@ void server_connection_close(struct server_connection *connection, const char *r
         return;
     }
     connection->state = CONNECTION_CLOSING;
-    struct server_connection_host *host = connection->host;
+    struct server_shared *shared = connection->shared;
     if (reason != NULL) {
-        host->registry->stats.connections_dropped++;
+        shared->registry->stats.connections_dropped++;
         char client[64];
         format_client(connection, client, sizeof client);
-        call_registry_notice(host->registry, "connection dropped: the client at %s %s", client,
+        call_registry_notice(shared->registry, "connection dropped: the client at %s %s", client,
                              reason);
     }
-    deferred_queue_remove(&host->turn, &connection->item);
+    deferred_queue_remove(&shared->deferred_work, &connection->item);
     if (connection->session != NULL) {
         server_session_disconnect(connection->session);
     }
@@ -127,8 +127,8 @@ void server_connection_report_drop(struct server_connection *connection, const c
 {
     char client[64];
     format_client(connection, client, sizeof client);
-    connection->host->registry->stats.connections_dropped++;
-    call_registry_notice(connection->host->registry, "connection ended: the client at %s %s%s",
+    connection->shared->registry->stats.connections_dropped++;
+    call_registry_notice(connection->shared->registry, "connection ended: the client at %s %s%s",
                          client, what, detail);
 }
 
@@ -148,12 +148,13 @@ static bool write_final_output(struct server_connection *connection)
 void server_connection_linger(struct server_connection *connection)
 {
     struct server_session *session = connection->session;
-    if (session != NULL && session->complained) {
-        server_connection_report_drop(connection, "violated the protocol: ", session->complaint);
+    if (session != NULL && session->has_protocol_error) {
+        server_connection_report_drop(connection,
+                                      "violated the protocol: ", session->protocol_error);
     }
     connection->state = CONNECTION_LINGERING;
     connection->linger_ms = server_connection_now_ms(connection);
-    deferred_queue_remove(&connection->host->turn, &connection->item);
+    deferred_queue_remove(&connection->shared->deferred_work, &connection->item);
     if (session != NULL) {
         server_session_disconnect(session);
     }
@@ -163,7 +164,7 @@ void server_connection_linger(struct server_connection *connection)
         server_connection_close(connection, NULL);
         return;
     }
-    server_connection_read(connection);
+    server_connection_start_reading(connection);
 }
 
 /* ---- sending ---- */
@@ -171,14 +172,14 @@ void server_connection_linger(struct server_connection *connection)
 /* Returns whether this loop iteration has used up its time for reading. uv_now identifies the
  * iteration, because it does not advance while events are handled. The first read of an iteration
  * is always allowed, so that clients make progress even if other work keeps the loop busy. */
-static bool read_budget_spent(struct server_connection_host *host, uv_loop_t *loop)
+static bool read_budget_spent(struct server_shared *shared, uv_loop_t *loop)
 {
-    uint64_t turn_ms = uv_now(loop);
-    if (turn_ms != host->turn_ms) {
-        host->turn_ms = turn_ms;
+    uint64_t iteration_ms = uv_now(loop);
+    if (iteration_ms != shared->iteration_ms) {
+        shared->iteration_ms = iteration_ms;
         return false;
     }
-    return uv_hrtime() / 1000000 >= turn_ms + LOOP_READ_BUDGET_MS;
+    return uv_hrtime() / 1000000 >= iteration_ms + LOOP_READ_BUDGET_MS;
 }
 
 /* Returns whether the connection has buffer space for more requests and their responses. */
@@ -189,7 +190,7 @@ static bool has_buffer_space(const struct server_connection *connection)
                      connection->wire.gathered.len; /* includes TLS control records */
     return !session->is_full &&
            (!connection->wire.busy ||
-            waiting <= connection->host->registry->limits.send_bytes_per_connection);
+            waiting <= connection->shared->registry->limits.send_bytes_per_connection);
 }
 
 /* Appends the session's output to the write buffer, encrypted if the connection uses TLS. */
@@ -222,7 +223,7 @@ static void flush(struct server_connection *connection)
             break;
         }
         if (i == WRITES_PER_FLUSH - 1) {
-            deferred_queue_add(&connection->host->turn, &connection->item);
+            deferred_queue_add(&connection->shared->deferred_work, &connection->item);
         }
     }
     server_session_end_flush(connection->session);
@@ -239,15 +240,15 @@ static void flush(struct server_connection *connection)
 /* Processes input that the session buffered earlier. This uses the iteration's time for reading. */
 static void process_buffered_input(struct server_connection *connection)
 {
-    struct server_connection_host *host = connection->host;
-    if (read_budget_spent(host, host->loop)) {
-        deferred_queue_add(&host->turn, &connection->item);
+    struct server_shared *shared = connection->shared;
+    if (read_budget_spent(shared, shared->loop)) {
+        deferred_queue_add(&shared->deferred_work, &connection->item);
         return;
     }
-    host->registry->now_ms = server_connection_now_ms(connection);
-    server_connection_take(connection, (struct bytes){NULL, 0});
+    shared->registry->now_ms = server_connection_now_ms(connection);
+    server_connection_feed(connection, (struct bytes){NULL, 0});
     if (connection->state == CONNECTION_OPEN && has_buffer_space(connection)) {
-        server_connection_read(connection);
+        server_connection_start_reading(connection);
     }
 }
 
@@ -273,7 +274,7 @@ void server_connection_wake(void *owner)
 {
     struct server_connection *connection = owner;
     if (connection->state == CONNECTION_OPEN) {
-        deferred_queue_add(&connection->host->turn, &connection->item);
+        deferred_queue_add(&connection->shared->deferred_work, &connection->item);
     }
 }
 
@@ -294,7 +295,7 @@ static void on_wire_done(struct wire *wire, int status)
         return;
     }
     if (has_buffer_space(connection)) {
-        server_connection_read(connection);
+        server_connection_start_reading(connection);
     }
     server_connection_wake(connection);
 }
@@ -305,18 +306,18 @@ static void on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *out)
 {
     (void)suggested;
     struct server_connection *connection = handle->data;
-    struct server_connection_host *host = connection->host;
-    if (read_budget_spent(host, handle->loop)) {
+    struct server_shared *shared = connection->shared;
+    if (read_budget_spent(shared, handle->loop)) {
         *out = uv_buf_init(NULL, 0); /* leave the input in the socket until the next iteration */
         return;
     }
-    *out = uv_buf_init(host->read_buffer, (unsigned)host->read_buffer_bytes);
+    *out = uv_buf_init(shared->read_buffer, (unsigned)shared->read_buffer_bytes);
 }
 
-void server_connection_take(struct server_connection *connection, struct bytes input)
+void server_connection_feed(struct server_connection *connection, struct bytes input)
 {
     struct error error;
-    struct server_connection_host *host = connection->host;
+    struct server_shared *shared = connection->shared;
     if (!server_session_receive(connection->session, input, &error)) {
         server_connection_close(connection, error.text);
         return;
@@ -326,7 +327,7 @@ void server_connection_take(struct server_connection *connection, struct bytes i
         connection->reading = false;
     }
     server_connection_wake(connection);
-    host->on_received(host);
+    shared->on_received(shared);
 }
 
 /* Handles the end of input. A half-close and a full close look the same here. */
@@ -359,7 +360,7 @@ static void on_read(uv_stream_t *stream, ssize_t len, const uv_buf_t *buffer)
     if (len == 0) {
         return;
     }
-    connection->host->registry->now_ms = server_connection_now_ms(connection);
+    connection->shared->registry->now_ms = server_connection_now_ms(connection);
     connection->last_input_ms = server_connection_now_ms(connection);
     connection->ping_sent_ms = 0;
     struct bytes input = bytes_of(buffer->base, (size_t)len);
@@ -369,7 +370,7 @@ static void on_read(uv_stream_t *stream, ssize_t len, const uv_buf_t *buffer)
         return;
     case CONNECTION_OPEN:
         if (connection->tls == NULL || server_tls_read(connection, &input)) {
-            server_connection_take(connection, input);
+            server_connection_feed(connection, input);
         }
         return;
     case CONNECTION_LINGERING:
@@ -378,10 +379,10 @@ static void on_read(uv_stream_t *stream, ssize_t len, const uv_buf_t *buffer)
     }
 }
 
-void server_connection_read(struct server_connection *connection)
+void server_connection_start_reading(struct server_connection *connection)
 {
-    bool is_over = connection->is_half_closed && connection->state == CONNECTION_OPEN;
-    if (connection->reading || is_over) {
+    bool input_ended = connection->is_half_closed && connection->state == CONNECTION_OPEN;
+    if (connection->reading || input_ended) {
         return;
     }
     int result = uv_read_start((uv_stream_t *)&connection->tcp, on_alloc, on_read);
@@ -394,7 +395,7 @@ void server_connection_read(struct server_connection *connection)
 void server_connection_finish(struct server_connection *connection)
 {
     if (connection->state == CONNECTION_OPEN && !connection->wire.busy &&
-        !connection->session->entered) {
+        !connection->session->in_callback) {
         flush(connection);
     }
     server_connection_close(connection, NULL);
@@ -414,7 +415,7 @@ void server_connection_begin_shutdown(struct server_connection *connection)
 void server_connection_stop_streams(struct server_connection *connection)
 {
     struct server_session *session = connection->session;
-    server_streams_stop(connection->host->registry, session != NULL ? session->calls : NULL);
+    server_streams_stop(connection->shared->registry, session != NULL ? session->calls : NULL);
 }
 
 struct server_connection *server_connection_next(struct server_connection *connection)
@@ -422,20 +423,20 @@ struct server_connection *server_connection_next(struct server_connection *conne
     return connection->next;
 }
 
-void server_connection_accept(struct server_connection_host *host, uv_stream_t *listener)
+void server_connection_accept(struct server_shared *shared, uv_stream_t *listener)
 {
-    struct call_registry *registry = host->registry;
+    struct call_registry *registry = shared->registry;
     struct server_connection *connection = memory_zalloc(sizeof *connection);
-    connection->host = host;
-    connection->opened_ms = uv_now(host->loop);
+    connection->shared = shared;
+    connection->opened_ms = uv_now(shared->loop);
     connection->progress_ms = connection->opened_ms;
     connection->last_input_ms = connection->opened_ms;
     connection->item.run = on_deferred;
-    int result = uv_tcp_init(host->loop, &connection->tcp);
+    int result = uv_tcp_init(shared->loop, &connection->tcp);
     assert(result == 0); /* cannot fail, because no socket is created yet */
     connection->tcp.data = connection;
     wire_open(&connection->wire, (uv_stream_t *)&connection->tcp, on_wire_done);
-    link_to_host(connection);
+    link_connection(connection);
     registry->stats.connections_total++;
     result = uv_accept(listener, (uv_stream_t *)&connection->tcp);
     if (result != 0) {
@@ -455,5 +456,5 @@ void server_connection_accept(struct server_connection_host *host, uv_stream_t *
      * anyway. */
     (void)uv_tcp_nodelay(&connection->tcp, 1);
     (void)uv_tcp_keepalive(&connection->tcp, 1, TCP_KEEPALIVE_S);
-    server_connection_read(connection);
+    server_connection_start_reading(connection);
 }

@@ -16,29 +16,29 @@ struct tls_shared {
     struct buffer plain_out; /* output before encryption; likewise shared */
     uint64_t pass;           /* the deferred-work pass to which spent_ns applies */
     uint64_t spent_ns;
-    size_t returned; /* number of half-finished handshakes with input pending */
+    size_t pending_handshakes; /* number of half-finished handshakes with input pending */
 };
 
 /* State shared by all connections of a server, and their callbacks into the server. */
-struct server_connection_host {
+struct server_shared {
     uv_loop_t *loop;
     struct call_registry *registry;
-    struct deferred_queue turn;
+    struct deferred_queue deferred_work;
     char *read_buffer; /* shared, because libuv reads one connection at a time */
     size_t read_buffer_bytes;
-    uint64_t turn_ms;        /* uv_now of the last loop iteration that read input */
+    uint64_t iteration_ms;   /* uv_now of the last loop iteration that read input */
     struct tls_context *tls; /* NULL if TLS is disabled */
     bool tls_only;
     struct tls_shared tls_shared;
     struct server_connection *connections;
     /* Called after input was processed, which may have added deadlines. */
-    void (*on_received)(struct server_connection_host *host);
+    void (*on_received)(struct server_shared *shared);
     /* Called after a connection has been freed. */
-    void (*on_closed)(struct server_connection_host *host);
+    void (*on_closed)(struct server_shared *shared);
 };
 
 /* Accepts the pending connection of `listener`. A connection over the limit is closed at once. */
-void server_connection_accept(struct server_connection_host *host, uv_stream_t *listener);
+void server_connection_accept(struct server_shared *shared, uv_stream_t *listener);
 /* Writes as much pending output as the socket accepts without blocking, then closes the
  * connection. */
 void server_connection_finish(struct server_connection *connection);
@@ -46,7 +46,7 @@ void server_connection_begin_shutdown(struct server_connection *connection);
 /* Schedules the end of the connection's streams. See server_streams_stop. */
 void server_connection_stop_streams(struct server_connection *connection);
 /* Enforces the connection's timeouts. The server calls this periodically. */
-void server_connection_sweep(struct server_connection *connection);
+void server_connection_check_timeouts(struct server_connection *connection);
 struct server_connection *server_connection_next(struct server_connection *connection);
 
 #endif

@@ -21,7 +21,7 @@ enum connection_state {
 
 struct server_connection {
     uv_tcp_t tcp;
-    struct server_connection_host *host;
+    struct server_shared *shared;
     struct server_connection *next;
     struct server_connection *previous;
     struct server_session *session; /* NULL until the protocol is detected */
@@ -29,8 +29,8 @@ struct server_connection {
     struct deferred_item item;
     uv_shutdown_t shutdown;
     enum connection_state state;
-    struct buffer first;    /* in NEW, the plaintext received so far */
-    struct server_tls *tls; /* NULL without TLS */
+    struct buffer initial_input; /* in NEW, the plaintext received so far */
+    struct server_tls *tls;      /* NULL without TLS */
     bool reading;
     bool is_half_closed; /* the client has half-closed, and waits for responses */
     bool is_shutting_down;
@@ -46,7 +46,7 @@ struct server_connection {
 
 static inline uint64_t server_connection_now_ms(const struct server_connection *connection)
 {
-    return uv_now(connection->host->loop);
+    return uv_now(connection->shared->loop);
 }
 
 /* Closes the connection at once. If `reason` is not NULL, reports it as a notice. */
@@ -58,10 +58,10 @@ void server_connection_report_drop(struct server_connection *connection, const c
 /* Shuts down the sending side and enters LINGERING, which discards further input. */
 void server_connection_linger(struct server_connection *connection);
 /* Starts reading, unless the connection is already reading or the client has half-closed. */
-void server_connection_read(struct server_connection *connection);
+void server_connection_start_reading(struct server_connection *connection);
 /* Schedules a flush. Sessions call this when they may have output or may have finished. */
 void server_connection_wake(void *connection);
 /* Passes plaintext input to the session of an OPEN connection. */
-void server_connection_take(struct server_connection *connection, struct bytes input);
+void server_connection_feed(struct server_connection *connection, struct bytes input);
 
 #endif

@@ -19,7 +19,7 @@ void server_session_free(struct server_session *session)
     session->type->free(session);
 }
 
-void server_session_fault(struct server_session *session, const char *why)
+void server_session_fail(struct server_session *session, const char *why)
 {
     if (!session->failed) {
         session->failed = true;

@@ -5,7 +5,7 @@
  * determines the content.
  *
  * A session is never freed inside its own callbacks. A fatal error there only marks it
- * (server_session_fault) and wakes the owner, which disconnects and frees it later.
+ * (server_session_fail) and wakes the owner, which disconnects and frees it later.
  */
 #ifndef RPC_SERVER_SESSION_H
 #define RPC_SERVER_SESSION_H
@@ -31,7 +31,7 @@ struct answer_field {
     bool is_literal; /* the value is a literal too, so it need not be copied */
 };
 
-#define ANSWER_OWN_FIELDS 14
+#define ANSWER_MAX_FIELDS 14
 
 /* A block of response headers or trailers. Initialize it with answer_begin, which is cheaper than
  * zeroing the whole struct. */
@@ -41,7 +41,7 @@ struct answer_fields {
     /* The handler's headers, or NULL. There are at most 2 * LIMIT_REPLY_HEADERS. */
     const struct header_list *metadata;
     char length[24]; /* storage for the Content-Length value */
-    struct answer_field own[ANSWER_OWN_FIELDS];
+    struct answer_field server_fields[ANSWER_MAX_FIELDS];
 };
 
 static inline void answer_begin(struct answer_fields *fields, int http_status,
@@ -55,8 +55,8 @@ static inline void answer_begin(struct answer_fields *fields, int http_status,
 static inline void answer_add_field(struct answer_fields *fields, struct bytes name,
                                     struct bytes value, bool is_literal)
 {
-    assert(fields->count < ANSWER_OWN_FIELDS);
-    fields->own[fields->count++] = (struct answer_field){name, value, is_literal};
+    assert(fields->count < ANSWER_MAX_FIELDS);
+    fields->server_fields[fields->count++] = (struct answer_field){name, value, is_literal};
 }
 
 /* The value must stay valid until the fields have been passed to the session. */
@@ -70,7 +70,7 @@ struct server_session_type {
     /* Operations for the owner. See the server_session_* wrappers below. */
     bool (*receive)(struct server_session *session, struct bytes data, struct error *error);
     void (*half_close)(struct server_session *session); /* if NULL, EOF closes the connection */
-    bool (*gather)(struct server_session *session, struct buffer *out, size_t enough_bytes,
+    bool (*gather)(struct server_session *session, struct buffer *out, size_t target_bytes,
                    struct error *error);
     bool (*is_finished)(const struct server_session *session);
     size_t (*queued_bytes)(const struct server_session *session); /* estimate, excluding replies */
@@ -90,11 +90,11 @@ struct server_session_type {
     /* Signals that call_answer_read has more data. */
     void (*resume)(struct server_session *session, struct rpc_call *call);
     /* Returns flow-control credit for `bytes` consumed bytes of a client stream. */
-    void (*taken)(struct server_session *session, int32_t stream_id, size_t bytes);
+    void (*consumed)(struct server_session *session, int32_t stream_id, size_t bytes);
     /* Ends the response with trailers, skipping any unsent body. NULL if the session does not
      * support trailers. */
-    void (*trail)(struct server_session *session, int32_t stream_id,
-                  const struct answer_fields *trailers);
+    void (*send_trailers)(struct server_session *session, int32_t stream_id,
+                          const struct answer_fields *trailers);
     /* Aborts a response that cannot be completed, so that the client sees it as truncated. */
     void (*abort_response)(struct server_session *session, int32_t stream_id);
 };
@@ -112,20 +112,20 @@ struct server_session {
     const char *subject;     /* subject of the client's certificate, or NULL */
     struct tls_session *tls; /* owned by the connection; NULL without TLS */
     struct rpc_call *calls;
-    size_t reply_bytes;    /* reply bytes that are not framed yet */
-    uint64_t framed_bytes; /* total response bytes framed, for detecting stalls */
-    bool greeted;          /* the client has sent a valid connection preface */
-    bool is_local;         /* the client is on this machine */
-    bool has_input;        /* buffered input is ready: call `receive`, even without new data */
-    bool is_full;          /* too much input is buffered: stop reading the socket */
-    bool frees_buffers;    /* usually idle, so output buffers are freed between responses */
-    bool behind;           /* replies were left unsent after the last flush */
+    size_t reply_bytes;      /* reply bytes that are not framed yet */
+    uint64_t framed_bytes;   /* total response bytes framed, for detecting stalls */
+    bool received_preface;   /* the client has sent a valid connection preface */
+    bool is_local;           /* the client is on this machine */
+    bool has_input;          /* buffered input is ready: call `receive`, even without new data */
+    bool is_full;            /* too much input is buffered: stop reading the socket */
+    bool frees_buffers;      /* usually idle, so output buffers are freed between responses */
+    bool has_unsent_replies; /* replies were left unsent after the last flush */
     bool disconnected;
-    bool entered;    /* `receive` or `gather` is running; neither may be re-entered */
-    bool failed;     /* the owner must close the connection; `fault` has the reason */
-    bool complained; /* a protocol error is being sent; `complaint` has its text */
+    bool in_callback;        /* `receive` or `gather` is running; neither may be re-entered */
+    bool failed;             /* the owner must close the connection; `fault` has the reason */
+    bool has_protocol_error; /* a protocol error is being sent; `protocol_error` has its text */
     char fault[160];
-    char complaint[160];
+    char protocol_error[160];
 };
 
 /* ---- for the owner ---- */
@@ -146,18 +146,18 @@ static inline void server_session_half_close(struct server_session *session)
     session->type->half_close(session);
 }
 
-/* Appends pending output until `out` holds `enough_bytes` or nothing is left. Returns false and
+/* Appends pending output until `out` holds `target_bytes` or nothing is left. Returns false and
  * sets `error` if the connection must be closed. */
 static inline bool server_session_gather(struct server_session *session, struct buffer *out,
-                                         size_t enough_bytes, struct error *error)
+                                         size_t target_bytes, struct error *error)
 {
-    return session->type->gather(session, out, enough_bytes, error);
+    return session->type->gather(session, out, target_bytes, error);
 }
 
 /* Records whether replies remain unsent. Call it after the last gather of a loop iteration. */
 static inline void server_session_end_flush(struct server_session *session)
 {
-    session->behind = session->reply_bytes > 0;
+    session->has_unsent_replies = session->reply_bytes > 0;
 }
 
 /* Returns whether the session has nothing left to read or send, so the connection can be closed. */
@@ -201,6 +201,6 @@ void server_session_free(struct server_session *session);
 /* ---- for calls and session types ---- */
 
 /* Marks the session as failed. The next `receive` or `gather` returns `why` as its error. */
-void server_session_fault(struct server_session *session, const char *why);
+void server_session_fail(struct server_session *session, const char *why);
 
 #endif

@@ -26,7 +26,7 @@
 _Static_assert(LIMIT_STREAM_MESSAGE_BYTES + GRPC_PREFIX_BYTES == LIMIT_STREAM_BYTES,
                "the largest message fits the room");
 
-static bool has_reader(const struct rpc_call *call)
+static bool client_is_connected(const struct rpc_call *call)
 {
     return call->session != NULL && !call->session->disconnected;
 }
@@ -77,23 +77,23 @@ static void set_final_status(struct rpc_call *call, enum rpc_status status,
     stream->ending = true;
     stream->status = status;
     stream->status_message = memory_strdup(status_message);
-    if (call->protocol->conclude != NULL) {
+    if (call->protocol->append_final_status != NULL) {
         size_t held = server_stream_held_bytes(stream);
-        call->protocol->conclude(call, &stream->waiting);
+        call->protocol->append_final_status(call, &stream->waiting);
         account_buffered(call, held);
     }
 }
 
 void server_stream_end(struct rpc_call *call, enum rpc_status status, const char *status_message)
 {
-    if (!has_reader(call)) {
+    if (!client_is_connected(call)) {
         call_end(call);
         return;
     }
     set_final_status(call, status, status_message);
     call->cancelled = NULL; /* the handler is done with the call */
     call_intake_close(call);
-    call_move_to(call, CALL_SENDING);
+    call_set_state(call, CALL_SENDING);
     resume(call);
 }
 
@@ -119,7 +119,7 @@ static void abort_now(struct rpc_call *call, enum rpc_status status, const char 
     struct server_stream *stream = call->stream;
     if (!stream->ended) {
         stream->ended = true;
-        if (call->protocol->trail == NULL) {
+        if (call->protocol->send_trailers == NULL) {
             call->session->type->abort_response(call->session, call->stream_id);
         } else {
             if (stream->status == RPC_OK) {
@@ -127,7 +127,7 @@ static void abort_now(struct rpc_call *call, enum rpc_status status, const char 
                 stream->ending = false;
             }
             set_final_status(call, status, status_message);
-            call->protocol->trail(call);
+            call->protocol->send_trailers(call);
             call->session->wake(call->session->owner);
         }
     }
@@ -137,7 +137,7 @@ static void abort_now(struct rpc_call *call, enum rpc_status status, const char 
 static void expire_deadline(struct rpc_call *call)
 {
     const char *status_message = rpc_status_text(RPC_DEADLINE_EXCEEDED);
-    if (call->protocol->trail != NULL || call->stream->ending) {
+    if (call->protocol->send_trailers != NULL || call->stream->ending) {
         abort_now(call, RPC_DEADLINE_EXCEEDED, status_message);
         return;
     }
@@ -194,7 +194,7 @@ static void run_task(struct stream_task *task)
     struct server_stream *stream =
         (struct server_stream *)(void *)((char *)task - offsetof(struct server_stream, task));
     struct rpc_call *call = stream->call;
-    if (!has_reader(call)) {
+    if (!client_is_connected(call)) {
         return;
     }
     if (call->registry->stopping) {
@@ -225,7 +225,7 @@ size_t server_stream_read(struct rpc_call *call, uint8_t *out, size_t length)
     if (held == 0) {
         buffer_free(&stream->waiting); /* keep idle streams cheap */
         stream->sent = 0;
-        call_unhold(call, stream->excess_bytes);
+        call_uncharge(call, stream->excess_bytes);
         stream->excess_bytes = 0;
     }
     /* Wait until half of the buffer is free, so that the handler is not woken for each message. */
@@ -237,7 +237,7 @@ size_t server_stream_read(struct rpc_call *call, uint8_t *out, size_t length)
     return part;
 }
 
-bool server_stream_is_over(struct rpc_call *call)
+bool server_stream_check_ended(struct rpc_call *call)
 {
     struct server_stream *stream = call->stream;
     if (stream->ending && server_stream_held_bytes(stream) == 0) {
@@ -253,7 +253,7 @@ bool rpc_call_stream(struct rpc_call *call, void (*ready)(void *context, struct 
 {
     struct call_registry *registry = call->registry;
     assert(call->state == CALL_HANDLED && call->stream == NULL);
-    if (!has_reader(call)) {
+    if (!client_is_connected(call)) {
         call_end(call);
         return false;
     }
@@ -274,7 +274,7 @@ bool rpc_call_stream(struct rpc_call *call, void (*ready)(void *context, struct 
     call->session->type->answer(call->session, call->stream_id, &head, true);
     /* The headers are sent. From now on, reply_headers collects the trailers. */
     header_list_clear(&call->reply_headers);
-    call_ending_join(call, NULL, "", &call->reply_headers);
+    call_ending_merge_headers(call, NULL, "", &call->reply_headers);
     return true;
 }
 
@@ -292,9 +292,9 @@ static void compact_buffer(struct server_stream *stream, size_t len)
 /* Accounts for an oversized message. The `bytes` by which the message exceeds the stream's buffer
  * count against the server's memory limit for calls until the message has been sent. Returns false
  * if they do not fit within that limit. */
-static bool hold_excess(struct rpc_call *call, size_t bytes)
+static bool charge_excess(struct rpc_call *call, size_t bytes)
 {
-    if (!call_hold(call, bytes)) {
+    if (!call_charge(call, bytes)) {
         return false;
     }
     call->stream->excess_bytes = bytes;
@@ -309,7 +309,7 @@ bool rpc_call_send(struct rpc_call *call, struct bytes message)
     size_t len = GRPC_PREFIX_BYTES + message.len;
     struct error error;
     assert(stream != NULL && call->state == CALL_HANDLED && message.len <= LIMIT_REPLY_BYTES);
-    if (!has_reader(call) || stream->ending) {
+    if (!client_is_connected(call) || stream->ending) {
         return false;
     }
     size_t held = server_stream_held_bytes(stream);
@@ -330,7 +330,7 @@ bool rpc_call_send(struct rpc_call *call, struct bytes message)
         stream->wanted_bytes = len < limit ? len : limit;
         return false;
     }
-    if (len > limit && !hold_excess(call, len - limit)) {
+    if (len > limit && !charge_excess(call, len - limit)) {
         stream->waiting.len = before;
         server_stream_abort(call, RPC_RESOURCE_EXHAUSTED, CALL_BYTES_EXHAUSTED);
         return true;

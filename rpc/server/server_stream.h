@@ -47,7 +47,7 @@ static inline size_t server_stream_held_bytes(const struct server_stream *stream
 size_t server_stream_read(struct rpc_call *call, uint8_t *out, size_t length);
 /* Returns whether the final status is set and all data has been read. If so, marks the stream as
  * ended, and the caller must send the status now. */
-bool server_stream_is_over(struct rpc_call *call);
+bool server_stream_check_ended(struct rpc_call *call);
 
 /* Ends the stream on behalf of the handler. The status follows the buffered messages. */
 void server_stream_end(struct rpc_call *call, enum rpc_status status, const char *status_message);

@@ -18,7 +18,7 @@
  * calls. */
 static void check_liveness(struct server_connection *connection, uint64_t now)
 {
-    uint64_t silence_ms = connection->host->registry->limits.silence_ms;
+    uint64_t silence_ms = connection->shared->registry->limits.silence_ms;
     if (connection->session->calls == NULL) {
         connection->last_input_ms = now;
         connection->ping_sent_ms = 0;
@@ -39,12 +39,12 @@ static void check_idle(struct server_connection *connection, uint64_t now)
     }
     if (connection->session->calls != NULL) {
         connection->last_input_ms = now;
-    } else if (now - connection->last_input_ms >= connection->host->registry->limits.idle_ms) {
+    } else if (now - connection->last_input_ms >= connection->shared->registry->limits.idle_ms) {
         server_session_begin_shutdown(connection->session);
     }
 }
 
-static void sweep_open(struct server_connection *connection, uint64_t now)
+static void check_open_connection(struct server_connection *connection, uint64_t now)
 {
     struct server_session *session = connection->session;
     uint64_t progress = wire_progress(&connection->wire) + session->framed_bytes;
@@ -53,7 +53,7 @@ static void sweep_open(struct server_connection *connection, uint64_t now)
         connection->progress = progress;
         connection->progress_ms = now;
     } else if (now - connection->progress_ms >=
-               connection->host->registry->limits.stall_timeout_ms) {
+               connection->shared->registry->limits.stall_timeout_ms) {
         server_connection_close(connection, "is not reading its replies");
         return;
     }
@@ -67,29 +67,29 @@ static void sweep_open(struct server_connection *connection, uint64_t now)
     }
 }
 
-static bool is_late(const struct server_connection *connection, uint64_t now)
+static bool preface_timed_out(const struct server_connection *connection, uint64_t now)
 {
-    return now - connection->opened_ms >= connection->host->registry->limits.preface_timeout_ms;
+    return now - connection->opened_ms >= connection->shared->registry->limits.preface_timeout_ms;
 }
 
 #define PREFACE_TIMED_OUT "did not send a request in time"
 
-void server_connection_sweep(struct server_connection *connection)
+void server_connection_check_timeouts(struct server_connection *connection)
 {
     uint64_t now = server_connection_now_ms(connection);
     switch (connection->state) {
     case CONNECTION_NEW:
         /* Browsers open connections speculatively, so a silent one is closed without a notice. */
-        if (is_late(connection, now) && !server_tls_is_waiting(connection)) {
+        if (preface_timed_out(connection, now) && !server_tls_is_waiting(connection)) {
             server_connection_close(connection,
-                                    connection->first.len != 0 ? PREFACE_TIMED_OUT : NULL);
+                                    connection->initial_input.len != 0 ? PREFACE_TIMED_OUT : NULL);
         }
         return;
     case CONNECTION_OPEN:
-        if (!connection->session->greeted && is_late(connection, now)) {
+        if (!connection->session->received_preface && preface_timed_out(connection, now)) {
             server_connection_close(connection, PREFACE_TIMED_OUT);
         } else {
-            sweep_open(connection, now);
+            check_open_connection(connection, now);
         }
         return;
     case CONNECTION_LINGERING:

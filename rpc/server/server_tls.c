@@ -15,24 +15,24 @@
 
 struct server_tls {
     struct tls_session *session;
-    struct buffer waiting; /* handshake input that waits for its time budget */
-    bool is_answered;      /* the server has processed the first handshake step */
-    bool has_next_step;    /* input for a later handshake step is waiting */
+    struct buffer handshake_input; /* handshake input that waits for its time budget */
+    bool handshake_started;        /* the server has processed the first handshake step */
+    bool has_next_step;            /* input for a later handshake step is waiting */
 };
 
 void server_tls_open(struct server_connection *connection)
 {
     assert(connection->tls == NULL);
     connection->tls = memory_zalloc(sizeof *connection->tls);
-    connection->tls->session = tls_session_accept(connection->host->tls);
+    connection->tls->session = tls_session_accept(connection->shared->tls);
 }
 
 void server_tls_free(struct server_connection *connection)
 {
     if (connection->tls != NULL) {
-        connection->host->tls_shared.returned -= connection->tls->has_next_step;
+        connection->shared->tls_shared.pending_handshakes -= connection->tls->has_next_step;
         tls_session_free(connection->tls->session);
-        buffer_free(&connection->tls->waiting);
+        buffer_free(&connection->tls->handshake_input);
         free(connection->tls);
     }
 }
@@ -42,7 +42,7 @@ void server_tls_free(struct server_connection *connection)
 static bool receive(struct server_connection *connection, struct bytes input, struct bytes *plain)
 {
     struct error error;
-    struct buffer *plain_in = &connection->host->tls_shared.plain_in;
+    struct buffer *plain_in = &connection->shared->tls_shared.plain_in;
     buffer_clear(plain_in);
     if (!tls_session_receive(connection->tls->session, input, plain_in, &connection->wire.gathered,
                              &error)) {
@@ -59,29 +59,29 @@ static bool receive(struct server_connection *connection, struct bytes input, st
 void server_tls_defer(struct server_connection *connection, struct bytes input)
 {
     struct server_tls *tls = connection->tls;
-    buffer_append_bytes(&tls->waiting, input);
-    if (tls->is_answered && !tls->has_next_step) {
+    buffer_append_bytes(&tls->handshake_input, input);
+    if (tls->handshake_started && !tls->has_next_step) {
         tls->has_next_step = true;
-        connection->host->tls_shared.returned++;
+        connection->shared->tls_shared.pending_handshakes++;
     }
     uv_read_stop((uv_stream_t *)&connection->tcp);
     connection->reading = false;
-    deferred_queue_add(&connection->host->turn, &connection->item);
+    deferred_queue_add(&connection->shared->deferred_work, &connection->item);
 }
 
-static bool has_time(struct server_connection_host *host)
+static bool has_handshake_budget(struct server_shared *shared)
 {
-    struct tls_shared *shared = &host->tls_shared;
-    if (shared->pass != host->turn.pass) {
-        shared->pass = host->turn.pass;
-        shared->spent_ns = 0;
+    struct tls_shared *budget = &shared->tls_shared;
+    if (budget->pass != shared->deferred_work.pass) {
+        budget->pass = shared->deferred_work.pass;
+        budget->spent_ns = 0;
     }
-    return shared->spent_ns < LOOP_HANDSHAKE_BUDGET_MS * UINT64_C(1000000);
+    return budget->spent_ns < LOOP_HANDSHAKE_BUDGET_MS * UINT64_C(1000000);
 }
 
 /* Returns whether the client disconnected while it waited for its handshake. It may already have
  * reconnected. The socket is not being read during the wait, so this function polls it. */
-static bool is_gone(const struct server_connection *connection)
+static bool client_disconnected(const struct server_connection *connection)
 {
     uv_os_fd_t fd;
     int result = uv_fileno((const uv_handle_t *)&connection->tcp, &fd);
@@ -96,29 +96,30 @@ static bool is_gone(const struct server_connection *connection)
  * wasted. */
 static bool may_run_step(struct server_connection *connection)
 {
-    struct server_connection_host *host = connection->host;
+    struct server_shared *shared = connection->shared;
     struct server_tls *tls = connection->tls;
-    if (!has_time(host) || (!tls->is_answered && host->tls_shared.returned > 0)) {
-        deferred_queue_add(&host->turn, &connection->item);
+    if (!has_handshake_budget(shared) ||
+        (!tls->handshake_started && shared->tls_shared.pending_handshakes > 0)) {
+        deferred_queue_add(&shared->deferred_work, &connection->item);
         return false;
     }
-    if (!tls->is_answered && is_gone(connection)) {
+    if (!tls->handshake_started && client_disconnected(connection)) {
         server_connection_close(connection, NULL);
         return false;
     }
-    if (!tls->is_answered) {
+    if (!tls->handshake_started) {
         /* Restart the preface timeout, because the delay so far was the server's. */
         connection->opened_ms = server_connection_now_ms(connection);
     }
-    host->tls_shared.returned -= tls->has_next_step;
+    shared->tls_shared.pending_handshakes -= tls->has_next_step;
     tls->has_next_step = false;
-    tls->is_answered = true;
+    tls->handshake_started = true;
     return true;
 }
 
 bool server_tls_is_waiting(const struct server_connection *connection)
 {
-    return connection->tls != NULL && !connection->tls->is_answered;
+    return connection->tls != NULL && !connection->tls->handshake_started;
 }
 
 void server_tls_write(struct server_connection *connection)
@@ -130,21 +131,21 @@ void server_tls_write(struct server_connection *connection)
 
 bool server_tls_resume(struct server_connection *connection, struct bytes *plain)
 {
-    struct server_connection_host *host = connection->host;
+    struct server_shared *shared = connection->shared;
     if (!may_run_step(connection)) {
         return false;
     }
     uint64_t since_ns = uv_hrtime();
-    bool is_good = receive(connection, buffer_bytes(&connection->tls->waiting), plain);
-    host->tls_shared.spent_ns += uv_hrtime() - since_ns;
-    buffer_free(&connection->tls->waiting);
-    if (is_good) {
+    bool ok = receive(connection, buffer_bytes(&connection->tls->handshake_input), plain);
+    shared->tls_shared.spent_ns += uv_hrtime() - since_ns;
+    buffer_free(&connection->tls->handshake_input);
+    if (ok) {
         server_tls_write(connection);
     }
     if (connection->state != CONNECTION_NEW) {
         return false;
     }
-    server_connection_read(connection);
+    server_connection_start_reading(connection);
     return true;
 }
 
@@ -161,7 +162,7 @@ bool server_tls_read(struct server_connection *connection, struct bytes *input)
 
 bool server_tls_gather(struct server_connection *connection, struct error *error)
 {
-    struct buffer *plain_out = &connection->host->tls_shared.plain_out;
+    struct buffer *plain_out = &connection->shared->tls_shared.plain_out;
     buffer_clear(plain_out);
     return server_session_gather(connection->session, plain_out, LIMIT_WRITE_BYTES, error) &&
            tls_session_send(connection->tls->session, buffer_bytes(plain_out),

@@ -30,7 +30,7 @@ static enum grpc_progress judge(struct bytes data, struct bytes *message)
     *message = bytes_of(data.data + GRPC_PREFIX_BYTES, left < len ? left : len);
     return len > LIMIT_BYTES ? GRPC_MESSAGE_TOO_LARGE
            : left < len      ? GRPC_MESSAGE_INCOMPLETE
-           : left > len      ? GRPC_MESSAGE_SECOND
+           : left > len      ? GRPC_MESSAGE_EXTRA_DATA
                              : GRPC_MESSAGE_COMPLETE;
 }
 
@@ -69,7 +69,7 @@ static void take_all(struct bytes data)
             left = bytes_of(left.data + len, left.len - len);
         } while (found == GRPC_MESSAGE_INCOMPLETE && left.len > 0);
         bool is_good = found == GRPC_MESSAGE_COMPLETE;
-        if (found != (expected == GRPC_MESSAGE_SECOND ? GRPC_MESSAGE_COMPLETE : expected) ||
+        if (found != (expected == GRPC_MESSAGE_EXTRA_DATA ? GRPC_MESSAGE_COMPLETE : expected) ||
             (is_good && !bytes_equal(buffer_bytes(&reader.body), message)) ||
             (is_good && !begins)) {
             abort();

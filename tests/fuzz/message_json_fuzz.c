@@ -92,7 +92,7 @@ static bool skip_value(struct json_input *input, unsigned levels)
             return false;
         }
     }
-    return input->wanted == NULL;
+    return input->expected == NULL;
 }
 
 /* jansson alone has bounds for numbers, and no keys with a NUL; and a NUL ends its input. */
@@ -108,9 +108,9 @@ static void hold_against_jansson(struct bytes json)
         json_loadb((const char *)json.data, json.len, JSON_ALLOW_NUL | JSON_DECODE_ANY, &why);
     bool is_beyond = value == NULL && (json_error_code(&why) == json_error_numeric_overflow ||
                                        json_error_code(&why) == json_error_null_byte_in_key);
-    if (good != (value != NULL) && !is_beyond && (good || input.wanted != NULL)) {
+    if (good != (value != NULL) && !is_beyond && (good || input.expected != NULL)) {
         fprintf(stderr, "jansson: %s; we: %s\n", value != NULL ? "good" : why.text,
-                good ? "good" : input.wanted);
+                good ? "good" : input.expected);
         abort();
     }
     json_decref(value);

@@ -45,13 +45,13 @@ void request_list_remove(struct rpc_request *request)
     request->list = NULL;
 }
 
-bool request_hold(struct rpc_request *request, size_t bytes)
+bool request_charge(struct rpc_request *request, size_t bytes)
 {
     request->held_bytes += bytes;
     return true;
 }
 
-void request_unhold(struct rpc_request *request, size_t bytes)
+void request_uncharge(struct rpc_request *request, size_t bytes)
 {
     assert(bytes <= request->held_bytes);
     request->held_bytes -= bytes;
@@ -111,7 +111,7 @@ static void end_calls(struct caller *caller)
 static struct caller *listen_to(struct bytes said, size_t piece)
 {
     static const struct http2_client_session_events events = {
-        .wake = ignore, .ready = ignore, .goodbye = ignore};
+        .wake = ignore, .ready = ignore, .goaway = ignore};
     struct http2_client_session *session = http2_client_session_new("localhost", &events);
     struct caller *caller = memory_zalloc(sizeof *caller);
     struct buffer out = {0};

@@ -127,12 +127,12 @@ static struct call_registry *open_registry(struct outcome *outcome)
          .handler = on_many,
          .input = MESSAGE,
          .output = MESSAGE,
-         .takes_many = true},
+         .client_streaming = true},
         {.path = "/a/Talk",
          .handler = on_many,
          .input = MESSAGE,
          .output = MESSAGE,
-         .takes_many = true,
+         .client_streaming = true,
          .streams = true},
     };
     static const struct rpc_route routes[] = {
@@ -220,8 +220,8 @@ static struct outcome talk(session_open open, const char *greeting, struct bytes
     outcome.is_cut = !talk_all(session, &outcome, said, piece, &heard);
     outcome.is_answered = heard.len != 0;
     outcome.came_after_end =
-        session->complained && strstr(session->complaint, "STREAM_CLOSED") != NULL;
-    outcome.is_faulty = session->complained;
+        session->has_protocol_error && strstr(session->protocol_error, "STREAM_CLOSED") != NULL;
+    outcome.is_faulty = session->has_protocol_error;
     size_t len = strlen(greeting);
     if (heard.len > 0 && (heard.len < len || memcmp(heard.data, greeting, len) != 0)) {
         abort();

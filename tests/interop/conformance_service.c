@@ -90,7 +90,7 @@ static void put_header(struct buffer *out, const struct header_list *list, struc
             put_bytes(out, HEADER_VALUE, at.value);
         }
     }
-    wire_end_part(out, part);
+    wire_end_delimited(out, part);
 }
 
 /* Requests alone, or all of the request. */
@@ -119,11 +119,11 @@ static void note_request(struct talk *talk, struct bytes message)
     size_t part = begin_part(&talk->heard, INFO_REQUESTS);
     put_bytes(&talk->heard, ANY_TYPE, buffer_bytes(&type));
     put_bytes(&talk->heard, ANY_VALUE, message);
-    wire_end_part(&talk->heard, part);
+    wire_end_delimited(&talk->heard, part);
     part = begin_part(&talk->spelled, INFO_REQUESTS);
     buffer_append_bytes(&talk->spelled, message);
     put_bytes(&talk->spelled, SPELLED_TYPE_FIELD, buffer_bytes(&type));
-    wire_end_part(&talk->spelled, part);
+    wire_end_delimited(&talk->spelled, part);
     buffer_free(&type);
     if (talk->requests++ == 0) {
         buffer_append_bytes(&talk->first, message);
@@ -180,9 +180,9 @@ static void add_answer(struct talk *talk, struct bytes data)
     if (talk->answers == 0 || talk->is_duplex) {
         size_t info = begin_part(&reply, PAYLOAD_INFO);
         put_info(&reply, talk, talk->answers == 0, is_spelled);
-        wire_end_part(&reply, info);
+        wire_end_delimited(&reply, info);
     }
-    wire_end_part(&reply, payload);
+    wire_end_delimited(&reply, payload);
     talk->answers++;
     buffer_clear(&talk->heard);
     buffer_clear(&talk->spelled);
@@ -367,8 +367,11 @@ struct service_table conformance_service(const char *types)
         {.path = SERVICE "Unary", .handler = on_unary},
         {.path = SERVICE "IdempotentUnary", .handler = on_idempotent, .reads = true},
         {.path = SERVICE "ServerStream", .handler = on_server_stream, .streams = true},
-        {.path = SERVICE "ClientStream", .handler = on_client_stream, .takes_many = true},
-        {.path = SERVICE "BidiStream", .handler = on_bidi, .takes_many = true, .streams = true},
+        {.path = SERVICE "ClientStream", .handler = on_client_stream, .client_streaming = true},
+        {.path = SERVICE "BidiStream",
+         .handler = on_bidi,
+         .client_streaming = true,
+         .streams = true},
     };
     size_t count = sizeof methods / sizeof methods[0];
     for (size_t i = 0; i < count && types != NULL; i++) {

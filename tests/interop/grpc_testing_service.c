@@ -50,8 +50,8 @@ static void put_payload(struct buffer *out, uint64_t size)
     size_t body = begin_part(out, PAYLOAD_BODY);
     memset(buffer_reserve(out, (size_t)size), 0, (size_t)size);
     out->len += (size_t)size;
-    wire_end_part(out, body);
-    wire_end_part(out, payload);
+    wire_end_delimited(out, body);
+    wire_end_delimited(out, payload);
 }
 
 /* False: none is asked for. */
@@ -195,8 +195,8 @@ struct service_table grpc_testing_service(void)
         METHOD("EmptyCall", on_empty, .reads = true),
         METHOD("UnaryCall", on_unary, .reads = true),
         METHOD("StreamingOutputCall", on_streaming_output, .streams = true),
-        METHOD("StreamingInputCall", on_streaming_input, .takes_many = true),
-        METHOD("FullDuplexCall", on_duplex, .takes_many = true, .streams = true),
+        METHOD("StreamingInputCall", on_streaming_input, .client_streaming = true),
+        METHOD("FullDuplexCall", on_duplex, .client_streaming = true, .streams = true),
     };
 #undef METHOD
     return (struct service_table){methods, sizeof methods / sizeof methods[0]};

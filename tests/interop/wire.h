@@ -24,7 +24,7 @@ static inline void put_number(struct buffer *out, uint32_t id, uint64_t value)
 static inline size_t begin_part(struct buffer *out, uint32_t id)
 {
     wire_put_tag(out, id, WIRE_BYTES);
-    return wire_begin_part(out);
+    return wire_begin_delimited(out);
 }
 
 /* The last record of the field. False: there is none. */

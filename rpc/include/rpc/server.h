@@ -48,9 +48,9 @@ struct rpc_method {
     /* Message types for JSON conversion. If NULL, the method supports only protobuf. */
     const ProtobufCMessageDescriptor *input;
     const ProtobufCMessageDescriptor *output;
-    bool streams;    /* server streaming: the handler calls rpc_call_stream */
-    bool takes_many; /* client streaming: the handler calls rpc_call_receive */
-    bool reads;      /* read-only, so it may be called with GET and from any browser */
+    bool streams;          /* server streaming: the handler calls rpc_call_stream */
+    bool client_streaming; /* client streaming: the handler calls rpc_call_receive */
+    bool reads;            /* read-only, so it may be called with GET and from any browser */
     /* Returns the HTTP status of a reply for plain JSON clients. If NULL, the status is 200. */
     int (*http_status)(struct bytes reply);
     void *context; /* passed to the handler; NULL selects the server's context */
@@ -162,7 +162,7 @@ struct rpc_server_config {
     size_t page_count;
     /* Fields that plain or common JSON must not omit or leave empty (json/message_json.h). May be
      * NULL. */
-    const struct message_need *needs;
+    const struct json_requirement *needs;
     /* host_names is a comma-separated list of names that HTTP clients may use for this server, in
      * addition to localhost and IP addresses. It is copied, and may be NULL. host_names_option
      * names the option that sets the list, for use in error messages. */
@@ -170,7 +170,7 @@ struct rpc_server_config {
     const char *host_names_option;
     /* Text appended to the "unknown method" error, to identify this server and suggest where else
      * the method may be. It must outlive the server. May be NULL. */
-    const char *introduction;
+    const char *unknown_method_hint;
     /* The value of the RPC_SERVER_MARK header in every error response, which lets clients
      * distinguish this server's errors from a proxy's. It must be printable ASCII, and is copied.
      * If NULL, the header is omitted. */
@@ -208,14 +208,14 @@ struct rpc_server_config {
     bool (*is_node)(void *context, struct tls_session *session);
     /* Releases a caller that was set with rpc_call_set_caller, when its call is freed. It can run
      * after the server has closed. */
-    void (*let_go)(void *caller);
+    void (*release_caller)(void *caller);
     /* Optional per-caller concurrency limit. The first hook runs for an admitted call with valid
      * headers, and returns false if the caller may not start another call. It may set an account
      * with rpc_call_set_account. The second hook receives that account when the call is freed,
      * which can be after the server has closed. */
-    bool (*count_in)(void *context, struct rpc_call *call, size_t method,
-                     struct rpc_denial *denial);
-    void (*count_out)(void *account, size_t method);
+    bool (*acquire_call_slot)(void *context, struct rpc_call *call, size_t method,
+                              struct rpc_denial *denial);
+    void (*release_call_slot)(void *account, size_t method);
     struct rpc_server_limits limits;
     /* Optional. Receives a one-line message for the operator, for example when a connection is
      * refused, violates the protocol or is too slow. A hostile client can trigger many messages, so
@@ -224,7 +224,7 @@ struct rpc_server_config {
     /* Optional. Runs once for each call that does not become a stream, so it must be cheap. */
     void (*on_outcome)(void *context, const struct rpc_call_outcome *outcome);
     /* Optional; copied. Tracing is off until rpc_server_set_tracing enables it. */
-    const struct rpc_call_tracer *follower;
+    const struct rpc_call_tracer *call_tracer;
 };
 
 /* Binds and listens. Returns NULL and sets `error` if the address cannot be used. A host name is
@@ -245,7 +245,7 @@ void rpc_server_set_serving(struct rpc_server *server, const char *service, bool
 void rpc_server_set_host_names(struct rpc_server *server, const char *host_names);
 
 /* Enables or disables tracing for new calls. */
-void rpc_server_set_tracing(struct rpc_server *server, bool follows);
+void rpc_server_set_tracing(struct rpc_server *server, bool tracing_enabled);
 
 struct rpc_server_stats {
     size_t connections;           /* currently open */
@@ -312,7 +312,7 @@ bool rpc_call_uses_tls(const struct rpc_call *call);
  * Setting it again releases the previous caller. */
 void rpc_call_set_caller(struct rpc_call *call, void *caller);
 void *rpc_call_caller(const struct rpc_call *call);
-/* Sets the account that the call is charged to. For use by the `count_in` hook. */
+/* Sets the account that the call is charged to. For use by the `acquire_call_slot` hook. */
 void rpc_call_set_account(struct rpc_call *call, void *account);
 void *rpc_call_account(const struct rpc_call *call); /* NULL if no account is set */
 /*
@@ -361,7 +361,7 @@ void rpc_call_set_metadata(struct rpc_call *call, const char *name, const char *
 /* Tells the client how long to wait before retrying. Call it before failing with
  * RESOURCE_EXHAUSTED. The delay is sent as RPC_RETRY_PUSHBACK or Retry-After, depending on the
  * protocol. 0 means a short delay of unknown length. */
-void rpc_call_set_retry_delay(struct rpc_call *call, uint64_t pause_ms);
+void rpc_call_set_retry_delay(struct rpc_call *call, uint64_t delay_ms);
 /* Declares that a RESOURCE_EXHAUSTED for this call does not mean that this server is overloaded:
  * the caller exceeded a limit of its own, or another server refused. */
 void rpc_call_set_not_overload(struct rpc_call *call);

@@ -173,7 +173,7 @@ struct fixture *fixture_open(const struct rpc_server_limits *limits)
         {.path = "/test.Test/Fail", .handler = on_fail},
         {.path = "/test.Test/Hold", .handler = on_hold},
         {.path = "/test.Test/Stream", .handler = on_stream},
-        {.path = "/test.Test/Listen", .handler = on_listen, .takes_many = true},
+        {.path = "/test.Test/Listen", .handler = on_listen, .client_streaming = true},
     };
     struct rpc_server_config config = {
         .methods = methods, .method_count = 6, .name = "7", .context = fixture};

@@ -208,8 +208,8 @@ struct web_fixture *web_open(const struct rpc_server_limits *limits)
         METHOD("Watch", on_watch, .input = MESSAGE, .output = MESSAGE, .reads = true,
                .streams = true),
         METHOD("Raw", on_echo, .reads = true),
-        METHOD("Join", on_join, .input = MESSAGE, .output = MESSAGE, .takes_many = true),
-        METHOD("Talk", on_talk, .input = MESSAGE, .output = MESSAGE, .takes_many = true,
+        METHOD("Join", on_join, .input = MESSAGE, .output = MESSAGE, .client_streaming = true),
+        METHOD("Talk", on_talk, .input = MESSAGE, .output = MESSAGE, .client_streaming = true,
                .streams = true),
     };
     static const struct rpc_route routes[] = {

@@ -223,7 +223,7 @@ static void do_work(struct world *world, size_t i)
     if (work != NULL) {
         world->works[i] = NULL;
         world->done++;
-        if (!work->given_up) {
+        if (!work->is_cancelled) {
             work->run(work);
         }
         work->done(work);
@@ -415,8 +415,8 @@ static void open_world(struct world *world, uint64_t seed)
     static const struct rpc_method methods[] = {
         {"/test/Hold", on_hold, MESSAGE, MESSAGE, .reads = true},
         {"/test/Watch", on_watch, MESSAGE, MESSAGE, .reads = true, .streams = true},
-        {"/test/Join", on_join, MESSAGE, MESSAGE, .takes_many = true},
-        {"/test/Talk", on_talk, MESSAGE, MESSAGE, .takes_many = true, .streams = true},
+        {"/test/Join", on_join, MESSAGE, MESSAGE, .client_streaming = true},
+        {"/test/Talk", on_talk, MESSAGE, MESSAGE, .client_streaming = true, .streams = true},
     };
     const struct rpc_server_config config = {
         .methods = methods,

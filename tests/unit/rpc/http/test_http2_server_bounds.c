@@ -119,7 +119,7 @@ static void client_that_leaves_replies_lying_gets_no_more(void **state)
     assert_trailers_only(last, "8");
     assert_int_equal(fixture->echoed, 4);
     assert_true(server_session_waiting_bytes(fixture->session) <= 100000 + 30000);
-    assert_true(fixture->session->behind);
+    assert_true(fixture->session->has_unsent_replies);
     fixture_close(fixture);
 }
 
@@ -271,7 +271,7 @@ static void assert_ends_connection(const char *what, struct bytes raw)
         fail_msg("%s: the connection lives on", what);
     }
     if (fine) {
-        assert_true(fixture->session->complained);
+        assert_true(fixture->session->has_protocol_error);
         assert_true(peer_input(fixture->peer, buffer_bytes(&wire)));
         assert_int_equal(fixture->peer->goaway_count, 1);
         assert_true(fixture->peer->goaway_error != NGHTTP2_NO_ERROR);

@@ -22,7 +22,7 @@ static void call_is_answered_with_headers_data_and_trailers(void **state)
     assert_reply(stream, BYTES_LITERAL("hello"));
     assert_string_equal(peer_header(stream, "echo-header"), "kept");
     assert_true(stream->closed);
-    assert_true(fixture->session->greeted);
+    assert_true(fixture->session->received_preface);
     assert_int_equal(fixture->peer->max_concurrent_streams, LIMIT_STREAMS_PER_CONNECTION);
     stream = send_message(fixture, "/test.Test/Take", BYTES_LITERAL("mine"), NULL, NULL);
     pump(fixture);
@@ -550,7 +550,7 @@ static void goodbye_is_said_twice_and_nothing_is_lost_between(void **state)
     pump(fixture);
     assert_reply(held, BYTES_LITERAL("bye"));
     assert_true(server_session_is_finished(fixture->session));
-    assert_false(fixture->session->complained);
+    assert_false(fixture->session->has_protocol_error);
     buffer_free(&wire);
     buffer_free(&request);
     fixture_close(fixture);

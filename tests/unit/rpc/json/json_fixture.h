@@ -32,13 +32,13 @@ static inline void assert_read_as(const ProtobufCMessageDescriptor *type, const 
 
 /* Nothing is appended, and the error is this one. */
 static inline void assert_not_read(const ProtobufCMessageDescriptor *type,
-                                   const struct message_need *needs, struct bytes json,
+                                   const struct json_requirement *needs, struct bytes json,
                                    const char *expected)
 {
     struct buffer wire = {0};
     struct error error = {.text = "no error"};
     buffer_append(&wire, "before", 6);
-    bool good = message_from_json_needing(type, needs, json, &wire, &error);
+    bool good = message_from_json_checked(type, needs, json, &wire, &error);
     assert_string_equal(error.text, expected);
     assert_false(good);
     assert_int_equal(error.kind, ERROR_ARGUMENT);

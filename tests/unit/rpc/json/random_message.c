@@ -105,7 +105,7 @@ static void random_value(struct random *random, const ProtobufCFieldDescriptor *
         wire_put_number(out, field->type, random_number(random, field));
         return;
     }
-    size_t began = wire_begin_part(out);
+    size_t began = wire_begin_delimited(out);
     if (field->type == PROTOBUF_C_TYPE_MESSAGE) {
         enum well_known known = well_known_of(field->descriptor);
         if (known != WELL_KNOWN_NONE) {
@@ -121,7 +121,7 @@ static void random_value(struct random *random, const ProtobufCFieldDescriptor *
     } else {
         random_text(random, out);
     }
-    wire_end_part(out, began);
+    wire_end_delimited(out, began);
 }
 
 /* ---- fields ---- */
@@ -159,7 +159,7 @@ static void random_list(struct random *random, const ProtobufCFieldDescriptor *f
     size_t began = 0;
     if (is_packed && count > 0) {
         wire_put_tag(out, field->id, WIRE_BYTES);
-        began = wire_begin_part(out);
+        began = wire_begin_delimited(out);
     }
     for (uint64_t i = 0; i < count; i++) {
         if (!is_packed) {
@@ -168,7 +168,7 @@ static void random_list(struct random *random, const ProtobufCFieldDescriptor *f
         random_value(random, field, levels, out);
     }
     if (is_packed && count > 0) {
-        wire_end_part(out, began);
+        wire_end_delimited(out, began);
     }
 }
 

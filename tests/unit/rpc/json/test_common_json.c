@@ -97,7 +97,7 @@ static void unknown_keys_are_passed_over(void **state)
 static void needs_are_held_against_it(void **state)
 {
     (void)state;
-    static const struct message_need needs[] = {{LINE, NULL, "quantity"}, {0}};
+    static const struct json_requirement needs[] = {{LINE, NULL, "quantity"}, {0}};
     struct buffer wire = {0};
     struct error error;
     assert_false(
@@ -138,14 +138,14 @@ static void parts_of_a_path(void **state)
     assert_true(message_from_common_json(
         LINE, NULL, BYTES_LITERAL("{\"sku\":\"x\",\"quantity\":7}"), &wire, &error));
     assert_true(
-        message_add_path_part(field_of("sku"), BYTES_LITERAL("a+b%2Fc%20d"), &wire, &error));
-    assert_true(message_add_path_part(field_of("quantity"), BYTES_LITERAL("0"), &wire, &error));
+        message_add_path_segment(field_of("sku"), BYTES_LITERAL("a+b%2Fc%20d"), &wire, &error));
+    assert_true(message_add_path_segment(field_of("quantity"), BYTES_LITERAL("0"), &wire, &error));
     size_t len = wire.len;
-    assert_false(message_add_path_part(field_of("sku"), BYTES_LITERAL("50%"), &wire, &error));
+    assert_false(message_add_path_segment(field_of("sku"), BYTES_LITERAL("50%"), &wire, &error));
     assert_string_equal(error.text, "sku: invalid percent-encoding");
-    assert_false(message_add_path_part(field_of("sku"), BYTES_LITERAL("%ff"), &wire, &error));
+    assert_false(message_add_path_segment(field_of("sku"), BYTES_LITERAL("%ff"), &wire, &error));
     assert_string_equal(error.text, "sku: not valid UTF-8");
-    assert_false(message_add_path_part(field_of("quantity"), BYTES_LITERAL("x"), &wire, &error));
+    assert_false(message_add_path_segment(field_of("quantity"), BYTES_LITERAL("x"), &wire, &error));
     assert_string_equal(error.text, "quantity: expected an integer, got \"x\"");
     assert_int_equal(wire.len, len);
     assert_again(LINE, &wire, "{\"sku\":\"a+b/c d\",\"warehouse\":0,\"quantity\":0}");

@@ -324,7 +324,7 @@ static void one_of_a_oneof(void **state)
 static void needed_numbers(void **state)
 {
     (void)state;
-    static const struct message_need needs[] = {
+    static const struct json_requirement needs[] = {
         {SET_STOCK, NULL, "on_hand"},
         {&holdfast__v1__submit_count_request__descriptor, "lines", "quantity"},
         {0},
@@ -341,10 +341,10 @@ static void needed_numbers(void **state)
         BYTES_LITERAL("{\"commands\": [{\"submitCount\": {\"lines\": [{\"sku\": \"A\"}]}}]}"),
         "commands[0].submitCount.lines[0].quantity: this field is required; set it even if its "
         "value is 0");
-    assert_true(message_from_json_needing(SET_STOCK, needs, BYTES_LITERAL("{\"onHand\": 0}"), &wire,
+    assert_true(message_from_json_checked(SET_STOCK, needs, BYTES_LITERAL("{\"onHand\": 0}"), &wire,
                                           &error));
     /* Lines of others need none. */
-    assert_true(message_from_json_needing(
+    assert_true(message_from_json_checked(
         RESERVE, needs, BYTES_LITERAL("{\"lines\": [{\"sku\": \"A\"}]}"), &wire, &error));
     assert_true(message_from_json(SET_STOCK, BYTES_LITERAL("{}"), &wire, &error));
     buffer_free(&wire);
@@ -353,16 +353,16 @@ static void needed_numbers(void **state)
 static void lists_that_must_not_be_empty(void **state)
 {
     (void)state;
-    static const struct message_need needs[] = {{RESERVE, NULL, "lines"}, {0}};
+    static const struct json_requirement needs[] = {{RESERVE, NULL, "lines"}, {0}};
     struct buffer wire = {0};
     struct error error;
     assert_not_read(
         RESERVE, needs, BYTES_LITERAL("{\"lines\": []}"),
         "lines: must not be empty; omit it to select all, or skip the request to select none");
-    assert_true(message_from_json_needing(RESERVE, needs, BYTES_LITERAL("{}"), &wire, &error));
-    assert_true(message_from_json_needing(RESERVE, needs, BYTES_LITERAL("{\"lines\": null}"), &wire,
+    assert_true(message_from_json_checked(RESERVE, needs, BYTES_LITERAL("{}"), &wire, &error));
+    assert_true(message_from_json_checked(RESERVE, needs, BYTES_LITERAL("{\"lines\": null}"), &wire,
                                           &error));
-    assert_true(message_from_json_needing(RESERVE, needs, BYTES_LITERAL("{\"lines\": [{}]}"), &wire,
+    assert_true(message_from_json_checked(RESERVE, needs, BYTES_LITERAL("{\"lines\": [{}]}"), &wire,
                                           &error));
     assert_true(message_from_json(RESERVE, BYTES_LITERAL("{\"lines\": []}"), &wire, &error));
     buffer_free(&wire);

@@ -62,7 +62,7 @@ static void empty_message_is_a_message(void **state)
                      GRPC_MESSAGE_COMPLETE);
     assert_int_equal(reader.body.len, 0);
     assert_int_equal(grpc_message_reader_feed(&reader, bytes_of(wire, 1), LIMIT),
-                     GRPC_MESSAGE_SECOND);
+                     GRPC_MESSAGE_EXTRA_DATA);
     buffer_free(&reader.body);
 }
 
@@ -73,7 +73,7 @@ static void second_message_is_told_apart(void **state)
     for (size_t split = 0; split <= sizeof wire; split++) {
         struct grpc_message_reader reader = {0};
         assert_int_equal(feed_split(&reader, bytes_of(wire, sizeof wire), split),
-                         GRPC_MESSAGE_SECOND);
+                         GRPC_MESSAGE_EXTRA_DATA);
         buffer_free(&reader.body);
     }
 }

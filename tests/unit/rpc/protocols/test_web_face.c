@@ -241,7 +241,7 @@ static void do_work(struct pool_work **kept)
     struct pool_work *work = *kept;
     assert_non_null(work);
     *kept = NULL;
-    if (!work->given_up) {
+    if (!work->is_cancelled) {
         work->run(work);
     }
     work->done(work);

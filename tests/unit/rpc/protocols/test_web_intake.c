@@ -266,7 +266,7 @@ static void keep_work(void *context, struct pool_work *work)
 
 static void do_work(size_t i)
 {
-    if (!works[i]->given_up) {
+    if (!works[i]->is_cancelled) {
         works[i]->run(works[i]);
     }
     works[i]->done(works[i]);

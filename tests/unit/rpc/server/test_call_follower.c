@@ -13,7 +13,7 @@ struct heard {
 };
 
 static struct heard heard;
-static bool follows;
+static bool tracing_enabled;
 
 static void hear(char what)
 {
@@ -27,7 +27,7 @@ static void *begin(void *context, struct rpc_call *call)
     (void)context;
     assert_null(rpc_call_trace(call));
     hear('b');
-    return follows ? memory_zalloc(1) : NULL;
+    return tracing_enabled ? memory_zalloc(1) : NULL;
 }
 
 static void returned(void *context, void *trace)
@@ -54,12 +54,12 @@ static void end(void *context, void *trace)
 
 static struct fixture *open_followed(bool is_traced)
 {
-    static const struct rpc_call_tracer follower = {begin, returned, answered, end};
+    static const struct rpc_call_tracer call_tracer = {begin, returned, answered, end};
     struct fixture *fixture = fixture_open(NULL);
-    fixture->registry->follower = follower;
-    fixture->registry->follows = true;
+    fixture->registry->call_tracer = call_tracer;
+    fixture->registry->tracing_enabled = true;
     heard = (struct heard){.text = ""};
-    follows = is_traced;
+    tracing_enabled = is_traced;
     return fixture;
 }
 
@@ -106,7 +106,7 @@ static void not_followed(void **state)
     send_message(fixture, "/test.Test/Echo", BYTES_LITERAL("x"), NULL, NULL);
     pump(fixture);
     assert_string_equal(heard.text, "b");
-    fixture->registry->follows = false;
+    fixture->registry->tracing_enabled = false;
     send_message(fixture, "/test.Test/Echo", BYTES_LITERAL("x"), NULL, NULL);
     pump(fixture);
     assert_string_equal(heard.text, "b");

@@ -178,7 +178,7 @@ static void act(struct world *world)
 static void run_seed(uint64_t seed, struct world *world)
 {
     const struct rpc_method method = {
-        .path = "/test.Test/Talk", .handler = on_talk, .takes_many = true, .streams = true};
+        .path = "/test.Test/Talk", .handler = on_talk, .client_streaming = true, .streams = true};
     struct fixture *fixture = fixture_open(&(struct rpc_server_limits){
         .message_bytes = LARGEST_MESSAGE, .stall_timeout_ms = STALL_MS});
     world->fixture = fixture;

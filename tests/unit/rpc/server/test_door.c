@@ -54,7 +54,7 @@ static bool admit(void *context, struct rpc_call *call, const struct rpc_request
     return true;
 }
 
-static void let_go(void *caller)
+static void release_caller(void *caller)
 {
     assert_ptr_equal(caller, &callers);
     callers--;
@@ -64,7 +64,7 @@ static struct web_fixture *open_guarded(void)
 {
     struct web_fixture *fixture = web_open(NULL);
     fixture->registry->admit = admit;
-    fixture->registry->let_go = let_go;
+    fixture->registry->release_caller = release_caller;
     return fixture;
 }
 
